@@ -268,7 +268,7 @@ func TestFalseGreensAreProved(t *testing.T) {
 // packageFolder finds the folder of a package of the project by its name.
 func packageFolder(t *testing.T, name string) (string, bool) {
 	t.Helper()
-	for _, parent := range []string{"harness", "harness/network", "examples", "."} {
+	for _, parent := range []string{"harness", "harness/network", "harness/proxy", "examples", "."} {
 		folder := filepath.Join(moduleRoot(t), parent, name)
 		if info, err := os.Stat(folder); err == nil && info.IsDir() {
 			return folder, true

@@ -23,7 +23,7 @@ import (
 var renamed = map[reflect.Type]string{
 	reflect.TypeFor[scenario.System]():   "system file",
 	reflect.TypeFor[scenario.Scenario](): "scenario file",
-	reflect.TypeFor[scenario.Defect]():   "defect file",
+	reflect.TypeFor[scenario.Mutation](): "mutation file",
 	reflect.TypeFor[scenario.Unfailed](): "list of unfailed checks",
 	reflect.TypeFor[scenario.Entry]():    "script entry",
 }
@@ -74,7 +74,7 @@ func TestLanguageReference(t *testing.T) {
 		"table": writer.named, "steps": writer.steps, "rest": writer.rest,
 		"columns":  func() string { return quoted(fakes.JournalColumns()) },
 		"counts":   func() string { return quoted(journalCounts()) },
-		"services": func() string { return quoted(scenario.Services()) },
+		"services": func() string { return quoted(scenario.ReadyMadeNames()) },
 	}).Parse(string(source))
 	if err != nil {
 		t.Fatal(err)
@@ -123,7 +123,7 @@ func newReference(t *testing.T) *reference {
 	for _, root := range []reflect.Type{
 		reflect.TypeFor[scenario.System](), reflect.TypeFor[scenario.Scenario](),
 		reflect.TypeFor[scenario.Subject](), reflect.TypeFor[scenario.Comparison](),
-		reflect.TypeFor[scenario.Defect](),
+		reflect.TypeFor[scenario.Mutation](),
 		reflect.TypeFor[step.ScheduleEntry](), reflect.TypeFor[scenario.Unfailed](),
 	} {
 		r.words(root)

@@ -8,11 +8,11 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// acceptance is what the channel remembers of a call that it accepted. Its zero value stands for a call that it did not
+// acceptance is what the service remembers of a call that it accepted. Its zero value stands for a call that it did not
 // accept.
 type acceptance struct {
 	id       string
-	key      string         // under which the channel finds the acceptance again; empty for none
+	key      string         // under which the service finds the acceptance again; empty for none
 	request  string         // the whole call, to compare it with later calls that have the same key
 	answered map[string]any // the fields of the default answer
 	replayed bool           // a call with the same key was accepted before, so this call did nothing new
@@ -23,7 +23,7 @@ type acceptance struct {
 //
 // With Web Push, a message with a known Topic takes the place of the message before. That is `reused` below 300: the
 // different call is accepted, but it counts as a replay, because the user still sees one message.
-func (c *Channel) accept(number int, call call) (accepted acceptance, refused int) {
+func (c *Service) accept(number int, call call) (accepted acceptance, refused int) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	request, key := call.method+" "+call.path+" "+string(encoded(call.fields)), ""
@@ -58,7 +58,7 @@ func (c *Channel) accept(number int, call call) (accepted acceptance, refused in
 }
 
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
-func (c *Channel) newID(call call) string {
+func (c *Service) newID(call call) string {
 	begins := call.defined.ID
 	if begins == "" {
 		begins = c.name + "-msg-"
@@ -72,7 +72,7 @@ func (c *Channel) newID(call call) string {
 }
 
 // remember keeps the fields of a default answer, for later calls about the same id, and for replays of the same call.
-func (c *Channel) remember(accepted acceptance, fields map[string]any) {
+func (c *Service) remember(accepted acceptance, fields map[string]any) {
 	if accepted.id == "" || accepted.replayed {
 		return
 	}

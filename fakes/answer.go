@@ -44,7 +44,7 @@ func encoded(value any) []byte {
 
 // answer makes the answer to a call. The script's answer changes the usual answer of system.yaml. If the script refuses
 // the call, it replaces the usual answer, which may tell of things that were not done.
-func (c *Channel) answer(call call, entry *scenario.Entry, accepted acceptance) answer {
+func (c *Service) answer(call call, entry *scenario.Entry, accepted acceptance) answer {
 	usual, scripted := &scenario.Answer{}, &scenario.Answer{}
 	if call.defined.Answer != nil {
 		usual = call.defined.Answer
@@ -95,7 +95,7 @@ func (c *Channel) answer(call call, entry *scenario.Entry, accepted acceptance) 
 
 // fieldsFor returns the fields of the default answer: those of the call, an id, and what was answered about that id
 // before. A replay gets the fields of the first answer.
-func (c *Channel) fieldsFor(call call, accepted acceptance) map[string]any {
+func (c *Service) fieldsFor(call call, accepted acceptance) map[string]any {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if accepted.replayed && accepted.answered != nil {

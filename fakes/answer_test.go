@@ -23,7 +23,7 @@ func expectTotals(t *testing.T, got, want fakes.Totals) {
 }
 
 func TestPushReplaysAKnownKey(t *testing.T) {
-	s := newTestChannel(t, "push", push, "", nil)
+	s := newTestService(t, "push", push, "", nil)
 	expectAnswer(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":false}`)
 	expectAnswer(t, s.send("k2"), 200, `{"id":"push-msg-0002","replayed":false}`)
 	expectAnswer(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":true}`)
@@ -42,7 +42,7 @@ func TestPushReplaysAKnownKey(t *testing.T) {
 }
 
 func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
-	s := newTestChannel(t, "sms", sms, "", nil)
+	s := newTestService(t, "sms", sms, "", nil)
 	expectAnswer(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
 	expectAnswer(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0001"}`)
 	expectAnswer(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0002"}`)
@@ -52,14 +52,14 @@ func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
 	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 3, Effects: 3, Queries: 2})
 }
 
-func TestAChannelCanIgnoreKeys(t *testing.T) {
-	s := newTestChannel(t, "letter", "calls: {send: {post: /send, key: {header: Idempotency-Key, replays: false}}}", "", nil)
+func TestAServiceCanIgnoreKeys(t *testing.T) {
+	s := newTestService(t, "letter", "calls: {send: {post: /send, key: {header: Idempotency-Key, replays: false}}}", "", nil)
 	s.send("k1")
 	expectAnswer(t, s.send("k1"), 200, `{"id":"letter-msg-0002"}`)
 }
 
 func TestTheDefaultAnswerRepeatsTheCallAndAddsAnID(t *testing.T) {
-	s := newTestChannel(t, "shop", `calls:
+	s := newTestService(t, "shop", `calls:
   order: {post: /orders, id: ord_, answer: {body: {state: new}}}
   pay: {post: "/orders/{id}/pay", answer: {body: {state: paid}}}
   read: {get: "/orders/{id}"}`, "", nil)
@@ -85,7 +85,7 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 	for key, status := range map[string]int{
 		"Idempotency-Key": 422, "{header: Idempotency-Key, reused: 400}": 400, "{header: Idempotency-Key, reused: 409}": 409,
 	} {
-		s := newTestChannel(t, "pay", "calls: {charge: {post: /charges, key: "+key+"}}", "", nil)
+		s := newTestService(t, "pay", "calls: {charge: {post: /charges, key: "+key+"}}", "", nil)
 		charge := func(body string) result {
 			return s.call("POST", "/charges", body, "Idempotency-Key", "k1", "Content-Type", "application/json")
 		}
@@ -98,7 +98,7 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 }
 
 func TestACallIsTheFirstThatFits(t *testing.T) {
-	s := newTestChannel(t, "api", `calls:
+	s := newTestService(t, "api", `calls:
   pay: {post: /v1/intents, with: {confirm: true, card.kind: visa}}
   intent: {post: /v1/intents}
   other: {post: ["/v1/*", "/v2/{kind}"]}`, "", nil)
@@ -119,7 +119,7 @@ func TestACallIsTheFirstThatFits(t *testing.T) {
 }
 
 func TestStatusBeforeAndAfterAcceptance(t *testing.T) {
-	s := newTestChannel(t, "push", push, `send:
+	s := newTestService(t, "push", push, `send:
   - {request: 1, accept: false, answer: {status: 503, headers: {retry-after: "7"}}}
   - {request: 2, accept: true, answer: {status: 503, headers: {retry-after: "7"}}}`, nil)
 	for range 2 {
@@ -138,7 +138,7 @@ func TestStatusBeforeAndAfterAcceptance(t *testing.T) {
 }
 
 func TestSystemYAMLCanDefineTheWholeAnswer(t *testing.T) {
-	s := newTestChannel(t, "sms", `calls:
+	s := newTestService(t, "sms", `calls:
   send:
     post: /send
     ref: ref
@@ -153,7 +153,7 @@ func TestSystemYAMLCanDefineTheWholeAnswer(t *testing.T) {
 }
 
 func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
-	s := newTestChannel(t, "push", `calls: {send: {post: /send, answer: {status: 202, headers: {X-Own: "yes"}}}}`, `send:
+	s := newTestService(t, "push", `calls: {send: {post: /send, answer: {status: 202, headers: {X-Own: "yes"}}}}`, `send:
   - {request: 1, accept: false, answer: {status: 500}}
   - {request: 2, accept: false, answer: {body: "accepted, trust me"}}
   - {request: 3, accept: false, answer: {status: 402, body: {error: {code: declined}}}}`, nil)
@@ -168,7 +168,7 @@ func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
 }
 
 func TestScriptsChooseByKeyAndRef(t *testing.T) {
-	s := newTestChannel(t, "sms", `calls: {send: {post: /send, ref: ref, key: {header: Idempotency-Key, replays: false}}}`,
+	s := newTestService(t, "sms", `calls: {send: {post: /send, ref: ref, key: {header: Idempotency-Key, replays: false}}}`,
 		`send:
   - {request: 2, key: k1, ref: r1, answer: {body: 2nd of k1 and r1}}
   - {request: 2, key: k1, answer: {body: 2nd of k1}}
@@ -191,7 +191,7 @@ func TestScriptsChooseByKeyAndRef(t *testing.T) {
 }
 
 func TestAnswersAreFilledSafely(t *testing.T) {
-	s := newTestChannel(t, "sms", sms, "", nil)
+	s := newTestService(t, "sms", sms, "", nil)
 	// The quotes in the ref must not end the JSON string. The ${count} in the ref must stay as it is.
 	s.call("POST", "/send", `{"ref":"a\"b${count}\n"}`)
 	expectAnswer(t, s.call("GET", "/messages?ref=a%22b%24%7Bcount%7D%0A", ""), 200,
@@ -199,7 +199,7 @@ func TestAnswersAreFilledSafely(t *testing.T) {
 }
 
 func TestScriptedBodies(t *testing.T) {
-	s := newTestChannel(t, "push", push, `send:
+	s := newTestService(t, "push", push, `send:
   - {request: 1, answer: {body: "<not json"}}
   - {request: 2, answer: {status: 201, body: "${id}"}}
   - {request: 3, answer: {status: 204}}
@@ -216,7 +216,7 @@ func TestScriptedBodies(t *testing.T) {
 }
 
 func TestQueriesAreScriptedByNumberAndRef(t *testing.T) {
-	s := newTestChannel(t, "sms", sms, `query:
+	s := newTestService(t, "sms", sms, `query:
   - {request: 1, answer: {status: 503}}
   - {request: 2, ref: task-1, answer: {body: '{"ref":"${ref}","count":0,"ids":[]}'}}`, nil)
 	s.sendRef("task-1")
@@ -230,7 +230,7 @@ func TestQueriesAreScriptedByNumberAndRef(t *testing.T) {
 }
 
 func TestAnAnswerHasNoDate(t *testing.T) {
-	s := newTestChannel(t, "push", push, "", nil)
+	s := newTestService(t, "push", push, "", nil)
 	want := "map[Content-Length:[39] Content-Type:[application/json]]"
 	if got := fmt.Sprint(s.send("k").header); got != want {
 		t.Errorf("headers %s, want %s", got, want)

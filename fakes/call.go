@@ -37,7 +37,7 @@ type call struct {
 	violation string                        // what is wrong with the call; empty if nothing is
 	status    int                           // of the answer to a violation
 	// incomplete is true if the connection ended in the middle of the call. That is no violation: the worker may have been
-	// killed while it was writing. The channel ignores the call, but has a record of it.
+	// killed while it was writing. The service ignores the call, but has a record of it.
 	incomplete bool
 }
 
@@ -49,7 +49,7 @@ func (c *call) reject(status int, format string, arguments ...any) {
 }
 
 // read reads a call to its end, and matches it with the calls in system.yaml.
-func (c *Channel) read(r *http.Request) call {
+func (c *Service) read(r *http.Request) call {
 	call := call{kind: StrayRecord, method: r.Method, path: r.URL.Path, grpc: IsGRPC(r)}
 	call.procedure = c.procedure(call.path)
 	if call.grpc && call.procedure != nil && call.procedure.IsStreamingClient() {
@@ -88,7 +88,7 @@ func hasEndedEarly(err error) bool {
 }
 
 // match finds the first call in system.yaml that fits, if any.
-func (c *Channel) match(call *call) {
+func (c *Service) match(call *call) {
 	for _, each := range c.endpoints {
 		parts, fits := each.fits(call)
 		if !fits {
@@ -131,7 +131,7 @@ func (e *endpoint) fits(call *call) (parts map[string]any, fits bool) {
 
 // takeUnlisted handles a call that system.yaml does not list. A GET or HEAD changes nothing, so it gets a default
 // answer. Any other call is rejected: the checks may be about this very call, and would not see it.
-func (c *Channel) takeUnlisted(call *call, r *http.Request) {
+func (c *Service) takeUnlisted(call *call, r *http.Request) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		call.kind = QueryRecord
 		if last := path.Base(call.path); call.fields["id"] == nil && last != "/" {

@@ -23,7 +23,7 @@ type connection struct {
 	started bool     // a read has begun
 	streams *streams // nil for HTTP/1.1
 	server  *Server
-	program *program // at the other end; nil for a channel
+	program *program // at the other end; nil for a service
 	// answering is true from the beginning of a call until net/http has flushed its answer.
 	answering atomic.Bool
 	ended     atomic.Bool // the worker's side has ended, or was reset
@@ -34,9 +34,9 @@ type connection struct {
 // connectionKey finds the connection in a request's context.
 type connectionKey struct{}
 
-// Serve answers the calls on a connection of the worker to the channel. It returns at once.
+// Serve answers the calls on a connection of the worker to the service. It returns at once.
 func (s *Server) Serve(raw net.Conn) {
-	if s.channel.name == scenario.MailName {
+	if s.service.name == scenario.MailName {
 		s.serveMail(raw)
 		return
 	}
@@ -173,7 +173,7 @@ func (c *connection) Write(data []byte) (int, error) {
 	refuses := bytes.HasPrefix(data, []byte("HTTP/1.")) && !c.answering.Load() && c.program == nil
 	if refuses && !c.refused.Swap(true) {
 		line, _, _ := bytes.Cut(data, []byte("\r\n"))
-		c.server.channel.noteRefusal(c.server.life, string(line), c.ended.Load())
+		c.server.service.noteRefusal(c.server.id, string(line), c.ended.Load())
 	}
 	count, err := c.Conn.Write(data)
 	if c.streams != nil {

@@ -1,5 +1,5 @@
 // Package fakes plays the services that a system's programs call: over HTTP, gRPC or SMTP, within lostreply's own
-// process. A fake is a Channel. system.yaml says what it answers, and a scenario's Script can change that for single
+// process. A fake is a Service. system.yaml says what it answers, and a scenario's Script can change that for single
 // calls.
 //
 // A call goes this way, and a scenario can stop it at the two gates:
@@ -9,11 +9,11 @@
 // The journal has the calls that arrived at the service. So a call that a fault stops at its request is not in it, even
 // if the step `fail` answers it. The journal has each outcome before the worker can see that outcome.
 //
-// All workers share a channel's journal, counts and idempotency keys. Each life of a worker has its own Server, so that
-// the journal can say who made a call.
+// All workers share a service's journal, counts and idempotency keys. Each incarnation of a worker has its own Server,
+// so that the journal can say who made a call.
 //
-// If the worker hangs up, its held request still counts: it is accepted when the hold ends, and the reply goes nowhere.
-// The request is dropped only if a fault stops it, or if the worker is killed.
+// If the worker hangs up, its held request still counts: it is accepted when the breakpoint ends, and the reply goes
+// nowhere. The request is dropped only if a fault stops it, or if the worker is killed.
 //
 // Calls to other programs of the system pass the same two gates. These programs answer themselves, and no journal has
 // their calls.

@@ -8,15 +8,15 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// exchange is one call to a channel, and its answer.
+// exchange is one call to a service, and its answer.
 type exchange struct {
 	passage
 	call  call
 	entry *scenario.Entry // of the script; nil if the script has none for this call
 }
 
-// serve handles one request: a call, or a look at the channel's log.
-func (c *Channel) serve(p passage, r *http.Request) ending {
+// serve handles one request: a call, or a look at the service's log.
+func (c *Service) serve(p passage, r *http.Request) ending {
 	if c.log != "" && r.Method == http.MethodGet && r.URL.Path == c.log {
 		c.writeLog(p.writer)
 		return keep
@@ -28,16 +28,16 @@ func (c *Channel) serve(p passage, r *http.Request) ending {
 // run handles one call, from its request to its answer. The package comment explains the order. An incomplete call is
 // only recorded: it has no event.
 func (x *exchange) run() ending {
-	channel, e := x.server.channel, x.event()
+	service, e := x.server.service, x.event()
 	if !x.call.incomplete && !x.askGate(&e) {
 		return x.after
 	}
-	x.number, x.entry = channel.record(x.server.life, x.call)
+	x.number, x.entry = service.record(x.server.id, x.call)
 	if x.call.incomplete {
 		return hangUp
 	}
 	answer := x.process()
-	channel.note(x.number, func(record *Record) { record.Answer = string(answer.body) })
+	service.note(x.number, func(record *Record) { record.Answer = string(answer.body) })
 	x.decision.Applied()
 	e.Phase, e.Raw = fault.Response, answer.raw()
 	if !x.askGate(&e) {
@@ -54,7 +54,7 @@ func (x *exchange) event() fault.Event {
 		e.Effect = fault.Reads
 	}
 	if x.call.name != "" {
-		e.Names = []string{scenario.CallName(x.server.channel.name, x.call.name)}
+		e.Names = []string{scenario.CallName(x.server.service.name, x.call.name)}
 	}
 	var details []string
 	if x.call.key != "" {
@@ -67,25 +67,25 @@ func (x *exchange) event() fault.Event {
 	return e
 }
 
-// process does the channel's work between the two gates: it accepts the call, or does not, and makes the answer.
+// process does the service's work between the two gates: it accepts the call, or does not, and makes the answer.
 func (x *exchange) process() answer {
 	if x.call.violation != "" {
 		return refusal(x.call.status, x.call.violation)
 	}
-	channel := x.server.channel
+	service := x.server.service
 	var accepted acceptance
 	if x.call.kind == RequestRecord && (x.entry == nil || x.entry.Accept == nil || *x.entry.Accept) {
 		var refused int
-		if accepted, refused = channel.accept(x.number, x.call); refused != 0 {
+		if accepted, refused = service.accept(x.number, x.call); refused != 0 {
 			return refusal(refused, "the key "+x.call.key+" was used before, for another request")
 		}
 	}
-	answer := channel.answer(x.call, x.entry, accepted)
+	answer := service.answer(x.call, x.entry, accepted)
 	if answer.silence != "" || !x.call.grpc && !scenario.Status(answer.status).OfGRPC() {
 		return answer
 	}
 	if err := answer.pack(&x.call); err != nil {
-		channel.note(x.number, func(record *Record) { record.Violation = err.Error() })
+		service.note(x.number, func(record *Record) { record.Violation = err.Error() })
 		return refusal(http.StatusInternalServerError, err.Error())
 	}
 	return answer

@@ -1,4 +1,4 @@
 package fakes
 
 // Totals counts the whole journal.
-func (c *Channel) Totals() Totals { return totalsOf(c.Journal()) }
+func (c *Service) Totals() Totals { return totalsOf(c.Journal()) }

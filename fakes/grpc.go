@@ -32,7 +32,7 @@ func IsGRPC(r *http.Request) bool {
 }
 
 // procedure returns the gRPC method at a path, or nil if no .proto file has it.
-func (c *Channel) procedure(path string) protoreflect.MethodDescriptor {
+func (c *Service) procedure(path string) protoreflect.MethodDescriptor {
 	for _, procedure := range c.procedures {
 		if scenario.MethodPath(procedure) == path {
 			return procedure

@@ -24,7 +24,7 @@ import (
 func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 	t.Parallel()
 	held := newHoldAt("payments.charge", fault.Request)
-	s := newTestChannel(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}", "", held)
+	s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}", "", held)
 	address, clear := strings.TrimPrefix(s.url, "http://"), grpc.WithTransportCredentials(insecure.NewCredentials())
 	conn, err := grpc.NewClient(address, clear)
 	if err != nil {
@@ -36,7 +36,7 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 	ctx, stop := context.WithCancel(context.Background())
 	first := make(chan codes.Code)
 	go func() { first <- charge(ctx) }()
-	s.awaitReached(held.hold)
+	s.awaitReached(held.breakpoint)
 	if code := charge(context.Background()); code != codes.OK {
 		t.Errorf("a call beside a held call: %v", code)
 	}
@@ -44,8 +44,8 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 	if code := <-first; code != codes.Canceled {
 		t.Errorf("a canceled call: %v", code)
 	}
-	s.resolve(held.hold, fault.Target.Forward)
-	s.awaitDone(held.hold)
+	s.resolve(held.breakpoint, fault.Target.Forward)
+	s.awaitDone(held.breakpoint)
 	if err := conn.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +58,7 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 // Clients in JavaScript decode only what must be encoded: a question mark would stay %3F.
 func TestTheMessageOfARefusedGRPCCallIsReadByEachClient(t *testing.T) {
 	t.Parallel()
-	s := newTestChannel(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}",
+	s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}",
 		`charge: [{accept: false, answer: {status: UNAVAILABLE, body: "100% büsy, sorry?"}}]`, nil)
 	own := &http.Transport{Protocols: new(http.Protocols)}
 	own.Protocols.SetUnencryptedHTTP2(true)
@@ -88,7 +88,7 @@ func TestSettleWaitsForGRPCCallsSentJustBeforeTheEnd(t *testing.T) {
 	_ = frames.WriteHeaders(http2.HeadersFrameParam{StreamID: 1, BlockFragment: head.Bytes(), EndHeaders: true})
 	_ = frames.WriteData(1, true, make([]byte, 5)) // an empty message
 
-	s := newTestChannel(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}", "", nil)
+	s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}", "", nil)
 	for i := range 500 {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
 		if err != nil {

@@ -22,7 +22,7 @@ import (
 // patience bounds every wait in these tests. Only a test that fails waits so long.
 const patience = 20 * time.Second
 
-// The channels of these tests, as in system.yaml. Push has idempotency keys. Sms has no keys, but a program can query
+// The services of these tests, as in system.yaml. Push has idempotency keys. Sms has no keys, but a program can query
 // what was sent.
 const (
 	push = `calls:
@@ -34,32 +34,32 @@ const (
 
 // holdAt is a policy that stops the first event with a name and a phase.
 type holdAt struct {
-	name  string
-	phase fault.Phase
-	hold  *fault.Hold
-	done  bool
+	name       string
+	phase      fault.Phase
+	breakpoint *fault.Breakpoint
+	done       bool
 }
 
 func newHoldAt(name string, phase fault.Phase) *holdAt {
-	return &holdAt{name: name, phase: phase, hold: fault.NewHold()}
+	return &holdAt{name: name, phase: phase, breakpoint: fault.NewBreakpoint()}
 }
 
-func (h *holdAt) Decide(e fault.Event) *fault.Hold {
+func (h *holdAt) Decide(e fault.Event) *fault.Breakpoint {
 	if h.done || !e.Has(h.name) || e.Phase != h.phase {
 		return nil
 	}
 	h.done = true
-	return h.hold
+	return h.breakpoint
 }
 
 // holdNothing is a policy that stops no event.
 type holdNothing struct{}
 
-func (holdNothing) Decide(fault.Event) *fault.Hold { return nil }
+func (holdNothing) Decide(fault.Event) *fault.Breakpoint { return nil }
 
-// testChannel is a channel, with a server for the first life of worker a.
-type testChannel struct {
-	*fakes.Channel
+// testService is a service, with a server for the first incarnation of worker a.
+type testService struct {
+	*fakes.Service
 	t      *testing.T
 	gate   *fault.Gate
 	url    string // of server
@@ -67,8 +67,8 @@ type testChannel struct {
 	open   network.Shared
 }
 
-// connect makes a server for a life of a worker, and listens for it.
-func (s *testChannel) connect(worker string, incarnation int) (url string, server *fakes.Server) {
+// connect makes a server for an incarnation of a worker, and listens for it.
+func (s *testService) connect(worker string, incarnation int) (url string, server *fakes.Server) {
 	s.t.Helper()
 	server, err := s.NewServer(worker, incarnation)
 	if err != nil {
@@ -82,27 +82,27 @@ func (s *testChannel) connect(worker string, incarnation int) (url string, serve
 }
 
 // trySettle waits until all calls that were sent before have ended.
-func (s *testChannel) trySettle(ctx context.Context) error {
+func (s *testService) trySettle(ctx context.Context) error {
 	return errors.Join(s.open.CatchUp(), s.server.Settle(ctx))
 }
 
-// newTestChannel makes a channel from YAML: its definition in system.yaml, and a scenario's script. A nil policy holds
+// newTestService makes a service from YAML: its definition in system.yaml, and a scenario's script. A nil policy holds
 // nothing.
-func newTestChannel(t *testing.T, name, defined, script string, policy fault.Policy) *testChannel {
+func newTestService(t *testing.T, name, defined, script string, policy fault.Policy) *testService {
 	t.Helper()
 	if policy == nil {
 		policy = holdNothing{}
 	}
-	var channel scenario.Channel
+	var service scenario.Service
 	var entries yaml.Map[[]scenario.Entry]
-	problems := yaml.Load("system.yaml", []byte(defined), &channel)
-	problems = append(problems, scenario.CheckChannel(channel)...)
+	problems := yaml.Load("system.yaml", []byte(defined), &service)
+	problems = append(problems, scenario.CheckService(service)...)
 	if script != "" {
 		problems = append(problems, yaml.Load("scenario.yaml", []byte(script), &entries)...)
 	}
 	scripts := fakes.Script{}
 	for _, entry := range entries.Entries {
-		call, _ := channel.Calls.Get(entry.Name)
+		call, _ := service.Calls.Get(entry.Name)
 		problems = append(problems, scenario.CheckScript(call, entry.Value)...)
 		scripts[entry.Name] = entry.Value
 	}
@@ -110,8 +110,8 @@ func newTestChannel(t *testing.T, name, defined, script string, policy fault.Pol
 		t.Fatal(problems)
 	}
 	g := fault.New(policy)
-	s := &testChannel{Channel: fakes.New(name, channel, scripts, g), t: t, gate: g}
-	t.Cleanup(s.Channel.Close)
+	s := &testService{Service: fakes.New(name, service, scripts, g), t: t, gate: g}
+	t.Cleanup(s.Service.Close)
 	t.Cleanup(s.open.Close)
 	s.url, s.server = s.connect("a", 1)
 	return s
@@ -155,7 +155,7 @@ func newRequest(t *testing.T, method, url, body string, headers ...string) *http
 }
 
 // call makes one call, and waits for its answer.
-func (s *testChannel) call(method, path, body string, headers ...string) result {
+func (s *testService) call(method, path, body string, headers ...string) result {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
 	defer cancel()
@@ -163,17 +163,17 @@ func (s *testChannel) call(method, path, body string, headers ...string) result 
 }
 
 // send makes a request to push. sendRef and query are for sms.
-func (s *testChannel) send(key string) result {
+func (s *testService) send(key string) result {
 	s.t.Helper()
 	return s.call("POST", "/send", `{}`, "Idempotency-Key", key)
 }
 
-func (s *testChannel) sendRef(ref string) result {
+func (s *testService) sendRef(ref string) result {
 	s.t.Helper()
 	return s.call("POST", "/send", `{"ref":"`+ref+`"}`)
 }
 
-func (s *testChannel) query(ref string) result {
+func (s *testService) query(ref string) result {
 	s.t.Helper()
 	return s.call("GET", "/messages?ref="+ref, "")
 }
@@ -185,7 +185,7 @@ type openCall struct {
 	quit context.CancelFunc
 }
 
-func (s *testChannel) begin(method, path, body string, headers ...string) *openCall {
+func (s *testService) begin(method, path, body string, headers ...string) *openCall {
 	s.t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	request := newRequest(s.t, method, s.url+path, body, headers...)
@@ -217,41 +217,41 @@ func (p *openCall) hangUp() {
 	}
 }
 
-func (s *testChannel) awaitReached(hold *fault.Hold) {
+func (s *testService) awaitReached(breakpoint *fault.Breakpoint) {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
 	defer cancel()
 	select {
-	case <-hold.Reached():
+	case <-breakpoint.Reached():
 	case <-ctx.Done():
-		s.t.Fatal("the hold was not reached")
+		s.t.Fatal("the breakpoint was not reached")
 	}
 }
 
-func (s *testChannel) resolve(hold *fault.Hold, does func(fault.Target)) {
+func (s *testService) resolve(breakpoint *fault.Breakpoint, does func(fault.Target)) {
 	s.t.Helper()
-	if err := s.gate.Resolve(hold, fault.Fault{Name: "test", Do: does}); err != nil {
+	if err := s.gate.Resolve(breakpoint, fault.Fault{Name: "test", Do: does}); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
 // awaitDone waits until the fault has taken effect.
-func (s *testChannel) awaitDone(hold *fault.Hold) {
+func (s *testService) awaitDone(breakpoint *fault.Breakpoint) {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
 	defer cancel()
 	select {
-	case <-hold.Done():
+	case <-breakpoint.Done():
 	case <-ctx.Done():
 		s.t.Fatal("the fault did not take effect")
 	}
-	if err := hold.Failure(); err != nil {
+	if err := breakpoint.Failure(); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
 // await waits until the journal has a wanted record.
-func (s *testChannel) await(what string, wanted func(fakes.Record) bool) fakes.Record {
+func (s *testService) await(what string, wanted func(fakes.Record) bool) fakes.Record {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
 	defer cancel()
@@ -269,13 +269,13 @@ func (s *testChannel) await(what string, wanted func(fakes.Record) bool) fakes.R
 	}
 }
 
-func (s *testChannel) awaitOutcome(outcome string) fakes.Record {
+func (s *testService) awaitOutcome(outcome string) fakes.Record {
 	s.t.Helper()
 	return s.await(outcome, func(r fakes.Record) bool { return r.Outcome == outcome })
 }
 
 // settle waits until no call is open. So it also proves that every handler ends.
-func (s *testChannel) settle() {
+func (s *testService) settle() {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
 	defer cancel()
@@ -285,7 +285,7 @@ func (s *testChannel) settle() {
 }
 
 // onlyRecord returns the journal's record, and fails if there are more or none.
-func (s *testChannel) onlyRecord() fakes.Record {
+func (s *testService) onlyRecord() fakes.Record {
 	s.t.Helper()
 	journal := s.Journal()
 	if len(journal) != 1 {
@@ -296,7 +296,7 @@ func (s *testChannel) onlyRecord() fakes.Record {
 
 // expectStoppedAt checks the journal after the only call was stopped at a phase. At its request, it must have no
 // record. At its response, it must be accepted, and have the outcome.
-func (s *testChannel) expectStoppedAt(phase fault.Phase, outcome string) {
+func (s *testService) expectStoppedAt(phase fault.Phase, outcome string) {
 	s.t.Helper()
 	if phase == fault.Request {
 		if journal := s.Journal(); len(journal) > 0 {

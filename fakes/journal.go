@@ -12,7 +12,7 @@ import (
 )
 
 // Journal returns a copy of the records of all calls so far, in the order of arrival.
-func (c *Channel) Journal() []Record {
+func (c *Service) Journal() []Record {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	records := slices.Clone(c.journal)
@@ -25,7 +25,7 @@ func (c *Channel) Journal() []Record {
 }
 
 // Table returns the journal as a table for checks. It has the calls with a name, or all calls if the name is empty.
-func (c *Channel) Table(call string) check.Table {
+func (c *Service) Table(call string) check.Table {
 	records := c.Journal()
 	if call != "" {
 		records = slices.DeleteFunc(records, func(r Record) bool { return r.Call != call })
@@ -34,7 +34,7 @@ func (c *Channel) Table(call string) check.Table {
 }
 
 // Unused returns the entries of the script that were for none of the calls so far.
-func (c *Channel) Unused() []scenario.Entry {
+func (c *Service) Unused() []scenario.Entry {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	var unused []scenario.Entry
@@ -50,7 +50,7 @@ func (c *Channel) Unused() []scenario.Entry {
 
 // record writes a call into the journal. It returns the number of the new record, and the entry of the script that is
 // for the call, or nil. One lock covers both, so that the journal and the script count calls in the same order.
-func (c *Channel) record(by life, call call) (int, *scenario.Entry) {
+func (c *Service) record(by workerID, call call) (int, *scenario.Entry) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.kinds[call.kind]++
@@ -78,7 +78,7 @@ func (c *Channel) record(by life, call call) (int, *scenario.Entry) {
 
 // noteRefusal records that net/http could not read what the worker sent, and is about to answer with the given status
 // line. If the connection ended in the middle of the headers, the worker may have been killed, so that is no violation.
-func (c *Channel) noteRefusal(by life, line string, incomplete bool) {
+func (c *Service) noteRefusal(by workerID, line string, incomplete bool) {
 	if incomplete {
 		c.record(by, call{kind: StrayRecord, incomplete: true})
 		return
@@ -93,7 +93,7 @@ func (c *Channel) noteRefusal(by life, line string, incomplete bool) {
 }
 
 // note changes a record of the journal.
-func (c *Channel) note(number int, change func(*Record)) {
+func (c *Service) note(number int, change func(*Record)) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	change(&c.journal[number-1])

@@ -5,9 +5,9 @@ import (
 	"net/http"
 )
 
-// writeLog answers with the journal so far, for programs that read it: {"channel": NAME, "records": [{COLUMN: VALUE,
+// writeLog answers with the journal so far, for programs that read it: {"service": NAME, "records": [{COLUMN: VALUE,
 // …}, …]}. The columns are those of JournalColumns. The records are in the order of arrival.
-func (c *Channel) writeLog(w http.ResponseWriter) {
+func (c *Service) writeLog(w http.ResponseWriter) {
 	table := c.Table("")
 	records := make([]map[string]any, len(table.Rows))
 	for i, row := range table.Rows {
@@ -16,7 +16,7 @@ func (c *Channel) writeLog(w http.ResponseWriter) {
 			records[i][column] = row[j]
 		}
 	}
-	content, err := json.Marshal(map[string]any{"channel": c.name, "records": records})
+	content, err := json.Marshal(map[string]any{"service": c.name, "records": records})
 	if err != nil {
 		panic(err) // texts, numbers and booleans always encode
 	}

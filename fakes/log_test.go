@@ -11,7 +11,7 @@ import (
 
 // logged is the part of the log that the tests check.
 type logged struct {
-	Channel string
+	Service string
 	Records []struct {
 		Key, Outcome string
 		Answer       *string
@@ -19,7 +19,7 @@ type logged struct {
 	}
 }
 
-func readLog(t *testing.T, s *testChannel) logged {
+func readLog(t *testing.T, s *testService) logged {
 	t.Helper()
 	got := s.call("GET", "/log", "")
 	if got.err != nil || got.status != http.StatusOK {
@@ -33,10 +33,10 @@ func readLog(t *testing.T, s *testChannel) logged {
 }
 
 func TestTheLogHasTheJournalButNotItsOwnReaders(t *testing.T) {
-	s := newTestChannel(t, "push", push+"\nlog: /log", `send:
+	s := newTestService(t, "push", push+"\nlog: /log", `send:
   - {request: 2, accept: false, answer: {status: 422, body: "no"}}
   - {request: 3, answer: reset}`, nil)
-	if log := readLog(t, s); log.Channel != "push" || log.Records == nil || len(log.Records) != 0 {
+	if log := readLog(t, s); log.Service != "push" || log.Records == nil || len(log.Records) != 0 {
 		t.Errorf("log before any call: %+v", log)
 	}
 	s.send("k1")
@@ -61,14 +61,14 @@ func TestTheLogHasTheJournalButNotItsOwnReaders(t *testing.T) {
 }
 
 func TestALostAnswerIsInTheJournal(t *testing.T) {
-	hold := newHoldAt("push.send", fault.Response)
-	s := newTestChannel(t, "push", push, "", hold)
+	breakpoint := newHoldAt("push.send", fault.Response)
+	s := newTestService(t, "push", push, "", breakpoint)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k1")
-	s.awaitReached(hold.hold)
+	s.awaitReached(breakpoint.breakpoint)
 	if got := s.Journal()[0].Answer; got != `{"id":"push-msg-0001","replayed":false}` {
 		t.Errorf("answer while held: %q", got)
 	}
-	s.resolve(hold.hold, fault.Target.Close)
+	s.resolve(breakpoint.breakpoint, fault.Target.Close)
 	if got := call.result(); got.err == nil {
 		t.Errorf("the caller got %+v", got)
 	}
@@ -79,7 +79,7 @@ func TestALostAnswerIsInTheJournal(t *testing.T) {
 }
 
 func TestWithoutALogItsPathIsACall(t *testing.T) {
-	s := newTestChannel(t, "push", push, "", nil)
+	s := newTestService(t, "push", push, "", nil)
 	if got := s.call("GET", "/log", ""); got.body != `{"id":"log"}` {
 		t.Errorf("GET /log without a log: %+v", got)
 	}

@@ -17,7 +17,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// mailSession is a connection on which a worker sends mail. Each SMTP command is a call of the channel.
+// mailSession is a connection on which a worker sends mail. Each SMTP command is a call of the service.
 type mailSession struct {
 	*connection
 	mail *mailConnection
@@ -67,7 +67,7 @@ func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 func (s *mailSession) Data(from io.Reader) error {
 	text, err := io.ReadAll(from)
 	if err != nil {
-		s.server.channel.record(s.server.life, call{kind: StrayRecord, method: "DATA", incomplete: true})
+		s.server.service.record(s.server.id, call{kind: StrayRecord, method: "DATA", incomplete: true})
 		return err
 	}
 	fields := readMail(text)
@@ -92,7 +92,7 @@ func (s *mailSession) Auth(string) (sasl.Server, error) {
 // handleCommand handles one command like an HTTP call, from its request to its answer. The call's ref is the address in
 // the command. Only DATA has fields. The error is what the SMTP server then answers.
 func (s *mailSession) handleCommand(command, ref string, fields map[string]any) error {
-	// The channel's definition lists the commands as paths: see services/smtp.yaml.
+	// The service's definition lists the commands as paths: see services/smtp.yaml.
 	call := call{kind: StrayRecord, method: http.MethodGet, path: "/" + command, ref: ref, fields: fields}
 	if fields != nil {
 		call.method = http.MethodPost
@@ -100,7 +100,7 @@ func (s *mailSession) handleCommand(command, ref string, fields map[string]any) 
 	} else {
 		call.fields = map[string]any{}
 	}
-	s.server.channel.match(&call)
+	s.server.service.match(&call)
 	call.method, call.path = command, ref // as the journal shows them
 	writer := &statusWriter{to: s.mail, statuses: make(chan int)}
 	x := &exchange{call: call, passage: passage{

@@ -13,14 +13,14 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// newMailChannel makes a channel that speaks SMTP.
-func newMailChannel(t *testing.T, script string, policy fault.Policy) *testChannel {
+// newMailService makes a service that speaks SMTP.
+func newMailService(t *testing.T, script string, policy fault.Policy) *testService {
 	t.Helper()
 	defined, err := os.ReadFile("../harness/scenario/services/smtp.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newTestChannel(t, scenario.MailName, string(defined), script, policy)
+	return newTestService(t, scenario.MailName, string(defined), script, policy)
 }
 
 const receipt = "Subject: =?utf-8?q?Receipt_f=C3=BCr_7?=\r\nContent-Type: multipart/alternative; boundary=x\r\n\r\n" +
@@ -28,7 +28,7 @@ const receipt = "Subject: =?utf-8?q?Receipt_f=C3=BCr_7?=\r\nContent-Type: multip
 	"You paid 49=\r\n EUR.\r\n--x\r\nContent-Type: text/html\r\n\r\n<p>49\r\n--x--\r\n"
 
 // mail sends a receipt. It returns "sent" or the error.
-func (s *testChannel) mail(to ...string) string {
+func (s *testService) mail(to ...string) string {
 	err := smtp.SendMail(strings.TrimPrefix(s.url, "http://"), smtp.PlainAuth("", "shop", "secret", "127.0.0.1"),
 		"shop@example.com", to, []byte(receipt))
 	if err != nil {
@@ -38,7 +38,7 @@ func (s *testChannel) mail(to ...string) string {
 }
 
 func TestTheJournalHasEachMailAndItsReceivers(t *testing.T) {
-	s := newMailChannel(t, "", nil)
+	s := newMailService(t, "", nil)
 	if got := s.mail("ann@example.com", "bob@example.com"); got != "sent" {
 		t.Fatal(got)
 	}
@@ -66,7 +66,7 @@ func TestAnyCommandOfAMailCanBeRefused(t *testing.T) {
 		"to: [{request: 1, answer: reset}]":                               "EOF",
 		"to: [{ref: eve@example.com, request: 1, answer: {status: 550}}]": "sent",
 	} {
-		if got := newMailChannel(t, script, nil).mail("ann@example.com"); !strings.HasPrefix(got, want) &&
+		if got := newMailService(t, script, nil).mail("ann@example.com"); !strings.HasPrefix(got, want) &&
 			!(want == "EOF" && strings.Contains(got, "reset")) {
 			t.Errorf("with %s: %s, want %s", script, got, want)
 		}
@@ -75,12 +75,12 @@ func TestAnyCommandOfAMailCanBeRefused(t *testing.T) {
 
 func TestTheReplyToAMailCanBeLost(t *testing.T) {
 	policy := newHoldAt("smtp.send", fault.Response)
-	s := newMailChannel(t, "", policy)
+	s := newMailService(t, "", policy)
 	sent := make(chan string, 1)
 	go func() { sent <- s.mail("ann@example.com") }()
-	s.awaitReached(policy.hold)
-	s.resolve(policy.hold, fault.Target.Close)
-	s.awaitDone(policy.hold)
+	s.awaitReached(policy.breakpoint)
+	s.resolve(policy.breakpoint, fault.Target.Close)
+	s.awaitDone(policy.breakpoint)
 	if got := <-sent; got != "EOF" {
 		t.Errorf("the worker got %s", got)
 	}
@@ -90,7 +90,7 @@ func TestTheReplyToAMailCanBeLost(t *testing.T) {
 }
 
 func TestAMailConnectionEndsWhenItsWorkerHangsUp(t *testing.T) {
-	s := newMailChannel(t, "from: [{answer: hang}]", nil)
+	s := newMailService(t, "from: [{answer: hang}]", nil)
 	client, err := smtp.Dial(strings.TrimPrefix(s.url, "http://"))
 	if err != nil {
 		t.Fatal(err)

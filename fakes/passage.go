@@ -44,7 +44,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if conn.program != nil {
 		after = conn.program.serve(p, r)
 	} else {
-		after = s.channel.serve(p, r)
+		after = s.service.serve(p, r)
 	}
 	if after != keep {
 		panic(http.ErrAbortHandler) // so net/http closes the connection, and logs nothing
@@ -54,7 +54,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // requestEvent returns the event of a call at its request.
 func (p *passage) requestEvent(kind fault.Kind, method, path string) fault.Event {
 	return fault.Event{
-		Worker: p.server.life.worker, Incarnation: p.server.life.incarnation,
+		Worker: p.server.id.worker, Incarnation: p.server.id.incarnation,
 		Kind: kind, Phase: fault.Request, Label: strings.TrimSpace(method + " " + path),
 	}
 }
@@ -72,7 +72,7 @@ func (p *passage) askGate(e *fault.Event) (goesOn bool) {
 // noteOutcome writes an outcome into the call's record, if it has one. Call it before the worker can see the outcome.
 func (p *passage) noteOutcome(outcome string, status int) {
 	if p.number > 0 {
-		p.server.channel.note(p.number, func(record *Record) { record.Outcome, record.Status = outcome, status })
+		p.server.service.note(p.number, func(record *Record) { record.Outcome, record.Status = outcome, status })
 	}
 }
 

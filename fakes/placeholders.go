@@ -17,7 +17,7 @@ type placeholders struct {
 }
 
 // placeholdersFor returns the values for the answer to a call.
-func (c *Channel) placeholdersFor(call call, accepted acceptance) placeholders {
+func (c *Service) placeholdersFor(call call, accepted acceptance) placeholders {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	ids := append([]string{}, c.idsByRef[call.ref]...)

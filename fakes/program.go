@@ -15,10 +15,10 @@ import (
 	"lostreply/harness/fault"
 )
 
-// NewProgramServer makes the server for the calls of one life of a worker to the other programs of its system. It
-// passes each call on to the program, past the gate. It must be closed.
+// NewProgramServer makes the server for the calls of one incarnation of a worker to the other programs of its system.
+// It passes each call on to the program, past the gate. It must be closed.
 func NewProgramServer(worker string, incarnation int, gate *fault.Gate) *Server {
-	return newServer("other programs", nil, gate, life{worker, incarnation})
+	return newServer("other programs", nil, gate, workerID{worker, incarnation})
 }
 
 // Begins reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. Peek returns

@@ -16,7 +16,7 @@ const (
 	StrayRecord   RecordKind = "stray"
 )
 
-// The outcomes of calls: what the channel did. It can't know what the worker got. Each outcome is recorded before it
+// The outcomes of calls: what the service did. It can't know what the worker got. Each outcome is recorded before it
 // happens.
 const (
 	OutcomePending    = "pending"     // the call arrived, and has no answer yet
@@ -31,7 +31,7 @@ const (
 	OutcomeIncomplete = "incomplete"  // the connection ended in the middle of the call
 )
 
-// Record is one call in a channel's journal.
+// Record is one call in a service's journal.
 type Record struct {
 	Number int // among all records, in the order of arrival, from 1
 	Kind   RecordKind
@@ -39,7 +39,7 @@ type Record struct {
 	Call   string // the call's name in system.yaml; empty if it is not listed there
 
 	Worker      string
-	Incarnation int // the number of the worker's life, from 1
+	Incarnation int // the number of the worker's incarnation, from 1
 
 	Method string         // of HTTP, or the command of SMTP
 	Path   string         // of HTTP, or the address in the command of SMTP
@@ -48,7 +48,7 @@ type Record struct {
 	Body   string         // as it was sent, up to MaxBodyBytes
 	Fields map[string]any // from the URL and the body
 
-	// Accepted is true if the channel did what the call asked for. Replayed is true if it had done so before, for a call
+	// Accepted is true if the service did what the call asked for. Replayed is true if it had done so before, for a call
 	// with the same key, and did nothing new.
 	Accepted bool
 	Replayed bool
@@ -56,7 +56,7 @@ type Record struct {
 	ID string
 
 	Status int // of the answer, by HTTP or gRPC; 0 for no answer
-	// Answer is the body that the channel answered. It is there even if a fault or the script kept it from the worker. It
+	// Answer is the body that the service answered. It is there even if a fault or the script kept it from the worker. It
 	// is empty if nothing was answered.
 	Answer  string
 	Outcome string // one of the outcomes above

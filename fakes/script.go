@@ -27,7 +27,7 @@ func (c call) selections() []selection {
 
 // findEntry counts a call, and returns the first entry of the script that fits, with its number from 1. It returns nil
 // if none fits. The caller holds the mutex.
-func (c *Channel) findEntry(call call) (entry *scenario.Entry, number int) {
+func (c *Service) findEntry(call call) (entry *scenario.Entry, number int) {
 	for _, selection := range call.selections() {
 		c.counts[selection]++
 	}

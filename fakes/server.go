@@ -15,21 +15,21 @@ import (
 // maxHeaderBytes bounds a request line and its headers; net/http refuses more with 431.
 const maxHeaderBytes = 64 << 10
 
-// life is one life of a worker: a worker that is started again has another.
-type life struct {
+// workerID names one incarnation of a worker: a worker that is started again has another.
+type workerID struct {
 	worker      string
 	incarnation int
 }
 
-func (l life) String() string { return fmt.Sprintf("%s.%d", l.worker, l.incarnation) }
+func (id workerID) String() string { return fmt.Sprintf("%s.%d", id.worker, id.incarnation) }
 
-// Server answers the calls of one life of a worker to a channel, or to the other programs of its system. It listens
-// nowhere: the caller passes it the worker's connections by Serve or ServeProgram.
+// Server answers the calls of one incarnation of a worker to a service, or to the other programs of its system. It
+// listens nowhere: the caller passes it the worker's connections by Serve or ServeProgram.
 type Server struct {
-	channel  *Channel // nil for the other programs
-	serves   string   // the channel or the programs, for messages
+	service  *Service // nil for the other programs
+	serves   string   // the service or the programs, for messages
 	gate     *fault.Gate
-	life     life
+	id       workerID
 	http     *http.Server
 	incoming chan *connection // for net/http, which takes them by Accept
 	stopped  chan struct{}    // closed when net/http takes no further connections
@@ -45,26 +45,26 @@ type Server struct {
 	changed chan struct{}
 }
 
-// NewServer makes the channel's server for one life of a worker. It must be closed. It fails if that life has one
-// already, or with ErrClosed if the channel is closed.
-func (c *Channel) NewServer(worker string, incarnation int) (*Server, error) {
-	own := life{worker, incarnation}
+// NewServer makes the service's server for one incarnation of a worker. It must be closed. It fails if that incarnation
+// has one already, or with ErrClosed if the service is closed.
+func (c *Service) NewServer(worker string, incarnation int) (*Server, error) {
+	own := workerID{worker, incarnation}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.closed {
-		return nil, fmt.Errorf("channel %s: connect %s: %w", c.name, own, ErrClosed)
+		return nil, fmt.Errorf("service %s: connect %s: %w", c.name, own, ErrClosed)
 	}
 	if c.servers[own] != nil {
-		return nil, fmt.Errorf("channel %s: %s is connected already", c.name, own)
+		return nil, fmt.Errorf("service %s: %s is connected already", c.name, own)
 	}
-	c.servers[own] = newServer("channel "+c.name, c, c.gate, own)
+	c.servers[own] = newServer("service "+c.name, c, c.gate, own)
 	return c.servers[own], nil
 }
 
-func newServer(serves string, channel *Channel, gate *fault.Gate, own life) *Server {
+func newServer(serves string, service *Service, gate *fault.Gate, own workerID) *Server {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	s := &Server{
-		serves: serves, channel: channel, gate: gate, life: own, ctx: ctx, cancel: cancel,
+		serves: serves, service: service, gate: gate, id: own, ctx: ctx, cancel: cancel,
 		incoming: make(chan *connection), stopped: make(chan struct{}),
 		open: map[*connection]bool{}, last: map[string]*connection{}, changed: make(chan struct{}),
 	}
@@ -101,7 +101,7 @@ func (s *Server) Close() {
 		open = append(open, conn)
 	}
 	s.mutex.Unlock()
-	s.cancel(fmt.Errorf("calls of %s: %w", s.life, ErrClosed))
+	s.cancel(fmt.Errorf("calls of %s: %w", s.id, ErrClosed))
 	_ = s.http.Close()
 	// net/http does not close a connection that it accepts at this moment.
 	for _, conn := range open {
@@ -116,7 +116,7 @@ func (s *Server) Close() {
 // be missing there. Held calls must be released first, or Settle waits until ctx ends and returns an error.
 func (s *Server) Settle(ctx context.Context) error {
 	if err := s.waitUntilEmpty(ctx); err != nil {
-		return fmt.Errorf("%s: settle the calls of %s: %w", s.serves, s.life, err)
+		return fmt.Errorf("%s: settle the calls of %s: %w", s.serves, s.id, err)
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 
 func TestFiftyCallersAtOnce(t *testing.T) {
 	const callers, calls = 50, 4
-	s := newTestChannel(t, "push", push, "", nil)
+	s := newTestService(t, "push", push, "", nil)
 	urls := make([]string, callers)
 	for i := range urls {
 		urls[i], _ = s.connect(fmt.Sprintf("w%02d", i), 1)
@@ -62,7 +62,7 @@ func TestFiftyCallersAtOnce(t *testing.T) {
 
 func TestEachCallOnAConnectionHasItsOwnAnswer(t *testing.T) {
 	script := "send: [{request: 2, answer: reset}]"
-	s := newTestChannel(t, "push", push, script, nil)
+	s := newTestService(t, "push", push, script, nil)
 	transport := &http.Transport{MaxConnsPerHost: 1}
 	client := &http.Client{Transport: transport}
 	defer client.CloseIdleConnections()
@@ -81,7 +81,7 @@ func TestEachCallOnAConnectionHasItsOwnAnswer(t *testing.T) {
 }
 
 func TestASlowCallerDoesNotDelayOthers(t *testing.T) {
-	s := newTestChannel(t, "push", push, "", nil)
+	s := newTestService(t, "push", push, "", nil)
 	slow, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +99,7 @@ func TestASlowCallerDoesNotDelayOthers(t *testing.T) {
 }
 
 func TestSettleWaitsForCallsSentJustBeforeTheEnd(t *testing.T) {
-	s := newTestChannel(t, "push", push, "", nil)
+	s := newTestService(t, "push", push, "", nil)
 	const calls = 200
 	for i := range calls {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
@@ -123,24 +123,24 @@ func TestSettleWaitsForCallsSentJustBeforeTheEnd(t *testing.T) {
 
 func TestSettleFailsWhileACallIsHeld(t *testing.T) {
 	policy := newHoldAt("push.send", fault.Request)
-	s := newTestChannel(t, "push", push, "", policy)
+	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
-	s.awaitReached(policy.hold)
+	s.awaitReached(policy.breakpoint)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	err := s.trySettle(ctx)
 	if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "calls of a.1") {
 		t.Errorf("settled: %v", err)
 	}
-	s.resolve(policy.hold, fault.Target.Forward)
+	s.resolve(policy.breakpoint, fault.Target.Forward)
 	call.result()
 	s.settle()
 }
 
-func TestClosingAServerLeavesTheChannelOpen(t *testing.T) {
-	s := newTestChannel(t, "push", push, "", nil)
+func TestClosingAServerLeavesTheServiceOpen(t *testing.T) {
+	s := newTestService(t, "push", push, "", nil)
 	if _, err := s.NewServer("a", 1); err == nil {
-		t.Error("one life got two servers")
+		t.Error("one incarnation got two servers")
 	}
 	s.server.Close()
 	s.server.Close()
@@ -149,18 +149,18 @@ func TestClosingAServerLeavesTheChannelOpen(t *testing.T) {
 	}
 	s.url, _ = s.connect("a", 2)
 	if got := s.send("k"); got.status != 200 {
-		t.Errorf("the next life got no answer: %+v", got)
+		t.Errorf("the next incarnation got no answer: %+v", got)
 	}
 	s.Close()
 	s.Close()
 	if _, err := s.NewServer("a", 3); !errors.Is(err, fakes.ErrClosed) {
-		t.Errorf("a server of a closed channel: %v", err)
+		t.Errorf("a server of a closed service: %v", err)
 	}
 	expectTotals(t, s.Totals(), fakes.Totals{Requests: 1, Acceptances: 1, Effects: 1})
 }
 
 func TestCloseLeavesNothingRunning(t *testing.T) {
-	s := newTestChannel(t, "push", push, "send: [{answer: hang}]", nil)
+	s := newTestService(t, "push", push, "send: [{answer: hang}]", nil)
 	hanging := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitOutcome(fakes.OutcomeHung)
 	idle, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
@@ -181,7 +181,7 @@ func TestCloseLeavesNothingRunning(t *testing.T) {
 	}
 }
 
-// goroutinesOfFakes returns the stacks of the goroutines that serve a channel.
+// goroutinesOfFakes returns the stacks of the goroutines that serve a service.
 func goroutinesOfFakes() string {
 	all := make([]byte, 1<<20)
 	all = all[:runtime.Stack(all, true)]
@@ -214,7 +214,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestTheCallOfAKilledProcessIsRecorded(t *testing.T) {
-	s := newTestChannel(t, "push", push, "send: [{request: 1, answer: hang}, {request: 2}]", nil)
+	s := newTestService(t, "push", push, "send: [{request: 1, answer: hang}, {request: 2}]", nil)
 	worker := exec.Command(os.Args[0])
 	worker.Env = append(os.Environ(), callerVariable+"="+s.url)
 	if err := worker.Start(); err != nil {

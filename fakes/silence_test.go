@@ -20,7 +20,7 @@ func noRedirect() *http.Client {
 }
 
 func TestHangLastsUntilTheCallerLeaves(t *testing.T) {
-	s := newTestChannel(t, "push", push, "send: [{answer: hang}]", nil)
+	s := newTestService(t, "push", push, "send: [{answer: hang}]", nil)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	record := s.awaitOutcome(fakes.OutcomeHung)
 	if !record.Accepted || record.Status != 0 {
@@ -38,7 +38,7 @@ func TestHangLastsUntilTheCallerLeaves(t *testing.T) {
 func TestResetIsAResetConnection(t *testing.T) {
 	for _, accepted := range []bool{true, false} {
 		script := fmt.Sprintf("send: [{accept: %t, answer: reset}]", accepted)
-		s := newTestChannel(t, "push", push, script, nil)
+		s := newTestService(t, "push", push, script, nil)
 		if got := s.send("k"); !errors.Is(got.err, syscall.ECONNRESET) {
 			t.Errorf("got %+v, want ECONNRESET", got)
 		}
@@ -51,7 +51,7 @@ func TestResetIsAResetConnection(t *testing.T) {
 
 func TestTruncatedBodyEndsUnexpectedly(t *testing.T) {
 	for bytes, want := range []string{"", "{", `{"`} {
-		s := newTestChannel(t, "push", push, fmt.Sprintf("send: [{answer: {truncate: %d}}]", bytes), nil)
+		s := newTestService(t, "push", push, fmt.Sprintf("send: [{answer: {truncate: %d}}]", bytes), nil)
 		got := s.send("k")
 		if got.status != 200 || got.body != want || !errors.Is(got.err, io.ErrUnexpectedEOF) {
 			t.Errorf("truncate %d: got %+v", bytes, got)
@@ -64,7 +64,7 @@ func TestTruncatedBodyEndsUnexpectedly(t *testing.T) {
 
 func TestTruncatingAtTheEndStillAnnouncesMore(t *testing.T) {
 	for _, answer := range []string{`{truncate: 5, body: "12345"}`, "{truncate: 4000}"} {
-		s := newTestChannel(t, "push", push, "send: [{answer: "+answer+"}]", nil)
+		s := newTestService(t, "push", push, "send: [{answer: "+answer+"}]", nil)
 		if got := s.send("k"); got.body == "" || !errors.Is(got.err, io.ErrUnexpectedEOF) {
 			t.Errorf("got %+v", got)
 		}
@@ -72,7 +72,7 @@ func TestTruncatingAtTheEndStillAnnouncesMore(t *testing.T) {
 }
 
 func TestStallSendsPartAndWaitsForTheCallerToHangUp(t *testing.T) {
-	s := newTestChannel(t, "push", push, `send: [{answer: {body: "0123456789", stall: 4}}]`, nil)
+	s := newTestService(t, "push", push, `send: [{answer: {body: "0123456789", stall: 4}}]`, nil)
 	request := newRequest(t, "POST", s.url+"/send", "", "Idempotency-Key", "k")
 	response, err := caller().Do(request.WithContext(t.Context()))
 	if err != nil {

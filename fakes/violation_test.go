@@ -21,7 +21,7 @@ func TestAnInvalidCallIsRefusedAndRecorded(t *testing.T) {
 		problem                           string
 	}{
 		{"wrong path", push, "POST", "/refunds?x=1", "{}", key, stray, 404,
-			"channel has no such call: add it to its calls in system.yaml, such as " +
+			"service has no such call: add it to its calls in system.yaml, such as " +
 				"`refunds: {post: /refunds, key: Idempotency-Key}`"},
 		{"path without a name", push, "DELETE", "/send/7", "", nil, stray, 404, "`NAME: {delete: /send/7}`"},
 		{"wrong method", push, "PUT", "/send", "{}", nil, stray, 404, "`send: {put: /send}`"},
@@ -31,7 +31,7 @@ func TestAnInvalidCallIsRefusedAndRecorded(t *testing.T) {
 			request, 413, "the body is longer than 1048576 bytes"},
 	} {
 		t.Run(wrong.name, func(t *testing.T) {
-			s := newTestChannel(t, "channel", wrong.defined, "", nil)
+			s := newTestService(t, "service", wrong.defined, "", nil)
 			got := s.call(wrong.method, wrong.path, wrong.body, wrong.headers...)
 			if got.status != wrong.status || !strings.Contains(got.body, wrong.problem) {
 				t.Errorf("got %d %q (%v), want %d %q", got.status, got.body, got.err, wrong.status, wrong.problem)
@@ -59,7 +59,7 @@ func TestARefIsAFieldOrAHeader(t *testing.T) {
 		{"none", "ref", "/x", "no JSON", "", ""},
 	} {
 		t.Run(each.name, func(t *testing.T) {
-			s := newTestChannel(t, "channel", `calls: {send: {post: "/{kind}", ref: `+each.ref+"}}", "", nil)
+			s := newTestService(t, "service", `calls: {send: {post: "/{kind}", ref: `+each.ref+"}}", "", nil)
 			s.call("POST", each.path, each.body, "X-Ref", each.header)
 			if record := s.onlyRecord(); record.Violation != "" || record.Ref != each.want {
 				t.Errorf("record %+v", record)
@@ -69,7 +69,7 @@ func TestARefIsAFieldOrAHeader(t *testing.T) {
 }
 
 // raw sends bytes on a new connection, and returns the whole answer.
-func (s *testChannel) raw(text string) string {
+func (s *testService) raw(text string) string {
 	s.t.Helper()
 	conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
 	if err != nil {
@@ -95,14 +95,14 @@ func TestBytesThatAreNotHTTPAreAViolation(t *testing.T) {
 		text   string
 		status int
 	}{
-		{"garbage", "HELO channel\r\n\r\n", 400},
+		{"garbage", "HELO service\r\n\r\n", 400},
 		{"no host", "POST /send HTTP/1.1\r\n\r\n", 400},
 		{"endless header", "POST /send HTTP/1.1\r\nHost: x\r\nX: " +
 			strings.Repeat("x", 80<<10) + "\r\n\r\n", 431},
 	}
 	for _, wrong := range tests {
 		t.Run(wrong.name, func(t *testing.T) {
-			s := newTestChannel(t, "push", push, "", nil)
+			s := newTestService(t, "push", push, "", nil)
 			s.raw(wrong.text)
 			s.settle()
 			record := s.onlyRecord()
@@ -115,7 +115,7 @@ func TestBytesThatAreNotHTTPAreAViolation(t *testing.T) {
 }
 
 func TestAnIncompleteCallIsNoRequest(t *testing.T) {
-	s := newTestChannel(t, "push", push, "", nil)
+	s := newTestService(t, "push", push, "", nil)
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nIdempotency-Key: k\r\n"
 	if got := s.raw(head + "Content-Length: 5\r\n\r\n12"); got != "" {
 		t.Errorf("answered %q", got)

@@ -38,15 +38,15 @@ func ShowsItsBug(r report.Result, s *scenario.Scenario) error {
 	return nil
 }
 
-// expectedFailures are the checks that must fail against the scenario's variant, by what the system or the defect
+// expectedFailures are the checks that must fail against the scenario's variant, by what the system or the mutation
 // of that name says.
 func expectedFailures(s *scenario.Scenario) ([]scenario.Failure, error) {
 	if variant, is := s.Under.Variants.Get(s.Variant.Value); is {
 		return variant.Fails, nil
 	}
-	defect, err := build.LoadDefect(s.Under.DefectsFolder(), s.Variant.Value)
+	mutation, err := build.LoadMutation(s.Under.MutationsFolder(), s.Variant.Value)
 	if err != nil {
 		return nil, err
 	}
-	return defect.Fails, nil
+	return mutation.Fails, nil
 }

@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/report"
 )
 
-// causesFirst puts calls that a channel refused before the first entry that did not pass, because a refused
+// causesFirst puts calls that a service refused before the first entry that did not pass, because a refused
 // call is a likely cause of that entry.
 func causesFirst(entries, calls []report.Entry) []report.Entry {
 	first := slices.IndexFunc(entries, isBad)

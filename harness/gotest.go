@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/network"
 	"lostreply/harness/process"
 	"lostreply/harness/report"
@@ -49,7 +49,7 @@ func Run(t *testing.T, paths ...string) {
 	if err := openProgramFiles(suite.Systems); err != nil {
 		t.Fatal(err)
 	}
-	in, err := environment.Open(environment.Options{
+	in, err := fixture.Open(fixture.Options{
 		Log: func(line string) { t.Log(line) },
 	})
 	if err != nil {

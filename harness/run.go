@@ -9,8 +9,8 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -21,24 +21,24 @@ import (
 // Hooks show a caller more of a run than its result. Each may be nil.
 type Hooks struct {
 	// Statement gets each statement that a worker sends.
-	Statement environment.Observer
+	Statement fixture.Observer
 	// End runs after the expectations, and reads from the same snapshot of the databases. It isn't called if a
 	// step or an expectation could not be judged. Its error makes the scenario inconclusive.
-	End func(ctx context.Context, on *environment.Environment) error
+	End func(ctx context.Context, on *fixture.Fixture) error
 }
 
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
 // entry of the result, which is then inconclusive. The scenario is skipped if the machine lacks something
 // that it needs.
 func RunScenario(
-	ctx context.Context, in *environment.Shared, s *scenario.Scenario, hooks Hooks,
+	ctx context.Context, in *fixture.Shared, s *scenario.Scenario, hooks Hooks,
 ) report.Result {
 	started := clock.Now()
 	r := report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.Under.Name.Value, Version: s.Version,
 		Variant: in.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
 	}
-	var on *environment.Environment
+	var on *fixture.Fixture
 	reason, err := in.Unmet(ctx, s)
 	if reason != "" {
 		r.Skipped = reason
@@ -46,7 +46,7 @@ func RunScenario(
 		return r
 	}
 	if err == nil {
-		on, err = environment.New(ctx, in, s, hooks.Statement)
+		on, err = fixture.New(ctx, in, s, hooks.Statement)
 	}
 	if err != nil {
 		r.Entries = append(r.Entries, trouble(err, s.At))
@@ -71,7 +71,7 @@ var errStopped = errors.New("an expectation could not be judged")
 // performWithSidecars performs a scenario while its sidecars run. If a sidecar ends early, it may be the
 // cause of every failure, so the failures are removed from the result.
 func performWithSidecars(
-	ctx context.Context, on *environment.Environment, s *scenario.Scenario, r *report.Result, hooks Hooks,
+	ctx context.Context, on *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
 ) {
 	ctx, err := on.StartSidecars(ctx)
 	if err == nil {
@@ -86,7 +86,7 @@ func performWithSidecars(
 // perform runs the steps, waits until the workers are idle, and judges the expectations. It also adds what is
 // judged in every scenario (see Aftermath), and reasons why the run may prove nothing (see Doubts).
 func perform(
-	ctx context.Context, on *environment.Environment, s *scenario.Scenario, r *report.Result, hooks Hooks,
+	ctx context.Context, on *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
 ) {
 	within, done := on.Within(ctx)
 	defer done()
@@ -156,10 +156,10 @@ func orStart(position yaml.Position, s *scenario.Scenario) yaml.Position {
 }
 
 // waits are the steps that wait until a worker does something by itself.
-var waits = map[string]bool{"await": true, "hold": true, "wait": true}
+var waits = map[string]bool{"await": true, "breakpoint": true, "wait": true}
 
 // runSteps runs steps in order. It stops at the first one that returns an error, and returns false then.
-func runSteps(ctx context.Context, on *environment.Environment, all []scenario.Step, r *report.Result) bool {
+func runSteps(ctx context.Context, on *fixture.Fixture, all []scenario.Step, r *report.Result) bool {
 	for _, each := range all {
 		r.Steps = append(r.Steps, storyOf(on, each, r))
 		entries, err := step.Do(ctx, on, each)
@@ -183,7 +183,7 @@ func runSteps(ctx context.Context, on *environment.Environment, all []scenario.S
 }
 
 // storyOf describes a step for the pictures and stories of the run.
-func storyOf(on *environment.Environment, each scenario.Step, r *report.Result) story.Step {
+func storyOf(on *fixture.Fixture, each scenario.Step, r *report.Result) story.Step {
 	told := story.Step{Kind: each.Kind, After: on.Recorded()}
 	if action, is := each.Action.(step.Storied); is {
 		told.Text = action.StoryText()
@@ -206,10 +206,10 @@ func storyOf(on *environment.Environment, each scenario.Step, r *report.Result) 
 	return told
 }
 
-// eventOf is the sequence number of the event that a hold has stopped; 0 if there is no hold.
-func eventOf(hold *scenario.Hold, r *report.Result) int {
+// eventOf is the sequence number of the event that a breakpoint has stopped; 0 if there is no breakpoint.
+func eventOf(breakpoint *scenario.Breakpoint, r *report.Result) int {
 	for _, entry := range slices.Backward(r.Entries) {
-		if hold != nil && entry.Kind == report.Held && entry.Text == hold.Address.String() {
+		if breakpoint != nil && entry.Kind == report.Held && entry.Text == breakpoint.Address.String() {
 			return entry.Event
 		}
 	}
@@ -217,8 +217,8 @@ func eventOf(hold *scenario.Hold, r *report.Result) int {
 }
 
 // lastHeld is the sequence number of the worker's last event that is still held; 0 if none is.
-func lastHeld(on *environment.Environment, worker string, r *report.Result) int {
-	life, err := on.Worker(worker)
+func lastHeld(on *fixture.Fixture, worker string, r *report.Result) int {
+	id, err := on.Worker(worker)
 	if err != nil {
 		return 0
 	}
@@ -228,7 +228,7 @@ func lastHeld(on *environment.Environment, worker string, r *report.Result) int 
 		}
 		held := on.History()[entry.Event-1]
 		over := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
-		if held.Worker == worker && held.Incarnation == life.Incarnation && !over {
+		if held.Worker == worker && held.Incarnation == id.Incarnation && !over {
 			return entry.Event
 		}
 	}
@@ -259,7 +259,7 @@ func troubled(r *report.Result) bool {
 // trouble is the entry for an error: it makes the scenario inconclusive. Causes are lines that may explain it.
 func trouble(err error, position yaml.Position, causes ...string) report.Entry {
 	entry := report.Entry{Kind: report.Trouble, At: at(position), Text: err.Error(), Context: causes}
-	var inconclusive environment.Inconclusive
+	var inconclusive fixture.Inconclusive
 	if errors.As(err, &inconclusive) {
 		entry.Context = append(causes, inconclusive.Seen...)
 	}
@@ -274,15 +274,15 @@ func at(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
 }
 
-// workers describes each life of each worker. They are in the order in which the steps name them, because the
+// workers describes each incarnation of each worker. They are in the order in which the steps name them, because the
 // order in which they start can vary.
-func workers(on *environment.Environment, s *scenario.Scenario, keeping bool) []report.Worker {
+func workers(on *fixture.Fixture, s *scenario.Scenario, keeping bool) []report.Worker {
 	var all []report.Worker
 	for _, worker := range on.Workers() {
 		record := report.Worker{
 			Name: worker.Name, Incarnation: worker.Incarnation, Program: worker.Program,
 			Command: worker.Command, Expected: worker.Expected,
-			Competes: s.Competes(scenario.Life{Worker: worker.Name, Incarnation: worker.Incarnation}),
+			Competes: s.Competes(scenario.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation}),
 			Lines:    worker.LastLines(),
 		}
 		if keeping {
@@ -297,9 +297,9 @@ func workers(on *environment.Environment, s *scenario.Scenario, keeping bool) []
 		}
 		all = append(all, record)
 	}
-	lives := s.Lives()
+	incarnations := s.WorkerIDs()
 	place := func(w report.Worker) int {
-		return slices.Index(lives, scenario.Life{Worker: w.Name, Incarnation: w.Incarnation})
+		return slices.Index(incarnations, scenario.WorkerID{Worker: w.Name, Incarnation: w.Incarnation})
 	}
 	slices.SortStableFunc(all, func(a, b report.Worker) int { return place(a) - place(b) })
 	return all

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -17,7 +17,7 @@ import (
 // When ctx ends, no further scenario begins. A scenario that is inconclusive because it was interrupted is
 // not reported.
 func RunScenarios(
-	ctx context.Context, in *environment.Shared, scenarios []*scenario.Scenario, parallel int,
+	ctx context.Context, in *fixture.Shared, scenarios []*scenario.Scenario, parallel int,
 	watch func(*scenario.Scenario, *report.Result), done func(report.Result),
 ) int {
 	slots := make(chan struct{}, max(parallel, 1))

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/network/postgres"
+	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"lostreply/harness/network/postgres"
+	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
 )

@@ -34,7 +34,7 @@ func (c *lintCommand) Run() error {
 		return err
 	}
 	for _, system := range chosen.systems {
-		if err := lintDefects(system); err != nil {
+		if err := lintMutations(system); err != nil {
 			return usageError{err}
 		}
 	}
@@ -57,16 +57,16 @@ func (c *lintCommand) Run() error {
 	return nil
 }
 
-// lintDefects checks the files of a system's defects, and whether each defect can be applied to the source.
-func lintDefects(system *scenario.System) error {
-	_, defects, err := variantsOf(system)
+// lintMutations checks the files of a system's mutations, and whether each mutation can be applied to the source.
+func lintMutations(system *scenario.System) error {
+	_, mutations, err := variantsOf(system)
 	if err != nil {
 		return err
 	}
 	_, err = scenario.LoadUnfailed(system)
 	problems := []error{err}
-	for _, name := range slices.Sorted(maps.Keys(defects)) {
-		problems = append(problems, build.Fit(system, defects[name]))
+	for _, name := range slices.Sorted(maps.Keys(mutations)) {
+		problems = append(problems, build.Fit(system, mutations[name]))
 	}
 	return errors.Join(problems...)
 }

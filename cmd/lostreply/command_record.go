@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -42,7 +42,7 @@ func (c *recordCommand) Run(ctx context.Context) (err error) {
 		}
 		invocations = append(invocations, invocation)
 	}
-	in, err := environment.Open(environment.Options{
+	in, err := fixture.Open(fixture.Options{
 		Parallel: 1, Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
 	})
 	if err != nil {
@@ -97,7 +97,7 @@ func printRecording(recording recording) error {
 		fmt.Printf("not run: %s; give it with --run\n", reason)
 	}
 	if recording.Events != "" {
-		fmt.Printf("\nfor system.yaml (rename as you like; commit, exit and channels are events "+
+		fmt.Printf("\nfor system.yaml (rename as you like; commit, exit and services are events "+
 			"already):\n\n%s", recording.Events)
 	}
 	for _, worker := range recording.Result.Workers {

@@ -16,14 +16,14 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
 	"lostreply/harness/database"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 )
 
 // surroundings are the flags of every command that runs scenarios.
 type surroundings struct {
 	Parallel int    `help:"How many scenarios run at once. Default, and 0: twice the cores." placeholder:"N"`
-	Variant  string `help:"Run against this build of the system: a defect, or a variant of its system.yaml." placeholder:"NAME"`
+	Variant  string `help:"Run against this build of the system: a mutation, or a variant of its system.yaml." placeholder:"NAME"`
 	Keep     bool   `help:"Keep the databases at the end, say how to connect, and wait for Ctrl-C. It needs a terminal."`
 	keeping  bool   // the results are saved
 }
@@ -146,7 +146,7 @@ func (s *surroundings) each(
 	if parallel == 0 {
 		parallel = 2 * runtime.NumCPU()
 	}
-	in, err := environment.Open(environment.Options{
+	in, err := fixture.Open(fixture.Options{
 		Variant: s.Variant, Parallel: parallel, KeepDatabases: s.Keep, SaveResults: s.keeping,
 		Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
 	})
@@ -173,7 +173,7 @@ func (s *surroundings) each(
 }
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.
-func waitForInterrupt(ctx context.Context, in *environment.Shared) {
+func waitForInterrupt(ctx context.Context, in *fixture.Shared) {
 	kept := in.Kept()
 	switch {
 	case len(kept) == 0:

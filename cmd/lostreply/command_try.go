@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try"
@@ -53,7 +53,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	in, err := environment.Open(environment.Options{
+	in, err := fixture.Open(fixture.Options{
 		Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
 	})
 	if err != nil {
@@ -116,8 +116,8 @@ func (n *narrator) say(text string) {
 	fmt.Fprintf(n.out, "%3.0f s  %s\n", clock.Since(n.started).Seconds(), text)
 }
 
-// progress shows how many tries are done. Where no line can change in place, it prints one for each quarter of them, and
-// for all that comes after the last.
+// progress shows how many tries are done. Where no line can change in place, it prints one for each quarter of them,
+// and for all that comes after the last.
 func (n *narrator) progress(done, planned int, now string) {
 	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, now)
 	if progress.width() > 0 {
@@ -165,7 +165,7 @@ func printSummary(r try.Report) {
 	}
 	mayIgnoreKeys := false
 	for _, service := range slices.Sorted(maps.Keys(r.Repeats)) {
-		mayIgnoreKeys = mayIgnoreKeys || !slices.Contains(scenario.Services(), strings.ToLower(service))
+		mayIgnoreKeys = mayIgnoreKeys || !slices.Contains(scenario.ReadyMadeNames(), strings.ToLower(service))
 		times := "Once"
 		if r.Repeats[service] > 1 {
 			times = fmt.Sprintf("%d times", r.Repeats[service])

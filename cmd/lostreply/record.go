@@ -8,9 +8,9 @@ import (
 	"sync"
 
 	"lostreply/harness"
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
-	"lostreply/harness/network/postgres"
+	"lostreply/harness/fixture"
+	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -45,7 +45,7 @@ func (c *collector) add(database string, statement postgres.Statement) {
 }
 
 // recordScenario runs a scenario and records its events.
-func recordScenario(ctx context.Context, in *environment.Shared, s *scenario.Scenario) recording {
+func recordScenario(ctx context.Context, in *fixture.Shared, s *scenario.Scenario) recording {
 	statements := &collector{}
 	r := harness.RunScenario(ctx, in, s, harness.Hooks{Statement: statements.add})
 	return recording{Result: r, Events: block(s.Under, statements.sent)}
@@ -103,7 +103,7 @@ func typed(kind, text string) yaml.Value {
 // recordSystem runs programs one after the other, and records their events. Without invocations, it runs every program
 // that needs no argument. It leaves a program that does not end when the program has nothing more to do.
 func recordSystem(
-	ctx context.Context, in *environment.Shared, system *scenario.System, invocations []invocation, sql []string,
+	ctx context.Context, in *fixture.Shared, system *scenario.System, invocations []invocation, sql []string,
 ) recording {
 	var notRun []string
 	if len(invocations) == 0 {

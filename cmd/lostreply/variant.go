@@ -47,14 +47,14 @@ func (s *surroundings) against(chosen *selected) error {
 	return nil
 }
 
-// fit checks that a variant can be built: a defect must fit the current source.
+// fit checks that a variant can be built: a mutation must fit the current source.
 func fit(system *scenario.System, name string) error {
-	if !system.IsDefect(name) {
+	if !system.IsMutation(name) {
 		return nil
 	}
-	defect, err := build.LoadDefect(system.DefectsFolder(), name)
+	mutation, err := build.LoadMutation(system.MutationsFolder(), name)
 	if err == nil {
-		err = build.Fit(system, defect)
+		err = build.Fit(system, mutation)
 	}
 	if err != nil {
 		return usageError{err}

@@ -49,7 +49,7 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 	var misfits []error
 	var labels []string
 	for _, system := range chosen.systems {
-		variants, defects, err := variantsOf(system)
+		variants, mutations, err := variantsOf(system)
 		if err != nil {
 			return nil, usageError{err}
 		}
@@ -67,8 +67,8 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 				continue
 			}
 			plan.variants = append(plan.variants, each)
-			if defect := defects[each.Name]; defect != nil {
-				misfits = append(misfits, build.Fit(system, defect))
+			if bug := mutations[each.Name]; bug != nil {
+				misfits = append(misfits, build.Fit(system, bug))
 			}
 		}
 	}
@@ -243,11 +243,11 @@ func placeOf(target string) (path, name string, err error) {
 		yaml.Unknown("system", target, names))}
 }
 
-// variantsOf are the variants that say which checks they break: a system's defects, and some variants of its
-// system.yaml. It also returns the defects by name.
+// variantsOf are the variants that say which checks they break: a system's mutations, and some variants of its
+// system.yaml. It also returns the mutations by name.
 func variantsOf(
 	system *scenario.System,
-) (all []mutation.Variant, byName map[string]*scenario.Defect, err error) {
+) (all []mutation.Variant, byName map[string]*scenario.Mutation, err error) {
 	for _, entry := range system.Variants.Entries {
 		if len(entry.Value.Fails) > 0 {
 			all = append(all, mutation.Variant{System: system, Name: entry.Name,
@@ -255,21 +255,21 @@ func variantsOf(
 		}
 	}
 	if len(system.VariantNames()) == system.Variants.Len() {
-		return all, nil, nil // it has no defects
+		return all, nil, nil // it has no mutations
 	}
-	defects, err := build.LoadDefects(system.DefectsFolder())
+	mutations, err := build.LoadMutations(system.MutationsFolder())
 	if err != nil {
 		return nil, nil, err
 	}
-	byName = map[string]*scenario.Defect{}
-	for _, defect := range defects {
-		if defect.System.Value != system.Name.Value {
-			return nil, nil, fmt.Errorf("%s: a defect of %s in the folder of %s", defect.System.At,
-				defect.System.Value, system.Name.Value)
+	byName = map[string]*scenario.Mutation{}
+	for _, bug := range mutations {
+		if bug.System.Value != system.Name.Value {
+			return nil, nil, fmt.Errorf("%s: a mutation of %s in the folder of %s", bug.System.At,
+				bug.System.Value, system.Name.Value)
 		}
-		byName[defect.Name.Value] = defect
-		all = append(all, mutation.Variant{System: system, Name: defect.Name.Value,
-			Title: defect.Title, Fails: defect.Fails, Also: defect.Also})
+		byName[bug.Name.Value] = bug
+		all = append(all, mutation.Variant{System: system, Name: bug.Name.Value,
+			Title: bug.Title, Fails: bug.Fails, Also: bug.Also})
 	}
 	return all, byName, nil
 }

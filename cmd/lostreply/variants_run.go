@@ -12,7 +12,7 @@ import (
 	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/mutation"
 	"lostreply/harness/scenario"
 )
@@ -37,14 +37,14 @@ type batch struct {
 	done    chan struct{}
 }
 
-// carryOut runs everything in one shared environment. It takes the results in order: first the runs without a variant,
+// carryOut runs everything on the same servers. It takes the results in order: first the runs without a variant,
 // then each variant.
 func (w *variantsRun) carryOut(ctx context.Context, c *variantsCommand) (err error) {
 	parallel := c.Parallel
 	if parallel == 0 {
 		parallel = 2 * runtime.NumCPU()
 	}
-	in, err := environment.Open(environment.Options{
+	in, err := fixture.Open(fixture.Options{
 		Parallel: parallel, HideFacts: true, Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
 	})
 	if err != nil {
@@ -55,7 +55,7 @@ func (w *variantsRun) carryOut(ctx context.Context, c *variantsCommand) (err err
 	defer func() {
 		cancel()
 		for _, each := range builds {
-			<-each.done // the runs must end before the environment closes
+			<-each.done // the runs must end before the servers stop
 		}
 		err = errors.Join(err, in.Close(context.WithoutCancel(ctx)))
 	}()
@@ -115,7 +115,7 @@ func (w *variantsRun) takeVariant(v mutation.Variant, done *batch) error {
 }
 
 // start builds as many batches at once as there are cores, and runs each batch when it is built.
-func start(ctx context.Context, in *environment.Shared, builds []*batch, parallel int) {
+func start(ctx context.Context, in *fixture.Shared, builds []*batch, parallel int) {
 	building := make(chan struct{}, runtime.NumCPU())
 	slots := make(chan struct{}, parallel)
 	for _, each := range builds {
@@ -133,7 +133,7 @@ func start(ctx context.Context, in *environment.Shared, builds []*batch, paralle
 	}
 }
 
-func (b *batch) run(ctx context.Context, in *environment.Shared, slots chan struct{}) {
+func (b *batch) run(ctx context.Context, in *fixture.Shared, slots chan struct{}) {
 	var running sync.WaitGroup
 	for i := range b.runs {
 		slots <- struct{}{}

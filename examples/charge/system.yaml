@@ -1,7 +1,7 @@
 system: charge
 title: a worker that charges for orders, with a new idempotency key for each attempt
 databases: {main: {setup: [migrate]}}
-channels: {stripe: {}}
+services: {stripe: {}}
 programs:
   migrate: {build: {go: ./examples/charge}, command: [charge, migrate]}
   worker: {build: {go: ./examples/charge}, command: [charge, worker]}

@@ -1,5 +1,5 @@
 system: grpc
-channels:
+services:
   payments:
     host: payments.internal
     proto: payments.proto # each of its methods is a call, such as payments.Charge

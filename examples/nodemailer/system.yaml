@@ -1,5 +1,5 @@
 system: nodemailer
-channels: {smtp: {}}
+services: {smtp: {}}
 programs:
   receipt: {command: [node, receipt.js]}
 install: {npm: {nodemailer: 10.6.7}}

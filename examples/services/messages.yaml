@@ -1,7 +1,7 @@
 scenario: messages
 title: each service takes its SDK's message; a second push with the same topic replaces the first
 system: services
-channels:
+services:
   webpush.push: [{ref: gone, accept: false, answer: {status: 410}}]
 steps:
   - run:

@@ -1,6 +1,6 @@
 # The services that come ready made, called by their own SDKs.
 system: services
-channels: {oauth: {}, sendgrid: {}, slack: {}, stripe: {}, twilio: {}, webpush: {}}
+services: {oauth: {}, sendgrid: {}, slack: {}, stripe: {}, twilio: {}, webpush: {}}
 programs:
   stripe-node:
     needs: {commands: [node]}

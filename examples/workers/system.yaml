@@ -6,7 +6,7 @@ title: the same claim, charge and finish in Go, Node.js and Python
 clock: frozen
 databases:
   main: {schema: schema.sql} # they call it db.prod.internal
-channels: {stripe: {}}
+services: {stripe: {}}
 programs:
   go:
     build: {go: ./examples/workers/go-worker}

@@ -1,8 +1,8 @@
-// Package build builds the Go programs of a system, with or without a defect.
+// Package build builds the Go programs of a system, with or without a mutation.
 //
-// A defect is an edit of a function. Apply makes the edit on copies of the source files, and the Go toolchain gets
+// A mutation is an edit of a function. Apply makes the edit on copies of the source files, and the Go toolchain gets
 // these copies. So the source itself does not change. If an edit does not match exactly one place, that is an error.
-// Otherwise a defect that no longer applies would look like one that no check catches.
+// Otherwise a mutation that no longer applies would look like one that no check catches.
 //
 // Programs in other languages need no build. Installer, NeedCommands and FindPython provide what they need, or
 // return an Unmet error.
@@ -49,18 +49,18 @@ type Builder struct {
 	sources sync.Map // by Program: a hash of its sources when the Builder first saw them
 }
 
-// Build returns the path of a program's binary. The program has a defect unless that is nil. Build calls begin if the
+// Build returns the path of a program's binary. The program has a mutation unless that is nil. Build calls begin if the
 // cache does not have the binary.
 func (b *Builder) Build(
-	ctx context.Context, program Program, defect *scenario.Defect, begin func(),
+	ctx context.Context, program Program, mutation *scenario.Mutation, begin func(),
 ) (binary string, err error) {
 	edited := map[string][]byte{}
 	with := ""
-	if defect != nil {
-		if edited, err = Apply(program.Root, defect); err != nil {
+	if mutation != nil {
+		if edited, err = Apply(program.Root, mutation); err != nil {
 			return "", err
 		}
-		with = " with defect " + defect.Name.Value
+		with = " with mutation " + mutation.Name.Value
 	}
 	if err := os.MkdirAll(filepath.Join(b.CacheDir, "bin"), 0o755); err != nil {
 		return "", err
@@ -91,7 +91,7 @@ func onlyFile(folder string) (string, error) {
 	return filepath.Join(folder, files[0].Name()), nil
 }
 
-// sourcesOf is a hash of all that a program without a defect is built from.
+// sourcesOf is a hash of all that a program without a mutation is built from.
 func (b *Builder) sourcesOf(ctx context.Context, program Program) (string, error) {
 	if known, found := b.sources.Load(program); found {
 		return known.(string), nil

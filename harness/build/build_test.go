@@ -49,10 +49,10 @@ func rewrite(t *testing.T, root, file, old, new string) {
 }
 
 // says builds a program as a new run does, and returns what it prints, and whether the cache did not have it.
-func says(t *testing.T, cache string, program build.Program, defect *scenario.Defect) (text, binary string, built bool) {
+func says(t *testing.T, cache string, program build.Program, mutation *scenario.Mutation) (text, binary string, built bool) {
 	t.Helper()
 	builder := build.Builder{CacheDir: cache}
-	binary, err := builder.Build(t.Context(), program, defect, func() { built = true })
+	binary, err := builder.Build(t.Context(), program, mutation, func() { built = true })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func says(t *testing.T, cache string, program build.Program, defect *scenario.De
 	return strings.TrimSpace(string(output)), binary, built
 }
 
-// TestWhatIsBuilt builds one program again and again. Each row changes the source, or builds with a defect.
+// TestWhatIsBuilt builds one program again and again. Each row changes the source, or builds with a mutation.
 func TestWhatIsBuilt(t *testing.T) {
 	cache, program := t.TempDir(), build.Program{Root: checkout(t), Package: courier}
 	const clean = "STALE parcel 1 X row fragile"
@@ -71,13 +71,13 @@ func TestWhatIsBuilt(t *testing.T) {
 	for _, row := range []struct {
 		name, want string
 		cached     bool
-		defect     *scenario.Defect
+		mutation   *scenario.Mutation
 		change     []string // file, old, new
 	}{
 		{name: "clean", want: clean},
-		{name: "a defect", want: "SENT parcel 1 X row fragile", defect: defect(t, edit("Finish", `&& token == "t1"`, ""))},
+		{name: "a mutation", want: "SENT parcel 1 X row fragile", mutation: mutation(t, edit("Finish", `&& token == "t1"`, ""))},
 		{name: "an import left without use", want: "STALE parcel X row fragile",
-			defect: defect(t, edit("Label", `fmt.Sprintf("parcel %d", id)`, `"parcel"`))},
+			mutation: mutation(t, edit("Label", `fmt.Sprintf("parcel %d", id)`, `"parcel"`))},
 		{name: "the same again", want: clean, cached: true},
 		{name: "a source", want: "STALE packet 1 X row fragile", change: []string{"delivery/finish.go", `"parcel %d"`, `"packet %d"`}},
 		{name: "an embedded file", want: "STALE packet 1 X row heavy", change: []string{"delivery/label.txt", "fragile", "heavy"}},
@@ -85,7 +85,7 @@ func TestWhatIsBuilt(t *testing.T) {
 		if row.change != nil {
 			rewrite(t, program.Root, row.change[0], row.change[1], row.change[2])
 		}
-		text, binary, built := says(t, cache, program, row.defect)
+		text, binary, built := says(t, cache, program, row.mutation)
 		if text != row.want || built == row.cached {
 			t.Errorf("%s: it says %q, and was built: %t; want %q and %t", row.name, text, built, row.want, !row.cached)
 		}
@@ -123,15 +123,15 @@ func TestWhatCanNotBeBuilt(t *testing.T) {
 	root := checkout(t)
 	for _, row := range []struct {
 		name, pattern, want string
-		defect              *scenario.Defect
+		mutation            *scenario.Mutation
 	}{
 		{"a library", "./delivery", "no main packages to build", nil},
 		{"a missing package", "./cmd/nobody", "directory not found", nil},
-		{"a defect that does not compile", courier, "finish.go:24:10: cannot use 7",
-			defect(t, edit("Finish", `return "SENT"`, "return 7"))},
+		{"a mutation that does not compile", courier, "finish.go:24:10: cannot use 7",
+			mutation(t, edit("Finish", `return "SENT"`, "return 7"))},
 	} {
 		builder := build.Builder{CacheDir: t.TempDir()}
-		_, err := builder.Build(t.Context(), build.Program{Root: root, Package: row.pattern}, row.defect, func() {})
+		_, err := builder.Build(t.Context(), build.Program{Root: root, Package: row.pattern}, row.mutation, func() {})
 		if err == nil || !strings.Contains(err.Error(), row.want) ||
 			!strings.HasPrefix(err.Error(), "build "+row.pattern) {
 			t.Errorf("%s: error %v, want one with %q", row.name, err, row.want)

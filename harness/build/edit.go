@@ -11,25 +11,25 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Fit checks that a defect's edits can be made, without a build.
-func Fit(system *scenario.System, defect *scenario.Defect) error {
+// Fit checks that a mutation's edits can be made, without a build.
+func Fit(system *scenario.System, mutation *scenario.Mutation) error {
 	root, err := scenario.ModuleRoot(system.Folder)
 	if err != nil {
-		return fmt.Errorf("apply the defect %s: %w", defect.Name.Value, err)
+		return fmt.Errorf("apply the mutation %s: %w", mutation.Name.Value, err)
 	}
-	_, err = Apply(root, defect)
+	_, err = Apply(root, mutation)
 	return err
 }
 
-// Apply makes a defect's edits, in order, on copies of the source files. It returns the edited files by their
+// Apply makes a mutation's edits, in order, on copies of the source files. It returns the edited files by their
 // paths, which begin with moduleRoot.
-func Apply(moduleRoot string, defect *scenario.Defect) (map[string][]byte, error) {
+func Apply(moduleRoot string, mutation *scenario.Mutation) (map[string][]byte, error) {
 	edited := map[string]*source{}
 	originals := map[string][]byte{}
-	for _, edit := range defect.Changes() {
+	for _, edit := range mutation.Changes() {
 		file, content, err := applyEdit(moduleRoot, edit, edited)
 		if err != nil {
-			return nil, fmt.Errorf("%s: defect %s: edit of %s in %s: %w", edit.At, defect.Name.Value,
+			return nil, fmt.Errorf("%s: mutation %s: edit of %s in %s: %w", edit.At, mutation.Name.Value,
 				edit.Function.Value, edit.Package.Value, err)
 		}
 		if _, kept := originals[file.path]; !kept {
@@ -41,7 +41,7 @@ func Apply(moduleRoot string, defect *scenario.Defect) (map[string][]byte, error
 	for path, file := range edited {
 		content, err := fixImports(originals[path], file.content, file.name)
 		if err != nil {
-			return nil, fmt.Errorf("defect %s: imports of %s: %w", defect.Name.Value, file.name, err)
+			return nil, fmt.Errorf("mutation %s: imports of %s: %w", mutation.Name.Value, file.name, err)
 		}
 		contents[path] = content
 	}

@@ -10,13 +10,13 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// defect is a defect with this edit, which is YAML.
-func defect(t *testing.T, edit string) *scenario.Defect {
+// mutation is a mutation with this edit, which is YAML.
+func mutation(t *testing.T, edit string) *scenario.Mutation {
 	t.Helper()
-	text := "defect: broken\nsystem: post\ntitle: a test\nfails: [{scenario: A, check: b}]\n" + edit
-	decoded := &scenario.Defect{}
+	text := "mutation: broken\nsystem: post\ntitle: a test\nfails: [{scenario: A, check: b}]\n" + edit
+	decoded := &scenario.Mutation{}
 	if problems := yaml.Load("broken.yaml", []byte(text), decoded); len(problems) > 0 {
-		t.Fatalf("the test's own defect is wrong: %v", problems)
+		t.Fatalf("the test's own mutation is wrong: %v", problems)
 	}
 	return decoded
 }
@@ -41,7 +41,7 @@ func TestApplyEdits(t *testing.T) {
 		{"SQL on several lines", "Claim", "ORDER BY id FOR UPDATE SKIP LOCKED", "ORDER BY id", "now()\n ORDER BY id`"},
 		{"a renamed import left without use", "Shout", `str.ToUpper(text)`, `text`, "\t_ \"strings\"\n"},
 	} {
-		edited, err := build.Apply(root, defect(t, edit(row.function, row.old, row.new)))
+		edited, err := build.Apply(root, mutation(t, edit(row.function, row.old, row.new)))
 		if err != nil {
 			t.Errorf("%s: %v", row.name, err)
 			continue
@@ -64,9 +64,9 @@ func TestApplyRefusals(t *testing.T) {
 		{"a package outside", strings.Replace(edit("F", "a", "b"), "./del", "../del", 1),
 			`package "../delivery" is not a directory below the module's root`},
 	} {
-		_, err := build.Apply(root, defect(t, row.edit))
+		_, err := build.Apply(root, mutation(t, row.edit))
 		if err == nil || !strings.Contains(err.Error(), row.want) ||
-			!strings.HasPrefix(err.Error(), "broken.yaml:5:7: defect broken: edit of ") {
+			!strings.HasPrefix(err.Error(), "broken.yaml:5:7: mutation broken: edit of ") {
 			t.Errorf("%s: error %v, want one with %q", row.name, err, row.want)
 		}
 	}

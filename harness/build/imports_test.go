@@ -31,7 +31,7 @@ func TestAnEditBringsTheImportsItNeeds(t *testing.T) {
 				t.Fatal(err)
 			}
 			edited, err := build.Apply(root,
-				defect(t, edit("label", "return strings.ToUpper(text)", row.new)))
+				mutation(t, edit("label", "return strings.ToUpper(text)", row.new)))
 			if err != nil {
 				t.Fatal(err)
 			}

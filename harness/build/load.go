@@ -11,58 +11,58 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// LoadDefects reads all defects in a folder, sorted by file name. It reports the mistakes in all files at once, as
-// yaml.Problems. It returns an error if the folder has no defects.
-func LoadDefects(folder string) ([]*scenario.Defect, error) {
-	files, err := defectFiles(folder)
+// LoadMutations reads all mutations in a folder, sorted by file name. It reports the mistakes in all files at once, as
+// yaml.Problems. It returns an error if the folder has no mutations.
+func LoadMutations(folder string) ([]*scenario.Mutation, error) {
+	files, err := mutationFiles(folder)
 	if err != nil {
 		return nil, err
 	}
 	if len(files) == 0 {
-		return nil, fmt.Errorf("no defects in %s: it holds no *.yaml", folder)
+		return nil, fmt.Errorf("no mutations in %s: it holds no *.yaml", folder)
 	}
 	var (
-		defects  []*scenario.Defect
-		problems yaml.Problems
-		first    = map[string]yaml.Position{}
+		mutations []*scenario.Mutation
+		problems  yaml.Problems
+		first     = map[string]yaml.Position{}
 	)
 	for _, file := range files {
-		defect, wrong := loadDefect(file)
+		mutation, wrong := loadMutation(file)
 		problems = append(problems, wrong...)
-		if defect == nil {
+		if mutation == nil {
 			continue
 		}
-		name := defect.Name
+		name := mutation.Name
 		if earlier, taken := first[name.Value]; taken {
 			problems = append(problems, yaml.Problem{At: name.At, Message: fmt.Sprintf(
-				"a second defect is called %s: the first is at %s", name.Value, earlier)})
+				"a second mutation is called %s: the first is at %s", name.Value, earlier)})
 			continue
 		}
 		first[name.Value] = name.At
-		defects = append(defects, defect)
+		mutations = append(mutations, mutation)
 	}
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	return defects, nil
+	return mutations, nil
 }
 
-// LoadDefect reads one defect in a folder. If there is no such defect, the error suggests a similar name.
-func LoadDefect(folder, name string) (*scenario.Defect, error) {
-	files, err := defectFiles(folder)
+// LoadMutation reads one mutation in a folder. If there is no such mutation, the error suggests a similar name.
+func LoadMutation(folder, name string) (*scenario.Mutation, error) {
+	files, err := mutationFiles(folder)
 	if err != nil {
 		return nil, err
 	}
 	var names []string
 	for _, file := range files {
-		if defectName(file) == name {
-			defect, problems := loadDefect(file)
+		if mutationName(file) == name {
+			mutation, problems := loadMutation(file)
 			if err := problems.Err(); err != nil {
 				return nil, err
 			}
-			return defect, nil
+			return mutation, nil
 		}
-		names = append(names, defectName(file))
+		names = append(names, mutationName(file))
 	}
 	advice := "there are " + strings.Join(names, ", ")
 	if len(names) == 0 {
@@ -70,13 +70,13 @@ func LoadDefect(folder, name string) (*scenario.Defect, error) {
 	} else if near, ok := yaml.Nearest(name, names); ok {
 		advice = "did you mean " + near + "?"
 	}
-	return nil, fmt.Errorf("no defect %s in %s: %s", name, folder, advice)
+	return nil, fmt.Errorf("no mutation %s in %s: %s", name, folder, advice)
 }
 
-func defectFiles(folder string) ([]string, error) {
+func mutationFiles(folder string) ([]string, error) {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
-		return nil, fmt.Errorf("read defects: %w", err)
+		return nil, fmt.Errorf("read mutations: %w", err)
 	}
 	var files []string
 	for _, entry := range entries {
@@ -92,28 +92,28 @@ func defectFiles(folder string) ([]string, error) {
 	return files, nil
 }
 
-func defectName(file string) string {
+func mutationName(file string) string {
 	return strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
 }
 
-// loadDefect reads a file. If the file has mistakes, but also a name, it returns both the defect and the
-// problems, so that LoadDefects notices a second defect with this name.
-func loadDefect(file string) (*scenario.Defect, yaml.Problems) {
+// loadMutation reads a file. If the file has mistakes, but also a name, it returns both the mutation and the
+// problems, so that LoadMutations notices a second mutation with this name.
+func loadMutation(file string) (*scenario.Mutation, yaml.Problems) {
 	content, err := os.ReadFile(file)
 	if err != nil {
 		return nil, yaml.Problems{{
 			At: yaml.Position{File: file, Line: 1, Column: 1}, Message: err.Error(),
 		}}
 	}
-	defect := &scenario.Defect{File: file}
-	problems := yaml.Load(file, content, defect)
-	if defect.Name.Value == "" {
+	mutation := &scenario.Mutation{File: file}
+	problems := yaml.Load(file, content, mutation)
+	if mutation.Name.Value == "" {
 		return nil, problems
 	}
-	if name := defectName(file); defect.Name.Value != name {
-		problems = append(problems, yaml.Problem{At: defect.Name.At, Message: fmt.Sprintf(
-			"the defect is called %s and its file %s: give both one name",
-			defect.Name.Value, filepath.Base(file))})
+	if name := mutationName(file); mutation.Name.Value != name {
+		problems = append(problems, yaml.Problem{At: mutation.Name.At, Message: fmt.Sprintf(
+			"the mutation is called %s and its file %s: give both one name",
+			mutation.Name.Value, filepath.Base(file))})
 	}
-	return defect, problems
+	return mutation, problems
 }

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/build"
 )
 
-const finishByID = `defect: finish-by-id
+const finishByID = `mutation: finish-by-id
 system: post
 title: the finish names only the parcel
 edit:
@@ -31,19 +31,19 @@ func folder(t *testing.T, files map[string]string) string {
 	return folder
 }
 
-func TestLoadDefects(t *testing.T) {
+func TestLoadMutations(t *testing.T) {
 	second := strings.Replace(finishByID, "finish-by-id", "another", 1)
 	path := folder(t, map[string]string{
-		"finish-by-id.yaml": finishByID, "another.yaml": second, "README.md": "not a defect",
+		"finish-by-id.yaml": finishByID, "another.yaml": second, "README.md": "not a mutation",
 	})
-	defects, err := build.LoadDefects(path)
+	mutations, err := build.LoadMutations(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(defects) != 2 || defects[0].Name.Value != "another" {
-		t.Fatalf("loaded %v, want another and finish-by-id", defects)
+	if len(mutations) != 2 || mutations[0].Name.Value != "another" {
+		t.Fatalf("loaded %v, want another and finish-by-id", mutations)
 	}
-	one, err := build.LoadDefect(path, "finish-by-id")
+	one, err := build.LoadMutation(path, "finish-by-id")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,34 +53,34 @@ func TestLoadDefects(t *testing.T) {
 	if one.Fails[0].Check.At.Line != 9 {
 		t.Errorf("the check's position is %s, want line 9", one.Fails[0].Check.At)
 	}
-	_, err = build.LoadDefect(path, "finish-by-ip")
+	_, err = build.LoadMutation(path, "finish-by-ip")
 	if err == nil || !strings.Contains(err.Error(), "did you mean finish-by-id?") {
-		t.Errorf("error %v names no nearest defect", err)
+		t.Errorf("error %v names no nearest mutation", err)
 	}
 }
 
-func TestLoadDefectsReportsEveryMistake(t *testing.T) {
+func TestLoadMutationsReportsEveryMistake(t *testing.T) {
 	change := func(old, new string) string { return strings.Replace(finishByID, old, new, 1) }
 	path := folder(t, map[string]string{
 		"finish-by-id.yaml": finishByID,
 		"finish-by-id.yml":  finishByID,
 		"misnamed.yaml":     change("finish-by-id", "other"),
-		"nothing.yaml": "defect: nothing\nsystem: post\ntitle: x\n" +
+		"nothing.yaml": "mutation: nothing\nsystem: post\ntitle: x\n" +
 			"fails: [{scenario: A, check: b}]\n",
 		"both.yaml": change("finish-by-id", "both") +
 			"edits: [{package: ./x, function: f, code: {old: a, new: b}}]\n",
 		"kinds.yaml": strings.Replace(change("by-id", "x"), "  code:", "  cod:", 1),
 		"harmless.yaml": strings.Replace(change("finish-by-id", "harmless"),
 			"fails:\n  - {scenario: P2, check: parcel state}", "fails: []", 1),
-		"broken.yaml": "defect: [",
+		"broken.yaml": "mutation: [",
 	})
-	defects, err := build.LoadDefects(path)
-	if err == nil || defects != nil {
-		t.Fatalf("%d defects, error %v; want problems alone", len(defects), err)
+	mutations, err := build.LoadMutations(path)
+	if err == nil || mutations != nil {
+		t.Fatalf("%d mutations, error %v; want problems alone", len(mutations), err)
 	}
 	for _, want := range []string{
-		"finish-by-id.yml:1:9: a second defect is called finish-by-id: the first is at ",
-		"misnamed.yaml:1:9: the defect is called other and its file misnamed.yaml: give both one name",
+		"finish-by-id.yml:1:11: a second mutation is called finish-by-id: the first is at ",
+		"misnamed.yaml:1:11: the mutation is called other and its file misnamed.yaml: give both one name",
 		"nothing.yaml:1:1: ", "both.yaml:", "kinds.yaml:7:3: ", "code", "harmless.yaml:8:8: ",
 		"broken.yaml:1:1: not YAML",
 	} {
@@ -90,12 +90,12 @@ func TestLoadDefectsReportsEveryMistake(t *testing.T) {
 	}
 }
 
-func TestLoadDefectsOfEmptyFolder(t *testing.T) {
+func TestLoadMutationsOfEmptyFolder(t *testing.T) {
 	path := folder(t, nil)
-	if _, err := build.LoadDefects(path); err == nil || !strings.Contains(err.Error(), path) {
+	if _, err := build.LoadMutations(path); err == nil || !strings.Contains(err.Error(), path) {
 		t.Errorf("error %v, want one that names the folder", err)
 	}
-	if _, err := build.LoadDefects(filepath.Join(path, "no")); err == nil {
+	if _, err := build.LoadMutations(filepath.Join(path, "no")); err == nil {
 		t.Error("no error for a folder that is not there")
 	}
 }

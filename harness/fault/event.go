@@ -26,8 +26,8 @@ type Kind string
 
 // The kinds of events.
 const (
-	Turn     Kind = "turn"      // one exchange of a worker with a server, such as PostgreSQL
-	Call     Kind = "call"      // one request of a worker to a channel
+	Query    Kind = "query"     // one exchange of a worker with a server, such as PostgreSQL
+	Call     Kind = "call"      // one request of a worker to a service
 	PeerCall Kind = "peer call" // one request of a worker to another program of its system
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
@@ -35,10 +35,10 @@ const (
 // The built-in names of events.
 const (
 	ExitName   = "exit"   // a worker's end
-	CommitName = "commit" // a turn with the COMMIT of a transaction with a write, even if that matched no row
+	CommitName = "commit" // a query with the COMMIT of a transaction with a write, even if that matched no row
 )
 
-// Values of Event.NotSaved for turns that got no error.
+// Values of Event.NotSaved for queries that got no error.
 const (
 	RolledBack  = "ROLLBACK"    // the transaction had failed before, so the server answered COMMIT with ROLLBACK
 	Uncommitted = "UNCOMMITTED" // answered early, as the worker sent a Flush message. It commits later, by a Sync message
@@ -49,19 +49,19 @@ const (
 type Event struct {
 	// Sequence is the event's place in the run's history, from 1. The gate assigns it.
 	Sequence int `json:"sequence"`
-	// Worker is the name of the worker whose event it is. Incarnation is the number of that worker's life, from 1.
+	// Worker is the name of the worker whose event it is. Incarnation is the number of that worker's incarnation, from 1.
 	Worker      string `json:"worker"`
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is the server that took part in a turn; empty for PostgreSQL.
+	// Server is the server that took part in a query; empty for PostgreSQL.
 	Server string `json:"server,omitempty"`
 	// Names are the names by which a scenario can refer to the event: the name of a call, `commit`, `exit`, or the
-	// named events of system.yaml that the turn's statements match. Most turns have none.
+	// named events of system.yaml that the query's statements match. Most queries have none.
 	Names []string `json:"names,omitempty"`
-	// Nth has a number for each of the names, from 1 in each life of the worker. The gate assigns it. If a query's
-	// response shows that it found nothing, the next query gets the same number again. So a hold at `request` can stop a
-	// query that finds nothing, and a hold at `response` can't.
+	// Nth has a number for each of the names, from 1 in each incarnation of the worker. The gate assigns it. If a query's
+	// response shows that it found nothing, the next query gets the same number again. So a breakpoint at `request` can
+	// stop a query that finds nothing, and a breakpoint at `response` can't.
 	//
 	// The response of a call or a COMMIT has its request's number. The responses of other queries are counted by
 	// themselves, as they arrive. That gives the same number while only one query runs at a time.
@@ -76,18 +76,18 @@ type Event struct {
 	// Idle is true at the response of a query that found nothing and changed nothing, as a poller's do. It is true at
 	// both phases of a COMMIT if its transaction wrote nothing. The gate does not count idle events.
 	Idle bool `json:"idle,omitempty"`
-	// Empty is true for an idle event if a write matched no row. Such an event can be held, but only by a hold that has
-	// Empty in its address.
+	// Empty is true for an idle event if a write matched no row. Such an event can be held, but only by a breakpoint that
+	// has Empty in its address.
 	Empty bool `json:"empty,omitempty"`
 	// Effect is set at every request, and at the responses of calls and of servers other than PostgreSQL. No file has it.
 	Effect Effect `json:"-"`
-	// Session identifies the server session of a turn. lostreply uses it to see whether a worker is idle. No file has it.
+	// Session identifies the server session of a query. lostreply uses it to see whether a worker is idle. No file has it.
 	Session uint32 `json:"-"`
-	// Open is true at a turn's response if a transaction is open after it.
+	// Open is true at a query's response if a transaction is open after it.
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved is why a turn's changes are not saved at its response: the SQLSTATE or other error that the server
+	// NotSaved is why a query's changes are not saved at its response: the SQLSTATE or other error that the server
 	// answered, RolledBack or Uncommitted. It is empty if they are saved, or wait for the COMMIT of an open transaction.
 	// It is also empty if the worker itself sent ROLLBACK.
 	NotSaved string `json:"undone,omitempty"`
@@ -103,8 +103,8 @@ type Event struct {
 // Effect is the most that an event can change for others, judged by its SQL, its command or its HTTP method.
 type Effect uint8
 
-// The effects of events. If the statements of a turn have different effects, the turn's is Anything if one of them is,
-// and Changes otherwise.
+// The effects of events. If the statements of a query have different effects, the query's is Anything if one of them
+// is, and Changes otherwise.
 const (
 	Anything Effect = iota // unknown, so it may change anything
 	Begins                 // begins a transaction that is not SERIALIZABLE
@@ -170,7 +170,8 @@ func (e Event) String() string {
 	return line.String()
 }
 
-// LastRequest returns the last request of one life of a worker, without its Detail. It returns false if there is none.
+// LastRequest returns the last request of one incarnation of a worker, without its Detail. It returns false if there is
+// none.
 func LastRequest(history []Event, worker string, incarnation int) (Event, bool) {
 	for _, e := range slices.Backward(history) {
 		if e.Worker == worker && e.Incarnation == incarnation && e.Phase == Request {

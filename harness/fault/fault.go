@@ -46,9 +46,9 @@ func Release() Fault { return Fault{Name: "release", Do: Target.Forward} }
 // an event that was not held, Applied, Lost and Refused do nothing and can be left out.
 type Decision struct {
 	// Abandoned means that nothing may go through any more: the worker is dead, or the run is over.
-	Abandoned bool
-	fault     Fault
-	hold      *Hold // nil for an event that was not held
+	Abandoned  bool
+	fault      Fault
+	breakpoint *Breakpoint // nil for an event that was not held
 }
 
 // On applies the decision to its event.
@@ -73,48 +73,49 @@ func (d Decision) Lost(why error) { d.end(fmt.Errorf("%w: %w", ErrLost, why)) }
 func (d Decision) Refused(why error) { d.end(why) }
 
 func (d Decision) end(failure error) {
-	if d.hold != nil {
-		d.hold.finish(failure)
+	if d.breakpoint != nil {
+		d.breakpoint.finish(failure)
 	}
 }
 
-// Hold stops one event until a fault is applied to it.
-type Hold struct {
+// Breakpoint stops one event until a fault is applied to it.
+type Breakpoint struct {
 	reached  chan struct{}
 	missed   chan struct{}
 	resolved chan struct{}
 	done     chan struct{}
 	once     sync.Once // guards failure, and the closing of done
 	failure  error
-	late     bool // the event is recorded when the hold is resolved, not when the event arrives
+	late     bool // the event is recorded when the breakpoint is resolved, not when the event arrives
 	event    Event
 	decision Decision
 }
 
-// NewHold makes a hold that no event has reached.
-func NewHold() *Hold {
-	return &Hold{
+// NewBreakpoint makes a breakpoint that no event has reached.
+func NewBreakpoint() *Breakpoint {
+	return &Breakpoint{
 		reached: make(chan struct{}), missed: make(chan struct{}), resolved: make(chan struct{}),
 		done: make(chan struct{}),
 	}
 }
 
-// Reached is closed when the hold has stopped an event.
-func (h *Hold) Reached() <-chan struct{} { return h.reached }
+// Reached is closed when the breakpoint has stopped an event.
+func (h *Breakpoint) Reached() <-chan struct{} { return h.reached }
 
-// Missed is closed when another hold has stopped the event, by another of its names. Nothing can reach this hold then.
-func (h *Hold) Missed() <-chan struct{} { return h.missed }
+// Missed is closed when another breakpoint has stopped the event, by another of its names. Nothing can reach this
+// breakpoint then.
+func (h *Breakpoint) Missed() <-chan struct{} { return h.missed }
 
 // Event is the event that was stopped. It is valid once Reached is closed.
-func (h *Hold) Event() Event { return h.event }
+func (h *Breakpoint) Event() Event { return h.event }
 
 // Errors of Gate.Resolve.
 var (
-	ErrNotReached = errors.New("the hold has not been reached")
-	ErrResolved   = errors.New("the hold has already been acted on")
+	ErrNotReached = errors.New("the breakpoint has not been reached")
+	ErrResolved   = errors.New("the breakpoint has already been acted on")
 )
 
-func (h *Hold) finish(failure error) {
+func (h *Breakpoint) finish(failure error) {
 	h.once.Do(func() {
 		h.failure = failure
 		close(h.done)
@@ -122,74 +123,76 @@ func (h *Hold) finish(failure error) {
 }
 
 // Done is closed when the fault has taken effect, or can't any more.
-func (h *Hold) Done() <-chan struct{} { return h.done }
+func (h *Breakpoint) Done() <-chan struct{} { return h.done }
 
 // Failure is why the fault has not taken effect: an ErrLost, or the protocol's reason to refuse it. It is nil if the
 // fault has taken effect. It is valid once Done is closed.
-func (h *Hold) Failure() error { return h.failure }
+func (h *Breakpoint) Failure() error { return h.failure }
 
 // ErrLost means that the connection or the worker ended before the fault could be applied.
 var ErrLost = errors.New("nothing was left to act on")
 
-// ArmedHolds is the policy of a scenario's `hold` steps: each hold stops the event at its address. All holds are armed
-// before any worker starts, so that no event can come before its hold. Workers in a `schedule` step have a Scheduler.
-type ArmedHolds struct {
-	holds map[Address]*Hold
-	races map[life][]Address // the addresses of the hold for which a worker races with others
-	names names              // of the workers that have raced
+// ArmedBreakpoints is the policy of a scenario's `breakpoint` steps: each breakpoint stops the event at its address.
+// All breakpoints are armed before any worker starts, so that no event can come before its breakpoint. Workers in a
+// `schedule` step have a Scheduler.
+type ArmedBreakpoints struct {
+	breakpoints map[Address]*Breakpoint
+	races       map[workerID][]Address // the addresses of the breakpoint for which a worker races with others
+	names       names                  // of the workers that have raced
 }
 
-// NewArmedHolds makes a policy without holds.
-func NewArmedHolds() *ArmedHolds {
-	return &ArmedHolds{holds: map[Address]*Hold{}, races: map[life][]Address{}, names: names{}}
+// NewArmedBreakpoints makes a policy without breakpoints.
+func NewArmedBreakpoints() *ArmedBreakpoints {
+	return &ArmedBreakpoints{breakpoints: map[Address]*Breakpoint{}, races: map[workerID][]Address{}, names: names{}}
 }
 
-// Arm adds a hold. Call it before the first event reaches the gate. It fails if the address has a hold already: only
-// one of the two could stop the event.
+// Arm adds a breakpoint. Call it before the first event reaches the gate. It fails if the address has a breakpoint
+// already: only one of the two could stop the event.
 //
-// With rivals, the hold stops the first of these events, each of another worker. That worker then takes the name of the
-// first address, for all other holds: see Gate.Exchange. Until then, no other hold stops these workers.
-func (a *ArmedHolds) Arm(address Address, rivals ...Address) (*Hold, error) {
-	if a.holds[address] != nil {
-		return nil, fmt.Errorf("two holds at one address: %s", address)
+// With rivals, the breakpoint stops the first of these events, each of another worker. That worker then takes the name
+// of the first address, for all other breakpoints: see Gate.Exchange. Until then, no other breakpoint stops these
+// workers.
+func (a *ArmedBreakpoints) Arm(address Address, rivals ...Address) (*Breakpoint, error) {
+	if a.breakpoints[address] != nil {
+		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
 	}
-	hold := NewHold()
-	a.holds[address] = hold
+	breakpoint := NewBreakpoint()
+	a.breakpoints[address] = breakpoint
 	if len(rivals) > 0 {
 		all := append([]Address{address}, rivals...)
 		for _, each := range all {
-			a.races[each.life()] = all
+			a.races[each.id()] = all
 		}
 	}
-	return hold, nil
+	return breakpoint, nil
 }
 
-// Decide stops an event that has a hold. If several of its names have one, the hold at the first name stops the event,
-// and the other holds have missed it.
-func (a *ArmedHolds) Decide(e Event) *Hold {
-	if !e.canBeHeld() || len(a.holds) == 0 {
+// Decide stops an event that has a breakpoint. If several of its names have one, the breakpoint at the first name stops
+// the event, and the other breakpoints have missed it.
+func (a *ArmedBreakpoints) Decide(e Event) *Breakpoint {
+	if !e.canBeHeld() || len(a.breakpoints) == 0 {
 		return nil
 	}
-	if all := a.races[e.life()]; all != nil {
+	if all := a.races[e.id()]; all != nil {
 		if !slices.ContainsFunc(e.Addresses(), func(own Address) bool { return slices.Contains(all, own) }) {
 			return nil
 		}
-		a.names.exchange(all[0].life(), e.life())
+		a.names.exchange(all[0].id(), e.id())
 		for _, each := range all {
-			delete(a.races, each.life())
+			delete(a.races, each.id())
 		}
 	}
-	var stopping *Hold
+	var stopping *Breakpoint
 	for _, address := range a.names.told(e).Addresses() {
-		hold := a.holds[address]
-		if hold == nil {
+		breakpoint := a.breakpoints[address]
+		if breakpoint == nil {
 			continue
 		}
-		delete(a.holds, address)
+		delete(a.breakpoints, address)
 		if stopping == nil {
-			stopping = hold
+			stopping = breakpoint
 		} else {
-			close(hold.missed)
+			close(breakpoint.missed)
 		}
 	}
 	return stopping

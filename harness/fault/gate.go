@@ -10,12 +10,13 @@ import (
 	"sync"
 )
 
-// Policy chooses the events that are held. ArmedHolds stops the few events that `hold` steps name. Scheduler stops all
-// events of the workers in a `schedule` step, and asks another policy, such as ArmedHolds, about all other events.
+// Policy chooses the events that are held. ArmedBreakpoints stops the few events that `breakpoint` steps name.
+// Scheduler stops all events of the workers in a `schedule` step, and asks another policy, such as ArmedBreakpoints,
+// about all other events.
 type Policy interface {
-	// Decide returns a hold that stops the event until Gate.Resolve, or nil to let the event pass. The gate calls it for
-	// one event after the other, in the order of their arrival, under its lock. So it must not block.
-	Decide(e Event) *Hold
+	// Decide returns a breakpoint that stops the event until Gate.Resolve, or nil to let the event pass. The gate calls it
+	// for one event after the other, in the order of their arrival, under its lock. So it must not block.
+	Decide(e Event) *Breakpoint
 }
 
 // Gate puts the events of a run in one order, and keeps held events waiting.
@@ -25,26 +26,26 @@ type Gate struct {
 	history history
 	names   names // since Exchange. All else in the gate has the names at the start
 	counts  map[countKey]int
-	dead    map[life]bool
-	open    []*Hold       // that were reached, and not resolved, in the order of their events
+	dead    map[workerID]bool
+	open    []*Breakpoint // that were reached, and not resolved, in the order of their events
 	changed chan struct{} // nil while nobody waits for the next event
 	watches []watch
 	repeats map[Address]repeat // by the address of the next event that gets the fault
 	closed  bool
 }
 
-type life struct {
+type workerID struct {
 	worker      string
 	incarnation int
 }
 
-func (e Event) life() life { return life{e.Worker, e.Incarnation} }
+func (e Event) id() workerID { return workerID{e.Worker, e.Incarnation} }
 
-func (a Address) life() life { return life{a.Worker, a.Incarnation} }
+func (a Address) id() workerID { return workerID{a.Worker, a.Incarnation} }
 
 // countKey counts requests and responses separately: see Event.Nth.
 type countKey struct {
-	life
+	workerID
 	name  string
 	phase Phase
 }
@@ -52,7 +53,7 @@ type countKey struct {
 // New makes a gate that asks policy about each event.
 func New(policy Policy) *Gate {
 	return &Gate{
-		policy: policy, names: names{}, counts: map[countKey]int{}, dead: map[life]bool{}, repeats: map[Address]repeat{},
+		policy: policy, names: names{}, counts: map[countKey]int{}, dead: map[workerID]bool{}, repeats: map[Address]repeat{},
 	}
 }
 
@@ -62,49 +63,49 @@ func New(policy Policy) *Gate {
 // If ctx ends first, Arrive returns an abandoned Decision and the context's cause. No fault can be applied to the event
 // any more.
 func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
-	e, hold, decision := g.Admit(e)
-	if hold == nil {
+	e, breakpoint, decision := g.Admit(e)
+	if breakpoint == nil {
 		return e, decision, nil
 	}
-	return g.Await(ctx, hold)
+	return g.Await(ctx, breakpoint)
 }
 
-// Admit is the first half of Arrive, which never waits. If it returns a hold, the protocol must call Await for the
-// other half, or Lost on the decision. In between, the protocol can pass on what came before the held event.
-func (g *Gate) Admit(e Event) (Event, *Hold, Decision) {
+// Admit is the first half of Arrive, which never waits. If it returns a breakpoint, the protocol must call Await for
+// the other half, or Lost on the decision. In between, the protocol can pass on what came before the held event.
+func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Incarnation == 0 { // of a sidecar, a helper program that is not tested: neither recorded nor held
 		return e, nil, Decision{}
 	}
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if e.Kind != Exit && (g.closed || g.dead[e.life()]) {
+	if e.Kind != Exit && (g.closed || g.dead[e.id()]) {
 		return e, nil, Decision{Abandoned: true}
 	}
 	g.number(&e)
-	var hold *Hold
+	var breakpoint *Breakpoint
 	if !g.closed {
-		hold = g.policy.Decide(e)
+		breakpoint = g.policy.Decide(e)
 	}
-	if hold == nil || !hold.late {
+	if breakpoint == nil || !breakpoint.late {
 		g.record(&e)
 	}
-	if hold == nil {
+	if breakpoint == nil {
 		return e, nil, Decision{fault: g.repeated(g.names.told(e))}
 	}
-	hold.event = e
-	g.open = append(g.open, hold)
-	close(hold.reached)
-	return e, hold, Decision{hold: hold}
+	breakpoint.event = e
+	g.open = append(g.open, breakpoint)
+	close(breakpoint.reached)
+	return e, breakpoint, Decision{breakpoint: breakpoint}
 }
 
-// Await is the second half of Arrive: it waits until the hold is resolved.
-func (g *Gate) Await(ctx context.Context, hold *Hold) (Event, Decision, error) {
+// Await is the second half of Arrive: it waits until the breakpoint is resolved.
+func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decision, error) {
 	select {
-	case <-hold.resolved:
-		return hold.event, hold.decision, nil
+	case <-breakpoint.resolved:
+		return breakpoint.event, breakpoint.decision, nil
 	case <-ctx.Done():
-		Decision{hold: hold}.Lost(context.Cause(ctx))
-		return hold.event, Decision{Abandoned: true}, context.Cause(ctx)
+		Decision{breakpoint: breakpoint}.Lost(context.Cause(ctx))
+		return breakpoint.event, Decision{Abandoned: true}, context.Cause(ctx)
 	}
 }
 
@@ -126,13 +127,13 @@ func (g *Gate) record(e *Event) {
 // again.
 func (g *Gate) number(e *Event) {
 	requested := e.Nth
-	if len(e.Names) == 0 || e.Kind != Turn && requested != nil {
+	if len(e.Names) == 0 || e.Kind != Query && requested != nil {
 		return
 	}
 	e.Nth = nil
 	if e.Idle {
 		for _, number := range requested {
-			g.counts[countKey{e.life(), number.Name, Request}]--
+			g.counts[countKey{e.id(), number.Name, Request}]--
 		}
 		return
 	}
@@ -140,7 +141,7 @@ func (g *Gate) number(e *Event) {
 	for _, name := range e.Names {
 		nth := requested.Of(name)
 		if nth == 0 || name != CommitName {
-			key := countKey{e.life(), name, e.Phase}
+			key := countKey{e.id(), name, e.Phase}
 			g.counts[key]++
 			nth = g.counts[key]
 		}
@@ -154,71 +155,72 @@ func (g *Gate) SkipResponses(worker string, incarnation int, requested Numbers) 
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for _, number := range requested {
-		g.counts[countKey{life{worker, incarnation}, number.Name, Response}]++
+		g.counts[countKey{workerID{worker, incarnation}, number.Name, Response}]++
 	}
 }
 
-// Resolve ends a hold and applies a fault to its event. Wait for hold.Done to know that the fault has taken effect.
-// The error is ErrNotReached or ErrResolved.
-func (g *Gate) Resolve(hold *Hold, fault Fault) error {
+// Resolve ends a breakpoint and applies a fault to its event. Wait for breakpoint.Done to know that the fault has taken
+// effect. The error is ErrNotReached or ErrResolved.
+func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if !slices.Contains(g.open, hold) {
+	if !slices.Contains(g.open, breakpoint) {
 		select {
-		case <-hold.reached:
-			return fmt.Errorf("%w: %s", ErrResolved, g.names.told(hold.event))
+		case <-breakpoint.reached:
+			return fmt.Errorf("%w: %s", ErrResolved, g.names.told(breakpoint.event))
 		default:
 			return ErrNotReached
 		}
 	}
-	g.resolve(hold, Decision{fault: fault})
+	g.resolve(breakpoint, Decision{fault: fault})
 	return nil
 }
 
-func (g *Gate) resolve(hold *Hold, decision Decision) {
-	g.open = slices.DeleteFunc(g.open, func(each *Hold) bool { return each == hold })
-	if hold.late {
-		g.record(&hold.event)
+func (g *Gate) resolve(breakpoint *Breakpoint, decision Decision) {
+	g.open = slices.DeleteFunc(g.open, func(each *Breakpoint) bool { return each == breakpoint })
+	if breakpoint.late {
+		g.record(&breakpoint.event)
 	}
-	hold.decision = decision
-	hold.decision.hold = hold
-	close(hold.resolved)
+	breakpoint.decision = decision
+	breakpoint.decision.breakpoint = breakpoint
+	close(breakpoint.resolved)
 }
 
-// MarkDead abandons every event of one life of a worker: those held now, and those still to come. So no request of the
-// worker gets through after the worker is killed. Its exit is still recorded.
+// MarkDead abandons every event of one incarnation of a worker: those held now, and those still to come. So no request
+// of the worker gets through after the worker is killed. Its exit is still recorded.
 func (g *Gate) MarkDead(worker string, incarnation int) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.dead[life{worker, incarnation}] = true
-	for _, hold := range g.heldBy(worker, incarnation) {
-		g.resolve(hold, Decision{Abandoned: true})
+	g.dead[workerID{worker, incarnation}] = true
+	for _, breakpoint := range g.heldBy(worker, incarnation) {
+		g.resolve(breakpoint, Decision{Abandoned: true})
 	}
 }
 
-// IsHolding reports whether the gate holds an event of one life of a worker now. The worker's exit does not count.
+// IsHolding reports whether the gate holds an event of one incarnation of a worker now. The worker's exit does not
+// count.
 func (g *Gate) IsHolding(worker string, incarnation int) bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	return len(g.heldBy(worker, incarnation)) > 0
 }
 
-// ReleaseAll lets every held event of one life of a worker go on, except its exit. It returns their holds.
-func (g *Gate) ReleaseAll(worker string, incarnation int) []*Hold {
+// ReleaseAll lets every held event of one incarnation of a worker go on, except its exit. It returns their breakpoints.
+func (g *Gate) ReleaseAll(worker string, incarnation int) []*Breakpoint {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	held := g.heldBy(worker, incarnation)
-	for _, hold := range held {
-		g.resolve(hold, Decision{fault: Release()})
+	for _, breakpoint := range held {
+		g.resolve(breakpoint, Decision{fault: Release()})
 	}
 	return held
 }
 
-func (g *Gate) heldBy(worker string, incarnation int) []*Hold {
-	var held []*Hold
-	for _, hold := range g.open {
-		if hold.event.life() == (life{worker, incarnation}) && hold.event.Kind != Exit {
-			held = append(held, hold)
+func (g *Gate) heldBy(worker string, incarnation int) []*Breakpoint {
+	var held []*Breakpoint
+	for _, breakpoint := range g.open {
+		if breakpoint.event.id() == (workerID{worker, incarnation}) && breakpoint.event.Kind != Exit {
+			held = append(held, breakpoint)
 		}
 	}
 	return held
@@ -230,8 +232,8 @@ func (g *Gate) Close() {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	g.closed = true
-	for _, hold := range slices.Clone(g.open) {
-		g.resolve(hold, Decision{Abandoned: true})
+	for _, breakpoint := range slices.Clone(g.open) {
+		g.resolve(breakpoint, Decision{Abandoned: true})
 	}
 }
 

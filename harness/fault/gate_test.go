@@ -11,18 +11,18 @@ import (
 
 // commit is the request of a COMMIT of worker a.
 var commit = fault.Event{
-	Worker: "a", Incarnation: 1, Kind: fault.Turn, Phase: fault.Request, Names: []string{fault.CommitName},
+	Worker: "a", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Names: []string{fault.CommitName},
 }
 
-// gateWithHold makes a gate that holds the first event of an address.
-func gateWithHold(t *testing.T, address fault.Address) (*fault.Gate, *fault.Hold) {
+// gateWithBreakpoint makes a gate that holds the first event of an address.
+func gateWithBreakpoint(t *testing.T, address fault.Address) (*fault.Gate, *fault.Breakpoint) {
 	t.Helper()
-	holds := fault.NewArmedHolds()
-	hold, err := holds.Arm(address)
+	breakpoints := fault.NewArmedBreakpoints()
+	breakpoint, err := breakpoints.Arm(address)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return fault.New(holds), hold
+	return fault.New(breakpoints), breakpoint
 }
 
 // arrival is what Gate.Arrive returned to a protocol.
@@ -31,10 +31,10 @@ type arrival struct {
 	err      error
 }
 
-// heldCommit holds a COMMIT. The channel gets what Arrive returns at the end of the hold.
-func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Hold, <-chan arrival) {
+// heldCommit holds a COMMIT. The service gets what Arrive returns at the end of the breakpoint.
+func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Breakpoint, <-chan arrival) {
 	t.Helper()
-	g, hold := gateWithHold(t, fault.Address{
+	g, breakpoint := gateWithBreakpoint(t, fault.Address{
 		Worker: "a", Incarnation: 1, Event: fault.CommitName, Nth: 1, Phase: fault.Request,
 	})
 	arrivals := make(chan arrival, 1)
@@ -42,8 +42,8 @@ func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Hold, <-
 		_, decision, err := g.Arrive(ctx, commit)
 		arrivals <- arrival{decision, err}
 	}()
-	<-hold.Reached()
-	return g, hold, arrivals
+	<-breakpoint.Reached()
+	return g, breakpoint, arrivals
 }
 
 // target notes which methods were called.
@@ -61,69 +61,69 @@ func does(decision fault.Decision) string {
 	return strings.TrimSpace(on.called)
 }
 
-func isDone(hold *fault.Hold) bool {
+func isDone(breakpoint *fault.Breakpoint) bool {
 	select {
-	case <-hold.Done():
+	case <-breakpoint.Done():
 		return true
 	default:
 		return false
 	}
 }
 
-func TestAHoldIsDoneWhenTheProtocolSaysSo(t *testing.T) {
-	g, hold, arrivals := heldCommit(t, t.Context())
-	if err := g.Resolve(hold, fault.Fault{Name: "sever", Do: fault.Target.Close}); err != nil {
+func TestABreakpointIsDoneWhenTheProtocolSaysSo(t *testing.T) {
+	g, breakpoint, arrivals := heldCommit(t, t.Context())
+	if err := g.Resolve(breakpoint, fault.Fault{Name: "sever", Do: fault.Target.Close}); err != nil {
 		t.Fatal(err)
 	}
 	got := <-arrivals
 	if got.err != nil || does(got.decision) != "close" {
 		t.Fatalf("the protocol got %s, %v", does(got.decision), got.err)
 	}
-	if isDone(hold) {
-		t.Fatal("the hold is done before the protocol has applied the fault")
+	if isDone(breakpoint) {
+		t.Fatal("the breakpoint is done before the protocol has applied the fault")
 	}
 	got.decision.Applied()
 	got.decision.Lost(errors.New("too late"))
-	if !isDone(hold) || hold.Failure() != nil {
-		t.Errorf("done %t, failure %v", isDone(hold), hold.Failure())
+	if !isDone(breakpoint) || breakpoint.Failure() != nil {
+		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
 	}
 	fault.Decision{}.Applied() // of an event that was not held: nothing happens
 }
 
 func TestAFaultIsLostIfTheConnectionHasEnded(t *testing.T) {
 	ctx, leave := context.WithCancel(t.Context())
-	g, hold, arrivals := heldCommit(t, ctx)
+	g, breakpoint, arrivals := heldCommit(t, ctx)
 	leave()
 	if got := <-arrivals; !got.decision.Abandoned || does(got.decision) != "silence" {
 		t.Errorf("the protocol got %s", does(got.decision))
 	}
-	if err := g.Resolve(hold, fault.Release()); err != nil {
+	if err := g.Resolve(breakpoint, fault.Release()); err != nil {
 		t.Fatal(err)
 	}
-	if !isDone(hold) || !errors.Is(hold.Failure(), fault.ErrLost) {
-		t.Errorf("done %t, failure %v", isDone(hold), hold.Failure())
+	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrLost) {
+		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
 	}
 }
 
 // A protocol that loses the connection between Admit and Await never calls Await. A step must not wait for the fault.
 func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
-	g, hold := gateWithHold(t, fault.Address{
+	g, breakpoint := gateWithBreakpoint(t, fault.Address{
 		Worker: "a", Incarnation: 1, Event: fault.CommitName, Nth: 1, Phase: fault.Request,
 	})
 	_, _, decision := g.Admit(commit)
 	decision.Lost(errors.New("the connection has ended"))
-	if !isDone(hold) || !errors.Is(hold.Failure(), fault.ErrLost) {
-		t.Errorf("done %t, failure %v", isDone(hold), hold.Failure())
+	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrLost) {
+		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
 	}
 }
 
 // Two tries get no answer. The third does.
 func TestAFaultIsRepeated(t *testing.T) {
-	g, hold, arrivals := heldCommit(t, t.Context())
-	address := hold.Event().Addresses()[0]
+	g, breakpoint, arrivals := heldCommit(t, t.Context())
+	address := breakpoint.Event().Addresses()[0]
 	twice := fault.Fault{Name: "blackhole", Do: fault.Target.Silence, Times: 2}
 	g.Repeat(address, twice)
-	if err := g.Resolve(hold, twice); err != nil {
+	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
 	}
 	if got := does((<-arrivals).decision); got != "silence" {
@@ -137,11 +137,11 @@ func TestAFaultIsRepeated(t *testing.T) {
 	}
 }
 
-// A hold with Empty stops a write that matched no row. It lets other idle events pass. Its fault can be repeated.
+// A breakpoint with Empty stops a write that matched no row. It lets other idle events pass. Its fault can be repeated.
 func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	address := fault.Address{Worker: "a", Incarnation: 1, Event: "finish", Phase: fault.Response, Empty: true}
-	g, hold := gateWithHold(t, address)
-	finish := fault.Event{Worker: "a", Incarnation: 1, Kind: fault.Turn, Phase: fault.Response,
+	g, breakpoint := gateWithBreakpoint(t, address)
+	finish := fault.Event{Worker: "a", Incarnation: 1, Kind: fault.Query, Phase: fault.Response,
 		Names: []string{"finish"}, Idle: true}
 	done := make(chan string, 1)
 	arrive := func(e fault.Event) {
@@ -154,10 +154,10 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	}
 	finish.Empty = true
 	go arrive(finish)
-	<-hold.Reached()
+	<-breakpoint.Reached()
 	twice := fault.Fault{Name: "sever", Do: fault.Target.Close, Times: 2}
 	g.Repeat(address, twice)
-	if err := g.Resolve(hold, twice); err != nil {
+	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
 	}
 	for i, want := range []string{"close", "close", "forward"} {
@@ -171,7 +171,7 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 }
 
 func TestALongHistoryKeepsTheLatestRawTexts(t *testing.T) {
-	g := fault.New(fault.NewArmedHolds())
+	g := fault.New(fault.NewArmedBreakpoints())
 	const events = 20000
 	for range events {
 		e := fault.Event{Incarnation: 1, Phase: fault.Request, Raw: fault.Text("select 1")}

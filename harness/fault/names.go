@@ -1,10 +1,11 @@
 package fault
 
-// names has the lives of workers that have another name than at their start, with the life whose name they have.
-type names map[life]life
+// names has the incarnations of workers that have another name than at their start, with the incarnation whose name
+// they have.
+type names map[workerID]workerID
 
-// exchange gives two lives each other's name. Neither may have another name yet.
-func (n names) exchange(one, other life) {
+// exchange gives two incarnations each other's name. Neither may have another name yet.
+func (n names) exchange(one, other workerID) {
 	if one != other {
 		n[one], n[other] = other, one
 	}
@@ -12,7 +13,7 @@ func (n names) exchange(one, other life) {
 
 // told is the event with its worker's present name.
 func (n names) told(e Event) Event {
-	if now, renamed := n[e.life()]; renamed {
+	if now, renamed := n[e.id()]; renamed {
 		e.Worker, e.Incarnation = now.worker, now.incarnation
 	}
 	return e
@@ -24,7 +25,7 @@ func (n names) told(e Event) Event {
 func (g *Gate) Exchange(e Event, as Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.names.exchange(e.life(), as.life())
+	g.names.exchange(e.id(), as.id())
 }
 
 // Told is an event with its worker's present name.

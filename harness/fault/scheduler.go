@@ -11,52 +11,52 @@ import (
 // give the same history. It is for programs that end by themselves: it can't tell a worker that sleeps from one that
 // works.
 type Scheduler struct {
-	others  Policy
-	mutex   sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
-	lives   map[life]*progress
-	changed chan struct{}
+	others       Policy
+	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
+	incarnations map[workerID]*progress
+	changed      chan struct{}
 }
 
-// progress is how far one life of a worker has come.
+// progress is how far one incarnation of a worker has come.
 type progress struct {
 	waiting []waitingEvent // in the order of their arrival
 	latest  Event          // the last event that was let go; its zero value before the first
 }
 
 type waitingEvent struct {
-	event Event
-	hold  *Hold
+	event      Event
+	breakpoint *Breakpoint
 }
 
 // NewScheduler makes a scheduler without workers. It asks the policy others about the events of all other workers.
 func NewScheduler(others Policy) *Scheduler {
-	return &Scheduler{others: others, lives: map[life]*progress{}, changed: make(chan struct{})}
+	return &Scheduler{others: others, incarnations: map[workerID]*progress{}, changed: make(chan struct{})}
 }
 
-// Schedule adds one life of a worker. Call it before the worker starts.
+// Schedule adds one incarnation of a worker. Call it before the worker starts.
 func (s *Scheduler) Schedule(worker string, incarnation int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.lives[life{worker, incarnation}] = &progress{}
+	s.incarnations[workerID{worker, incarnation}] = &progress{}
 }
 
 // Decide stops every event of a scheduled worker.
-func (s *Scheduler) Decide(e Event) *Hold {
+func (s *Scheduler) Decide(e Event) *Breakpoint {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	own := s.lives[e.life()]
+	own := s.incarnations[e.id()]
 	if own == nil {
 		return s.others.Decide(e)
 	}
 	if e.Kind == Exit {
 		own.waiting = nil // the worker has ended: nothing can let these events go any more
 	}
-	hold := NewHold()
-	hold.late = true
-	own.waiting = append(own.waiting, waitingEvent{e, hold})
+	breakpoint := NewBreakpoint()
+	breakpoint.late = true
+	own.waiting = append(own.waiting, waitingEvent{e, breakpoint})
 	close(s.changed)
 	s.changed = make(chan struct{})
-	return hold
+	return breakpoint
 }
 
 // Changed returns a channel that is closed when the next event of a scheduled worker arrives. Call it before Standings,
@@ -67,15 +67,15 @@ func (s *Scheduler) Changed() <-chan struct{} {
 	return s.changed
 }
 
-// Standing is what one life of a scheduled worker is doing.
+// Standing is what one incarnation of a scheduled worker is doing.
 type Standing struct {
 	Worker      string
 	Incarnation int
 	State       State
 	// Event is the event that is held. If none is, it is the last event that was let go, or a zero value before the first.
 	Event Event
-	// Hold is the hold of Event, if it is held.
-	Hold *Hold
+	// Breakpoint is the breakpoint of Event, if it is held.
+	Breakpoint *Breakpoint
 }
 
 // State is what a scheduled worker is doing, as a text for people.
@@ -89,12 +89,12 @@ const (
 	Ended      State = "has ended"          // its exit has been let go
 )
 
-// Standings returns what each scheduled worker is doing, by name and life.
+// Standings returns what each scheduled worker is doing, by name and incarnation.
 func (s *Scheduler) Standings() []Standing {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	all := make([]Standing, 0, len(s.lives))
-	for of, own := range s.lives {
+	all := make([]Standing, 0, len(s.incarnations))
+	for of, own := range s.incarnations {
 		standing := own.standing()
 		standing.Worker, standing.Incarnation = of.worker, of.incarnation
 		all = append(all, standing)
@@ -109,12 +109,12 @@ func (s *Scheduler) Standings() []Standing {
 func (p *progress) standing() Standing {
 	for _, each := range p.waiting {
 		if each.event.Phase == Response {
-			return Standing{State: AnswerHeld, Event: each.event, Hold: each.hold}
+			return Standing{State: AnswerHeld, Event: each.event, Breakpoint: each.breakpoint}
 		}
 	}
 	switch {
 	case len(p.waiting) > 0:
-		return Standing{State: Waiting, Event: p.waiting[0].event, Hold: p.waiting[0].hold}
+		return Standing{State: Waiting, Event: p.waiting[0].event, Breakpoint: p.waiting[0].breakpoint}
 	case p.latest.Kind == Exit:
 		return Standing{State: Ended, Event: p.latest}
 	default:
@@ -122,13 +122,13 @@ func (p *progress) standing() Standing {
 	}
 }
 
-// NoteLetGo notes that the caller is about to let the event of a standing go. The caller then resolves its hold.
+// NoteLetGo notes that the caller is about to let the event of a standing go. The caller then resolves its breakpoint.
 func (s *Scheduler) NoteLetGo(standing Standing) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	own := s.lives[life{standing.Worker, standing.Incarnation}]
+	own := s.incarnations[workerID{standing.Worker, standing.Incarnation}]
 	own.latest = standing.Event
-	own.waiting = slices.DeleteFunc(own.waiting, func(each waitingEvent) bool { return each.hold == standing.Hold })
+	own.waiting = slices.DeleteFunc(own.waiting, func(each waitingEvent) bool { return each.breakpoint == standing.Breakpoint })
 }
 
 // Stuck returns the workers that wait, directly or through others, for a lock of a worker that is not running. It

@@ -15,7 +15,7 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 	changed := s.Changed()
 	go func() {
 		_, decision, _ := g.Arrive(t.Context(), fault.Event{
-			Worker: worker, Incarnation: 1, Kind: fault.Turn, Phase: phase, Label: "select 1",
+			Worker: worker, Incarnation: 1, Kind: fault.Query, Phase: phase, Label: "select 1",
 			Names: []string{"look"}, Idle: phase == fault.Response,
 		})
 		decision.Applied()
@@ -27,20 +27,20 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 func letAllGo(t *testing.T, g *fault.Gate, s *fault.Scheduler) {
 	t.Helper()
 	for _, standing := range s.Standings() {
-		if standing.Hold == nil {
+		if standing.Breakpoint == nil {
 			continue
 		}
 		s.NoteLetGo(standing)
-		if err := g.Resolve(standing.Hold, fault.Release()); err != nil {
+		if err := g.Resolve(standing.Breakpoint, fault.Release()); err != nil {
 			t.Fatal(err)
 		}
-		<-standing.Hold.Done()
+		<-standing.Breakpoint.Done()
 	}
 }
 
 func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 	for _, order := range [][]string{{"a", "b"}, {"b", "a"}} {
-		s := fault.NewScheduler(fault.NewArmedHolds())
+		s := fault.NewScheduler(fault.NewArmedBreakpoints())
 		g := fault.New(s)
 		for _, worker := range order {
 			s.Schedule(worker, 1)
@@ -63,7 +63,7 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 }
 
 func TestAnAbandonedEventIsInTheHistory(t *testing.T) {
-	s := fault.NewScheduler(fault.NewArmedHolds())
+	s := fault.NewScheduler(fault.NewArmedBreakpoints())
 	g := fault.New(s)
 	s.Schedule("a", 1)
 	arrive(t, g, s, "a", fault.Request)

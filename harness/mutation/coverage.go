@@ -32,7 +32,7 @@ type outcomes struct {
 	by     []string // the builds against which it has failed
 }
 
-// Clean is the name of the build without a defect.
+// Clean is the name of the build without a mutation.
 const Clean = "the system as it stands"
 
 // Add adds the result of a run against a build. Intended means that the scenario is meant for this build. Only

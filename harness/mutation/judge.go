@@ -45,7 +45,7 @@ func (r *Row) worsen(to Verdict, reason string) {
 }
 
 // Judge judges a variant by the runs against it. Unbuilt is the error of its build, or nil. Clean has the
-// checks of the runs without a defect, which show whether a check exists at all.
+// checks of the runs without a mutation, which show whether a check exists at all.
 func Judge(v Variant, runs []Run, clean *Coverage, unbuilt error) Row {
 	row := Row{Variant: v, Verdict: Caught}
 	for _, run := range runs {

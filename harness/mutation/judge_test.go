@@ -35,11 +35,11 @@ func witness(name string, verdict check.Verdict) report.Entry {
 func brokenDown(printed, sqlState string) mutation.Run {
 	run := ran(false, line("sent", check.Fail))
 	run.Result.Workers = []report.Worker{{Name: "w", Lines: []string{"last lines of worker w:", printed}}}
-	run.Result.History = []fault.Event{{Worker: "w", Kind: fault.Turn, NotSaved: sqlState}}
+	run.Result.History = []fault.Event{{Worker: "w", Kind: fault.Query, NotSaved: sqlState}}
 	return run
 }
 
-var trouble = report.Entry{Kind: report.Trouble, Text: "hold not reached"}
+var trouble = report.Entry{Kind: report.Trouble, Text: "breakpoint not reached"}
 
 func TestJudge(t *testing.T) {
 	pass, fail, undecided := check.Pass, check.Fail, check.Inconclusive
@@ -63,9 +63,9 @@ func TestJudge(t *testing.T) {
 			mutation.Survived, "sent: it holds"},
 		{"nothing could be said", ran(false, line("sent", undecided)), nil,
 			mutation.Trouble, "inconclusive"},
-		{"it was not reached", ran(false, trouble), nil, mutation.Trouble, "hold not reached"},
+		{"it was not reached", ran(false, trouble), nil, mutation.Trouble, "breakpoint not reached"},
 		{"it was not reached, and another fails", ran(false, line("kept", fail), trouble), nil,
-			mutation.Trouble, "hold not reached"},
+			mutation.Trouble, "breakpoint not reached"},
 		{"it does not build", mutation.Run{}, errors.New("no"), mutation.Trouble, "no"},
 		{"nothing ran", mutation.Run{Scenario: &scenario.Scenario{Under: mail}}, nil,
 			mutation.Trouble, "A was not run"},

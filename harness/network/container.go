@@ -87,7 +87,7 @@ func (c *Container) answer() {
 	}
 }
 
-// Guest is one life of a worker in a Container.
+// Guest is one incarnation of a worker in a Container.
 type Guest struct {
 	*router
 	container *Container

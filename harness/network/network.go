@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// Network is the network of one life of a worker.
+// Network is the network of one incarnation of a worker.
 type Network interface {
 	// Serve makes a service reachable for the worker, and returns its address (host:port). Take is called with each
 	// connection. It must serve the connection in a goroutine of its own, and return at once. In a private network, the

@@ -146,7 +146,7 @@ func (s *space) close() {
 	_ = s.namespace.Close()
 }
 
-// Private is the private network of one life of a worker.
+// Private is the private network of one incarnation of a worker.
 type Private struct {
 	*router
 	maker     *Maker

@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// router hands each connection of one life of a worker to a service or a protocol, by its address.
+// router hands each connection of one incarnation of a worker to a service or a protocol, by its address.
 type router struct {
 	names     *names
 	tls       *tls.Config

@@ -51,7 +51,7 @@ func playSpawner() {
 	select {}
 }
 
-var lives atomic.Int64
+var incarnations atomic.Int64
 
 // limit is for waits that must succeed.
 func limit(t *testing.T) context.Context {
@@ -62,7 +62,7 @@ func limit(t *testing.T) context.Context {
 }
 
 func specOf(path string, args ...string) process.Spec {
-	run := fmt.Sprintf("test-%d-%d", os.Getpid(), lives.Add(1))
+	run := fmt.Sprintf("test-%d-%d", os.Getpid(), incarnations.Add(1))
 	return process.Spec{
 		Name: "worker a", Path: path, Args: args, Env: process.Environment(nil),
 		Marker: process.Marker(run, "a", 1),

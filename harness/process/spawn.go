@@ -144,9 +144,9 @@ type Spec struct {
 	Owns func(pid int) bool
 }
 
-// Marker is the marker for one life of a worker. No other life on this machine may have the same.
-func Marker(run, worker string, life int) string {
-	return fmt.Sprintf("%s/%s/%d", run, worker, life)
+// Marker is the marker for one incarnation of a worker. No other incarnation on this machine may have the same.
+func Marker(run, worker string, incarnation int) string {
+	return fmt.Sprintf("%s/%s/%d", run, worker, incarnation)
 }
 
 // passed are the variables of lostreply's own environment that a program gets. None can lead to a real database.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/network/exchange"
+	"lostreply/harness/proxy"
 )
 
 // Read runs a command for a check, and returns its result as rows. A hash has one row, with a column for each field.
@@ -19,7 +19,7 @@ import (
 // Read refuses commands that may change something, as the next check must find the same data. It also refuses those
 // that read no data, such as PING: a check of their answer would prove nothing.
 func (s *Server) Read(ctx context.Context, command ...string) (check.Table, error) {
-	if !exchange.IsRedisRead(command[0]) {
+	if !proxy.IsRedisRead(command[0]) {
 		return check.Table{}, fmt.Errorf("%s may change something, or reads no data", command[0])
 	}
 	var words []any

@@ -51,9 +51,9 @@ func Evidence(r Result) []byte {
 }
 
 // namedEvents lists a worker's events that have a name, without those that depend on time:
-//   - all events of a worker that ran beside another one without a hold
+//   - all events of a worker that ran beside another one without a breakpoint
 //   - looks for work that found nothing, and a request that had no answer at the end
-//   - events after the last hold, if the worker still ran at the last check
+//   - events after the last breakpoint, if the worker still ran at the last check
 //   - requests to another program of the system, in a protocol that lostreply does not know
 func namedEvents(r Result, worker Worker) string {
 	if worker.Competes {

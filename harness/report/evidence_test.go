@@ -12,7 +12,7 @@ import (
 // turnOf is one phase of a poller's query. A query that found nothing has the number 0.
 func turnOf(phase fault.Phase, name string, nth int) fault.Event {
 	return fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: phase, Names: []string{name}, Label: name,
+		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: phase, Names: []string{name}, Label: name,
 		Nth: fault.Numbers{{Name: name, Nth: nth}}, Idle: nth == 0,
 	}
 }
@@ -67,7 +67,8 @@ func TestEvidenceOfLateWork(t *testing.T) {
 	}
 }
 
-// TestEvidenceOfUnfinishedWork makes sure that evidence does not depend on how far a worker got after its last hold.
+// TestEvidenceOfUnfinishedWork makes sure that evidence does not depend on how far a worker got after its last
+// breakpoint.
 func TestEvidenceOfUnfinishedWork(t *testing.T) {
 	history := []fault.Event{
 		turnOf(fault.Request, "take", 1), turnOf(fault.Response, "take", 1),

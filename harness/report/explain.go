@@ -81,22 +81,22 @@ func eventsSince(r Result, after int) []string {
 	varies := map[string]bool{}
 	for _, worker := range r.Workers {
 		if worker.Quiet || worker.Competes {
-			varies[lifeOf(worker.Name, worker.Incarnation)] = true
+			varies[idOf(worker.Name, worker.Incarnation)] = true
 		}
 	}
 	byWorker := map[string][]string{}
 	for _, e := range r.History[min(after, len(r.History)):] {
-		life := lifeOf(e.Worker, e.Incarnation)
-		if varies[life] || e.Idle || len(byWorker[life]) == eventsAfter {
+		id := idOf(e.Worker, e.Incarnation)
+		if varies[id] || e.Idle || len(byWorker[id]) == eventsAfter {
 			continue
 		}
-		byWorker[life] = append(byWorker[life], brief(e))
+		byWorker[id] = append(byWorker[id], brief(e))
 	}
 	return listed("events after it, by worker:", byWorker)
 }
 
-// lifeOf names one run of a worker's program: "a.2" is worker a after its first restart.
-func lifeOf(worker string, incarnation int) string {
+// idOf names one run of a worker's program: "a.2" is worker a after its first restart.
+func idOf(worker string, incarnation int) string {
 	return fmt.Sprintf("%s.%d", worker, incarnation)
 }
 
@@ -106,8 +106,8 @@ func listed(heading string, byWorker map[string][]string) []string {
 		return nil
 	}
 	lines := []string{heading}
-	for _, life := range slices.Sorted(maps.Keys(byWorker)) {
-		lines = append(lines, fmt.Sprintf("  %s: %s", life, strings.Join(byWorker[life], ", ")))
+	for _, id := range slices.Sorted(maps.Keys(byWorker)) {
+		lines = append(lines, fmt.Sprintf("  %s: %s", id, strings.Join(byWorker[id], ", ")))
 	}
 	return lines
 }
@@ -147,8 +147,8 @@ func eventsByWorker(history []fault.Event, after int) []string {
 	events := withoutRepeatedLooks(history[:min(after, len(history))])
 	byWorker := map[string][]string{}
 	for _, e := range events[max(0, len(events)-eventsBefore):] {
-		life := lifeOf(e.Worker, e.Incarnation)
-		byWorker[life] = append(byWorker[life], brief(e))
+		id := idOf(e.Worker, e.Incarnation)
+		byWorker[id] = append(byWorker[id], brief(e))
 	}
 	return listed("events before it, by worker:", byWorker)
 }
@@ -156,15 +156,15 @@ func eventsByWorker(history []fault.Event, after int) []string {
 // withoutRepeatedLooks removes looks for work that find nothing, except for the first in a row. A poller has so many
 // that they would hide what it did.
 func withoutRepeatedLooks(history []fault.Event) []fault.Event {
-	type look struct{ life, label string }
+	type look struct{ id, label string }
 	requests, foundNothing, repeated := map[look]int{}, map[look]bool{}, map[int]bool{}
 	for i, e := range history {
-		this := look{lifeOf(e.Worker, e.Incarnation), e.Label}
+		this := look{idOf(e.Worker, e.Incarnation), e.Label}
 		switch {
 		case e.Phase == fault.Request:
 			requests[this] = i
 		case !e.Idle:
-			maps.DeleteFunc(foundNothing, func(other look, _ bool) bool { return other.life == this.life })
+			maps.DeleteFunc(foundNothing, func(other look, _ bool) bool { return other.id == this.id })
 		case foundNothing[this]:
 			repeated[i], repeated[requests[this]] = true, true
 		default:

@@ -55,8 +55,8 @@ type Worker struct {
 	Expected string `json:"expected,omitempty"`
 	// Quiet marks a worker that lostreply ended after the last check.
 	Quiet bool `json:"quiet,omitempty"`
-	// Competes marks a worker that ran beside another one without a hold. The order of its events varies, so they are not
-	// part of evidence.
+	// Competes marks a worker that ran beside another one without a breakpoint. The order of its events varies, so they
+	// are not part of evidence.
 	Competes bool `json:"competes,omitempty"`
 	// Lines are the last lines that it printed.
 	Lines []string `json:"lines,omitempty"`

@@ -129,7 +129,7 @@ func failed() report.Result {
 
 func inconclusive() report.Result {
 	return report.Result{
-		Scenario: "S3", Title: "a hold that nobody reaches", System: "other",
+		Scenario: "S3", Title: "a breakpoint that nobody reaches", System: "other",
 		File: "scenarios/other/S 3.yaml", Attempts: 1, Duration: time.Second,
 		Entries: []report.Entry{{
 			Kind: report.Trouble, Text: "w1.1 push#2 response was not reached",

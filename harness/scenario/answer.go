@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// The silent answers of a channel.
+// The silent answers of a service.
 const (
 	Hang  = "hang"  // never an answer, until the caller goes away
 	Reset = "reset" // the connection is reset

@@ -11,36 +11,36 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// CallName returns the full name of a channel's call, such as stripe.pay.
-func CallName(channel, call string) string { return channel + "." + call }
+// CallName returns the full name of a service's call, such as stripe.pay.
+func CallName(service, call string) string { return service + "." + call }
 
 // Call finds a call by its full name, such as stripe.pay.
 func (s *System) Call(name string) (Call, bool) {
-	channel, call, _ := strings.Cut(name, ".")
-	found, _ := s.Channels.Get(channel)
+	service, call, _ := strings.Cut(name, ".")
+	found, _ := s.Services.Get(service)
 	return found.Calls.Get(call)
 }
 
-// ServiceName returns what people call the service of a channel: Stripe, or its host, or else the channel's name.
-func (s *System) ServiceName(channel string) string {
-	found, _ := s.Channels.Get(channel)
+// ServiceName returns what people call a service: Stripe, or its host, or else its name in system.yaml.
+func (s *System) ServiceName(service string) string {
+	found, _ := s.Services.Get(service)
 	switch {
-	case channel == MailName:
+	case service == MailName:
 		return "the mail server"
-	case slices.Contains(Services(), channel):
-		return strings.ToUpper(channel[:1]) + channel[1:]
+	case slices.Contains(ReadyMadeNames(), service):
+		return strings.ToUpper(service[:1]) + service[1:]
 	case len(found.Host) > 0 && strings.Contains(found.Host[0].Host, "."):
 		return found.Host[0].Host
 	}
-	return channel
+	return service
 }
 
 // CallNames returns the full names of all calls, in the order of the file.
 func (s *System) CallNames() []string {
 	var names []string
-	for _, channel := range s.Channels.Entries {
-		for _, call := range channel.Value.Calls.Names() {
-			names = append(names, CallName(channel.Name, call))
+	for _, service := range s.Services.Entries {
+		for _, call := range service.Value.Calls.Names() {
+			names = append(names, CallName(service.Name, call))
 		}
 	}
 	return names
@@ -84,7 +84,7 @@ func (c *Call) Patterns() []*regexp.Regexp {
 	return patterns
 }
 
-// eventNames returns the names of events that the system defines. A hold can also name a label, such as "update
+// eventNames returns the names of events that the system defines. A breakpoint can also name a label, such as "update
 // orders".
 func (s *System) eventNames() []string {
 	return slices.Concat([]string{fault.CommitName, fault.ExitName}, s.CallNames(), s.Events.Names(), s.Programs.Names())
@@ -130,12 +130,12 @@ func (s *System) checkEvent(name string) error {
 	return errors.New(s.unknownEvent(name))
 }
 
-// unknownEvent returns the message for an unknown event. If the name is that of a channel, it lists the channel's
+// unknownEvent returns the message for an unknown event. If the name is that of a service, it lists the service's
 // calls.
 func (s *System) unknownEvent(name string) string {
-	if channel, known := s.Channels.Get(name); known && channel.Calls.Len() > 0 {
-		calls := make([]string, 0, channel.Calls.Len())
-		for _, call := range channel.Calls.Names() {
+	if service, known := s.Services.Get(name); known && service.Calls.Len() > 0 {
+		calls := make([]string, 0, service.Calls.Len())
+		for _, call := range service.Calls.Names() {
 			calls = append(calls, CallName(name, call))
 		}
 		return "which call of " + name + "? " + strings.Join(calls, ", ")

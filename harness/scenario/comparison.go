@@ -13,7 +13,7 @@ import (
 // Subject says what a check looks at.
 type Subject struct {
 	Fact    yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
-	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"What a channel got, or one call of it: stripe, stripe.pay."`
+	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"What a service got, or one call of it: stripe, stripe.pay."`
 	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
 	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file that a worker wrote into ${scratch}."`
 	Field   string    `key:"field" doc:"The column for column, set and matches. Default: the only one."`
@@ -147,9 +147,9 @@ func (p *Plan) subject(subject *Subject) {
 		p.CheckFact(subject.Fact)
 	}
 	if subject.Journal.Value != "" {
-		names := slices.Concat(p.System.Channels.Names(), p.System.CallNames())
+		names := slices.Concat(p.System.Services.Names(), p.System.CallNames())
 		if !slices.Contains(names, subject.Journal.Value) {
-			p.Problemf(subject.Journal.At, "%s", yaml.Unknown("channel", subject.Journal.Value, names))
+			p.Problemf(subject.Journal.At, "%s", yaml.Unknown("service", subject.Journal.Value, names))
 		}
 	}
 	for _, name := range subject.Worker {

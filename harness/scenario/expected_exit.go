@@ -38,10 +38,10 @@ func (c *Comparison) printsSome() bool {
 	return c.Line != nil && !c.AdmitsNone()
 }
 
-// Unexplained returns the error status that steps expect of this life of a worker. Found is false if they expect
+// Unexplained returns the error status that steps expect of this incarnation of a worker. Found is false if they expect
 // none, or if a step says what the worker prints then.
-func (s *Scenario) Unexplained(life Life) (expected ExpectedExit, found bool) {
-	worker := s.needs.life(life)
+func (s *Scenario) Unexplained(id WorkerID) (expected ExpectedExit, found bool) {
+	worker := s.needs.id(id)
 	if worker.fails == nil || worker.explained {
 		return ExpectedExit{}, false
 	}

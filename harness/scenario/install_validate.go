@@ -54,7 +54,7 @@ func (n *Needs) validate(problems *problemList) {
 func (s *System) validateBuilds(problems *problemList) {
 	s.Needs.validate(problems)
 	s.Install.validate(problems)
-	defects := s.defectNames()
+	mutations := s.mutationNames()
 	for _, entry := range s.Programs.Entries {
 		entry.Value.Needs.validate(problems)
 		entry.Value.Install.validate(problems)
@@ -64,9 +64,9 @@ func (s *System) validateBuilds(problems *problemList) {
 			problems.addf(entry.At, "%q can't be the name of a variant, as files are called by it: leave / out",
 				entry.Name)
 		}
-		if slices.Contains(defects, entry.Name) {
-			problems.addf(entry.At, "%s is the name of a defect already: %s",
-				entry.Name, s.DefectsFolder())
+		if slices.Contains(mutations, entry.Name) {
+			problems.addf(entry.At, "%s is the name of a mutation already: %s",
+				entry.Name, s.MutationsFolder())
 		}
 		entry.Value.Install.validate(problems)
 		checkEnvironment(problems, entry.Value.Env, s.programNames(&Program{}))

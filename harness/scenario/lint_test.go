@@ -11,7 +11,7 @@ import (
 const lintSystem = `system: post
 databases: {main: {}}
 events: {take: {contains: for update}}
-channels: {push: {calls: {send: {post: /send}}}}
+services: {push: {calls: {send: {post: /send}}}}
 programs:
   work: {command: [sh]}
   ready: {command: [sh], ready: {line: is up}}
@@ -22,20 +22,20 @@ programs:
 func TestALineThatMayComeLater(t *testing.T) {
 	const line = "  - check: {worker: w, line: up}\n"
 	for steps, warned := range map[string]bool{
-		"  - start: {program: work, as: w}\n" + line:                                         true,
-		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: other}\n" + line:     true,
-		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: now up}\n" + line:    false,
-		"  - start: {program: work, as: w}\n  - check: {worker: w, line: up, within: 3s}\n":  false,
-		"  - start: {program: work, as: w}\n  - wait: {worker: w}\n" + line:                  false,
-		"  - start: {program: work, as: w}\n  - stop: {worker: w}\n" + line + continued:      false,
-		"  - start: {program: work, as: w}\n  - kill: {worker: w}\n" + line:                  false,
-		"  - run: {program: work, as: w}\n" + line:                                           false,
-		"  - start: {program: work, as: w}\n" + hold + line + "  - release: {worker: w}\n":   false,
-		"  - start: {program: work, as: w}\n" + hold + "  - release: {worker: w}\n" + line:   true,
-		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: up}\n" + counted(2):  true,
-		"  - start: {program: work, as: w}\n  - wait: {worker: w}\n" + counted(2):            false,
-		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: up}\n" + line + line: false,
-		"  - start: {program: ready, as: w}\n" + line:                                        false,
+		"  - start: {program: work, as: w}\n" + line:                                             true,
+		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: other}\n" + line:         true,
+		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: now up}\n" + line:        false,
+		"  - start: {program: work, as: w}\n  - check: {worker: w, line: up, within: 3s}\n":      false,
+		"  - start: {program: work, as: w}\n  - wait: {worker: w}\n" + line:                      false,
+		"  - start: {program: work, as: w}\n  - stop: {worker: w}\n" + line + continued:          false,
+		"  - start: {program: work, as: w}\n  - kill: {worker: w}\n" + line:                      false,
+		"  - run: {program: work, as: w}\n" + line:                                               false,
+		"  - start: {program: work, as: w}\n" + breakpoint + line + "  - release: {worker: w}\n": false,
+		"  - start: {program: work, as: w}\n" + breakpoint + "  - release: {worker: w}\n" + line: true,
+		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: up}\n" + counted(2):      true,
+		"  - start: {program: work, as: w}\n  - wait: {worker: w}\n" + counted(2):                false,
+		"  - start: {program: work, as: w}\n  - wait: {worker: w, line: up}\n" + line + line:     false,
+		"  - start: {program: ready, as: w}\n" + line:                                            false,
 	} {
 		warnings := linted(t, "steps:\n"+steps+
 			"  - check: {journal: push, count: {requests: 1}}\n")
@@ -49,8 +49,8 @@ func TestALineThatMayComeLater(t *testing.T) {
 }
 
 const (
-	hold      = "  - hold: {worker: w, event: push.send, phase: request}\n"
-	continued = "  - continue: {worker: w}\n"
+	breakpoint = "  - breakpoint: {worker: w, event: push.send, phase: request}\n"
+	continued  = "  - continue: {worker: w}\n"
 )
 
 func counted(n int) string {

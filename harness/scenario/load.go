@@ -142,7 +142,7 @@ func scenarioFiles(folder string) ([]string, error) {
 // holdsNoScenarios returns true for folders that are never searched for scenarios.
 func holdsNoScenarios(folder string) bool {
 	switch folder {
-	case "node_modules", defectsFolder, evidenceFolder:
+	case "node_modules", mutationsFolder, oldMutationsFolder, evidenceFolder:
 		return true
 	default:
 		return strings.HasPrefix(folder, ".")
@@ -357,20 +357,15 @@ func (l *loader) system(file string) *System {
 	}
 	if l.fix != nil {
 		l.fix.file(file, source, document.Root())
-		defects, _ := filepath.Glob(filepath.Join(filepath.Dir(file), defectsFolder, "*.yaml"))
-		for _, defect := range defects {
-			if source, err := os.ReadFile(defect); err == nil {
-				l.fix.file(defect, source, document.Root())
-			}
-		}
-	} else if l.problems.isOld(document) {
+		l.fix.mutations(filepath.Dir(file), document.Root())
+	} else if l.problems.isOld(document) || l.problems.hasOldFolder(file) {
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}
 	problems := yaml.Decode(document, system)
 	l.problems.add(problems)
 	system.whole = len(problems) == 0
-	system.completeChannels(&l.problems)
+	system.completeServices(&l.problems)
 	system.validate(&l.problems)
 	l.systems[file] = system
 	l.suite.Systems = append(l.suite.Systems, system)

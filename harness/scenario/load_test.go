@@ -27,7 +27,7 @@ func folderOf(t *testing.T, files ...string) string {
 }
 
 const soundSystem = `system: s
-channels: {push: {calls: {send: {post: /send}}}}
+services: {push: {calls: {send: {post: /send}}}}
 programs: {p: {command: [sh]}}
 `
 
@@ -46,7 +46,7 @@ expect:
 func TestEveryValueOfAMatrixIsACase(t *testing.T) {
 	load := func(values string) (string, error) {
 		suite, err := scenario.Load(step.All(), folderOf(t, "system.yaml", soundSystem, "m.yaml", scenarioWith("m",
-			"matrix: {reply: "+values+"}\nchannels: {push.send: [{request: 1, answer: \"${matrix.reply}\"}]}")))
+			"matrix: {reply: "+values+"}\nservices: {push.send: [{request: 1, answer: \"${matrix.reply}\"}]}")))
 		if err != nil {
 			return "", err
 		}

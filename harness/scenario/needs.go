@@ -7,12 +7,12 @@ import (
 
 // needs is what all steps of a scenario together need, and what they say about its workers.
 type needs struct {
-	lives    []*Worker // every life of every worker, in the order of the steps that start them
-	holds    []*Hold
-	programs map[string]bool
-	events   map[string]bool // that a step names
-	servers  map[string]bool // databases whose server no other scenario may share; true if they have a standby
-	toldEnd  bool            // the last step waited for a fact that tells that the work is done
+	incarnations []*Worker // every incarnation of every worker, in the order of the steps that start them
+	breakpoints  []*Breakpoint
+	programs     map[string]bool
+	events       map[string]bool // that a step names
+	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
+	toldEnd      bool            // the last step waited for a fact that tells that the work is done
 
 	exposes, expectsError bool
 }
@@ -21,27 +21,27 @@ func newNeeds() *needs {
 	return &needs{programs: map[string]bool{}, events: map[string]bool{}, servers: map[string]bool{}}
 }
 
-// life returns a life of a worker, or an empty Worker if no step starts it.
-func (n *needs) life(life Life) Worker {
-	for _, worker := range n.lives {
-		if worker.Life == life {
+// id returns an incarnation of a worker, or an empty Worker if no step starts it.
+func (n *needs) id(id WorkerID) Worker {
+	for _, worker := range n.incarnations {
+		if worker.WorkerID == id {
 			return *worker
 		}
 	}
 	return Worker{}
 }
 
-// Lives returns every life of every worker, in the order of the steps that start them.
-func (s *Scenario) Lives() []Life {
-	lives := make([]Life, len(s.needs.lives))
-	for i, worker := range s.needs.lives {
-		lives[i] = worker.Life
+// WorkerIDs returns every incarnation of every worker, in the order of the steps that start them.
+func (s *Scenario) WorkerIDs() []WorkerID {
+	incarnations := make([]WorkerID, len(s.needs.incarnations))
+	for i, worker := range s.needs.incarnations {
+		incarnations[i] = worker.WorkerID
 	}
-	return lives
+	return incarnations
 }
 
-// Holds returns all holds of the scenario, in the order of its steps.
-func (s *Scenario) Holds() []*Hold { return s.needs.holds }
+// Breakpoints returns all breakpoints of the scenario, in the order of its steps.
+func (s *Scenario) Breakpoints() []*Breakpoint { return s.needs.breakpoints }
 
 // Uses returns true if a step names the event.
 func (s *Scenario) Uses(event string) bool { return s.needs.events[event] }
@@ -57,38 +57,39 @@ func (s *Scenario) Labels() []string {
 	return labels
 }
 
-// IsScheduled returns true if schedule steps say when this life of a worker goes on.
-func (s *Scenario) IsScheduled(life Life) bool { return s.needs.life(life).Scheduled }
+// IsScheduled returns true if schedule steps say when this incarnation of a worker goes on.
+func (s *Scenario) IsScheduled(id WorkerID) bool { return s.needs.id(id).Scheduled }
 
-// IsContained returns true if this life of a worker must be the first process of a container, because it gets a
+// IsContained returns true if this incarnation of a worker must be the first process of a container, because it gets a
 // signal.
-func (s *Scenario) IsContained(life Life) bool { return s.needs.life(life).contained }
+func (s *Scenario) IsContained(id WorkerID) bool { return s.needs.id(id).contained }
 
 // NeedsContainer returns true if any worker must be the first process of a container.
 func (s *Scenario) NeedsContainer() bool {
-	return slices.ContainsFunc(s.needs.lives, func(worker *Worker) bool { return worker.contained })
+	return slices.ContainsFunc(s.needs.incarnations, func(worker *Worker) bool { return worker.contained })
 }
 
-// Competes returns true if this life of a worker runs beside others without a hold, or races with them for one. The
-// order of its events can then differ from run to run.
-func (s *Scenario) Competes(life Life) bool {
-	worker := s.needs.life(life)
-	return worker.crowded && worker.holds == 0 || worker.raced
+// Competes returns true if this incarnation of a worker runs beside others without a breakpoint, or races with them for
+// one. The order of its events can then differ from run to run.
+func (s *Scenario) Competes(id WorkerID) bool {
+	worker := s.needs.id(id)
+	return worker.crowded && worker.breakpoints == 0 || worker.raced
 }
 
-// MustRest returns true if the expectations wait until this life of a worker has nothing more to do. It goes on
+// MustRest returns true if the expectations wait until this incarnation of a worker has nothing more to do. It goes on
 // after the last step, and something was done since a step last waited for it.
-func (s *Scenario) MustRest(life Life) bool {
-	worker := s.needs.life(life)
-	return s.GoesOn(life) && !s.needs.toldEnd && (!worker.Awaited || worker.Serves)
+func (s *Scenario) MustRest(id WorkerID) bool {
+	worker := s.needs.id(id)
+	return s.GoesOn(id) && !s.needs.toldEnd && (!worker.Awaited || worker.Serves)
 }
 
-// IsToldEnd returns true if the last step waited for a fact that tells that the work is done: nobody sees the workers rest.
+// IsToldEnd returns true if the last step waited for a fact that tells that the work is done: nobody sees the workers
+// rest.
 func (s *Scenario) IsToldEnd() bool { return s.needs.toldEnd }
 
-// GoesOn returns true if this life of a worker can do more after the last step.
-func (s *Scenario) GoesOn(life Life) bool {
-	worker := s.needs.life(life)
+// GoesOn returns true if this incarnation of a worker can do more after the last step.
+func (s *Scenario) GoesOn(id WorkerID) bool {
+	worker := s.needs.id(id)
 	return s.Ends == "" && worker.RunsFreely()
 }
 
@@ -96,21 +97,21 @@ func (s *Scenario) GoesOn(life Life) bool {
 // fault.
 func (s *Scenario) Upsets() bool {
 	upsetting := []string{"continue", "database", "refuse"}
-	return len(s.Channels.Entries) > 0 ||
+	return len(s.Services.Entries) > 0 ||
 		slices.ContainsFunc(s.Steps, func(step Step) bool { return slices.Contains(upsetting, step.Kind) })
 }
 
-// Serves returns true if this life of a worker goes on after the last step, and steps send it requests. It then
+// Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests. It then
 // does only what it is asked for.
-func (s *Scenario) Serves(life Life) bool {
-	worker := s.needs.life(life)
+func (s *Scenario) Serves(id WorkerID) bool {
+	worker := s.needs.id(id)
 	return worker.Serves && worker.RunsFreely()
 }
 
-// MayFail returns true if this life of a worker may end with an error: a step checks or causes its end, or the
+// MayFail returns true if this incarnation of a worker may end with an error: a step checks or causes its end, or the
 // worker is started again.
-func (s *Scenario) MayFail(life Life) bool {
-	worker := s.needs.life(life)
+func (s *Scenario) MayFail(id WorkerID) bool {
+	worker := s.needs.id(id)
 	return !worker.Alive || worker.Over || worker.Judged || worker.Grace > 0 || worker.startedAgain
 }
 

@@ -84,21 +84,21 @@ func isLocal(host string) bool {
 	return host == "localhost" || host == "::1" || strings.HasPrefix(host, "127.")
 }
 
-// Holds returns true if a connection to a host and port is to this place.
-func (p Place) Holds(host string, port uint16) bool {
+// Matches returns true if a connection to a host and port is to this place.
+func (p Place) Matches(host string, port uint16) bool {
 	named, _ := path.Match(p.Host, host)
 	return (named || p.IsLocal() && isLocal(host) || p.Host == "") && (p.Port == 0 || p.Port == port)
 }
 
-// Hold returns true if a connection to a host and port is to one of the places.
-func (p Places) Hold(host string, port uint16) bool {
-	return slices.ContainsFunc(p, func(place Place) bool { return place.Holds(host, port) })
+// Match returns true if a connection to a host and port is to one of the places.
+func (p Places) Match(host string, port uint16) bool {
+	return slices.ContainsFunc(p, func(place Place) bool { return place.Matches(host, port) })
 }
 
-// HoldDatabase returns true if a connection to a host, port and database name is to one of the places.
-func (p Places) HoldDatabase(host string, port uint16, name string) bool {
+// MatchDatabase returns true if a connection to a host, port and database name is to one of the places.
+func (p Places) MatchDatabase(host string, port uint16, name string) bool {
 	return slices.ContainsFunc(p, func(place Place) bool {
-		return place.Holds(host, port) && (place.Database == "" || place.Database == name)
+		return place.Matches(host, port) && (place.Database == "" || place.Database == name)
 	})
 }
 

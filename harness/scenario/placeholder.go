@@ -63,8 +63,8 @@ func (s *System) programNames(program *Program) []string {
 	if s.Redis != nil {
 		names = append(names, RedisName+".url", RedisName+".host", RedisName+".port")
 	}
-	for _, channel := range s.Channels.Names() {
-		names = append(names, channel+".url")
+	for _, service := range s.Services.Names() {
+		names = append(names, service+".url")
 	}
 	for _, argument := range program.Args.Names() {
 		names = append(names, "args."+argument)

@@ -24,7 +24,7 @@ type Plan struct {
 	warnings *problemList // lint's
 	needs    *needs
 	ahead    *needs             // the result of an earlier plan of the same steps, which knows the later ones
-	workers  map[string]*Worker // the latest life of each
+	workers  map[string]*Worker // the latest incarnation of each
 	held     map[fault.Address]bool
 	checked  map[string]bool // names of checks (as)
 	kept     map[any]any     // see Kept
@@ -44,7 +44,7 @@ func newPlan(s *Scenario, whole bool, ahead *needs) *Plan {
 // validate reports the mistakes that the decoder can't find. If the file could not be decoded as a whole, it leaves
 // out mistakes that may only follow from that.
 func (s *Scenario) validate(problems *problemList, whole bool) {
-	for _, script := range s.Channels.Entries {
+	for _, script := range s.Services.Entries {
 		call, known := s.Under.Call(script.Name)
 		if !known {
 			problems.addf(script.At, "%s", yaml.Unknown("call", script.Name, s.Under.CallNames()))
@@ -63,7 +63,7 @@ func (s *Scenario) Prepare() { s.plan(false) }
 func (s *Scenario) plan(whole bool) yaml.Problems {
 	p := newPlan(s, whole, &needs{})
 	p.steps()
-	if slices.ContainsFunc(p.needs.lives, func(worker *Worker) bool { return worker.Scheduled }) {
+	if slices.ContainsFunc(p.needs.incarnations, func(worker *Worker) bool { return worker.Scheduled }) {
 		p = newPlan(s, whole, p.needs)
 		p.steps()
 	}
@@ -94,7 +94,7 @@ func (p *Plan) step(step Step) {
 	if step.Action != nil {
 		p.Kind = step.Kind
 		if !waits[step.Kind] {
-			for _, worker := range p.needs.lives {
+			for _, worker := range p.needs.incarnations {
 				worker.Awaited = false
 			}
 			p.needs.toldEnd = false
@@ -107,9 +107,9 @@ func (p *Plan) step(step Step) {
 // finish reports the mistakes that are only known after all steps.
 func (p *Plan) finish() {
 	for _, name := range p.Names() {
-		for _, hold := range p.workers[name].Held {
-			p.Problemf(hold.At, "nothing acts on this hold of worker %s at %s: follow it with "+
-				"release, kill or another fault", name, hold.Address.Event)
+		for _, breakpoint := range p.workers[name].Held {
+			p.Problemf(breakpoint.At, "nothing acts on this breakpoint of worker %s at %s: follow it with "+
+				"release, kill or another fault", name, breakpoint.Address.Event)
 		}
 	}
 	for _, end := range p.ends {

@@ -9,16 +9,16 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Life is one life of a worker. If the worker is started again, it has another life.
-type Life struct {
+// WorkerID names one incarnation of a worker. If the worker is started again, it has another incarnation.
+type WorkerID struct {
 	Worker string
-	// Incarnation is the number of the life, from 1.
+	// Incarnation is the number of the incarnation, from 1.
 	Incarnation int
 }
 
-// Worker is what the steps say about one life of a worker.
+// Worker is what the steps say about one incarnation of a worker.
 type Worker struct {
-	Life
+	WorkerID
 	Program string
 	// Alive is true while it may still run.
 	Alive bool
@@ -34,8 +34,8 @@ type Worker struct {
 	Serves bool
 	// Awaited is true if a step has waited for it, and no later step has done anything.
 	Awaited bool
-	// Held are its holds on which no step has acted yet.
-	Held []*Hold
+	// Held are its breakpoints on which no step has acted yet.
+	Held []*Breakpoint
 	// Printed are parts of lines for which steps have waited.
 	Printed []string
 	// Grace is the grace period after SIGTERM. It is 0 if the worker got none.
@@ -43,18 +43,18 @@ type Worker struct {
 
 	at           yaml.Position // of the step that starts it
 	isNamed      bool          // a step has done something to it
-	raced        bool          // it races with others for a hold
-	startedAgain bool          // it has a later life
+	raced        bool          // it races with others for a breakpoint
+	startedAgain bool          // it has a later incarnation
 	crowded      bool          // it ran freely beside another worker
-	holds        int           // the number of all its holds
+	breakpoints  int           // the number of all its breakpoints
 	fails        *ExpectedExit // nil if it must end with 0
 	explained    bool          // a step says what it prints, or held it before its end
 	contained    bool          // it gets a signal as the first process of a container
 	lastSchedule yaml.Position // of the last schedule step that names it, unless it is killed later
 }
 
-// Hold is an event that a step holds. All holds are set before the first worker starts.
-type Hold struct {
+// Breakpoint is an event that a step holds. All breakpoints are set before the first worker starts.
+type Breakpoint struct {
 	At      yaml.Position
 	Address fault.Address
 	// Rivals are the same event of other workers. Whichever comes first is held. Its worker has the name in Address from
@@ -67,27 +67,27 @@ func (w *Worker) RunsFreely() bool {
 	return w.Alive && !w.Stopped && !w.Over && !w.Scheduled && len(w.Held) == 0
 }
 
-// start adds the next life of a worker.
+// start adds the next incarnation of a worker.
 func (p *Plan) start(at yaml.Position, name yaml.Text, program string, goesOn bool) {
-	life := Life{Worker: name.Value, Incarnation: 1}
+	id := WorkerID{Worker: name.Value, Incarnation: 1}
 	if earlier := p.workers[name.Value]; earlier != nil {
 		if earlier.Alive && !earlier.Over && !earlier.Judged {
 			p.Problemf(name.At, "worker %s may still run: wait for it or kill it before it "+
 				"starts again", name.Value)
 		}
 		earlier.startedAgain = true
-		life.Incarnation = earlier.Incarnation + 1
+		id.Incarnation = earlier.Incarnation + 1
 	}
-	worker := &Worker{Life: life, Program: program, Alive: goesOn, Scheduled: p.ahead.life(life).Scheduled, at: at}
+	worker := &Worker{WorkerID: id, Program: program, Alive: goesOn, Scheduled: p.ahead.id(id).Scheduled, at: at}
 	p.workers[name.Value] = worker
-	p.needs.lives = append(p.needs.lives, worker)
+	p.needs.incarnations = append(p.needs.incarnations, worker)
 }
 
 // crowd marks the workers that run freely at the same time, because the order of their events can differ from run
 // to run. These are all that go on now, and those named, which one step has started side by side.
 func (p *Plan) crowd(sideBySide []string) {
 	var free []*Worker
-	for _, worker := range p.needs.lives {
+	for _, worker := range p.needs.incarnations {
 		runs := worker.Alive && !worker.Stopped && len(worker.Held) == 0
 		runs = runs || slices.Contains(sideBySide, worker.Worker)
 		if !worker.startedAgain && !worker.Scheduled && runs {
@@ -109,7 +109,7 @@ func (p *Plan) MarkOverlapping(worker *Worker) { worker.crowded = true }
 // Names returns the sorted names of the workers that earlier steps have started.
 func (p *Plan) Names() []string { return slices.Sorted(maps.Keys(p.workers)) }
 
-// Worker returns the latest life of a worker, or nil if no earlier step has started it.
+// Worker returns the latest incarnation of a worker, or nil if no earlier step has started it.
 func (p *Plan) Worker(name string) *Worker { return p.workers[name] }
 
 // started is like Worker, but reports a worker that no earlier step has started.
@@ -154,42 +154,42 @@ func (p *Plan) MustNotBeScheduled(name yaml.Text) {
 	}
 }
 
-// AddHold adds a hold for an event of a started worker, or of whichever of several comes first, and completes its
-// address with the worker. If the event is already held, AddHold reports that and returns nil.
-func (p *Plan) AddHold(at yaml.Position, names Names, address fault.Address) *Hold {
+// AddBreakpoint adds a breakpoint for an event of a started worker, or of whichever of several comes first, and
+// completes its address with the worker. If the event is already held, AddBreakpoint reports that and returns nil.
+func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Address) *Breakpoint {
 	if len(names) > 1 && !p.race(names) {
 		return nil
 	}
-	hold := &Hold{At: at}
+	breakpoint := &Breakpoint{At: at}
 	for _, name := range names {
 		worker := p.started(name)
 		if worker == nil {
 			return nil
 		}
 		address.Worker, address.Incarnation = name.Value, worker.Incarnation
-		hold.Rivals = append(hold.Rivals, address)
+		breakpoint.Rivals = append(breakpoint.Rivals, address)
 	}
-	hold.Address, hold.Rivals = hold.Rivals[0], hold.Rivals[1:]
+	breakpoint.Address, breakpoint.Rivals = breakpoint.Rivals[0], breakpoint.Rivals[1:]
 	worker := p.workers[names[0].Value]
-	if p.held[hold.Address] {
+	if p.held[breakpoint.Address] {
 		remedy := "give nth"
 		if address.Empty {
-			remedy = "one hold is enough"
+			remedy = "one breakpoint is enough"
 		}
-		p.Problemf(at, "%s is held twice: %s", hold.Address, remedy)
+		p.Problemf(at, "%s is held twice: %s", breakpoint.Address, remedy)
 		return nil
 	}
-	p.held[hold.Address] = true
-	p.needs.holds = append(p.needs.holds, hold)
-	worker.Held = append(worker.Held, hold)
-	worker.holds++
+	p.held[breakpoint.Address] = true
+	p.needs.breakpoints = append(p.needs.breakpoints, breakpoint)
+	worker.Held = append(worker.Held, breakpoint)
+	worker.breakpoints++
 	if address.Event != fault.ExitName {
 		worker.explained = true
 	}
-	return hold
+	return breakpoint
 }
 
-// race lets workers race for a hold. It returns false if it has reported one that can't take another's name.
+// race lets workers race for a breakpoint. It returns false if it has reported one that can't take another's name.
 func (p *Plan) race(names Names) bool {
 	first := p.workers[names[0].Value]
 	for i, name := range names {
@@ -206,8 +206,8 @@ func (p *Plan) race(names Names) bool {
 				"step, with as: [%[1]s, %[2]s]", names[0].Value, name.Value)
 			return false
 		case worker.isNamed:
-			p.Problemf(name.At, "this hold decides which worker is %[1]s, but an earlier step names %[1]s already: put this "+
-				"hold first, or hold one worker by its name", name.Value)
+			p.Problemf(name.At, "this breakpoint decides which worker is %[1]s, but an earlier step names %[1]s already: put this "+
+				"breakpoint first, or hold one worker by its name", name.Value)
 			return false
 		}
 		worker.raced = true
@@ -218,40 +218,40 @@ func (p *Plan) race(names Names) bool {
 // IsHeld returns true if an event of a worker is held, and no step has acted on it yet.
 func (p *Plan) IsHeld(name, event yaml.Text) bool {
 	worker := p.workers[name.Value]
-	return worker != nil && slices.ContainsFunc(worker.Held, func(hold *Hold) bool {
-		return hold.Address.Event == event.Value
+	return worker != nil && slices.ContainsFunc(worker.Held, func(breakpoint *Breakpoint) bool {
+		return breakpoint.Address.Event == event.Value
 	})
 }
 
-// TakeHold returns the hold that a step acts on, and removes it, because only one step can act on a hold. Without
-// an event, it is the worker's only hold. If there is no such hold, or several, TakeHold reports that and returns
-// nil.
-func (p *Plan) TakeHold(at yaml.Position, name, event yaml.Text) *Hold {
+// TakeBreakpoint returns the breakpoint that a step acts on, and removes it, because only one step can act on a
+// breakpoint. Without an event, it is the worker's only breakpoint. If there is no such breakpoint, or several,
+// TakeBreakpoint reports that and returns nil.
+func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoint {
 	worker := p.started(name)
 	if worker == nil {
 		return nil
 	}
 	var matching []int
-	for i, hold := range worker.Held {
-		if event.Value == "" || event.Value == hold.Address.Event {
+	for i, breakpoint := range worker.Held {
+		if event.Value == "" || event.Value == breakpoint.Address.Event {
 			matching = append(matching, i)
 		}
 	}
 	switch {
 	case len(matching) == 0 && event.Value != "":
-		p.Problemf(at, "worker %s is not held at %s: put a hold before this fault", name.Value, event.Value)
+		p.Problemf(at, "worker %s is not held at %s: put a breakpoint before this fault", name.Value, event.Value)
 		return nil
 	case len(matching) == 0:
-		p.Problemf(at, "worker %s is not held: put a hold before this fault", name.Value)
+		p.Problemf(at, "worker %s is not held: put a breakpoint before this fault", name.Value)
 		return nil
 	case len(matching) > 1:
 		p.Problemf(at, "worker %s is held %d times: say which event this is about",
 			name.Value, len(matching))
 		return nil
 	}
-	hold := worker.Held[matching[0]]
+	breakpoint := worker.Held[matching[0]]
 	worker.Held = slices.Delete(worker.Held, matching[0], matching[0]+1)
-	return hold
+	return breakpoint
 }
 
 // MarkSignalled notes that a worker gets a signal that it can handle. Signals have other effects in a container, so
@@ -262,7 +262,7 @@ func (p *Plan) MarkSignalled(name yaml.Text) {
 		return
 	}
 	if program, _ := p.System.Programs.Get(worker.Program); program.Container == nil || *program.Container {
-		for _, each := range p.needs.lives { // it may be any of those with which it raced
+		for _, each := range p.needs.incarnations { // it may be any of those with which it raced
 			each.contained = each.contained || each == worker || worker.raced && each.at == worker.at
 		}
 	}
@@ -279,7 +279,7 @@ func (p *Plan) MarkScheduled(name string, at yaml.Position) {
 // step kills it.
 func (p *Plan) EndsAt(name string, at yaml.Position) bool {
 	worker := p.workers[name]
-	return worker != nil && p.ahead.life(worker.Life).lastSchedule == at
+	return worker != nil && p.ahead.id(worker.WorkerID).lastSchedule == at
 }
 
 // MarkKilled notes that a worker was killed, so no schedule step has to let it end.
@@ -292,11 +292,11 @@ func (p *Plan) MarkKilled(name string) {
 
 // Databases returns the names of the databases that a started worker uses.
 func (p *Plan) Databases(worker yaml.Text) []string {
-	life := p.workers[worker.Value]
-	if life == nil {
+	id := p.workers[worker.Value]
+	if id == nil {
 		return nil
 	}
-	if program, _ := p.System.Programs.Get(life.Program); program.Databases != nil {
+	if program, _ := p.System.Programs.Get(id.Program); program.Databases != nil {
 		return Names(*program.Databases).Values()
 	}
 	return p.System.Databases.Names()
@@ -304,8 +304,8 @@ func (p *Plan) Databases(worker yaml.Text) []string {
 
 // CheckReachable reports an event in a database that the worker's program does not use. Such an event never comes.
 func (p *Plan) CheckReachable(worker, event yaml.Text) {
-	life := p.workers[worker.Value]
-	if life == nil {
+	id := p.workers[worker.Value]
+	if id == nil {
 		return
 	}
 	uses := p.Databases(worker)
@@ -314,9 +314,9 @@ func (p *Plan) CheckReachable(worker, event yaml.Text) {
 	switch {
 	case event.Value == fault.CommitName && len(uses) == 0:
 		p.Problemf(event.At, "worker %s has no commit: its program %s uses no database",
-			worker.Value, life.Program)
+			worker.Value, id.Program)
 	case isNamed && database != "" && !slices.Contains(uses, database):
 		p.Problemf(event.At, "event %s is of database %s, which the program %s of worker "+
-			"%s does not use", event.Value, database, life.Program, worker.Value)
+			"%s does not use", event.Value, database, id.Program, worker.Value)
 	}
 }

@@ -67,9 +67,9 @@ func MethodPath(method protoreflect.MethodDescriptor) string {
 	return "/" + string(method.Parent().FullName()) + "/" + string(method.Name())
 }
 
-// addMethods adds a call for each method whose path no call of the channel has. Methods of the same name share one
+// addMethods adds a call for each method whose path no call of the service has. Methods of the same name share one
 // call.
-func (c *Channel) addMethods() {
+func (c *Service) addMethods() {
 	var calls yaml.Map[Call]
 	for _, method := range c.Proto.Methods {
 		path, name := MethodPath(method), string(method.Name())

@@ -1,4 +1,4 @@
-// Package scenario reads the files of lostreply (scenarios, systems, defects), and finds their mistakes
+// Package scenario reads the files of lostreply (scenarios, systems, mutations), and finds their mistakes
 // before anything is started.
 package scenario
 
@@ -20,13 +20,13 @@ type Scenario struct {
 	ID       yaml.Text              `key:"scenario,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The scenario's short name, unique in its system."`
 	Title    string                 `key:"title,required" doc:"One line: what happens, and what must be true then."`
 	System   yaml.Text              `key:"system,required" doc:"The system's name."`
-	Variant  yaml.Text              `key:"variant" doc:"The defect or variant that a negative control runs against."`
+	Variant  yaml.Text              `key:"variant" doc:"The mutation or variant that a negative control runs against."`
 	Clock    string                 `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
 	Deadline time.Duration          `key:"deadline" doc:"The longest that a step may take. Default: 30s."`
 	Tags     []yaml.Text            `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
 	Limits   []string               `key:"limits" doc:"What the scenario does not prove."`
 	Matrix   yaml.Map[[]yaml.Value] `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
-	Channels yaml.Map[[]Entry]      `key:"channels" doc:"What happens to calls, by name (stripe.pay), if not the usual."`
+	Services yaml.Map[[]Entry]      `key:"services" doc:"What happens to calls, by name (stripe.pay), if not the usual."`
 	Ends     string                 `key:"ends" enum:"now" doc:"now: judge at once. Default: when the workers are at rest."`
 	Steps    []Step                 `key:"steps,required" doc:"What is done."`
 	Expect   []Step                 `key:"expect" doc:"Checks at the end, read in one snapshot."`

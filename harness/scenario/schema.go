@@ -12,20 +12,20 @@ import (
 const matrixPlaceholder = `^\$\{matrix\.[A-Za-z_][A-Za-z0-9_]*\}$`
 
 // schemaKinds returns the kinds of file that have a schema.
-func schemaKinds() []string { return []string{"defect", "scenario", "system", "unfailed"} }
+func schemaKinds() []string { return []string{"mutation", "scenario", "system", "unfailed"} }
 
 // Schema returns the JSON Schema of one kind of file, or of all kinds if kind is "all". It is made from the types
 // that decode the files. Steps are the kinds of steps: step.All.
 func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 	switch kind {
-	case "defect":
-		return yaml.Schema(Defect{}, "lostreply defect", "An edit that brings a bug back.", ""), nil
+	case "mutation":
+		return yaml.Schema(Mutation{}, "lostreply mutation", "An edit that brings a bug back.", ""), nil
 	case "scenario":
 		return yaml.Schema(Scenario{}, "lostreply scenario", "What is done, and what must be seen.",
 			matrixPlaceholder, steps...), nil
 	case "system":
 		return yaml.Schema(System{}, "lostreply system",
-			"Programs, databases and channels under test.", ""), nil
+			"Programs, databases and services under test.", ""), nil
 	case "unfailed":
 		return yaml.Schema(Unfailed{}, "lostreply list of unfailed checks",
 			"The checks that no variant makes fail.", ""), nil

@@ -1,124 +1,72 @@
 package scenario
 
 import (
-	"cmp"
-	"embed"
-	"path"
-	"slices"
-	"strings"
-
 	"lostreply/harness/yaml"
 )
 
-// services has a file for each ready-made service, in the form of a channel in system.yaml.
+// Service describes all that the fake of a service does.
+type Service struct {
+	At    yaml.Position  `key:"-"`
+	Host  Places         `key:"host" doc:"Where programs call it."`
+	Key   *Key           `key:"key" doc:"The idempotency key of all calls but reads."`
+	Calls yaml.Map[Call] `key:"calls" keys:"names" doc:"What it can be asked for. The first that fits counts."`
+	Proto Proto          `key:"proto" doc:"The .proto file of a gRPC service."`
+	Log   string         `key:"log" doc:"Path at which a program can read the journal, as JSON."`
+}
+
+// Call is one endpoint of a service: which requests it is for, and what it answers. A call without a path changes the
+// call of the same name in a ready-made service.
+type Call struct {
+	At      yaml.Position        `key:"-"`
+	Get     Strings              `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} stands for one part of a path, and * for any rest."`
+	Post    Strings              `key:"post" most:"method" doc:"The same, for a POST."`
+	Put     Strings              `key:"put" most:"method" doc:"The same, for a PUT."`
+	Patch   Strings              `key:"patch" most:"method" doc:"The same, for a PATCH."`
+	Delete  Strings              `key:"delete" most:"method" doc:"The same, for a DELETE."`
+	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the call must have to fit, such as {confirm: true}. a.b is a field within a."`
+	Headers Strings              `key:"headers" doc:"Headers that it must have. Without them, it gets a 400 and the scenario fails."`
+	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first answer again."`
+	Ref     string               `key:"ref" doc:"The field or header that names what the call is about. Default: id."`
+	ID      string               `key:"id" doc:"How the ids in its answers begin. Default: SERVICE-msg-."`
+	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
+	Says    Strings              `key:"says" doc:"How reports describe it, such as [charges, charged]."`
+}
+
+// Key says which header carries the idempotency key, and how a repeated key is answered. A file gives the header's
+// name, or a mapping.
+type Key struct {
+	At      yaml.Position `key:"-"`
+	Header  string        `key:"header,required" doc:"Name of the header."`
+	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first answer again. Default: true."`
+	Reused  int           `key:"reused" min:"200" max:"499" doc:"The status for a known key with another body. Below 300, the new call replaces the first. Default: 422."`
+}
+
+// Answer is what a caller gets: an answer, silence or a reset. Its headers and its body can use these placeholders:
 //
-//go:embed services/*.yaml
-var services embed.FS
-
-// MailName is the channel of the mail server, which speaks SMTP. All others speak HTTP.
-const MailName = "smtp"
-
-// Services returns the names of the ready-made services.
-func Services() []string {
-	files, err := services.ReadDir("services")
-	if err != nil {
-		panic(err) // can't happen: the files are embedded
-	}
-	names := make([]string, len(files))
-	for i, file := range files {
-		names[i] = strings.TrimSuffix(file.Name(), ".yaml")
-	}
-	return names
+//	${id}         the id of what the call did
+//	${replayed}   true if the call's key was known, else false
+//	${ref}        the ref
+//	${count}      how many calls were accepted with this ref
+//	${ids}        a JSON list of their ids
+//	${call.NAME}  a field of the call
+type Answer struct {
+	At yaml.Position `key:"-"`
+	// Silence is Hang or Reset. It is empty if there is an answer.
+	Silence  string           `key:"-"`
+	Status   Status           `key:"status" doc:"HTTP status, or gRPC status such as UNAVAILABLE. Default: 200."`
+	Headers  yaml.Map[string] `key:"headers" doc:"Headers, such as Retry-After."`
+	Body     yaml.Value       `key:"body" doc:"A text is the whole body. A mapping changes fields of the default answer."`
+	Truncate *int             `key:"truncate" most:"cut" min:"0" doc:"Close the connection after this many bytes of the body."`
+	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Send nothing more after this many bytes of the body."`
 }
 
-// Service returns a ready-made service as a channel. It panics if there is none of this name.
-func Service(name string) Channel {
-	var channel Channel
-	file := path.Join("services", name+".yaml")
-	source, err := services.ReadFile(file)
-	if err != nil {
-		panic(err)
-	}
-	if problems := yaml.Load(file, source, &channel); len(problems) > 0 {
-		panic(problems)
-	}
-	return channel
-}
-
-// ServiceAt returns the name of the ready-made service at a host and port, or an empty text.
-func ServiceAt(host string, port uint16) string {
-	for _, name := range Services() {
-		if Service(name).Host.Hold(host, port) {
-			return name
-		}
-	}
-	return ""
-}
-
-// completeChannels adds what system.yaml may leave out. A channel with the name of a ready-made service gets its
-// calls. A gRPC service gets a call for each method. Each call gets the channel's key.
-func (s *System) completeChannels(problems *problemList) {
-	for i := range s.Channels.Entries {
-		own := &s.Channels.Entries[i]
-		if slices.Contains(Services(), own.Name) {
-			own.Value.add(Service(own.Name))
-		}
-		if proto := &own.Value.Proto; proto.File != "" {
-			if err := proto.read(s.Folder); err != nil {
-				problems.addf(proto.At, "proto of channel %s: %v", own.Name, err)
-			}
-			own.Value.addMethods()
-		}
-		own.Value.shareKey()
-	}
-}
-
-// add completes the channel from a ready-made service. The channel's own calls come first.
-func (c *Channel) add(known Channel) {
-	if len(c.Host) == 0 {
-		c.Host = known.Host
-	}
-	known.shareKey()
-	for _, call := range known.Calls.Entries {
-		c.addCall(call)
-	}
-	if c.Key == nil {
-		c.Key = known.Key
-	}
-}
-
-// addCall adds a ready-made call. If the channel has a call of the same name without a path, the two are merged,
-// and the channel's values count. If the channel's call has a path, it replaces the ready-made one.
-func (c *Channel) addCall(known yaml.Entry[Call]) {
-	same := slices.IndexFunc(c.Calls.Entries, func(own yaml.Entry[Call]) bool { return own.Name == known.Name })
-	if same < 0 {
-		c.Calls.Entries = append(c.Calls.Entries, known)
-		return
-	}
-	own := &c.Calls.Entries[same].Value
-	if method, _ := own.Method(); method != "" {
-		return
-	}
-	merged := known.Value
-	merged.At, merged.Key, merged.Answer = own.At, cmp.Or(own.Key, merged.Key), cmp.Or(own.Answer, merged.Answer)
-	merged.Ref, merged.ID = cmp.Or(own.Ref, merged.Ref), cmp.Or(own.ID, merged.ID)
-	if len(own.Headers) > 0 {
-		merged.Headers = own.Headers
-	}
-	if len(own.Says) > 0 {
-		merged.Says = own.Says
-	}
-	if own.With.Len() > 0 {
-		merged.With = own.With
-	}
-	*own = merged
-}
-
-// shareKey gives the channel's key to each call that has none. Reads need no key.
-func (c *Channel) shareKey() {
-	for i := range c.Calls.Entries {
-		if call := &c.Calls.Entries[i].Value; call.Key == nil && !call.Reads() {
-			call.Key = c.Key
-		}
-	}
+// Entry is one entry of a call's script: for which requests it is, and what happens to them. The first entry that
+// fits a request counts. If none fits, the request is accepted and gets the usual answer.
+type Entry struct {
+	At      yaml.Position `key:"-"`
+	Request int           `key:"request" min:"1" doc:"The nth such call, from 1. Default: all."`
+	Key     string        `key:"key" doc:"Calls with this idempotency key."`
+	Ref     string        `key:"ref" doc:"Calls about this ref."`
+	Accept  *bool         `key:"accept" doc:"Whether the service does what it is asked for. Required if the status is not 2xx. Default: true."`
+	Answer  *Answer       `key:"answer" doc:"What the caller gets. Default: the call's usual answer."`
 }

@@ -14,7 +14,7 @@ const (
 // NewestPostgres is the newest version of PostgreSQL that lostreply can start.
 const NewestPostgres = 18
 
-// System is the content of a system.yaml: the programs, databases and channels that are tested together.
+// System is the content of a system.yaml: the programs, databases and services that are tested together.
 type System struct {
 	At        yaml.Position        `key:"-"`
 	Name      yaml.Text            `key:"system,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The system's name."`
@@ -23,12 +23,12 @@ type System struct {
 	Clock     string               `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: moving."`
 	Databases yaml.Map[Database]   `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
 	Redis     *Redis               `key:"redis" doc:"A Redis server, empty for each scenario. {} is enough."`
-	Channels  yaml.Map[Channel]    `key:"channels" keys:"names" doc:"The services that the programs call."`
+	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands of the system."`
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Names for statements."`
 	Facts     yaml.Map[Fact]       `key:"facts" doc:"Queries that checks use."`
 	Evidence  string               `key:"evidence" doc:"Folder of the evidence. Default: evidence."`
-	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"The defect that each scenario was written for. Its evidence with that defect is kept too."`
+	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"The mutation that each scenario was written for. Its evidence with that mutation is kept too."`
 	Install   *Install             `key:"install" doc:"Packages that the programs need."`
 	Needs     *Needs               `key:"needs" doc:"What must be on the machine."`
 	Ignore    Places               `key:"ignore" doc:"Hosts without a fake. Calls to them are refused, and don't fail the scenario."`

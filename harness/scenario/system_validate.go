@@ -48,9 +48,9 @@ func (s *System) Path(relative string) string {
 	return filepath.Join(s.Folder, relative)
 }
 
-// DefectsFolder returns the path of the folder with the system's defects.
-func (s *System) DefectsFolder() string {
-	return s.Path(defectsFolder)
+// MutationsFolder returns the path of the folder with the system's mutations.
+func (s *System) MutationsFolder() string {
+	return s.Path(mutationsFolder)
 }
 
 // EvidenceFolder returns the path of the folder with the system's evidence.
@@ -63,8 +63,8 @@ func (s *System) EvidenceFolder() string {
 
 // The folders beside a system file that hold no scenarios.
 const (
-	defectsFolder  = "defects"
-	evidenceFolder = "evidence"
+	mutationsFolder = "mutations"
+	evidenceFolder  = "evidence"
 )
 
 // validate reports the mistakes of a system file that the decoder can't find.
@@ -75,8 +75,8 @@ func (s *System) validate(problems *problemList) {
 	for _, entry := range s.Databases.Entries {
 		s.validateDatabase(problems, entry)
 	}
-	for _, entry := range s.Channels.Entries {
-		problems.add(CheckChannel(entry.Value))
+	for _, entry := range s.Services.Entries {
+		problems.add(CheckService(entry.Value))
 	}
 	for _, entry := range s.Programs.Entries {
 		s.validateProgram(problems, entry)
@@ -113,7 +113,7 @@ func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Databa
 	}
 }
 
-// checkSetup reports placeholders that have no value yet while a program sets up a database. There are no channels
+// checkSetup reports placeholders that have no value yet while a program sets up a database. There are no services
 // and no other databases then.
 func (s *System) checkSetup(problems *problemList, database string, name yaml.Text, program *Program) {
 	for _, known := range s.programNames(program) {

@@ -9,7 +9,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// UnfailedFile is a file in the folder of defects. It is not a defect: it lists the checks that no variant makes fail.
+// UnfailedFile is a file in the folder of mutations. It is not a mutation: it lists the checks that no variant makes
+// fail.
 const UnfailedFile = "unfailed.yaml"
 
 // Unfailed is the content of an UnfailedFile.
@@ -23,13 +24,13 @@ type Excuse struct {
 	At       yaml.Position `key:"-"`
 	Scenario Names         `key:"scenario,required" doc:"The scenarios. * stands for any text."`
 	Check    Names         `key:"check,required" doc:"The checks' names. * stands for any text."`
-	Why      yaml.Text     `key:"why,required" min:"1" doc:"Why no defect makes them fail."`
+	Why      yaml.Text     `key:"why,required" min:"1" doc:"Why no mutation makes them fail."`
 }
 
 // LoadUnfailed reads the UnfailedFile of a system. A missing file gives an empty list. If the file has mistakes,
 // the error is yaml.Problems.
 func LoadUnfailed(system *System) ([]Excuse, error) {
-	file := filepath.Join(system.DefectsFolder(), UnfailedFile)
+	file := filepath.Join(system.MutationsFolder(), UnfailedFile)
 	content, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

@@ -41,15 +41,43 @@ func (f *fix) file(path string, source []byte, system *yaml.Node) {
 		f.troubles = append(f.troubles, fmt.Errorf("rewrite %s: %w", path, err))
 		return
 	}
-	for _, channel := range upgrade.NoLongerRefused(source) {
+	for _, service := range upgrade.NoLongerRefused(source) {
 		path += fmt.Sprintf("\n  it failed at a call of %s that it did not list, and no longer does: add "+
-			"`check: {journal: %s, count: {requests: …}}`", channel, channel)
+			"`check: {journal: %s, count: {requests: …}}`", service, service)
 	}
 	if upgrade.LookedOn(source) {
 		path += "\n  a check with `polls` used to look again while the workers went on, and now looks once: put " +
 			"`wait: {worker: …, rest: true}` before it"
 	}
 	f.files = append(f.files, path)
+}
+
+// oldMutationsFolder is the name that mutationsFolder used to have.
+const oldMutationsFolder = "defects"
+
+// mutations rewrites the mutations of the system in a folder.
+func (f *fix) mutations(folder string, system *yaml.Node) {
+	own := filepath.Join(folder, mutationsFolder)
+	if err := os.Rename(filepath.Join(folder, oldMutationsFolder), own); err != nil && !os.IsNotExist(err) {
+		f.troubles = append(f.troubles, err)
+	}
+	files, _ := filepath.Glob(filepath.Join(own, "*.yaml"))
+	for _, file := range files {
+		if source, err := os.ReadFile(file); err == nil {
+			f.file(file, source, system)
+		}
+	}
+}
+
+// hasOldFolder reports mutations in the old folder. Otherwise, `variants` would leave them out without a word.
+func (p *problemList) hasOldFolder(systemFile string) bool {
+	folder := filepath.Dir(systemFile)
+	if _, err := os.Stat(filepath.Join(folder, oldMutationsFolder)); err != nil {
+		return false
+	}
+	p.addf(yaml.Position{File: systemFile, Line: 1, Column: 1},
+		"the folder `%s` is now `%s`: `lostreply lint --fix %s` renames it", oldMutationsFolder, mutationsFolder, folder)
+	return true
 }
 
 // replace writes a file at once: if it fails, the old content stays. The file keeps its permissions.

@@ -10,7 +10,7 @@ import (
 )
 
 // Variant is the system with other versions of packages, or with other environment variables. For changed source
-// code, see Defect.
+// code, see Mutation.
 type Variant struct {
 	At      yaml.Position       `key:"-"`
 	Title   string              `key:"title" doc:"One line: what is different."`
@@ -41,22 +41,22 @@ func (p *Program) BuildSettings() []string {
 	return settings
 }
 
-// VariantNames returns the names of the variants in the system file, then those of the defects.
+// VariantNames returns the names of the variants in the system file, then those of the mutations.
 func (s *System) VariantNames() []string {
-	return append(s.Variants.Names(), s.defectNames()...)
+	return append(s.Variants.Names(), s.mutationNames()...)
 }
 
-// IsDefect returns true if the variant is not in the system file, so it must be a defect.
-func (s *System) IsDefect(variant string) bool {
+// IsMutation returns true if the variant is not in the system file, so it must be a mutation.
+func (s *System) IsMutation(variant string) bool {
 	_, own := s.Variants.Get(variant)
 	return variant != "" && !own
 }
 
-// defectNames returns the sorted names of the system's defects.
-func (s *System) defectNames() []string {
-	entries, err := os.ReadDir(s.DefectsFolder())
+// mutationNames returns the sorted names of the system's mutations.
+func (s *System) mutationNames() []string {
+	entries, err := os.ReadDir(s.MutationsFolder())
 	if err != nil {
-		return nil // a missing folder has no defects; other errors show when a defect is used
+		return nil // a missing folder has no mutations; other errors show when a mutation is used
 	}
 	var names []string
 	for _, entry := range entries {

@@ -16,10 +16,10 @@ import (
 var prose = map[string]bool{"title": true, "tags": true, "limits": true}
 
 // meanings are the parts of a system file that define names which scenarios use.
-var meanings = []string{"facts", "events", "channels"}
+var meanings = []string{"facts", "events", "services"}
 
 // versionOf returns a hash of what a scenario does and checks. Two results can be compared if their hashes are
-// equal. The hash includes the facts, events and channels that the scenario uses, but no layout, comments or prose.
+// equal. The hash includes the facts, events and services that the scenario uses, but no layout, comments or prose.
 // Each cell of a matrix has its own hash.
 func versionOf(root, system *yaml.Node) string {
 	sum := sha256.New()
@@ -49,8 +49,8 @@ func versionOf(root, system *yaml.Node) string {
 // noteNames notes all texts in a part of a scenario, because each may be a name.
 func noteNames(named map[string]bool, node *yaml.Node) {
 	if node.Kind == yaml.ScalarNode {
-		channel, _, _ := strings.Cut(node.Value, ".") // push.send is a call of push
-		named[node.Value], named[channel] = true, true
+		service, _, _ := strings.Cut(node.Value, ".") // push.send is a call of push
+		named[node.Value], named[service] = true, true
 	}
 	for _, inner := range node.Content {
 		noteNames(named, inner)

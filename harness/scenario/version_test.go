@@ -10,7 +10,7 @@ import (
 
 const versionedSystem = `system: post
 databases: {main: {schema: schema.sql}}
-channels: {mail: {calls: {send: {post: /send}}}}
+services: {mail: {calls: {send: {post: /send}}}}
 programs: {work: {command: [work]}}
 facts:
   letters: {sql: "select id from letter order by id"}
@@ -20,7 +20,7 @@ facts:
 const versioned = `scenario: one
 title: a letter is written
 system: post
-channels: {mail.send: [{request: 1}]}
+services: {mail.send: [{request: 1}]}
 steps: [{run: {program: work}}]
 expect: [{check: {fact: letters, rows: [[1]]}}]
 `

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"lostreply/harness"
-	"lostreply/harness/environment"
-	"lostreply/harness/network/postgres"
+	"lostreply/harness/fixture"
+	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -20,14 +20,14 @@ const secret = "sk_live-51H8xAbCdEfGh"
 
 // private opens what scenarios share, with workers that have the environment of this test, and loads
 // the only scenario of an archive.
-func private(t *testing.T, archive, file string) (*environment.Shared, *scenario.Scenario) {
+func private(t *testing.T, archive, file string) (*fixture.Shared, *scenario.Scenario) {
 	t.Helper()
 	t.Setenv("STRIPE_SECRET_KEY", secret)
 	suite, err := scenario.Load(step.All(), filepath.Join(unpack(t, archive), file))
 	if err != nil {
 		t.Fatal(err)
 	}
-	in, err := environment.Open(environment.Options{
+	in, err := fixture.Open(fixture.Options{
 		SaveResults: true, Log: func(line string) { t.Log(line) },
 	})
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -40,7 +40,7 @@ func (s *Advance) Plan(p *scenario.Plan) {
 
 // Do moves the clock. From then on, lostreply also looks for workers that search by their own clock, which did not
 // move.
-func (s *Advance) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Advance) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	if s.Database.Value == "" || on.System().MeansRedis(s.Database) {
 		if err := on.AdvanceRedis(ctx, s.By); err != nil {
 			return nil, err

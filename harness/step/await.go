@@ -8,7 +8,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -40,7 +40,7 @@ func (s *Await) Plan(p *scenario.Plan) {
 func (s *Await) Patience() time.Duration { return s.Within }
 
 // Do compares again and again until the comparison holds.
-func (s *Await) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	step := &Check{
 		At: s.At, Within: on.Scenario().Limit(), Subject: s.Subject, Comparison: s.Comparison,
 	}
@@ -78,7 +78,7 @@ func (s *Await) Do(ctx context.Context, on *environment.Environment) ([]report.E
 		seen = append(seen, check.Explain(line)...)
 	}
 	seen = append(seen, linesOfLiving(on)...)
-	return nil, environment.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Seen: seen}
+	return nil, fixture.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Seen: seen}
 }
 
 // These errors end a wait before its deadline, because nothing can change the result any more.
@@ -89,7 +89,7 @@ var (
 
 // nothingCanChange returns an error if waiting is useless: the subjects have ended, or all workers have ended and the
 // databases' clock stands still.
-func nothingCanChange(on *environment.Environment, subjects scenario.Names) error {
+func nothingCanChange(on *fixture.Fixture, subjects scenario.Names) error {
 	if haveEnded(on, subjects) {
 		return errSubjectEnded
 	}
@@ -107,7 +107,7 @@ func nothingCanChange(on *environment.Environment, subjects scenario.Names) erro
 
 // haveEnded returns true if all these workers have ended, and false if there are none. What ended workers have printed
 // can't change.
-func haveEnded(on *environment.Environment, names scenario.Names) bool {
+func haveEnded(on *fixture.Fixture, names scenario.Names) bool {
 	for _, name := range names {
 		if worker, err := on.Worker(name.Value); err != nil || !worker.HasEnded() {
 			return false
@@ -117,7 +117,7 @@ func haveEnded(on *environment.Environment, names scenario.Names) bool {
 }
 
 // linesOfLiving returns the last lines of the workers that still run.
-func linesOfLiving(on *environment.Environment) []string {
+func linesOfLiving(on *fixture.Fixture) []string {
 	var lines []string
 	for _, worker := range on.Workers() {
 		if !worker.HasEnded() {

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 )
 
@@ -17,6 +17,6 @@ func (*Blackhole) Doc() string {
 }
 
 // Do silences the connection.
-func (s *Blackhole) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Blackhole) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	return s.cut(ctx, on, fault.Connection.Silence)
 }

@@ -11,7 +11,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -60,7 +60,7 @@ func (s *Check) Plan(p *scenario.Plan) {
 }
 
 // Do compares once, or again and again until the comparison holds or Within has passed.
-func (s *Check) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Check) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	compare := evaluate
 	if s.Within > 0 {
 		compare = evaluateAgain
@@ -86,7 +86,7 @@ func (s *Check) fresh() bool { return s.Within > 0 }
 // evaluateAgain evaluates until the check passes or its time runs out. If the time runs out during a read, the result
 // before it counts.
 func evaluateAgain(
-	ctx context.Context, on *environment.Environment, step *Check,
+	ctx context.Context, on *fixture.Fixture, step *Check,
 ) (latest []check.Line, err error) {
 	bounded, cancel := clock.WithDeadline(ctx, step.Within)
 	defer cancel()
@@ -108,7 +108,7 @@ func pass(lines []check.Line) bool {
 	return !slices.ContainsFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
 }
 
-func lastLinesOf(on *environment.Environment, names scenario.Names) []string {
+func lastLinesOf(on *fixture.Fixture, names scenario.Names) []string {
 	var lines []string
 	for _, name := range names {
 		if worker, err := on.Worker(name.Value); err == nil {
@@ -119,7 +119,7 @@ func lastLinesOf(on *environment.Environment, names scenario.Names) []string {
 }
 
 // evaluate reads the subject once, and compares it.
-func evaluate(ctx context.Context, on *environment.Environment, step *Check) ([]check.Line, error) {
+func evaluate(ctx context.Context, on *fixture.Fixture, step *Check) ([]check.Line, error) {
 	if len(step.Subject.Worker) > 0 {
 		return evaluateWorkers(ctx, on, step)
 	}
@@ -160,7 +160,7 @@ func subjectName(subject *scenario.Subject) string {
 
 // read reads a fact, a journal or a file as a table.
 func read(
-	ctx context.Context, on *environment.Environment, subject *scenario.Subject, fresh bool,
+	ctx context.Context, on *fixture.Fixture, subject *scenario.Subject, fresh bool,
 ) (check.Table, error) {
 	switch {
 	case subject.Fact.Value != "":
@@ -184,7 +184,7 @@ func readFile(path string) (check.Table, error) {
 		return table, nil
 	}
 	if err == nil && !info.Mode().IsRegular() { // reading a pipe or a device may never end
-		return table, environment.Inconclusive{Reason: filepath.Base(path) + " is no regular file, and is not read"}
+		return table, fixture.Inconclusive{Reason: filepath.Base(path) + " is no regular file, and is not read"}
 	}
 	var content []byte
 	if err == nil {

@@ -6,17 +6,17 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/process"
 	"lostreply/harness/scenario"
 )
 
 // evaluateWorkers checks how workers ended, how many events they had, or what they printed.
 func evaluateWorkers(
-	ctx context.Context, on *environment.Environment, step *Check,
+	ctx context.Context, on *fixture.Fixture, step *Check,
 ) ([]check.Line, error) {
-	found := make([]*environment.Worker, 0, len(step.Subject.Worker))
+	found := make([]*fixture.Worker, 0, len(step.Subject.Worker))
 	for _, name := range step.Subject.Worker {
 		worker, err := on.Worker(name.Value)
 		if err != nil {
@@ -57,7 +57,7 @@ func evaluateWorkers(
 }
 
 // countEvents compares the number of a worker's events of one name. Each is counted at its request.
-func countEvents(on *environment.Environment, worker *environment.Worker, step *Check) check.Line {
+func countEvents(on *fixture.Fixture, worker *fixture.Worker, step *Check) check.Line {
 	event, requests := step.Comparison.Event.Value, int64(0)
 	for _, e := range on.History() {
 		if e.Worker == worker.Name && e.Incarnation == worker.Incarnation && e.Phase == fault.Request && e.Has(event) {
@@ -74,7 +74,7 @@ func wantedEnding(ended *scenario.Ended) check.Ending {
 	return check.Ending{Signal: ended.Signal}
 }
 
-func linesOf(workers []*environment.Worker) []process.Line {
+func linesOf(workers []*fixture.Worker) []process.Line {
 	var lines []process.Line
 	for _, worker := range workers {
 		lines = append(lines, worker.Lines()...)
@@ -83,7 +83,7 @@ func linesOf(workers []*environment.Worker) []process.Line {
 }
 
 // claimed checks that a worker has printed a text.
-func claimed(worker *environment.Worker, text string) check.Line {
+func claimed(worker *fixture.Worker, text string) check.Line {
 	printed := worker.Lines()
 	line := check.CompareClaim(worker.Name, text, texts(printed))
 	if line.Verdict == check.Pass {

@@ -5,7 +5,7 @@ import (
 	"regexp"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
 )
@@ -13,7 +13,7 @@ import (
 // comparisonOf converts a comparison of a scenario file. Plan has already checked its form. The error is that of a
 // check whose value should be there to compare with.
 func comparisonOf(
-	on *environment.Environment, field string, comparison *scenario.Comparison,
+	on *fixture.Fixture, field string, comparison *scenario.Comparison,
 ) (check.Comparison, error) {
 	switch {
 	case comparison.Rows != nil:

@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -27,7 +27,7 @@ func (s *Continue) Plan(p *scenario.Plan) {
 }
 
 // Do sends SIGCONT.
-func (s *Continue) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Continue) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := on.Worker(s.Worker.Value)
 	if err != nil {
 		return nil, err

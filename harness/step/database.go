@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -82,7 +82,7 @@ func (s *Database) Plan(p *scenario.Plan) {
 }
 
 // Do first closes lostreply's own connections to the server.
-func (s *Database) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Database) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	if on.System().MeansRedis(s.Name) {
 		if s.Act == "crash" {
 			return nil, on.Redis().Crash(ctx)

@@ -1,18 +1,18 @@
 package step
 
 import (
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/yaml"
 )
 
-// Early is the key that steps share which need no hold.
+// Early is the key that steps share which need no breakpoint.
 type Early struct {
 	Early bool `key:"early" doc:"Go on even if the worker has done nothing yet."`
 }
 
 // begun returns the worker. Unless Early is set, a worker that has done nothing yet is an error: what a step does
 // to it would prove nothing.
-func (e Early) begun(on *environment.Environment, name yaml.Text) (*environment.Worker, error) {
+func (e Early) begun(on *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
 	worker, err := on.Worker(name.Value)
 	if err == nil && !e.Early {
 		err = worker.MustHaveBegun()

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 )
 
 // checkEnd waits for a worker's end, and returns an entry if the exit status is not the expected one.
 func checkEnd(
-	ctx context.Context, worker *environment.Worker, exit int, position string,
+	ctx context.Context, worker *fixture.Worker, exit int, position string,
 ) ([]report.Entry, error) {
 	worker.Expected = check.Ending{Exit: exit}.String()
 	if err := awaitEnd(ctx, worker); err != nil {
@@ -26,7 +26,7 @@ func checkEnd(
 }
 
 // awaitEnd waits until a worker ends, with any status.
-func awaitEnd(ctx context.Context, worker *environment.Worker) error {
+func awaitEnd(ctx context.Context, worker *fixture.Worker) error {
 	select {
 	case <-worker.Done():
 		return nil
@@ -39,13 +39,13 @@ func awaitEnd(ctx context.Context, worker *environment.Worker) error {
 		if worker.OnlyServed() {
 			reason += "; its processes did, but what it had asked for is not done"
 		}
-		return environment.Inconclusive{Reason: reason, Seen: worker.Standing()}
+		return fixture.Inconclusive{Reason: reason, Seen: worker.Standing()}
 	}
 }
 
 // compareEnding compares how a worker ended with what is wanted. A wrapper such as npm can end by a signal while the
 // program that it started goes on, so the line then explains that.
-func compareEnding(worker *environment.Worker, wanted check.Ending) check.Line {
+func compareEnding(worker *fixture.Worker, wanted check.Ending) check.Line {
 	line := check.CompareEnding(worker.Name, wanted, ending(worker))
 	if line.Verdict == check.Pass || !worker.HasEnded() {
 		return line
@@ -58,7 +58,7 @@ func compareEnding(worker *environment.Worker, wanted check.Ending) check.Line {
 }
 
 // ending returns how a worker ended, or nil while it runs.
-func ending(worker *environment.Worker) *check.Ending {
+func ending(worker *fixture.Worker) *check.Ending {
 	if !worker.HasEnded() {
 		return nil
 	}

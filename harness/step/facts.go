@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 )
 
 // mostRows is how many rows of each fact are shown.
@@ -14,7 +14,7 @@ const mostRows = 5
 
 // allFacts reads all facts, to help explain a failed check. It reads them from the same place as the check: the
 // snapshot, or the database as it is now (fresh). If a fact can't be read, its line says why.
-func allFacts(ctx context.Context, on *environment.Environment, fresh bool) []string {
+func allFacts(ctx context.Context, on *fixture.Fixture, fresh bool) []string {
 	var lines, empty []string
 	for _, entry := range on.Scenario().Under.Facts.Entries {
 		table, err := on.FactAside(ctx, entry.Name, fresh)
@@ -49,17 +49,17 @@ func allFacts(ctx context.Context, on *environment.Environment, fresh bool) []st
 
 // defaultAnswers lists the last answer of each fake if system.yaml sets none. The check may have failed because the
 // worker needs more than the default.
-func defaultAnswers(on *environment.Environment) []string {
+func defaultAnswers(on *fixture.Fixture) []string {
 	var lines []string
-	for _, channel := range on.Scenario().Under.Channels.Entries {
-		journal := on.Channel(channel.Name).Journal()
+	for _, service := range on.Scenario().Under.Services.Entries {
+		journal := on.Service(service.Name).Journal()
 		if len(journal) == 0 {
 			continue
 		}
 		last := journal[len(journal)-1]
-		if call, _ := channel.Value.Calls.Get(last.Call); call.Answer == nil && last.Answer != "" {
+		if call, _ := service.Value.Calls.Get(last.Call); call.Answer == nil && last.Answer != "" {
 			lines = append(lines, fmt.Sprintf("%s answered %s; where a worker needs more, give the call an "+
-				"answer: {body: {NAME: VALUE}}", channel.Name, check.Shorten(last.Answer)))
+				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Answer)))
 		}
 	}
 	return lines

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -29,10 +29,10 @@ func (*Fail) Doc() string {
 // Plan checks that the event is held at its request, and that the error fits it.
 func (s *Fail) Plan(p *scenario.Plan) {
 	s.HeldEvent.Plan(p)
-	if s.hold == nil {
+	if s.breakpoint == nil {
 		return
 	}
-	if s.hold.Address.Phase == fault.Response {
+	if s.breakpoint.Address.Phase == fault.Response {
 		p.Problemf(s.At, "fail answers instead of forwarding: hold it at its request")
 	}
 	if s.Status != 0 && !s.Status.OfGRPC() && (s.Status < 400 || s.Status > 599) {
@@ -46,13 +46,13 @@ func (s *Fail) Plan(p *scenario.Plan) {
 // isCall returns true if the held event is a call, not a query. A call to another program of the system is an event
 // with that program's name, unless system.yaml gives the name to another event.
 func (s *Fail) isCall(system *scenario.System) bool {
-	held := s.hold.Address.Event
+	held := s.breakpoint.Address.Event
 	return slices.Contains(system.CallNames(), held) ||
 		slices.Contains(system.Programs.Names(), held) && system.CallsOf(held) != ""
 }
 
 // Do answers the request.
-func (s *Fail) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Fail) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	return s.act(ctx, on, func(held fault.Target) {
 		if s.Status != 0 {
 			held.Answer(strconv.Itoa(int(s.Status)))

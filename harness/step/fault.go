@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -15,20 +15,20 @@ type HeldEvent struct {
 	Target
 	Event yaml.Text `key:"event" doc:"Its held event. Default: the only one."`
 
-	kind string // of the step, for reports
-	hold *scenario.Hold
+	kind       string // of the step, for reports
+	breakpoint *scenario.Breakpoint
 }
 
-// Plan finds the event's hold.
+// Plan finds the event's breakpoint.
 func (h *HeldEvent) Plan(p *scenario.Plan) {
-	h.kind, h.hold = p.Kind, p.TakeHold(h.At, h.Worker, h.Event)
-	if h.hold != nil && h.hold.Address.Event == fault.ExitName {
+	h.kind, h.breakpoint = p.Kind, p.TakeBreakpoint(h.At, h.Worker, h.Event)
+	if h.breakpoint != nil && h.breakpoint.Address.Event == fault.ExitName {
 		p.Problemf(h.At, "%s acts on a connection, and an exit has none: release it", p.Kind)
 	}
 }
 
-// Held returns the event's hold.
-func (h *HeldEvent) Held() *scenario.Hold { return h.hold }
+// Held returns the event's breakpoint.
+func (h *HeldEvent) Held() *scenario.Breakpoint { return h.breakpoint }
 
 // Fault is what all faults share: a held event, and to how many events the fault is applied.
 type Fault struct {
@@ -38,19 +38,19 @@ type Fault struct {
 
 // act applies the fault to the held event, and returns when that is done.
 func (f *Fault) act(
-	ctx context.Context, on *environment.Environment, apply func(fault.Target),
+	ctx context.Context, on *fixture.Fixture, apply func(fault.Target),
 ) ([]report.Entry, error) {
-	return nil, on.Act(ctx, f.hold, fault.Fault{Name: f.kind, Do: apply, Times: f.Times})
+	return nil, on.Act(ctx, f.breakpoint, fault.Fault{Name: f.kind, Do: apply, Times: f.Times})
 }
 
-// Cut is what Sever and Blackhole share, which act on a connection. Without a hold, they act on the idle connection
-// that the worker's last event of that name used.
+// Cut is what Sever and Blackhole share, which act on a connection. Without a breakpoint, they act on the idle
+// connection that the worker's last event of that name used.
 type Cut struct {
 	Fault
 	idle bool
 }
 
-// Plan finds the event's hold. If there is none, it checks that the worker can keep an idle connection.
+// Plan finds the event's breakpoint. If there is none, it checks that the worker can keep an idle connection.
 func (c *Cut) Plan(p *scenario.Plan) {
 	if c.idle = c.Event.Value != "" && !p.IsHeld(c.Worker, c.Event); !c.idle {
 		c.Fault.Plan(p)
@@ -63,17 +63,17 @@ func (c *Cut) Plan(p *scenario.Plan) {
 	p.MustNotBeScheduled(c.Worker)
 	p.CheckReachable(c.Worker, c.Event)
 	if c.kind = p.Kind; c.Times > 0 {
-		p.Problemf(c.At, "worker %s is not held at %s, so there is one connection to %s: leave times out, or put a hold "+
+		p.Problemf(c.At, "worker %s is not held at %s, so there is one connection to %s: leave times out, or put a breakpoint "+
 			"before this fault", c.Worker.Value, c.Event.Value, p.Kind)
 	}
 	if !p.System.KeepsConnection(c.Event.Value) {
-		p.Problemf(c.At, "no connection is kept after %s: put a hold before this fault", c.Event.Value)
+		p.Problemf(c.At, "no connection is kept after %s: put a breakpoint before this fault", c.Event.Value)
 	}
 }
 
 // cut applies the fault to the connection, and returns when that is done.
 func (c *Cut) cut(
-	ctx context.Context, on *environment.Environment, apply func(fault.Connection),
+	ctx context.Context, on *fixture.Fixture, apply func(fault.Connection),
 ) ([]report.Entry, error) {
 	if c.idle {
 		return nil, on.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, apply)

@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -27,7 +27,7 @@ func (s *Kill) Plan(p *scenario.Plan) {
 }
 
 // Do kills the worker.
-func (s *Kill) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Kill) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.begun(on, s.Worker)
 	if err != nil {
 		return nil, err

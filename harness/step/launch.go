@@ -5,18 +5,18 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
 )
 
 // launch starts a worker for each name, all at once. Without names, the only worker has the program's name.
 func launch(
-	ctx context.Context, on *environment.Environment, program yaml.Text, as scenario.Names,
+	ctx context.Context, on *fixture.Fixture, program yaml.Text, as scenario.Names,
 	args yaml.Map[yaml.Value],
-) ([]*environment.Worker, error) {
+) ([]*fixture.Worker, error) {
 	names := as.Or(program).Values()
-	started := make([]*environment.Worker, len(names))
+	started := make([]*fixture.Worker, len(names))
 	group, ctx := errgroup.WithContext(ctx)
 	for i, name := range names {
 		group.Go(func() (err error) {

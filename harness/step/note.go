@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -29,7 +29,7 @@ func (*Note) Doc() string {
 func (s *Note) Plan(p *scenario.Plan) { p.CheckFact(s.Fact) }
 
 // Do reads the fact and prints its rows.
-func (s *Note) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Note) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	table, err := on.Fact(ctx, s.Fact.Value, false)
 	if err != nil {
 		return nil, err

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/scenario"
 )
 
@@ -14,7 +14,7 @@ import (
 var pretended string
 
 // pretend only releases the events that the step would have acted on.
-func pretend(ctx context.Context, on *environment.Environment, action scenario.Action) error {
+func pretend(ctx context.Context, on *fixture.Fixture, action scenario.Action) error {
 	switch step := action.(type) {
 	case *Kill, *Stop:
 		worker, err := on.Worker(step.(Targeted).TargetWorker())
@@ -23,8 +23,8 @@ func pretend(ctx context.Context, on *environment.Environment, action scenario.A
 		}
 		return worker.ReleaseAll(ctx)
 	case Acting:
-		if hold := step.Held(); hold != nil {
-			return on.Act(ctx, hold, fault.Release())
+		if breakpoint := step.Held(); breakpoint != nil {
+			return on.Act(ctx, breakpoint, fault.Release())
 		}
 	}
 	return nil

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -90,8 +90,8 @@ func needsDatabase(p *scenario.Plan, event, database string) bool {
 }
 
 // Do begins to refuse connections.
-func (s *Refuse) Do(_ context.Context, on *environment.Environment) ([]report.Entry, error) {
-	on.Refuse(environment.Refusal{
+func (s *Refuse) Do(_ context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+	on.Refuse(fixture.Refusal{
 		At: s.At, Worker: s.Worker.Value, Database: on.Scenario().Under.DatabaseOf(s.Database),
 		Of: s.endingWorker().Value, Until: s.Until.Event.Value,
 	})

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -15,15 +15,15 @@ type Release struct{ HeldEvent }
 // Doc is the step's line in the reference.
 func (*Release) Doc() string { return "Let a held event go on as if nothing had happened." }
 
-// Plan finds the hold. Unlike a fault, release also works on an exit.
+// Plan finds the breakpoint. Unlike a fault, release also works on an exit.
 func (s *Release) Plan(p *scenario.Plan) {
-	s.hold = p.TakeHold(s.At, s.Worker, s.Event)
-	if s.hold != nil && s.hold.Address.Event == fault.ExitName {
+	s.breakpoint = p.TakeBreakpoint(s.At, s.Worker, s.Event)
+	if s.breakpoint != nil && s.breakpoint.Address.Event == fault.ExitName {
 		p.Worker(s.Worker.Value).Over = true
 	}
 }
 
 // Do releases the event.
-func (s *Release) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
-	return nil, on.Act(ctx, s.hold, fault.Release())
+func (s *Release) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+	return nil, on.Act(ctx, s.breakpoint, fault.Release())
 }

@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -34,7 +34,7 @@ func (s *Run) Plan(p *scenario.Plan) {
 }
 
 // Do runs the program, once for each worker.
-func (s *Run) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Run) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	started, err := launch(ctx, on, s.Program, s.As, s.Args)
 	if err != nil {
 		return nil, err

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -129,12 +129,12 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 
 // Do lets workers go on in the given order. Then it waits for the end of the workers that no later schedule step
 // names.
-func (s *Schedule) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Schedule) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	for i, entry := range s.Order {
-		goal := environment.Goal{Before: entry.Before.Value, After: entry.After.Value}
+		goal := fixture.Goal{Before: entry.Before.Value, After: entry.After.Value}
 		for _, worker := range entry.Worker {
 			err := on.Proceed(ctx, worker.Value, goal)
-			if inconclusive, is := errors.AsType[environment.Inconclusive](err); is {
+			if inconclusive, is := errors.AsType[fixture.Inconclusive](err); is {
 				inconclusive.Reason = fmt.Sprintf("entry %d of the order: %s", i+1, inconclusive.Reason)
 				return nil, inconclusive
 			}
@@ -151,11 +151,11 @@ func (s *Schedule) Do(ctx context.Context, on *environment.Environment) ([]repor
 
 // awaitEnds waits for the end of each worker whose last schedule step this is. Workers under rest may end with any
 // status.
-func (s *Schedule) awaitEnds(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	var entries []report.Entry
 	for _, name := range s.ends {
 		if !on.HasSettled(name) {
-			return entries, environment.Inconclusive{
+			return entries, fixture.Inconclusive{
 				Reason: fmt.Sprintf("the order never lets worker %s come to its end", name),
 				Seen:   on.WhereEachStands(),
 			}

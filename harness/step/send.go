@@ -12,7 +12,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -84,7 +84,7 @@ func (s *Send) lint(p *scenario.Plan) {
 	if next == len(steps) || s.As.Value != "" {
 		return
 	}
-	if hold, is := steps[next].Action.(*Hold); is && slices.Contains(hold.Worker.Values(), s.To.Value) {
+	if breakpoint, is := steps[next].Action.(*Breakpoint); is && slices.Contains(breakpoint.Worker.Values(), s.To.Value) {
 		p.Warnf(s.At, "the next step holds worker %s, which may not have answered by then: %s", s.To.Value, useAs)
 	}
 }
@@ -112,7 +112,7 @@ type requests struct{ named []*namedRequest }
 
 type namedRequest struct {
 	*Send
-	to      scenario.Life
+	to      scenario.WorkerID
 	awaited bool // by a wait step
 }
 
@@ -125,7 +125,7 @@ func (s *Send) register(p *scenario.Plan) {
 	worker.Serves = true
 	all := scenario.Kept[requests](p)
 	for _, other := range all.named {
-		if other.to == worker.Life && !other.awaited {
+		if other.to == worker.WorkerID && !other.awaited {
 			p.MarkOverlapping(worker)
 		}
 		if other.As.Value == s.As.Value {
@@ -136,7 +136,7 @@ func (s *Send) register(p *scenario.Plan) {
 		p.MustBeAbleToRun(s.To)
 		return
 	}
-	own := &namedRequest{Send: s, to: worker.Life}
+	own := &namedRequest{Send: s, to: worker.WorkerID}
 	all.named = append(all.named, own)
 	if s.Times > 1 {
 		p.Problemf(s.At, "times waits for each answer, and as waits for none: leave one of them out")
@@ -167,7 +167,7 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 }
 
 // Do sends the request, and checks its answer unless the request has a name.
-func (s *Send) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Send) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := on.Worker(s.To.Value)
 	if err != nil {
 		return nil, err
@@ -233,7 +233,7 @@ func (s *Send) request() (*http.Request, error) {
 }
 
 // checkAnswer waits for the answer, and checks its status and body.
-func (s *Send) checkAnswer(ctx context.Context, sent *environment.Delivery) ([]report.Entry, error) {
+func (s *Send) checkAnswer(ctx context.Context, sent *fixture.Delivery) ([]report.Entry, error) {
 	remedy := "act on that first"
 	if s.As.Value == "" {
 		remedy = useAs

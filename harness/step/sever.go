@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 )
 
@@ -16,6 +16,6 @@ type Sever struct{ Cut }
 func (*Sever) Doc() string { return "Close the connection of an event, without an answer." }
 
 // Do closes the connection.
-func (s *Sever) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Sever) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	return s.cut(ctx, on, fault.Connection.Close)
 }

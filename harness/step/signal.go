@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -15,7 +15,7 @@ type Signal struct {
 	Name yaml.Text `key:"name,required" doc:"The signal, such as TERM, INT, HUP or USR1."`
 	Early
 
-	hasHold bool
+	hasBreakpoint bool
 }
 
 // Doc is the step's line in the reference.
@@ -28,17 +28,17 @@ func (s *Signal) Plan(p *scenario.Plan) {
 	p.CheckSignal(s.Name)
 	p.MarkSignalled(s.Worker)
 	if worker := p.Worker(s.Worker.Value); worker != nil {
-		s.hasHold = len(worker.Held) > 0
+		s.hasBreakpoint = len(worker.Held) > 0
 	}
 }
 
 // Do sends the signal.
-func (s *Signal) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Signal) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.begun(on, s.Worker)
 	if err != nil {
 		return nil, err
 	}
-	if err := worker.Signal(ctx, s.Name.Value); err != nil || !s.hasHold {
+	if err := worker.Signal(ctx, s.Name.Value); err != nil || !s.hasBreakpoint {
 		return nil, err
 	}
 	// Wait until the worker has handled the signal. A later step may then release its held event.

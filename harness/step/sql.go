@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -36,7 +36,7 @@ func (s *SQL) StoryText() string { return strings.Join(strings.Fields(s.Run), " 
 func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
 
 // Do runs the statements.
-func (s *SQL) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *SQL) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	var connection *pgx.Conn
 	var err error
 	if s.Session == "" {
@@ -54,19 +54,19 @@ func (s *SQL) Do(ctx context.Context, on *environment.Environment) ([]report.Ent
 	return nil, s.changed(results)
 }
 
-// inconclusiveSQL returns environment.Inconclusive if PostgreSQL refused a statement, or if the time ran out.
+// inconclusiveSQL returns fixture.Inconclusive if PostgreSQL refused a statement, or if the time ran out.
 func inconclusiveSQL(ctx context.Context, err error) error {
 	if refused, is := errors.AsType[*pgconn.PgError](err); is {
-		return environment.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)",
+		return fixture.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)",
 			refused.Message, refused.Code)}
 	}
 	if ctx.Err() != nil {
-		return environment.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(ctx))}
+		return fixture.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(ctx))}
 	}
 	return fmt.Errorf("sql: %w", err)
 }
 
-// changed returns environment.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
+// changed returns fixture.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
 // expected.
 func (s *SQL) changed(results []*pgconn.Result) error {
 	for i := len(results) - 1; i >= 0; i-- {
@@ -77,16 +77,16 @@ func (s *SQL) changed(results []*pgconn.Result) error {
 		rows := tag.RowsAffected()
 		switch {
 		case s.Changes == nil && rows == 0:
-			return environment.Inconclusive{Reason: fmt.Sprintf(
+			return fixture.Inconclusive{Reason: fmt.Sprintf(
 				"sql: %s changed no row; if that is meant, say changes: 0", tag)}
 		case s.Changes != nil && rows != int64(*s.Changes):
-			return environment.Inconclusive{Reason: fmt.Sprintf(
+			return fixture.Inconclusive{Reason: fmt.Sprintf(
 				"sql: %s changed %d rows, not %d", tag, rows, *s.Changes)}
 		}
 		return nil
 	}
 	if s.Changes != nil {
-		return environment.Inconclusive{Reason: "sql: changes is given, but there is no INSERT, UPDATE or DELETE"}
+		return fixture.Inconclusive{Reason: "sql: changes is given, but there is no INSERT, UPDATE or DELETE"}
 	}
 	return nil
 }

@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -24,7 +24,7 @@ func (*Start) Doc() string { return "Start a program and go on while it runs." }
 func (s *Start) Plan(p *scenario.Plan) { p.MarkStarted(s.At, s.Program, s.As, s.Args, true) }
 
 // Do starts the workers.
-func (s *Start) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Start) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	_, err := launch(ctx, on, s.Program, s.As, s.Args)
 	return nil, err
 }

@@ -9,7 +9,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -22,9 +22,9 @@ type Step interface {
 	// Plan reports the step's mistakes before anything runs. It also tells the plan what the step needs.
 	Plan(p *scenario.Plan)
 	// Do does the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not an
-	// error. If the step proves nothing, the error is environment.Inconclusive. Any other error is a problem of
+	// error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
 	// lostreply. The context ends with the step's deadline.
-	Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error)
+	Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error)
 }
 
 // The story of a run uses these methods of the steps that have them.
@@ -34,7 +34,7 @@ type (
 	// Targeted is a step that does something to one worker.
 	Targeted interface{ TargetWorker() string }
 	// Acting is a step that acts on a held event. Held is nil if it acts on an idle connection instead.
-	Acting interface{ Held() *scenario.Hold }
+	Acting interface{ Held() *scenario.Breakpoint }
 )
 
 // All returns the kinds of steps, sorted by name.
@@ -43,11 +43,11 @@ func All() []yaml.Kind {
 		kind[Advance]("advance"),
 		kind[Await]("await"),
 		kind[Blackhole]("blackhole"),
+		kind[Breakpoint]("breakpoint"),
 		kind[Check]("check"),
 		kind[Continue]("continue"),
 		kind[Database]("database"),
 		kind[Fail]("fail"),
-		kind[Hold]("hold"),
 		kind[Kill]("kill"),
 		kind[Note]("note"),
 		kind[Refuse]("refuse"),
@@ -77,7 +77,7 @@ type patient interface{ Patience() time.Duration }
 
 // Do does one step of a scenario within its deadline. See Step for the errors.
 func Do(
-	ctx context.Context, on *environment.Environment, step scenario.Step,
+	ctx context.Context, on *fixture.Fixture, step scenario.Step,
 ) ([]report.Entry, error) {
 	limit := on.Scenario().Limit()
 	if own, is := step.Action.(patient); is {

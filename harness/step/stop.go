@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -34,7 +34,7 @@ func (s *Stop) Plan(p *scenario.Plan) {
 }
 
 // Do stops the worker.
-func (s *Stop) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Stop) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.begun(on, s.Worker)
 	if err != nil {
 		return nil, err

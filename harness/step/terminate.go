@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -27,7 +27,7 @@ func (*Terminate) Doc() string {
 	return "End a worker as a deployment does: SIGTERM, and SIGKILL after a grace period. Its held event goes on."
 }
 
-// Plan finds the hold, if there is one.
+// Plan finds the breakpoint, if there is one.
 func (s *Terminate) Plan(p *scenario.Plan) {
 	p.MustNotBeScheduled(s.Worker)
 	p.MustBeAbleToRun(s.Worker)
@@ -46,18 +46,18 @@ func (s *Terminate) Plan(p *scenario.Plan) {
 }
 
 // Do sends SIGTERM, and releases the held event.
-func (s *Terminate) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Terminate) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.begun(on, s.Worker)
 	if err != nil {
 		return nil, err
 	}
-	if s.hold == nil {
+	if s.breakpoint == nil {
 		return nil, worker.Terminate(ctx, s.Grace)
 	}
-	// Send the signal as part of the fault. If it were sent before, the worker could die first. That would end the hold,
-	// and the held request would be dropped.
+	// Send the signal as part of the fault. If it were sent before, the worker could die first. That would end the
+	// breakpoint, and the held request would be dropped.
 	var failed error
-	err = on.Act(ctx, s.hold, fault.Fault{Name: s.kind, Do: func(held fault.Target) {
+	err = on.Act(ctx, s.breakpoint, fault.Fault{Name: s.kind, Do: func(held fault.Target) {
 		if failed = worker.Terminate(ctx, s.Grace); failed == nil {
 			failed = worker.AwaitSignal(ctx)
 		}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/process"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
@@ -28,7 +28,7 @@ type Wait struct {
 	// does next is only a reaction to that.
 	StopAtUnknownCall bool `key:"-"`
 	// Restless is asked whether to give up workers that never rest; nil for never.
-	Restless *environment.Restless `key:"-"`
+	Restless *fixture.Restless `key:"-"`
 	// Until is what to wait for instead of rest; nil for nothing else.
 	Until *Await `key:"-"`
 
@@ -81,7 +81,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 }
 
 // Do waits for the workers one after the other, unless it waits for their rest.
-func (s *Wait) Do(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
+func (s *Wait) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	if s.send != nil {
 		return s.send.checkAnswer(ctx, on.Delivery(s.Answer.Value))
 	}
@@ -110,8 +110,8 @@ func (s *Wait) Do(ctx context.Context, on *environment.Environment) ([]report.En
 }
 
 // rest waits until all the workers have nothing more to do. A worker that ends with an error meanwhile is a failure.
-func (s *Wait) rest(ctx context.Context, on *environment.Environment) ([]report.Entry, error) {
-	workers := make([]*environment.Worker, len(s.Worker))
+func (s *Wait) rest(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+	workers := make([]*fixture.Worker, len(s.Worker))
 	for i, name := range s.Worker {
 		var err error
 		if workers[i], err = on.Worker(name.Value); err != nil {
@@ -149,12 +149,12 @@ func (s *Wait) rest(ctx context.Context, on *environment.Environment) ([]report.
 	return entries, err
 }
 
-func awaitLine(ctx context.Context, worker *environment.Worker, text string) error {
+func awaitLine(ctx context.Context, worker *fixture.Worker, text string) error {
 	err := worker.WaitLine(ctx, func(line process.Line) bool {
 		return strings.Contains(line.Text, text)
 	})
 	if err != nil {
-		return environment.Inconclusive{
+		return fixture.Inconclusive{
 			Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err),
 		}
 	}

@@ -117,8 +117,8 @@ func TestSeveralLostCalls(t *testing.T) {
 func TestFaultWhereNothingIsTold(t *testing.T) {
 	for text, e := range map[string]fault.Event{
 		"calls billing":                   {Kind: fault.PeerCall, Label: "POST /charge", Names: []string{"billing"}},
-		"sends update jobs to PostgreSQL": {Kind: fault.Turn, Label: "update jobs", Idle: true},
-		"sends blpop to Redis":            {Kind: fault.Turn, Label: "blpop", Server: "Redis", Effect: fault.Changes, Idle: true},
+		"sends update jobs to PostgreSQL": {Kind: fault.Query, Label: "update jobs", Idle: true},
+		"sends blpop to Redis":            {Kind: fault.Query, Label: "blpop", Server: "Redis", Effect: fault.Changes, Idle: true},
 	} {
 		e.Worker, e.Incarnation, e.Phase = "w", 1, fault.Response
 		expectStory(t, story.Run{
@@ -133,7 +133,7 @@ func TestFaultWhereNothingIsTold(t *testing.T) {
 // The text for a statement that saves nothing doesn't speak of saving.
 func TestHeldBegin(t *testing.T) {
 	begin := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Request, Label: "BEGIN", Names: []string{"begin"},
+		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "BEGIN", Names: []string{"begin"},
 	}
 	expectStory(t, story.Run{
 		History: []fault.Event{begin}, Steps: []story.Step{{Kind: "kill", Worker: "w", After: 1, Event: 1}},
@@ -145,15 +145,15 @@ func TestHeldBegin(t *testing.T) {
 
 // Changes that were rolled back are missing from the line of the next transaction, too.
 func TestRollback(t *testing.T) {
-	turn := func(label, notSaved string, open bool) fault.Event {
+	query := func(label, notSaved string, open bool) fault.Event {
 		return fault.Event{
-			Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Response, Label: label, Open: open, NotSaved: notSaved,
+			Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, Label: label, Open: open, NotSaved: notSaved,
 		}
 	}
 	expectStory(t, story.Run{History: []fault.Event{
-		turn("insert orders", "", true), turn("rollback", "", false),
-		turn("insert letters", "", true), turn("commit", fault.RolledBack, false),
-		turn("insert jobs", "", false),
+		query("insert orders", "", true), query("rollback", "", false),
+		query("insert letters", "", true), query("commit", fault.RolledBack, false),
+		query("insert jobs", "", false),
 	}},
 		"w  saves jobs   ✓ saved",
 	)
@@ -162,7 +162,7 @@ func TestRollback(t *testing.T) {
 // A click on a line of a report shows each of its events once.
 func TestWriteOutsideTransactionIsOneEvent(t *testing.T) {
 	insert := fault.Event{
-		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Response, Label: "insert jobs",
+		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, Label: "insert jobs",
 	}
 	lines := story.Tell(story.Run{History: []fault.Event{insert}})
 	if difference := cmp.Diff([]int{7}, lines[0].Events); difference != "" {
@@ -173,7 +173,7 @@ func TestWriteOutsideTransactionIsOneEvent(t *testing.T) {
 // A worker that ended without an error has a line only if it has no other, and got an error.
 func TestEndOfAWorkerThatSavedNothing(t *testing.T) {
 	exit := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Response}
-	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Response, NotSaved: "23505"}
+	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, NotSaved: "23505"}
 	ends := []story.End{{Worker: "w", Incarnation: 1, How: story.Success, Why: "not ready: the schema exists"}}
 	expectStory(t, story.Run{History: []fault.Event{refused, exit}, Ends: ends},
 		"w  ends, and has saved nothing: not ready: the schema exists")

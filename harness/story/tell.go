@@ -12,7 +12,7 @@ func Tell(run Run) []Line {
 	t := teller{
 		Run: run, steps: run.Steps, stepAt: map[int]Step{}, reach: map[fault.Address]progress{},
 		records: slices.Clone(run.Calls), accepted: map[string]bool{},
-		unsaved: map[life]changes{}, refused: map[life]bool{}, lostReplies: map[string]bool{},
+		unsaved: map[workerID]changes{}, refused: map[workerID]bool{}, lostReplies: map[string]bool{},
 	}
 	for _, step := range run.Steps {
 		if step.Event != 0 {
@@ -55,24 +55,24 @@ type teller struct {
 	records  []Call                     // those of Calls whose outcome has no line yet
 	accepted map[string]bool            // what was asked of services, and done: to find repeats
 
-	unsaved     map[life]changes // what each worker has written since its last COMMIT
-	saved       changes          // the changes in the last line, if Line.saved() is true for it
-	refused     map[life]bool    // workers that got an error from PostgreSQL
-	lostReplies map[string]bool  // the texts of requests whose reply was lost
+	unsaved     map[workerID]changes // what each worker has written since its last COMMIT
+	saved       changes              // the changes in the last line, if Line.saved() is true for it
+	refused     map[workerID]bool    // workers that got an error from PostgreSQL
+	lostReplies map[string]bool      // the texts of requests whose reply was lost
 }
 
-// life is the time from one start of a worker to its end.
-type life struct {
+// workerID names the time from one start of a worker to its end.
+type workerID struct {
 	worker      string
 	incarnation int
 }
 
-func (l Line) life() life { return life{l.Worker, l.Incarnation} }
+func (l Line) id() workerID { return workerID{l.Worker, l.Incarnation} }
 
-func lifeOf(e fault.Event) life { return life{e.Worker, e.Incarnation} }
+func idOf(e fault.Event) workerID { return workerID{e.Worker, e.Incarnation} }
 
 // line is a line about this worker.
-func (l life) line(to, what string, events ...int) Line {
+func (l workerID) line(to, what string, events ...int) Line {
 	return Line{Worker: l.worker, Incarnation: l.incarnation, To: to, What: what, Events: events}
 }
 
@@ -86,7 +86,7 @@ func (t *teller) addEvent(e fault.Event) {
 	case e.Kind == fault.Call:
 		t.addCall(e)
 	case e.Kind == fault.Exit:
-		t.addExit(lifeOf(e))
+		t.addExit(idOf(e))
 	case e.Phase == fault.Response && e.Server == "": // PostgreSQL
 		t.addSaved(e)
 	case e.Phase == fault.Response: // another server, such as Redis
@@ -100,9 +100,9 @@ func (t *teller) addEvent(e fault.Event) {
 // addExit adds the line of a worker that ended with an error by itself. It is marked as a fault only if no fault came
 // before: otherwise, it is a result of that fault. A worker that ended without an error gets a line only if the
 // story does not mention it yet, and PostgreSQL refused something that it asked for.
-func (t *teller) addExit(own life) {
-	at := slices.IndexFunc(t.Ends, func(e End) bool { return own == life{e.Worker, e.Incarnation} })
-	isKnown := slices.ContainsFunc(t.lines, func(l Line) bool { return l.life() == own })
+func (t *teller) addExit(own workerID) {
+	at := slices.IndexFunc(t.Ends, func(e End) bool { return own == workerID{e.Worker, e.Incarnation} })
+	isKnown := slices.ContainsFunc(t.lines, func(l Line) bool { return l.id() == own })
 	if at < 0 || t.Ends[at].How == Success && (isKnown || !t.refused[own]) {
 		return
 	}

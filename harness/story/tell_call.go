@@ -49,7 +49,7 @@ func (t *teller) addCall(e fault.Event) {
 	at := -1 // the call's place in t.records
 	if call.answered {
 		at = slices.IndexFunc(t.records, func(record Call) bool {
-			return e.Has(record.Name) && lifeOf(e) == life{record.Worker, record.Incarnation}
+			return e.Has(record.Name) && idOf(e) == workerID{record.Worker, record.Incarnation}
 		})
 	}
 	record := t.wordsFor(e)
@@ -61,7 +61,7 @@ func (t *teller) addCall(e fault.Event) {
 		t.records = slices.Delete(t.records, at, at+1)
 		t.addOutcome(e, record)
 	case e.Phase == fault.Request && call.held && call.answered:
-		t.add(lifeOf(e).line("", "wants to call "+record.Service, e.Sequence)) // no arrow: that comes with the call
+		t.add(idOf(e).line("", "wants to call "+record.Service, e.Sequence)) // no arrow: that comes with the call
 	case e.Phase == fault.Request:
 		line := request(e, record)
 		line.Lost = len(e.Names) > 0 && !call.answered
@@ -86,7 +86,7 @@ func request(e fault.Event, record Call) Line {
 	if isMail {
 		what = "sends a mail to " + to
 	}
-	line := lifeOf(e).line(record.Service, what, e.Sequence)
+	line := idOf(e).line(record.Service, what, e.Sequence)
 	if record.Does != "" && !isMail {
 		line.What = record.Does + amount(record.Answer)
 	}
@@ -117,7 +117,7 @@ func (t *teller) addOutcome(e fault.Event, record Call) {
 	}
 	t.add(line)
 	if record.Unheard {
-		lost := lifeOf(e).line(record.Service, "the reply never comes")
+		lost := idOf(e).line(record.Service, "the reply never comes")
 		lost.Fault = true
 		t.add(lost)
 	}

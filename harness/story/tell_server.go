@@ -49,7 +49,7 @@ func (c changes) String() string {
 // addSaved collects what a transaction changes, and adds a line when the transaction is committed. Several transactions
 // of one worker in a row share a line.
 func (t *teller) addSaved(e fault.Event) {
-	own := lifeOf(e)
+	own := idOf(e)
 	t.refused[own] = t.refused[own] || e.NotSaved != "" && e.NotSaved != fault.Uncommitted
 	switch {
 	case e.NotSaved == fault.Uncommitted: // the worker's next Sync message commits it: another event
@@ -71,7 +71,7 @@ func (t *teller) addSaved(e fault.Event) {
 	}
 	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
 	written.events = slices.Compact(append(written.events, e.Sequence))
-	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].life() == own {
+	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].id() == own {
 		t.lines, written = t.lines[:last], t.saved.and(written)
 	}
 	t.saved = written
@@ -83,8 +83,8 @@ func (t *teller) addSaved(e fault.Event) {
 // canLoseChanges tells whether a fault at this event can lose changes in PostgreSQL. The event is a write, a COMMIT, or
 // another statement of a transaction that has already written.
 func (t *teller) canLoseChanges(e fault.Event) bool {
-	isSQL := e.Kind == fault.Turn && e.Server == "" // a turn is one exchange with a server
-	return isSQL && len(t.unsaved[lifeOf(e)].with(e).tables) > 0
+	isSQL := e.Kind == fault.Query && e.Server == ""
+	return isSQL && len(t.unsaved[idOf(e)].with(e).tables) > 0
 }
 
 // RequestText says what a worker asks of a server: "adds a job to Redis", if the event has such a text, or else "sends
@@ -102,13 +102,13 @@ func (t *teller) addChange(e fault.Event) {
 	if !changesServer(e) || e.NotSaved != "" {
 		return
 	}
-	line := lifeOf(e).line(e.Server, RequestText(e), e.Sequence)
+	line := idOf(e).line(e.Server, RequestText(e), e.Sequence)
 	line.Done = "done"
 	last := len(t.lines) - 1
 	switch {
 	case t.lostReplies[line.What]:
 		line.Done, line.Again = "done again", true
-	case last >= 0 && t.lines[last].life() == line.life() && t.lines[last].What == line.What:
+	case last >= 0 && t.lines[last].id() == line.id() && t.lines[last].What == line.What:
 		t.lines[last].Events = append(t.lines[last].Events, line.Events...)
 		return
 	}

@@ -35,7 +35,7 @@ func (t *teller) addSteps(events int) {
 			line.What, line.Incarnation = "gets "+step.Text, t.incarnationAt(step)
 		case "kill", "stop", "continue", "terminate", "signal", "sever", "blackhole":
 			if step.Event == 0 {
-				line = faultLine(life{step.Worker, t.incarnationAt(step)}, step.Kind, effects[step.Kind].plain)
+				line = faultLine(workerID{step.Worker, t.incarnationAt(step)}, step.Kind, effects[step.Kind].plain)
 			}
 		}
 		if line.What != "" {
@@ -113,7 +113,7 @@ var effects = map[string]effect{
 			"hears nothing any more: this is never saved", "hears nothing any more, not even that this is saved",
 		},
 	},
-	"release": { // the worker waited from the hold to this step, so to the other workers it was slow
+	"release": { // the worker waited from the breakpoint to this step, so to the other workers it was slow
 		plain: "is slow here: others go on",
 		other: texts{reply: "is slow to get the reply: others go on"},
 		save:  texts{reply: "is slow to hear that this is saved: others go on"},
@@ -141,7 +141,7 @@ func (f effect) at(e fault.Event, canLoseChanges bool) string {
 }
 
 // faultLine is the line of a step that did something to a worker.
-func faultLine(own life, kind, text string, events ...int) Line {
+func faultLine(own workerID, kind, text string, events ...int) Line {
 	line := own.line("", text, events...)
 	line.Step, line.Fault = kind, kind != "continue"
 	return line
@@ -165,9 +165,9 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 		t.add(request)
 	}
 	if canLoseChanges && lostRequest {
-		delete(t.unsaved, lifeOf(e)) // PostgreSQL rolls the transaction back
+		delete(t.unsaved, idOf(e)) // PostgreSQL rolls the transaction back
 	}
-	line := faultLine(lifeOf(e), step.Kind, effect.at(e, canLoseChanges), e.Sequence)
+	line := faultLine(idOf(e), step.Kind, effect.at(e, canLoseChanges), e.Sequence)
 	if lostReply {
 		line.To = request.To
 		t.lostReplies[request.What] = true
@@ -178,7 +178,7 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 // heldRequest is the line of a held event's request. Told is true if addEvent adds a line for it anyway, now or at the
 // COMMIT. The caller then needs only this line's To and What.
 func (t *teller) heldRequest(e fault.Event, canLoseChanges bool) (line Line, told bool) {
-	own, isResponse := lifeOf(e), e.Phase == fault.Response
+	own, isResponse := idOf(e), e.Phase == fault.Response
 	switch {
 	case e.Kind == fault.Exit:
 		return Line{}, true

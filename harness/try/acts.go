@@ -11,7 +11,7 @@ type act struct {
 	phase fault.Phase
 	// atCall and atWrite rank the act at a call and where something is saved. The lowest is tried first.
 	atCall, atWrite int
-	// steps are what a scenario does at the hold; nil without a hold.
+	// steps are what a scenario does at the breakpoint; nil without a breakpoint.
 	steps func(write writer, a attack)
 	// says tells what happens to the worker at a call or a Redis command, saysWrite the same at a write to PostgreSQL.
 	says, saysWrite string

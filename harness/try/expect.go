@@ -74,7 +74,7 @@ func (t *trial) expectations(r *run) []expectation {
 			continue
 		}
 		counted := "effects"
-		if channel, _, _ := strings.Cut(call, "."); r.countsRepeats(channel) {
+		if service, _, _ := strings.Cut(call, "."); r.countsRepeats(service) {
 			counted = "acceptances"
 		}
 		want := r.sends(call)

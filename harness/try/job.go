@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/story"
 )
 
@@ -140,7 +140,7 @@ func (r *run) jobFor(table string) string {
 
 // wanted are the values that a row must have for the worker to find it. They come from the statement that found nothing
 // most often in this table.
-func (r *run) wanted(table string) environment.Wants {
+func (r *run) wanted(table string) fixture.Wants {
 	most, look := 0, ""
 	times := map[string]int{}
 	for _, e := range r.result.History {

@@ -102,8 +102,8 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 	if missing.call != "" {
 		came, to := "no "+t.noun(missing.call), ""
 		if call, _ := t.current().Call(missing.call); len(call.Says) == 0 { // the noun does not tell which call it is
-			channel, _, _ := strings.Cut(missing.call, ".")
-			to = " to " + t.current().ServiceName(channel)
+			service, _, _ := strings.Cut(missing.call, ".")
+			to = " to " + t.current().ServiceName(service)
 		}
 		if missing.want > 1 {
 			came, to = counted(r.sends(missing.call), t.noun(missing.call)), fmt.Sprintf("%s, and not %d", to, missing.want)

@@ -71,9 +71,9 @@ func TestCompare(t *testing.T) {
 func TestARepeatBeforeAnythingElseIsAtOnce(t *testing.T) {
 	t.Parallel()
 	looks := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Response, Label: "select jobs", Idle: true,
+		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, Label: "select jobs", Idle: true,
 	}
-	fails := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Request, Label: "update jobs"}
+	fails := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "update jobs"}
 	if !lostReply(twice, looks, ordered[0]).isRepeatedAtOnce() {
 		t.Error("it repeats the call after a look for work: want at once")
 	}
@@ -92,9 +92,9 @@ func TestARepeatBeforeAnythingElseIsAtOnce(t *testing.T) {
 func TestAWorkerThatDoesNothingMoreAndDoesNotEndHangs(t *testing.T) {
 	t.Parallel()
 	reads := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Request, Label: "select jobs", Effect: fault.Reads,
+		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "select jobs", Effect: fault.Reads,
 	}
-	wants := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Turn, Phase: fault.Request, Label: "insert steps"}
+	wants := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "insert steps"}
 	refused := wants
 	refused.Phase, refused.NotSaved = fault.Response, "23505"
 	cleared := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Response, Label: "exit"}

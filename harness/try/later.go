@@ -13,7 +13,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/network/postgres/sqltext"
+	"lostreply/harness/proxy/postgres/sqltext"
 	"lostreply/harness/report"
 )
 
@@ -105,7 +105,7 @@ func (r *run) changedLater() bool {
 			asked[key] = e
 			return false
 		}
-		return e.Sequence > r.moved && e.Kind == fault.Turn && !e.Idle && e.NotSaved == "" && changes(asked[key])
+		return e.Sequence > r.moved && e.Kind == fault.Query && !e.Idle && e.NotSaved == "" && changes(asked[key])
 	})
 }
 

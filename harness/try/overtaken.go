@@ -52,7 +52,7 @@ func (t *trial) addTwo(write writer, overtaken bool, rest func()) {
 		write("%s", add)
 	case t.job.command:
 		write("  - start: {program: %s, as: %s}", jobProgram, early)
-		write("  - hold: {worker: %s, event: %s, nth: %d, phase: request}", early, fault.CommitName, t.commits)
+		write("  - breakpoint: {worker: %s, event: %s, nth: %d, phase: request}", early, fault.CommitName, t.commits)
 		write("  - start: {program: %s, as: %s}", jobProgram, second(early))
 		write("  - wait: {worker: %s, rest: true}", second(early))
 		rest()

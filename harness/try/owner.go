@@ -49,11 +49,11 @@ func isOurs(text []byte) bool {
 // mayReplace tells whether a new scenario may take the place of an old one: an earlier try wrote it, for the same fault.
 // With shards nobody knows: another shard may just have written it.
 func (t *trial) mayReplace(file string, old []byte, text string) bool {
-	return t.Shards == 0 && !t.written[file] && isOurs(old) && holds.FindString(string(old)) == holds.FindString(text)
+	return t.Shards == 0 && !t.written[file] && isOurs(old) && breakpoints.FindString(string(old)) == breakpoints.FindString(text)
 }
 
-// holds matches the step that says where a scenario has its fault.
-var holds = regexp.MustCompile(`\n  - hold: .*`)
+// breakpoints matches the step that says where a scenario has its fault.
+var breakpoints = regexp.MustCompile(`\n  - breakpoint: .*`)
 
 // removeMisfits removes scenarios of earlier tries that name something that the system no longer has, such as a
 // program. They would keep all scenarios in the folder from running.
@@ -65,6 +65,11 @@ func (t *trial) removeMisfits() error {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil || !isOurs(text) {
+			continue
+		}
+		if rewritten, err := scenario.Upgrade(file); err != nil {
+			return err
+		} else if len(rewritten) > 0 { // an older version of lostreply wrote it, which is no reason to remove it
 			continue
 		}
 		if s, err := scenario.LoadText(step.All(), file, text, t.current()); err == nil && s.System.Value == t.system.name {

@@ -5,7 +5,7 @@ import "testing"
 func TestATestOfAnotherCrashStays(t *testing.T) {
 	t.Parallel()
 	of := func(event string) string {
-		return signed("# DONE TWICE\n", "steps:\n  - hold: {worker: w, event: "+event+"}\n")
+		return signed("# DONE TWICE\n", "steps:\n  - breakpoint: {worker: w, event: "+event+"}\n")
 	}
 	next := &trial{}
 	if next.mayReplace("twice.yaml", []byte(of("mail.send")), of("COMMIT")) {

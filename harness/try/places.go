@@ -83,11 +83,11 @@ func oneOf(label string) string {
 var settings = regexp.MustCompile(`^(set|reset|show|discard|deallocate|listen|unlisten)( [^;]*)?$`)
 
 // changes tells whether a request to a server may change something. Locking rows changes nothing.
-func changes(turn fault.Event) bool {
-	if turn.Server == "" && settings.MatchString(turn.Label) {
+func changes(query fault.Event) bool {
+	if query.Server == "" && settings.MatchString(query.Label) {
 		return false
 	}
-	return turn.Effect == fault.Anything || turn.Effect == fault.Changes && !strings.HasPrefix(turn.Label, "select ")
+	return query.Effect == fault.Anything || query.Effect == fault.Changes && !strings.HasPrefix(query.Label, "select ")
 }
 
 // attack is an act at a place.
@@ -96,8 +96,8 @@ type attack struct {
 	act
 }
 
-// since are the events after the attack, in the first life of the worker. What it also sent over the connection that
-// broke is left out: in some runs that comes before the attack, in others after it.
+// since are the events after the attack, in the first incarnation of the worker. What it also sent over the connection
+// that broke is left out: in some runs that comes before the attack, in others after it.
 func (a attack) since(history []fault.Event) []fault.Event {
 	own := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
 		return e.Worker != a.worker || e.Incarnation != 1 || e.Idle || e.NotSaved != ""
@@ -150,8 +150,8 @@ func (a attack) String() string {
 	return where + ": " + a.what()
 }
 
-// attacks are the acts to try at each place, the most harmful first. Within a transaction, only twins is tried: whatever
-// else goes wrong there is undone.
+// attacks are the acts to try at each place, the most harmful first. Within a transaction, only twins is tried:
+// whatever else goes wrong there is undone.
 func attacks(places []place) []attack {
 	var all []attack
 	for _, each := range places {

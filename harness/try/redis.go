@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 )
 
 // ownKeys are keys in which libraries keep their own counts and notes. Keys whose names match
@@ -37,8 +37,8 @@ func redisViews(before, after, repeat *run) []view {
 	return append(items, texts...)
 }
 
-func hasKey(r *run, key environment.Key) bool {
-	return slices.ContainsFunc(r.keys, func(other environment.Key) bool {
+func hasKey(r *run, key fixture.Key) bool {
+	return slices.ContainsFunc(r.keys, func(other fixture.Key) bool {
 		return other.Name == key.Name && other.Counts == key.Counts
 	})
 }

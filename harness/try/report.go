@@ -138,9 +138,9 @@ func (t *trial) write(o *outcome, comment string) (string, error) {
 
 // countRepeats adds 1 for each service that got a call again with the same key.
 func (t *trial) countRepeats(o *outcome, into map[string]int) {
-	for channel, records := range o.run.calls {
+	for service, records := range o.run.calls {
 		if slices.ContainsFunc(records, func(r fakes.Record) bool { return r.Replayed }) {
-			into[t.current().ServiceName(channel)]++
+			into[t.current().ServiceName(service)]++
 		}
 	}
 }

@@ -60,7 +60,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 		if a.nth > 1 {
 			nth = ", nth: " + strconv.Itoa(a.nth)
 		}
-		write("  - hold: {worker: %s, event: %s%s, phase: %s}", worker, scalar(a.event), nth, a.phase)
+		write("  - breakpoint: {worker: %s, event: %s%s, phase: %s}", worker, scalar(a.event), nth, a.phase)
 		a.steps(write, a)
 	}
 	if a.overtakes {

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"lostreply/fakes"
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/scenario"
 )
 
@@ -24,7 +24,7 @@ func (t *trial) addNewServices(r *run) error {
 	for _, call := range r.strangers {
 		address := net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
 		method, path, speaksHTTP := strings.Cut(call.Request, " ")
-		ready := scenario.ServiceAt(call.Host, call.Port)
+		ready := scenario.ReadyMadeAt(call.Host, call.Port)
 		switch {
 		case ready != "" && call.Distrust == "":
 			t.serviceNamed(ready, "")
@@ -119,7 +119,7 @@ func (s *service) findRefs(records []fakes.Record) {
 	}
 }
 
-func hostOf(call environment.Call) string {
+func hostOf(call fixture.Call) string {
 	if call.Port == 80 || call.Port == 443 {
 		return call.Host
 	}
@@ -127,7 +127,7 @@ func hostOf(call environment.Call) string {
 }
 
 // nameOf is the name of a service in system.yaml: partner for api.partner.example.
-func nameOf(call environment.Call) string {
+func nameOf(call fixture.Call) string {
 	parts := strings.Split(call.Host, ".")
 	if net.ParseIP(call.Host) != nil || len(parts) == 1 {
 		return nameFrom(hostOf(call), "_")

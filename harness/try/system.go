@@ -71,7 +71,7 @@ func (s *system) text() string {
 		write("redis: {}")
 	}
 	if len(s.services) > 0 {
-		write("\n# The services that were called. Each is a fake here: nothing reaches the real one.\nchannels:")
+		write("\n# The services that were called. Each is a fake here: nothing reaches the real one.\nservices:")
 	}
 	for _, each := range s.services {
 		each.write(write)

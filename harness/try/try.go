@@ -17,8 +17,8 @@ import (
 	"sync"
 	"time"
 
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/story"
@@ -36,8 +36,8 @@ type Options struct {
 	Until string
 	// Answers are the bodies of the answers to calls, by method and path: "POST /v1/x".
 	Answers map[string]string
-	// ExactlyOnce also reports calls that are repeated with the same idempotency key, except at ready-made services: others
-	// may ignore keys.
+	// ExactlyOnce also reports calls that are repeated with the same idempotency key, except at ready-made services:
+	// others may ignore keys.
 	ExactlyOnce bool
 	// Most is how many attacks are tried at most; 0 for all.
 	Most int
@@ -98,7 +98,7 @@ type trial struct {
 	Options
 	started time.Time
 
-	in     *environment.Shared
+	in     *fixture.Shared
 	system system           // what system.yaml says
 	loaded *scenario.System // the same, as scenarios use it
 	mutex  sync.Mutex       // for system, loaded and baselines
@@ -152,7 +152,7 @@ func (t *trial) save() (err error) {
 func (t *trial) fileOf(name string) string { return filepath.Join(t.Folder, name+".yaml") }
 
 // Run tries a worker. Its error is Stuck if the caller must say more.
-func Run(ctx context.Context, in *environment.Shared, options Options) (result Report, err error) {
+func Run(ctx context.Context, in *fixture.Shared, options Options) (result Report, err error) {
 	t := &trial{
 		Options: options, started: time.Now(), in: in, timed: map[string]bool{}, baselines: map[setting]func() (baseline, error){},
 		findings: map[string]*Finding{}, written: map[string]bool{},
@@ -193,7 +193,7 @@ func Run(ctx context.Context, in *environment.Shared, options Options) (result R
 	}
 	if t.Watch {
 		file, err := t.write(&outcome{normal: t.normal},
-			"# What the worker does when nothing goes wrong. Add a hold and a kill to it.\n")
+			"# What the worker does when nothing goes wrong. Add a breakpoint and a kill to it.\n")
 		t.say("wrote %s and %s", t.current().File, file)
 		return Report{}, err
 	}
@@ -240,7 +240,7 @@ func (t *trial) describe() error {
 		t.take(each)
 		t.unit = "job"
 	}
-	for _, name := range scenario.Services() {
+	for _, name := range scenario.ReadyMadeNames() {
 		t.system.services = append(t.system.services, service{name: name})
 	}
 	if t.Until != "" {
@@ -313,16 +313,16 @@ func (t *trial) does() string {
 		case e.Kind == fault.Call && !story.Reads(e.Label) && len(e.Names) > 0:
 			saves()
 			told[e.Label] = true
-			channel, _, _ := strings.Cut(e.Names[0], ".")
-			if known, _ := t.current().Call(e.Names[0]); channel == scenario.MailName && len(known.Says) > 0 {
+			service, _, _ := strings.Cut(e.Names[0], ".")
+			if known, _ := t.current().Call(e.Names[0]); service == scenario.MailName && len(known.Says) > 0 {
 				parts = append(parts, known.Says[0])
 			} else {
-				parts = append(parts, fmt.Sprintf("calls %s at %s", e.Label, t.current().ServiceName(channel)))
+				parts = append(parts, fmt.Sprintf("calls %s at %s", e.Label, t.current().ServiceName(service)))
 			}
 		case e.Server != "" && e.Effect == fault.Changes:
 			saves()
 			parts, told[e.Label] = append(parts, story.RequestText(e)), true
-		case e.Kind == fault.Turn && writes && !told[table]:
+		case e.Kind == fault.Query && writes && !told[table]:
 			tables, told[table] = append(tables, table), true
 		}
 	}

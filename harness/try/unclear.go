@@ -29,21 +29,21 @@ func (r *run) unended() string {
 // guess, and the worker may have acted on the answer. Such a question is asked only after a fault, or it is about the
 // call that went wrong.
 func (t *trial) guessed(r *run, of string) string {
-	service, call, _ := strings.Cut(of, ".")
-	for _, channel := range slices.Sorted(maps.Keys(r.calls)) {
-		for _, record := range r.calls[channel] {
+	called, call, _ := strings.Cut(of, ".")
+	for _, service := range slices.Sorted(maps.Keys(r.calls)) {
+		for _, record := range r.calls[service] {
 			question := questionOf(record)
-			if channel == scenario.MailName || question == "" || t.Answers[question] != "" {
+			if service == scenario.MailName || question == "" || t.Answers[question] != "" {
 				continue // to ask a mail server is a part of sending
 			}
-			known := slices.ContainsFunc(t.busy.calls[channel], func(r fakes.Record) bool { return questionOf(r) == question })
-			about := channel == service && slices.ContainsFunc(r.calls[channel], func(r fakes.Record) bool {
-				return r.Call == call && isAbout(record, r, channel)
+			known := slices.ContainsFunc(t.busy.calls[service], func(r fakes.Record) bool { return questionOf(r) == question })
+			about := service == called && slices.ContainsFunc(r.calls[service], func(r fakes.Record) bool {
+				return r.Call == call && isAbout(record, r, service)
 			})
 			if about || !known {
 				return fmt.Sprintf("your worker asks %s by %s what is done already. So that the fake can tell it, "+
 					"add --answer '%s={\"FIELD\": ${count}}': FIELD is what your worker reads, ${count} how often it was done",
-					t.current().ServiceName(channel), question, question)
+					t.current().ServiceName(service), question, question)
 			}
 		}
 	}
@@ -61,12 +61,12 @@ func questionOf(record fakes.Record) string {
 // isAbout tells whether a question is about what a call does: GET /charges is about POST /charges, and
 // GET /sent?tag=receipt-7 about a POST with the field Tag: receipt-7. Calls of ready-made services often share a field
 // that is about something else, such as the customer.
-func isAbout(question, call fakes.Record, channel string) bool {
+func isAbout(question, call fakes.Record, service string) bool {
 	if question.Path == call.Path || strings.HasPrefix(question.Path, call.Path+"/") {
 		return true
 	}
 	asked, _ := sharedField(question, call)
-	return asked != "" && !slices.Contains(scenario.Services(), channel)
+	return asked != "" && !slices.Contains(scenario.ReadyMadeNames(), service)
 }
 
 // vague matches values that many fields have: small numbers, and words such as "paid".

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"lostreply/harness/environment"
+	"lostreply/harness/fixture"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/yaml"
@@ -50,7 +50,7 @@ const (
 // repeats, such as "update heartbeat".
 func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Pointer[string]) *step.Wait {
 	wait := &step.Wait{Worker: names, Rest: true, Recording: true, StopAtUnknownCall: true}
-	wait.Restless = &environment.Restless{After: mayRepeat, GiveUp: func(repeated string, looked bool) bool {
+	wait.Restless = &fixture.Restless{After: mayRepeat, GiveUp: func(repeated string, looked bool) bool {
 		if looked || t.Until != "" {
 			restless.Store(&repeated)
 			return true
@@ -74,7 +74,7 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 }
 
 // readUntil reads --until.
-func (r *run) readUntil(ctx context.Context, on *environment.Environment, until string) {
+func (r *run) readUntil(ctx context.Context, on *fixture.Fixture, until string) {
 	if until == "" {
 		return
 	}

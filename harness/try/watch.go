@@ -13,8 +13,8 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness"
 	"lostreply/harness/check"
-	"lostreply/harness/environment"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -27,18 +27,18 @@ type run struct {
 	result report.Result
 	whole  bool // all steps were done, and all below was read
 
-	calls     map[string][]fakes.Record // by channel
+	calls     map[string][]fakes.Record // by service
 	repeats   bool                      // a call that is repeated with the same key may count again
-	strangers []environment.Call        // calls to services that have no fake yet
+	strangers []fixture.Call            // calls to services that have no fake yet
 	unplayed  string                    // why one of them can't have a fake
 
 	columns []column
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
-	keys    []environment.Key      // of Redis
+	keys    []fixture.Key          // of Redis
 
-	commits int                          // of the program that adds a job, when it ran last
-	serving []string                     // workers that listen at a port
-	wants   map[string]environment.Wants // what statements look for, by their labels
+	commits int                      // of the program that adds a job, when it ran last
+	serving []string                 // workers that listen at a port
+	wants   map[string]fixture.Wants // what statements look for, by their labels
 
 	sent  []string // the statements since the rows' time was moved, or since the start
 	moved int      // how many events there had been by then
@@ -53,7 +53,7 @@ const rowsRead = 1000
 // observe runs a scenario, and reads everything that is left.
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 	r := run{repeats: t.ExactlyOnce}
-	hooks := harness.Hooks{End: func(ctx context.Context, on *environment.Environment) error {
+	hooks := harness.Hooks{End: func(ctx context.Context, on *fixture.Fixture) error {
 		r.calls, r.strangers, r.wants = on.Calls(), on.Strangers(), on.Wants()
 		r.sent, r.moved = on.SentSince()
 		for _, worker := range on.Workers() {
@@ -176,7 +176,7 @@ var none = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
 // lookedInVain is the table in which an event looked for work and found none; empty for any other event.
 func lookedInVain(e fault.Event) string {
 	found := polls.FindStringSubmatch(e.Label)
-	if e.Kind != fault.Turn || e.Phase != fault.Response || found == nil || !e.Idle && !none.MatchString(e.Got) {
+	if e.Kind != fault.Query || e.Phase != fault.Response || found == nil || !e.Idle && !none.MatchString(e.Got) {
 		return ""
 	}
 	return found[1]
@@ -240,15 +240,15 @@ func (r *run) done() []string {
 
 // countsRepeats tells whether a call counts again if it is repeated with the same key. Ready-made services are known to
 // heed keys.
-func (r *run) countsRepeats(channel string) bool {
-	return r.repeats && !slices.Contains(scenario.Services(), channel)
+func (r *run) countsRepeats(service string) bool {
+	return r.repeats && !slices.Contains(scenario.ReadyMadeNames(), service)
 }
 
 // accepted are the records of a call that the service accepted, without repeats that do not count.
 func (r *run) accepted(name string) []fakes.Record {
-	channel, call, _ := strings.Cut(name, ".")
-	repeats := r.countsRepeats(channel)
-	return slices.DeleteFunc(slices.Clone(r.calls[channel]), func(record fakes.Record) bool {
+	service, call, _ := strings.Cut(name, ".")
+	repeats := r.countsRepeats(service)
+	return slices.DeleteFunc(slices.Clone(r.calls[service]), func(record fakes.Record) bool {
 		return record.Call != call || !record.Accepted || record.Replayed && !repeats
 	})
 }
@@ -256,7 +256,7 @@ func (r *run) accepted(name string) []fakes.Record {
 // sends is how often a call was accepted.
 func (r *run) sends(name string) int { return len(r.accepted(name)) }
 
-// crashed are the workers whose last life ended with an error by itself.
+// crashed are the workers whose last incarnation ended with an error by itself.
 func (r *run) crashed() []string {
 	last := map[string]string{}
 	for _, worker := range r.result.Workers {

@@ -94,14 +94,14 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "the reply was lost, and a client library or a driver repeated the request at once",
 			"let it repeat only what may be done twice: most have a setting for that, or a newer version"
 	}
-	channel, _, _ := strings.Cut(o.of, ".")
-	service := t.current().ServiceName(channel)
+	service, _, _ := strings.Cut(o.of, ".")
+	shownAs := t.current().ServiceName(service)
 	call, isCall := t.current().Call(o.of)
 	if o.kind == lost && isCall && o.event == o.of && !o.kills && !o.twins {
 		return "the call failed, and the worker went on as if it had not",
 			"save the " + t.unit + " as done only if the call succeeds, and try it again later"
 	}
-	if o.kind == lost && channel == scenario.MailName {
+	if o.kind == lost && service == scenario.MailName {
 		return mailTwiceOrNever,
 			"if a missing mail is worse than a second one, mark it as sent only afterwards; if not, delete this test"
 	}
@@ -118,26 +118,26 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "", ""
 	}
 	key, nextKey := accepted[0].Key, accepted[1].Key
-	heedsKeys := call.Key != nil && slices.Contains(scenario.Services(), channel) // of others, nobody knows
+	heedsKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // of others, nobody knows
 	switch {
 	case o.twins && key == "" && accepted[0].Worker != accepted[1].Worker && !heedsKeys:
 		return "both workers took the same " + t.unit,
 			"take it in one statement that only one worker can win, such as select … for update skip locked"
-	case channel == scenario.MailName:
+	case service == scenario.MailName:
 		return mailTwiceOrNever,
 			"if a second mail is worse than a missing one, mark it as sent before; if not, delete this test"
 	case key == "" && !heedsKeys:
-		return "nothing tells " + service + " that it is the same call",
+		return "nothing tells " + shownAs + " that it is the same call",
 			"if it takes idempotency keys, build one from the " + t.unit + "'s id; if not, ask it what is done before you " +
 				"call again"
 	case key == "":
-		return "the call has no idempotency key, so " + service + " can't know that it is the same",
+		return "the call has no idempotency key, so " + shownAs + " can't know that it is the same",
 			"send one that is built from the " + t.unit + "'s id"
 	case key == nextKey:
 		return "the call was repeated with the same key, but with --exactly-once that counts as a second one",
-			"ask " + service + " what is done before you call again"
+			"ask " + shownAs + " what is done before you call again"
 	}
-	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", service, t.noun(o.of)),
+	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", shownAs, t.noun(o.of)),
 		"build the key from the " + t.unit + "'s id, so each attempt sends the same one"
 }
 

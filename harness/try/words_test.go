@@ -13,10 +13,10 @@ import (
 // TestWhy has a worker that marks an order, and then sends a mail by a service that has no ready-made fake.
 func TestWhy(t *testing.T) {
 	t.Parallel()
-	var mail scenario.Channel
+	var mail scenario.Service
 	mail.Calls.Entries = []yaml.Entry[scenario.Call]{{Name: "send"}}
 	shop := &trial{unit: "order", loaded: &scenario.System{}}
-	shop.loaded.Channels.Entries = []yaml.Entry[scenario.Channel]{{Name: "mail", Value: mail}}
+	shop.loaded.Services.Entries = []yaml.Entry[scenario.Service]{{Name: "mail", Value: mail}}
 	atCall := place{event: "mail.send", call: true}
 	atUpdate := place{event: "update orders"}
 	slow := act{phase: fault.Request, steps: twins, twins: true}

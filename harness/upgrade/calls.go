@@ -51,7 +51,7 @@ func hasNoCalls(name, channel *yaml.Node) bool {
 // lines, so the comments between channels stay as they are.
 func giveCalls(source string, root, system *yaml.Node) (string, error) {
 	lines := strings.SplitAfter(source, "\n")
-	contracts := valueOf(system, "channels")
+	contracts := cmp.Or(valueOf(system, "channels"), valueOf(system, "services"))
 	nameCalls(lines, root, contracts)
 	if channelWithoutCalls(root) == nil {
 		return strings.Join(lines, ""), nil

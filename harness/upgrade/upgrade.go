@@ -24,7 +24,11 @@ var all = []rewriting{
 	{
 		"`static`, `idle`, `polls`, the `command` of an event and the `text` of an edit are gone, " +
 			"as other words say the same; and the count `sends` is called `effects`",
-		goneWord, replaceWords,
+		editor(nextEdit).old, editor(nextEdit).rewrite,
+	},
+	{
+		"`channels` is now `services`, `hold` is `breakpoint`, and `defect` is `mutation`",
+		editor(nextRenaming).old, editor(nextRenaming).rewrite,
 	},
 }
 

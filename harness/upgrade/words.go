@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,21 +10,27 @@ import (
 
 // Some words of the language were removed, because other words do the same. Each edit replaces one of them.
 
-// goneWord returns the first removed word of a file, or nil.
-func goneWord(root *yaml.Node) *yaml.Node {
-	if edit := nextEdit(root); edit != nil {
+// editor returns the first edit that a file needs, or nil.
+type editor func(root *yaml.Node) *edit
+
+// old returns the first key that needs an edit, or nil.
+func (next editor) old(root *yaml.Node) *yaml.Node {
+	if edit := next(root); edit != nil {
 		return edit.key
 	}
 	return nil
 }
 
-// replaceWords makes one edit at a time, and parses the text again after each, because an edit moves what is beside
-// it.
-func replaceWords(source string, root, _ *yaml.Node) (string, error) {
-	for edit := nextEdit(root); edit != nil; edit = nextEdit(root) {
+// rewrite makes one edit at a time. It parses the text again after each, because an edit moves what is beside it.
+func (next editor) rewrite(source string, root, _ *yaml.Node) (string, error) {
+	for edit := next(root); edit != nil; edit = next(root) {
 		lines := strings.SplitAfter(source, "\n")
 		edit.do(lines)
-		source = strings.Join(lines, "")
+		edited := strings.Join(lines, "")
+		if edited == source {
+			return "", fmt.Errorf("line %d: write the key %s without quotes", edit.key.Line, edit.key.Value)
+		}
+		source = edited
 		var err error
 		if root, err = rootOf([]byte(source)); err != nil {
 			return "", err
@@ -47,17 +54,16 @@ func nextEdit(root *yaml.Node) *edit {
 			return found
 		}
 	}
-	changes := []*yaml.Node{valueOf(root, "edit")} // of a defect
+	changes := []*yaml.Node{valueOf(root, "edit")} // of a mutation
 	if several := valueOf(root, "edits"); several != nil {
 		changes = several.Content
 	}
 	for _, change := range changes {
-		if found := editOf(change, "text"); found != nil {
-			found.name = "code"
+		if found := renaming(change, "text", "code"); found != nil {
 			return found
 		}
 	}
-	failures := []*yaml.Node{valueOf(root, "fails")} // of a defect
+	failures := []*yaml.Node{valueOf(root, "fails")} // of a mutation
 	for _, variant := range pairs(valueOf(root, "variants")) {
 		failures = append(failures, valueOf(variant, "fails"))
 	}
@@ -103,8 +109,7 @@ func editOfFailures(list *yaml.Node) *edit {
 func editOfStep(step *yaml.Node, expected bool) *edit {
 	wait, check := valueOf(step, "wait"), valueOf(step, "check")
 	for _, compares := range []*yaml.Node{check, valueOf(step, "await")} {
-		if found := editOf(valueOf(compares, "count"), "sends"); found != nil {
-			found.name = "effects"
+		if found := renaming(valueOf(compares, "count"), "sends", "effects"); found != nil {
 			return found
 		}
 	}
@@ -163,7 +168,7 @@ func (e *edit) do(lines []string) {
 	line := []rune(lines[at])
 	before, after := string(line[:e.key.Column-1]), string(line[e.key.Column-1:])
 	if e.name != "" {
-		lines[at] = before + e.name + strings.TrimPrefix(after, e.key.Value)
+		lines[at] = before + strings.Replace(after, e.key.Value, e.name, 1) // it may be in quotes
 		return
 	}
 	after = string(line[e.value.Column-1+e.width(line):])

@@ -1,7 +1,7 @@
 scenario: A1
 title: the user moves between two attempts; the same key goes to the address of the first
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, accept: false, answer: {status: 503}}
 steps:

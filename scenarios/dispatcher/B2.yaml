@@ -1,7 +1,7 @@
 scenario: B2
 title: an unknown outcome, then the notification expires; the task is parked, not called FAILED
 system: dispatcher
-channels:
+services:
   sms.send:
     - {request: 1, answer: hang}
 steps:

@@ -1,7 +1,7 @@
 scenario: B3-400
 title: an unknown outcome, then a 400; the rejection is of this request only, so the task is parked
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, answer: hang}
     - {request: 2, accept: false, answer: {status: 400}}

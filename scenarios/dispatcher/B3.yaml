@@ -1,7 +1,7 @@
 scenario: B3
 title: an unknown outcome, then a 503 spends the budget; the task is parked, not called FAILED
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, answer: hang}
     - {request: 2, accept: false, answer: {status: 503}}

@@ -1,7 +1,7 @@
 scenario: F1-400
 title: push rejects with 400 before acceptance; the task is FAILED and never tried again
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, accept: false, answer: {status: 400}}
 steps:

@@ -1,7 +1,7 @@
 scenario: F1-503
 title: push refuses with 503 before acceptance, then accepts; nothing was in doubt
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, accept: false, answer: {status: 503}}
 steps:

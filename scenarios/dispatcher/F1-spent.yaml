@@ -1,7 +1,7 @@
 scenario: F1-spent
 title: push answers 503 until the budget of 2 is spent; never accepted, so FAILED is the truth
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, accept: false, answer: {status: 503}}
     - {request: 2, accept: false, answer: {status: 503}}

@@ -6,7 +6,7 @@ steps:
   - run: {program: create, args: {user: u1, event: ord-1001}}
   # The request is on its way for longer than the lease; its sender lives and waits.
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - hold: {worker: w1, event: sms.send, phase: request}
+  - breakpoint: {worker: w1, event: sms.send, phase: request}
   - check: {title: on its way, journal: sms, count: {requests: 0, acceptances: 0}}
   - check: {title: the first attempt held a token, as: first, fact: token, count: 1}
   - advance: {by: 3001ms}

@@ -2,7 +2,7 @@ scenario: NC2
 title: "negative control: sms is blindly sent to again after a timeout, and the user gets it twice"
 system: dispatcher
 variant: blind-resend
-channels:
+services:
   sms.send:
     - {request: 1, answer: hang}
 steps:

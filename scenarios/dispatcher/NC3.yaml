@@ -2,14 +2,14 @@ scenario: NC3
 title: "negative control: the finish names only the task, so a late TIMEOUT overwrites SENT"
 system: dispatcher
 variant: finish-by-id
-channels:
+services:
   push.send:
     - {request: 1, answer: hang}
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-nc3-a, args: {lease: 1s, timeout: 1500ms, allow-overlap: true}}
-  - hold: {worker: w-nc3-a, event: push.send, phase: response}
+  - breakpoint: {worker: w-nc3-a, event: push.send, phase: response}
   - stop: {worker: w-nc3-a}
   - check: {title: the stopped worker held a token, as: overtaken, fact: token, count: 1}
   - advance: {by: 1001ms}
@@ -21,7 +21,7 @@ steps:
       fact: task
       row: {state: SENT, outcome_uncertain: false, provider_msg_id: push-msg-0001}
   - continue: {worker: w-nc3-a}
-  - hold: {worker: w-nc3-a, event: finish, phase: request}
+  - breakpoint: {worker: w-nc3-a, event: finish, phase: request}
   - check: {title: task when the late finish arrives, fact: task, unchanged_since: settled}
   - release: {worker: w-nc3-a}
   - wait: {worker: w-nc3-a}

@@ -1,14 +1,14 @@
 scenario: P1-sms
 title: a worker is killed in mid-call on sms; its successor asks, and need not send
 system: dispatcher
-channels:
+services:
   sms.send:
     - {request: 1, answer: hang}
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-p1-a, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - hold: {worker: w-p1-a, event: sms.send, phase: response}
+  - breakpoint: {worker: w-p1-a, event: sms.send, phase: response}
   - check: {title: accepted before the kill, journal: sms, count: {acceptances: 1, effects: 1}}
   - check: {title: the killed worker held a token, as: killed, fact: token, count: 1}
   - kill: {worker: w-p1-a}

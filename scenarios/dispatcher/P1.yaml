@@ -1,14 +1,14 @@
 scenario: P1
 title: a worker is killed in mid-call; its successor replays the same key, and one message goes out
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, answer: hang}
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-p1-a, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - hold: {worker: w-p1-a, event: push.send, phase: response}
+  - breakpoint: {worker: w-p1-a, event: push.send, phase: response}
   - check: {title: accepted before the kill, journal: push, count: {acceptances: 1, effects: 1}}
   - check: {title: the killed worker held a token, as: killed, fact: token, count: 1}
   - kill: {worker: w-p1-a}

@@ -1,7 +1,7 @@
 scenario: P2
 title: a worker stopped after acceptance is overtaken; its late result is kept and changes nothing
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, answer: hang}
     - {request: 2, answer: hang}
@@ -9,7 +9,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-p2-a, args: {lease: 1s, timeout: 1500ms, allow-overlap: true}}
-  - hold: {worker: w-p2-a, event: push.send, phase: response}
+  - breakpoint: {worker: w-p2-a, event: push.send, phase: response}
   - stop: {worker: w-p2-a}
   - check: {title: accepted before the stop, journal: push, count: {acceptances: 1, effects: 1}}
   - check: {title: the stopped worker held a token, as: of-a, fact: token, count: 1}
@@ -19,12 +19,12 @@ steps:
   # the state is no protection, only the token is.
   - advance: {by: 1001ms}
   - start: {program: work, as: w-p2-c, args: {lease: 1s, timeout: 1500ms, allow-overlap: true}}
-  - hold: {worker: w-p2-c, event: push.send, phase: response}
+  - breakpoint: {worker: w-p2-c, event: push.send, phase: response}
   - stop: {worker: w-p2-c}
   - check: {title: the token was changed, as: of-c, fact: token, changed_since: of-a}
   - advance: {by: 1001ms}
   - start: {program: work, as: w-p2-b, args: {timeout: 30s}}
-  - hold: {worker: w-p2-b, event: push.send, phase: response}
+  - breakpoint: {worker: w-p2-b, event: push.send, phase: response}
   - check: {title: the token was changed again, as: of-b, fact: token, changed_since: of-c}
   - check:
       title: task while its holder is in the call
@@ -43,7 +43,7 @@ steps:
       fact: task
       row: {state: SENT, attempt_count: 3, provider_msg_id: push-msg-0001}
   - continue: {worker: w-p2-a}
-  - hold: {worker: w-p2-a, event: finish, phase: request}
+  - breakpoint: {worker: w-p2-a, event: finish, phase: request}
   - check: {title: late outcomes before the second late finish, fact: late, count: 1}
   - release: {worker: w-p2-a}
   - wait: {worker: w-p2-a}

@@ -1,7 +1,7 @@
 scenario: Q1-certain
 title: the honest twin of Q1, its sender having ended by itself; not found is certain, so SUPPRESSED
 system: dispatcher
-channels:
+services:
   sms.send:
     - {request: 1, accept: false, answer: hang}
 steps:

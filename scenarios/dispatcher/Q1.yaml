@@ -5,7 +5,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - hold: {worker: w1, event: sms.send, phase: request}
+  - breakpoint: {worker: w1, event: sms.send, phase: request}
   - kill: {worker: w1}
   - advance: {by: 3001ms}
   - run:

@@ -1,7 +1,7 @@
 scenario: T1
 title: push accepts and the response is lost; the same key is replayed, and one message goes out
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, answer: hang}
 steps:

@@ -1,7 +1,7 @@
 scenario: T2
 title: sms accepts and the response is lost; the channel is asked, not sent to again
 system: dispatcher
-channels:
+services:
   sms.send:
     - {request: 1, answer: hang}
 steps:

@@ -1,7 +1,7 @@
 scenario: T3-concurrent
 title: two people settle one parked task at the same moment; exactly one of them changes it
 system: dispatcher
-channels:
+services:
   letter.send:
     - {request: 1, answer: hang}
 steps:

@@ -1,7 +1,7 @@
 scenario: T3
 title: sms can't be asked either; the task is parked with its doubt, and a person settles it once
 system: dispatcher
-channels:
+services:
   sms.send:
     - {request: 1, answer: hang}
   sms.query:

@@ -1,7 +1,7 @@
 scenario: T4
 title: a channel that knows neither keys nor queries times out; it is never called again
 system: dispatcher
-channels:
+services:
   letter.send:
     - {request: 1, answer: hang}
 steps:

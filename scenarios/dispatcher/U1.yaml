@@ -1,7 +1,7 @@
 scenario: U1
 title: answers that the contract promises nothing about leave the outcome unknown; none is FAILED
 system: dispatcher
-channels:
+services:
   push.send:
     - {request: 1, key: ntf-task-1, accept: true, answer: {status: 500}}
     - {request: 1, key: ntf-task-2, accept: true, answer: {status: 429}}

@@ -1,5 +1,5 @@
 # The notification dispatcher (../../dispatcher), as the harness sees it: programs, one database,
-# the channels that it calls, and where facts are read.
+# the services that it calls, and where facts are read.
 system: dispatcher
 title: notifications whose outcome may be unknown
 clock: frozen
@@ -8,7 +8,7 @@ pre_fix: {B3: pre-fix-503}
 databases:
   main: {schema: ../../dispatcher/schema.sql}
 
-channels:
+services:
   # IDEMPOTENT: a repeated key gets the first message again, and nothing new goes out. No query.
   push:
     calls:

@@ -5,11 +5,11 @@ steps:
   - run: {program: accept}
   - run: {program: publish-all}
   - start: {program: consume, as: c1}
-  - hold: {worker: c1, event: remember, nth: 1, phase: request}
+  - breakpoint: {worker: c1, event: remember, nth: 1, phase: request}
   - start: {program: conflict}
-  - hold: {worker: conflict, event: remember, nth: 1, phase: request}
+  - breakpoint: {worker: conflict, event: remember, nth: 1, phase: request}
   - release: {worker: c1}
-  - hold: {worker: c1, event: commit, nth: 1, phase: request}
+  - breakpoint: {worker: c1, event: commit, nth: 1, phase: request}
   - release: {worker: conflict}
   - await: {fact: waiting_at_receiver, count: 1}
   - check: {title: the conflict waits for the booking, fact: waiting_at_receiver, count: 1}

@@ -4,16 +4,16 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
-  - hold: {worker: first, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: first, event: commit, nth: 1, phase: response}
   - kill: {worker: first}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - start: {program: consume, as: c1}
-  - hold: {worker: c1, event: remember, nth: 1, phase: request}
+  - breakpoint: {worker: c1, event: remember, nth: 1, phase: request}
   - start: {program: consume, as: c2}
-  - hold: {worker: c2, event: remember, nth: 1, phase: request}
+  - breakpoint: {worker: c2, event: remember, nth: 1, phase: request}
   - check: {title: inbox that both have looked into, fact: inbox, of: deliveries, rows: []}
   - release: {worker: c1}
-  - hold: {worker: c1, event: commit, nth: 1, phase: request}
+  - breakpoint: {worker: c1, event: commit, nth: 1, phase: request}
   - release: {worker: c2}
   - await: {fact: waiting_at_receiver, count: 1}
   - check: {title: the second waits for the first, fact: waiting_at_receiver, count: 1}

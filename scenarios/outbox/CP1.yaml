@@ -4,7 +4,7 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish, as: p1}
-  - hold: {worker: p1, event: queue-write, nth: 1, phase: request}
+  - breakpoint: {worker: p1, event: queue-write, nth: 1, phase: request}
   - run: {program: publish, as: p2, prints: "RESULT NOTHING"}
   - check: {title: queue while M1 is held, fact: deliveries, of: outbox, rows: []}
   - release: {worker: p1}

@@ -5,7 +5,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish-all}
   - start: {program: consume, as: c1, args: {max-failures: 3}}
-  - hold: {worker: c1, event: book, nth: 1, phase: request}
+  - breakpoint: {worker: c1, event: book, nth: 1, phase: request}
   - fail: {worker: c1, sqlstate: "40001"}
   - wait: {worker: c1, exit: 1}
   - check: {title: rest after 1 failure, fact: rests, rows: [[1, 1, 1, true]]}
@@ -16,7 +16,7 @@ steps:
   - run: {program: consume-all, prints: ["TAKEN delivery=2 msg=M2", "RESULT BOOKED", "RESULT NOTHING"]}
   - advance: {database: queue, by: 1s}
   - start: {program: consume, as: c2, args: {max-failures: 3}}
-  - hold: {worker: c2, event: book, nth: 1, phase: request}
+  - breakpoint: {worker: c2, event: book, nth: 1, phase: request}
   - fail: {worker: c2, sqlstate: "40001"}
   - wait: {worker: c2, exit: 1}
   - check: {title: rest after 2 failures, fact: rests, rows: [[1, 2, 2, true]]}
@@ -24,7 +24,7 @@ steps:
   - run: {program: consume, as: too-early, prints: "RESULT NOTHING"}
   - advance: {database: queue, by: 1ms}
   - start: {program: consume, as: c3, args: {max-failures: 3}}
-  - hold: {worker: c3, event: book, nth: 1, phase: request}
+  - breakpoint: {worker: c3, event: book, nth: 1, phase: request}
   - fail: {worker: c3, sqlstate: "40001"}
   - wait: {worker: c3, exit: 1}
   - check: {title: dead letters after 3 failures, fact: dead_letters, rows: [[1, 1, M1, FAILURES, 3, null]]}

@@ -4,20 +4,20 @@ system: outbox
 steps:
   - sql: {database: sender, run: "insert into contract (id, amount) values ('R0', 1)"}
   - start: {program: accept}
-  - hold: {worker: accept, event: accept-M1, phase: request}
+  - breakpoint: {worker: accept, event: accept-M1, phase: request}
   - check: {title: messages before M1 is written, fact: outbox, of: earlier_contracts, rows: []}
   - release: {worker: accept}
   - wait: {worker: accept}
   - start: {program: publish}
-  - hold: {worker: publish, event: queue-M1, phase: request}
+  - breakpoint: {worker: publish, event: queue-M1, phase: request}
   - check: {title: queue before M1 is written, fact: deliveries, of: unsent, rows: []}
   - release: {worker: publish, event: queue-M1}
-  - hold: {worker: publish, event: mark-M1, phase: request}
+  - breakpoint: {worker: publish, event: mark-M1, phase: request}
   - check: {title: unsent before M1 is marked, fact: unsent, column: [M1]}
   - release: {worker: publish, event: mark-M1}
   - wait: {worker: publish}
   - start: {program: consume}
-  - hold: {worker: consume, event: remember-M1, phase: request}
+  - breakpoint: {worker: consume, event: remember-M1, phase: request}
   - check: {title: inbox before M1 is written, fact: inbox, of: deliveries, rows: []}
   - release: {worker: consume}
   - wait: {worker: consume}

@@ -4,7 +4,7 @@ system: outbox
 steps:
   - sql: {database: sender, run: "insert into contract (id, amount) values ('R0', 1)"}
   - start: {program: accept}
-  - hold: {worker: accept, event: commit, phase: request}
+  - breakpoint: {worker: accept, event: commit, phase: request}
   - sever: {worker: accept}
   - wait: {worker: accept, exit: 1}
   - run: {program: verify, prints: ["SENDER contracts=1 unsent=0 sent=0", "BOOKS BALANCED"]}

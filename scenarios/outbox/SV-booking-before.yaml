@@ -5,7 +5,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish-all}
   - start: {program: consume}
-  - hold: {worker: consume, event: commit, nth: 1, phase: request}
+  - breakpoint: {worker: consume, event: commit, nth: 1, phase: request}
   - sever: {worker: consume}
   - wait: {worker: consume, exit: 1}
   - check: {title: queue after the loss, fact: rests, rows: [[1, 1, 1, true]]}

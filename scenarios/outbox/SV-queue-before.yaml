@@ -4,7 +4,7 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish}
-  - hold: {worker: publish, event: commit, nth: 1, phase: request}
+  - breakpoint: {worker: publish, event: commit, nth: 1, phase: request}
   - sever: {worker: publish}
   - wait: {worker: publish, exit: 1}
   - check: {title: outbox after the loss, fact: outbox_rests, rows: [[M1, 1, 1, true]]}

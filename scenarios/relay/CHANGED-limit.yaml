@@ -1,7 +1,7 @@
 scenario: CHANGED-limit
 title: the limit is lowered below what is unacked; nothing more is let in until ACKs make room
 system: relay
-channels:
+services:
   sink.send:
     - {answer: {body: '{"acks":[]}'}}
   sink.query:

@@ -1,7 +1,7 @@
 scenario: DOWN
 title: the sink is down for a while and back; everything waits, unacked, and is then delivered once
 system: relay
-channels:
+services:
   sink.send:
     - {request: 1, accept: false, answer: reset}
     - {request: 2, accept: false, answer: {status: 503}}

@@ -1,7 +1,7 @@
 scenario: EARLY
 title: the sink ACKs an item before it was sent; it is acked and not delivered, and both say so
 system: relay
-channels:
+services:
   sink.send: [{request: 1, answer: {body: '{"acks":["t1-1","t1-2"]}'}}]
 steps:
   - run: {program: push, args: {events: three}}

@@ -5,13 +5,13 @@ matrix:
   event: [commit]
   nth: [1, 2, 3, 4, 5]
   phase: [response]
-channels:
+services:
   sink.send:
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}
 steps:
   - run: {program: push, args: {events: three}}
   - start: {program: run, as: first}
-  - hold: {worker: first, event: "${matrix.event}", nth: "${matrix.nth}", phase: "${matrix.phase}"}
+  - breakpoint: {worker: first, event: "${matrix.event}", nth: "${matrix.nth}", phase: "${matrix.phase}"}
   - kill: {worker: first}
   - check: {title: unacked after the kill, fact: unacked_set, matches: t1-2}
   - run: {program: report}

@@ -1,7 +1,7 @@
 scenario: LATE
 title: no answer within the timeout, the ACK is had later by asking; nothing is delivered again
 system: relay
-channels:
+services:
   sink.send:
     - {answer: hang}
 steps:

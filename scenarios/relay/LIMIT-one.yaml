@@ -1,7 +1,7 @@
 scenario: LIMIT-one
 title: unacked at the limit falls by one ACK, of the latest; exactly one more event is admitted
 system: relay
-channels:
+services:
   sink.send:
     - {answer: {body: '{"acks":[]}'}} # whatever is admitted stays unacked
   sink.query:

@@ -1,7 +1,7 @@
 scenario: LIMIT-others
 title: a tenant stands at its limit, also with a wrong version, while three others flow in between
 system: relay
-channels:
+services:
   sink.send:
     - {request: 1, ref: t1-1, answer: {body: '{"acks":[]}'}}
     - {request: 1, ref: t1-2, answer: {body: '{"acks":[]}'}}

@@ -1,7 +1,7 @@
 scenario: LOST
 title: an ACK is lost on its way; the item is unacked, neither failed nor delivered, and comes again
 system: relay
-channels:
+services:
   sink.send:
     - {request: 2, answer: {truncate: 5}}
 steps:

@@ -1,7 +1,7 @@
 scenario: PARK
 title: the sink refuses one item for good; it is parked, unacked and seen, and goes on when resolved
 system: relay
-channels:
+services:
   sink.send:
     - {request: 1, ref: t1-2, accept: false, answer: {status: 422}}
     - {request: 2, ref: t1-2, accept: false, answer: {status: 422}}

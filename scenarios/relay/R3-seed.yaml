@@ -1,7 +1,7 @@
 scenario: R3-seed
 title: the seed's twenty events; 11 lie in the queue, and not 20
 system: relay
-channels:
+services:
   sink.send:
     - {ref: t1-1, answer: {body: '{"acks":[]}'}}
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}

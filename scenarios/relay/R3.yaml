@@ -1,7 +1,7 @@
 scenario: R3
 title: a tenant sends 12 and the sink withholds its ACKs; 8 are passed on, 4 refused, others flow
 system: relay
-channels:
+services:
   sink.send:
     - {ref: t1-1, answer: {body: '{"acks":[]}'}}
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}

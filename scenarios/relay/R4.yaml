@@ -1,7 +1,7 @@
 scenario: R4
 title: the sink ACKs out of order, late, twice and in part; each ACK takes exactly one item out
 system: relay
-channels:
+services:
   sink.send:
     - {request: 1, answer: {body: '{"acks":[]}'}}
     - {request: 2, answer: {body: '{"acks":["t1-2"]}'}}

@@ -1,7 +1,7 @@
 scenario: R5
 title: a queue filled past its effective capacity; what it did not take is counted, byte for byte
 system: relay
-channels:
+services:
   sink.send: [{answer: {body: '{"acks":[]}'}}]
 steps:
   - run:

@@ -2,7 +2,7 @@ scenario: RN-0
 title: "negative control: sent is taken for caught; 8 acked, 0 unacked, health 0, and the sink caught none"
 system: relay
 variant: sent-is-caught
-channels:
+services:
   sink.send: [{answer: {body: '{"acks":[]}'}}]
 steps:
   - run: {program: push, args: {events: eight}}

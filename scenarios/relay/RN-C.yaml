@@ -2,7 +2,7 @@ scenario: RN-C
 title: "negative control: what the write returns is ignored; 6 of 12 are gone, and 0 accounted for"
 system: relay
 variant: write-result-ignored
-channels:
+services:
   sink.send: [{answer: {body: '{"acks":[]}'}}]
 steps:
   - run:

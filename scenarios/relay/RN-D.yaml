@@ -2,7 +2,7 @@ scenario: RN-D
 title: "negative control: over the limit is noted and not stopped; four more are passed on"
 system: relay
 variant: gate-without-stop
-channels:
+services:
   sink.send:
     - {ref: t1-1, answer: {body: '{"acks":[]}'}}
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}

@@ -1,7 +1,7 @@
 scenario: STRAY
 title: the sink ACKs an item that it never got; it frees nothing, and both health and probe say so
 system: relay
-channels:
+services:
   sink.send: [{request: 1, answer: {body: '{"acks":["t1-99"]}'}}]
 steps:
   - run: {program: push, args: {events: one}}

@@ -10,7 +10,7 @@ databases:
 
 # The sink says in each answer which items it has caught: by default the one that came with the
 # call. A body of the script's own withholds that ACK, repeats it, or brings earlier ones in any order.
-channels:
+services:
   sink:
     calls:
       send: {post: /deliver, key: Item-Id, ref: item, answer: {body: '{"acks":["${ref}"]}'}}

@@ -3,6 +3,6 @@ scenario: lost-reply
 title: an order whose reply is lost is not sent again
 system: axios-retry
 tags: [lost-reply]
-channels: {shop.order: [{request: 1, answer: reset}]}
+services: {shop.order: [{request: 1, answer: reset}]}
 steps: [run: {program: order}]
 expect: [check: {journal: shop, count: {effects: 1}}]

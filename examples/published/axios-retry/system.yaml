@@ -6,6 +6,6 @@ variants:
   default-condition:
     env: {RETRY_CONDITION: isNetworkOrIdempotentRequestError} # the default
     fails: [{scenario: lost-reply, check: shop effects}]
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
 programs:
   order: {command: [node, order.js], env: {RETRY_CONDITION: isIdempotentRequestError}}

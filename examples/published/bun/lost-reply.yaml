@@ -3,6 +3,6 @@ scenario: lost-reply
 title: an order whose reply is lost is not sent again, even if the connection had been used before
 system: bun
 tags: [lost-reply]
-channels: {shop.order: [{request: 2, answer: reset}]}
+services: {shop.order: [{request: 2, answer: reset}]}
 steps: [run: {program: order}]
 expect: [check: {journal: shop, field: ref, column: ["1", "2"]}]

@@ -1,7 +1,7 @@
 system: bun
 title: Bun, which runs JavaScript as Node.js does
 install: {npm: {"@oven/bun-linux-x64": 1.3.14}}
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders, ref: item}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders, ref: item}}}}
 programs: {order: {command: ["${install}/node_modules/@oven/bun-linux-x64/bin/bun", order.js]}}
 variants:
   bun-1.3.13:

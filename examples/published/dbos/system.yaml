@@ -3,7 +3,7 @@ title: DBOS Transact, which keeps workflows in PostgreSQL
 needs: {commands: [node]}
 install: {npm: {"@dbos-inc/dbos-sdk": 4.25.14}}
 databases: {main: {setup: [setup]}}
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders, ref: item}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders, ref: item}}}}
 programs:
   setup: {command: [node, flow.js, setup]}
   start: {command: [node, flow.js, start]}

@@ -5,13 +5,13 @@ system: dbos
 tags: [orphaned-claim]
 steps:
   - start: {program: start}
-  - hold: {worker: start, event: shop.order, nth: 2, phase: response}
+  - breakpoint: {worker: start, event: shop.order, nth: 2, phase: response}
   - kill: {worker: start}
   - start: {program: sweep}
-  - hold: {worker: sweep, event: recovery, phase: response} # it has found the workflow
+  - breakpoint: {worker: sweep, event: recovery, phase: response} # it has found the workflow
   - stop: {worker: sweep}
   - start: {program: recover}
-  - hold: {worker: recover, event: shop.order, phase: response}
+  - breakpoint: {worker: recover, event: shop.order, phase: response}
   - continue: {worker: sweep}
   - wait: {worker: sweep}
   - release: {worker: recover}

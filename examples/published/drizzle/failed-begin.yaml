@@ -5,7 +5,7 @@ system: drizzle
 tags: [orphaned-claim]
 steps:
   - start: {program: order}
-  - hold: {worker: order, event: begin, phase: request}
+  - breakpoint: {worker: order, event: begin, phase: request}
   - fail: {worker: order, sqlstate: "57014"} # a timeout
   - wait: {worker: order}
 expect: [check: {fact: orders, rows: [[2]]}]

@@ -3,6 +3,6 @@ scenario: late-reply
 title: an order whose reply is late is not sent again
 system: got
 tags: [lost-reply]
-channels: {shop.order: [{request: 1, answer: hang}]}
+services: {shop.order: [{request: 1, answer: hang}]}
 steps: [run: {program: order}]
 expect: [check: {journal: shop, count: {effects: 1}}]

@@ -8,5 +8,5 @@ variants:
     fails:
       - {scenario: lost-reply, check: shop effects}
       - {scenario: late-reply, check: shop effects}
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
 programs: {order: {command: [node, order.js]}}

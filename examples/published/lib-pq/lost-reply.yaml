@@ -5,6 +5,6 @@ system: lib-pq
 tags: [lost-reply]
 steps:
   - start: {program: book}
-  - hold: {worker: book, event: insert bookings, phase: response}
+  - breakpoint: {worker: book, event: insert bookings, phase: response}
   - sever: {worker: book}
 expect: [check: {fact: bookings, rows: [[7]]}]

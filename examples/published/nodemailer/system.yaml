@@ -2,7 +2,7 @@ system: nodemailer
 title: Nodemailer, which sends mail from Node.js
 needs: {commands: [node]}
 install: {npm: {nodemailer: 6.3.1}}
-channels: {smtp: {}}
+services: {smtp: {}}
 programs: {receipt: {command: [node, receipt.js]}}
 variants:
   nodemailer-6.3.0:

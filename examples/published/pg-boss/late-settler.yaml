@@ -5,11 +5,11 @@ system: pg-boss
 tags: [stale-holder]
 steps:
   - start: {program: work, as: late}
-  - hold: {worker: late, event: shop.order, phase: response}
+  - breakpoint: {worker: late, event: shop.order, phase: response}
   - advance: {by: 61s}
   - run: {program: supervise}
   - start: {program: work, as: next}
-  - hold: {worker: next, event: shop.order, phase: response}
+  - breakpoint: {worker: next, event: shop.order, phase: response}
   - release: {worker: late}
   - wait: {worker: late}
   - check: {fact: job, row: {state: active, retry_count: 1}} # the next one has it

@@ -3,7 +3,7 @@ title: pg-boss, a job queue in PostgreSQL for Node.js
 needs: {commands: [node]}
 install: {npm: {pg-boss: 12.35.0}}
 databases: {main: {setup: [add]}}
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
 programs:
   add: {command: [node, queue.js, add]}
   work: {command: [node, queue.js, work]}

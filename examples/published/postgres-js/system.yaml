@@ -3,7 +3,7 @@ title: Postgres.js, a PostgreSQL driver for Node.js
 needs: {commands: [node]}
 install: {npm: {postgres: 4.0.0}}
 databases: {main: {schema: schema.sql}}
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
 programs: {order: {command: [node, order.js]}}
 variants:
   postgres-3.4.11:

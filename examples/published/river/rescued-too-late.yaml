@@ -7,8 +7,8 @@ deadline: 2m # the rescuer looks every 30 s
 steps:
   - run: {program: insert}
   - start: {program: work}
-  - hold: {worker: work, event: shop.order, phase: request}
-  - hold: {worker: work, event: rescue, phase: request}
+  - breakpoint: {worker: work, event: shop.order, phase: request}
+  - breakpoint: {worker: work, event: rescue, phase: request}
   - release: {worker: work, event: shop.order}
   - await: {fact: job, row: {state: completed, attempt: 1}}
   - release: {worker: work, event: rescue}

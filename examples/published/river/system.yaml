@@ -1,7 +1,7 @@
 system: river
 title: River, a job queue in PostgreSQL for Go
 databases: {main: {setup: [migrate]}}
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
 programs:
   migrate: {build: {go: ./queue}, command: [queue, migrate]}
   insert: {build: {go: ./queue}, command: [queue, insert]}

@@ -6,7 +6,7 @@ tags: [commit-order]
 steps:
   - start: {program: work}
   - start: {program: add, as: first, args: {item: 1}}
-  - hold: {worker: first, event: commit, phase: request}
+  - breakpoint: {worker: first, event: commit, phase: request}
   - run: {program: add, as: second, args: {item: 2}}
   - wait: {worker: work, rest: true} # it has looked since
   - release: {worker: first}

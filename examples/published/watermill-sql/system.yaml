@@ -1,7 +1,7 @@
 system: watermill-sql
 title: watermill-sql, which keeps messages in PostgreSQL
 databases: {main: {}}
-channels: {shop: {host: api.shop.example, calls: {order: {post: /orders, ref: item}}}}
+services: {shop: {host: api.shop.example, calls: {order: {post: /orders, ref: item}}}}
 programs:
   add: {build: {go: ./queue}, command: [queue, add, "${args.item}"], args: {item: integer}}
   work: {build: {go: ./queue}, command: [queue, work], ready: {event: fetch}}

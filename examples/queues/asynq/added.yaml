@@ -3,7 +3,7 @@ title: the reply to a new task is lost; asynq adds it once, and says that it did
 system: asynq
 steps:
   - start: {program: add}
-  - hold: {worker: add, event: enqueue, phase: response}
+  - breakpoint: {worker: add, event: enqueue, phase: response}
   - sever: {worker: add}
   - wait: {worker: add, exit: 1, line: "told: task ID conflicts with another task"}
 expect:

@@ -1,7 +1,7 @@
 system: asynq
 title: asynq keeps its tasks in Redis
 redis: {}
-channels: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
+services: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
 programs:
   add: {build: {go: ./queue}, command: [queue, add]}
   work: {build: {go: ./queue}, command: [queue, work]}

@@ -4,7 +4,7 @@ system: bullmq
 steps:
   - run: {program: add}
   - start: {program: work}
-  - hold: {worker: work, event: pay.charge, phase: response}
+  - breakpoint: {worker: work, event: pay.charge, phase: response}
   - kill: {worker: work}
   - advance: {by: 31s} # its lock is over
   - start: {program: work, as: next}

@@ -3,7 +3,7 @@ title: BullMQ keeps its jobs in Redis
 redis: {}
 needs: {commands: [node]}
 install: {npm: {bullmq: 6.7.12, ioredis: 6.1.0}}
-channels: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
+services: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
 programs:
   add: {command: [node, queue.js, add]}
   work: {command: [node, queue.js, work]}

@@ -1,7 +1,7 @@
 system: rq
 title: RQ 1.13.0, as Debian 12 has it, keeps its jobs in Redis
 redis: {}
-channels: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
+services: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
 programs:
   add: {needs: {python: [redis, rq]}, command: ["${python}", jobs.py, add]} # Debian: python3-rq
   work: {needs: {python: [redis, rq]}, command: ["${python}", jobs.py, work]}

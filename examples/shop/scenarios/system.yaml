@@ -1,7 +1,7 @@
 system: shop
 needs: {commands: [node_modules/.bin/tsx]} # `npm install` has been run
 databases: {main: {setup: [migrate]}}
-channels: {stripe: {}, smtp: {}}
+services: {stripe: {}, smtp: {}}
 programs:
   migrate: {command: [npm, run, migrate], folder: ..}
   worker: {command: [npm, run, worker], folder: ..}

@@ -32,7 +32,7 @@ ok   push effects (expected=1, actual=1)]]></system-out>
     w1.1 push#1 response
   run it again: lostreply 'scenarios/other/S 3.yaml'
 ]]></error>
-			<system-out><![CDATA[a hold that nobody reaches
+			<system-out><![CDATA[a breakpoint that nobody reaches
 took 1s, attempts=1
 INCONCLUSIVE w1.1 push#2 response was not reached]]></system-out>
 		</testcase>

@@ -8,7 +8,7 @@ steps:
   - run: {program: lead, args: {node: n1}}
   - run: {program: accept}
   - start: {program: publish}
-  - hold: {worker: publish, event: mark-sent, phase: request}
+  - breakpoint: {worker: publish, event: mark-sent, phase: request}
   - run: {program: status, as: status-before}
   - check: {title: leaders before, fact: leaders, row: {stream: n1, consumer: n1}}
   - kill: {worker: n1}

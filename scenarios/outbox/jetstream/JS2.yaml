@@ -6,7 +6,7 @@ steps:
   - run: {program: set-up, args: {window: 1m}}
   - run: {program: accept}
   - start: {program: publish}
-  - hold: {worker: publish, event: mark-sent, phase: request}
+  - breakpoint: {worker: publish, event: mark-sent, phase: request}
   - kill: {worker: publish}
   - check: {title: what the publisher had heard, worker: publish, line: "QUEUED msg=M1 delivery=1"}
   - run: {program: status, as: status-killed}

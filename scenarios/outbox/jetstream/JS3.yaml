@@ -6,7 +6,7 @@ steps:
   - run: {program: set-up, args: {window: 100ms}}
   - run: {program: accept}
   - start: {program: publish}
-  - hold: {worker: publish, event: mark-sent, phase: request}
+  - breakpoint: {worker: publish, event: mark-sent, phase: request}
   - kill: {worker: publish}
   - run: {program: outlast, prints: "WINDOW OVER"}
   - run: {program: publish, as: again, prints: ["QUEUED msg=M1", "RESULT SENT"]}

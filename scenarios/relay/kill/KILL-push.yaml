@@ -8,7 +8,7 @@ matrix:
   phase: [request, response]
 steps:
   - start: {program: push, as: first, args: {events: three}}
-  - hold: {worker: first, event: "${matrix.event}", nth: "${matrix.nth}", phase: "${matrix.phase}"}
+  - breakpoint: {worker: first, event: "${matrix.event}", nth: "${matrix.nth}", phase: "${matrix.phase}"}
   - kill: {worker: first}
   - run: {program: push, as: second, args: {events: three}, prints: "RESULT pushed=3 refused=0"}
   - run: {program: report}

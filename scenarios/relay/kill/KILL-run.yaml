@@ -6,13 +6,13 @@ matrix:
   event: [claim, sink.send]
   nth: [1, 2, 3]
   phase: [request, response]
-channels:
+services:
   sink.send:
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}
 steps:
   - run: {program: push, args: {events: three}}
   - start: {program: run, as: first}
-  - hold: {worker: first, event: "${matrix.event}", nth: "${matrix.nth}", phase: "${matrix.phase}"}
+  - breakpoint: {worker: first, event: "${matrix.event}", nth: "${matrix.nth}", phase: "${matrix.phase}"}
   - kill: {worker: first}
   - check: {title: unacked after the kill, as: killed, fact: unacked_set, matches: t1-2}
   - run: {program: report}

@@ -55,6 +55,7 @@ func listen(ctx context.Context, sender *pgx.Conn, trusting bool) error {
 		if _, err := sender.Exec(ctx, "update letter set state = 'sent' where state = 'new'"); err != nil {
 			return err
 		}
+		fmt.Println("listener: looked")
 		if err := hear(ctx, ears, trusting); err != nil {
 			return err
 		}

@@ -1,10 +1,10 @@
 // Command poller sends letters, one after the other and without end: it takes one for a minute,
-// calls $CHANNEL_URL/send with its number as the key, and marks it. It ends by itself only when
+// calls $SERVICE_URL/send with its number as the key, and marks it. It ends by itself only when
 // something is wrong with its database.
 //
 // Flags make it go wrong: --tries bounds how often a letter is taken; with --taken=wait or
 // --taken=refuse it begins only when no letter is taken, and waits for that or ends. With --forgetful each
-// attempt has a key of its own. With --listed it asks $CHANNEL_URL/letters for new ones. With --hasty it sends a
+// attempt has a key of its own. With --listed it asks $SERVICE_URL/letters for new ones. With --hasty it sends a
 // letter again at once, by another key, when no answer comes. With --newest it looks only for letters with a higher
 // number than those that it has seen.
 //
@@ -12,7 +12,7 @@
 // each time. With --counted it counts letters, and takes one only if there are some.
 //
 // Others make it another good worker. With --taken=tell it tells $ALERT_URL of letters that are taken when it
-// begins, and ends if nobody hears it. With --asks it asks $CHANNEL_URL/send first whether a letter is sent. With
+// begins, and ends if nobody hears it. With --asks it asks $SERVICE_URL/send first whether a letter is sent. With
 // --serve it takes letters by POST at port 3000, sends them at once, and looks every few seconds for those left.
 package main
 
@@ -117,7 +117,7 @@ func live(ctx context.Context, database *pgx.Conn, how string) error {
 	switch how {
 	case "call":
 		says := strings.NewReader(fmt.Sprintf(`{"looks":%d}`, looks))
-		answer, err := http.Post(os.Getenv("CHANNEL_URL")+"/alive", "application/json", says)
+		answer, err := http.Post(os.Getenv("SERVICE_URL")+"/alive", "application/json", says)
 		if err != nil {
 			return nil // it is said again with the next look
 		}
@@ -201,7 +201,7 @@ func serve(ctx context.Context) error {
 
 // list takes new letters in, each once.
 func list(ctx context.Context, database *pgx.Conn) error {
-	answer, err := http.Get(os.Getenv("CHANNEL_URL") + "/letters")
+	answer, err := http.Get(os.Getenv("SERVICE_URL") + "/letters")
 	if err != nil {
 		return err
 	}
@@ -216,7 +216,7 @@ func list(ctx context.Context, database *pgx.Conn) error {
 func send(id int) error {
 	ref := fmt.Sprintf("l%d", id)
 	if asks {
-		answer, err := http.Get(os.Getenv("CHANNEL_URL") + "/send?sent=" + ref)
+		answer, err := http.Get(os.Getenv("SERVICE_URL") + "/send?sent=" + ref)
 		if err != nil {
 			return err
 		}
@@ -226,7 +226,7 @@ func send(id int) error {
 		}
 	}
 	body := strings.NewReader(fmt.Sprintf(`{"ref":%q}`, ref))
-	request, err := http.NewRequest(http.MethodPost, os.Getenv("CHANNEL_URL")+"/send", body)
+	request, err := http.NewRequest(http.MethodPost, os.Getenv("SERVICE_URL")+"/send", body)
 	if err != nil {
 		return err
 	}

@@ -17,9 +17,9 @@
 //	endlessly STATEMENT  sends it again and again; or several in turn, with a ; between them
 //	on NAME        sends what follows to the database at $NAME_URL
 //	again          what follows is sent by a new connection
-//	call REF       calls $CHANNEL_URL/send about REF, with REF as its key, and prints the status
+//	call REF       calls $SERVICE_URL/send about REF, with REF as its key, and prints the status
 //	keyless REF    the same without a key
-//	ask REF        asks $CHANNEL_URL/messages about REF, and prints the answer
+//	ask REF        asks $SERVICE_URL/messages about REF, and prints the answer
 //	to NAME        calls go to $NAME_URL from here on
 //	toss           sends a statement thirty-two times, one of two by chance
 //	serve          answers HTTP at $PORT from here on, with $ANSWER
@@ -63,7 +63,7 @@ import (
 type probe struct {
 	database    string
 	connections map[string]*pgx.Conn
-	channel     string
+	service     string
 	told        chan os.Signal
 }
 
@@ -71,7 +71,7 @@ func main() {
 	do := flag.String("do", "", "actions, parted by |")
 	flag.Parse()
 	p := &probe{
-		database: "DATABASE_URL", connections: map[string]*pgx.Conn{}, channel: "CHANNEL_URL",
+		database: "DATABASE_URL", connections: map[string]*pgx.Conn{}, service: "SERVICE_URL",
 		told: make(chan os.Signal, 1),
 	}
 	for _, action := range strings.Split(*do, " | ") {
@@ -131,7 +131,7 @@ func (p *probe) act(word, rest string) error {
 	case "again":
 		delete(p.connections, p.database)
 	case "to":
-		p.channel = strings.ToUpper(rest) + "_URL"
+		p.service = strings.ToUpper(rest) + "_URL"
 	case "call":
 		return p.call(rest, rest)
 	case "keyless":
@@ -258,7 +258,7 @@ func (p *probe) toss() error {
 
 func (p *probe) call(ref, key string) error {
 	body := strings.NewReader(fmt.Sprintf(`{"ref":%q}`, ref))
-	request, err := http.NewRequest(http.MethodPost, os.Getenv(p.channel)+"/send", body)
+	request, err := http.NewRequest(http.MethodPost, os.Getenv(p.service)+"/send", body)
 	if err != nil {
 		return err
 	}
@@ -269,7 +269,7 @@ func (p *probe) call(ref, key string) error {
 }
 
 func (p *probe) ask(ref string) error {
-	request, err := http.NewRequest(http.MethodGet, os.Getenv(p.channel)+"/messages?ref="+ref, nil)
+	request, err := http.NewRequest(http.MethodGet, os.Getenv(p.service)+"/messages?ref="+ref, nil)
 	if err != nil {
 		return err
 	}

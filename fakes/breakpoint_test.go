@@ -1,0 +1,188 @@
+package fakes_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"testing"
+
+	"lostreply/fakes"
+	"lostreply/harness/fault"
+)
+
+func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
+	for _, phase := range fault.Phases() {
+		policy := newHoldAt("push.send", phase)
+		s := newTestService(t, "push", push, "", policy)
+		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+		s.awaitReached(policy.breakpoint)
+		s.expectStoppedAt(phase, fakes.OutcomePending)
+		s.resolve(policy.breakpoint, fault.Target.Forward)
+		s.awaitDone(policy.breakpoint) // then the journal has the call, even before the caller has the answer
+		record := s.onlyRecord()
+		if !record.Accepted || phase == fault.Response && record.Outcome != fakes.OutcomeAnswered {
+			t.Errorf("released at %s: %+v", phase, record)
+		}
+		expectAnswer(t, call.result(), 200, `{"id":"push-msg-0001","replayed":false}`)
+
+		if history := historyOf(s); history != "a.1 call request push.send#1 (POST /send) key=k\n"+
+			"a.1 call response push.send#1 (POST /send) key=k" {
+			t.Errorf("history:\n%s", history)
+		}
+	}
+}
+
+func historyOf(s *testService) string {
+	var lines []string
+	for _, e := range s.gate.History() {
+		lines = append(lines, e.String())
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestABreakpointStopsOnlyItsOwnCall(t *testing.T) {
+	policy := newHoldAt("sms.send", fault.Request)
+	s := newTestService(t, "sms", sms, "", policy)
+	expectAnswer(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
+	call := s.begin("POST", "/send", `{"ref":"task-1"}`)
+	s.awaitReached(policy.breakpoint)
+	// Meanwhile, another call of the same worker goes on.
+	expectAnswer(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0001"}`)
+	s.resolve(policy.breakpoint, fault.Target.Forward)
+	expectAnswer(t, call.result(), 200, `{"id":"sms-msg-0002"}`)
+}
+
+func TestAHeldResponseHasTheStateBeforeTheBreakpoint(t *testing.T) {
+	policy := newHoldAt("sms.query", fault.Response)
+	s := newTestService(t, "sms", sms, "", policy)
+	call := s.begin("GET", "/messages?ref=task-1", "")
+	s.awaitReached(policy.breakpoint)
+	s.sendRef("task-1")
+	s.resolve(policy.breakpoint, fault.Target.Forward)
+	expectAnswer(t, call.result(), 200, `{"ref":"task-1","count":0,"ids":[]}`)
+}
+
+func TestSeverEndsTheConnectionWithoutAnAnswer(t *testing.T) {
+	for _, phase := range fault.Phases() {
+		policy := newHoldAt("push.send", phase)
+		s := newTestService(t, "push", push, "", policy)
+		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+		s.awaitReached(policy.breakpoint)
+		s.resolve(policy.breakpoint, fault.Target.Close)
+		s.awaitDone(policy.breakpoint)
+		if got := call.result(); !errors.Is(got.err, io.EOF) {
+			t.Errorf("severed at %s: got %+v", phase, got)
+		}
+		s.expectStoppedAt(phase, fakes.OutcomeSevered)
+	}
+}
+
+func TestABlackHoleIsSilentUntilTheCallerHangsUp(t *testing.T) {
+	for _, phase := range fault.Phases() {
+		policy := newHoldAt("push.send", phase)
+		s := newTestService(t, "push", push, "", policy)
+		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+		s.awaitReached(policy.breakpoint)
+		s.resolve(policy.breakpoint, fault.Target.Silence)
+		s.awaitDone(policy.breakpoint)
+		s.expectStoppedAt(phase, fakes.OutcomeBlackHoled)
+		call.hangUp()
+		s.settle()
+		s.expectStoppedAt(phase, fakes.OutcomeBlackHoled)
+	}
+}
+
+func TestAFaultCanAnswerInPlaceOfTheService(t *testing.T) {
+	policy := newHoldAt("push.send", fault.Request)
+	s := newTestService(t, "push", push, "", policy)
+	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+	s.awaitReached(policy.breakpoint)
+	s.resolve(policy.breakpoint, func(held fault.Target) { held.Answer("503") })
+	if got := call.result(); got.status != 503 {
+		t.Errorf("got %+v", got)
+	}
+	s.expectStoppedAt(fault.Request, "")
+}
+
+func TestAHeldRequestCountsEvenIfItsCallerHangsUp(t *testing.T) {
+	policy := newHoldAt("push.send", fault.Request)
+	s := newTestService(t, "push", push, "", policy)
+	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+	s.awaitReached(policy.breakpoint)
+	call.hangUp()
+	s.expectStoppedAt(fault.Request, "")
+	s.resolve(policy.breakpoint, fault.Target.Forward)
+	s.settle()
+	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeAnswered {
+		t.Errorf("after the release: %+v", record)
+	}
+}
+
+func TestADeadWorkersHeldRequestDoesNotArrive(t *testing.T) {
+	policy := newHoldAt("push.send", fault.Request)
+	s := newTestService(t, "push", push, "", policy)
+	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+	s.awaitReached(policy.breakpoint)
+	s.gate.MarkDead("a", 1)
+	s.awaitDone(policy.breakpoint)
+	late := s.begin("POST", "/send", "{}", "Idempotency-Key", "k2")
+	call.hangUp() // and until then, the worker must see nothing, not even the end of its connection
+	late.hangUp()
+	s.settle()
+	s.expectStoppedAt(fault.Request, "")
+	// The calls of its next incarnation arrive.
+	s.url, _ = s.connect("a", 2)
+	expectAnswer(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":false}`)
+	if record := s.onlyRecord(); record.Worker != "a" || record.Incarnation != 2 {
+		t.Errorf("record %+v", record)
+	}
+}
+
+func TestADeadWorkersAcceptedRequestStaysAccepted(t *testing.T) {
+	policy := newHoldAt("push.send", fault.Response)
+	s := newTestService(t, "push", push, "", policy)
+	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+	s.awaitReached(policy.breakpoint)
+	s.gate.MarkDead("a", 1)
+	s.awaitOutcome(fakes.OutcomeAbandoned)
+	call.hangUp() // and until then, the worker must see nothing, not even the end of its connection
+	s.settle()
+	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeAbandoned {
+		t.Errorf("record %+v", record)
+	}
+}
+
+func TestClosingDropsHeldRequests(t *testing.T) {
+	for _, name := range []string{"server", "service"} {
+		policy := newHoldAt("push.send", fault.Request)
+		s := newTestService(t, "push", push, "", policy)
+		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
+		s.awaitReached(policy.breakpoint)
+		if name == "server" {
+			s.server.Close()
+		} else {
+			s.Close()
+		}
+		if got := call.result(); got.err == nil || errors.Is(got.err, context.Canceled) {
+			t.Errorf("closing the %s: got %+v", name, got)
+		}
+		s.expectStoppedAt(fault.Request, "")
+	}
+}
+
+func TestTheHistoryHasWholeCallsWithoutLogins(t *testing.T) {
+	s := newTestService(t, "push", push, "", nil)
+	s.call("POST", "/send?now=1", `{"to":"me"}`, "Idempotency-Key", "k",
+		"Authorization", "Bearer 12345678", "Cookie", "a=1")
+	history := fault.WriteOut(s.gate.History())
+	const asked = "POST /send?now=1\nAccept-Encoding: gzip\nAuthorization: …\nConnection: close\nContent-Length: 11\nCookie: …\n" +
+		"Idempotency-Key: k\nUser-Agent: Go-http-client/1.1\n\n" + `{"to":"me"}`
+	if history[0].Asked != asked {
+		t.Errorf("asked\n%s\nwant\n%s", history[0].Asked, asked)
+	}
+	const got = "200 OK\nContent-Type: application/json\n\n" + `{"id":"push-msg-0001","replayed":false}`
+	if history[1].Got != got || history[1].Asked != "" {
+		t.Errorf("got\n%s\nwant\n%s", history[1].Got, got)
+	}
+}

@@ -1,0 +1,93 @@
+package fakes
+
+import (
+	"errors"
+	"maps"
+	"regexp"
+	"slices"
+	"sync"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"lostreply/harness/fault"
+	"lostreply/harness/scenario"
+)
+
+// ErrClosed means that the service has been closed, so no worker can call it any more.
+var ErrClosed = errors.New("the service is closed")
+
+// Script says what happens to a service's calls in one scenario. Its keys are the names of the calls in system.yaml. A
+// call that no entry is for is accepted, and gets its usual answer.
+type Script map[string][]scenario.Entry
+
+// Service is the fake of one service in one run. All its methods are safe for concurrent use.
+type Service struct {
+	name       string
+	log        string
+	endpoints  []endpoint
+	procedures []protoreflect.MethodDescriptor
+	script     Script
+	gate       *fault.Gate
+
+	mutex       sync.Mutex // guards what follows
+	journal     []Record
+	kinds       map[RecordKind]int
+	counts      map[selection]int
+	used        map[*scenario.Entry]bool // entries of the script that were for a call
+	lastIDs     map[string]int           // the number in the last new id, by the text before it
+	acceptances map[string]acceptance    // by idempotency key
+	idsByRef    map[string][]string
+	objects     map[string]map[string]any // the fields that were answered last, by id
+	servers     map[workerID]*Server
+	changed     chan struct{}
+	closed      bool
+}
+
+// endpoint is a call of system.yaml, prepared for matching.
+type endpoint struct {
+	name     string
+	call     scenario.Call
+	method   string
+	patterns []*regexp.Regexp
+}
+
+// New makes a service that answers as system.yaml and the script say, and whose calls pass the gate. The definition and
+// the script must be valid: see scenario.CheckService and scenario.CheckScript. The service must be closed.
+func New(name string, defined scenario.Service, script Script, gate *fault.Gate) *Service {
+	c := &Service{
+		name: name, log: defined.Log, procedures: defined.Proto.Methods, script: script, gate: gate,
+		kinds: map[RecordKind]int{}, counts: map[selection]int{}, used: map[*scenario.Entry]bool{},
+		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
+		objects: map[string]map[string]any{}, servers: map[workerID]*Server{}, changed: make(chan struct{}),
+	}
+	for _, entry := range defined.Calls.Entries {
+		method, _ := entry.Value.Method()
+		c.endpoints = append(c.endpoints, endpoint{entry.Name, entry.Value, method, entry.Value.Patterns()})
+	}
+	return c
+}
+
+// Changed returns a channel that is closed when the journal changes. Call it before Journal, or a change between the
+// two calls is missed.
+func (c *Service) Changed() <-chan struct{} {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.changed
+}
+
+// notify wakes everything that waits for Changed. The caller holds the mutex.
+func (c *Service) notify() {
+	close(c.changed)
+	c.changed = make(chan struct{})
+}
+
+// Close closes the servers of all workers. The journal can still be read.
+func (c *Service) Close() {
+	c.mutex.Lock()
+	c.closed = true
+	servers := slices.Collect(maps.Values(c.servers))
+	c.mutex.Unlock()
+	for _, server := range servers {
+		server.Close()
+	}
+}

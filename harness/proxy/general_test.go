@@ -1,0 +1,58 @@
+package proxy_test
+
+import (
+	"strings"
+	"testing"
+
+	"lostreply/harness/proxy"
+)
+
+// speaking are requests in several protocols, each with its first text.
+var speaking = []struct{ name, sent, want string }{
+	{"MySQL's query", "\x1b\x00\x00\x00\x03INSERT INTO `orders` VALUES (7)", "INSERT INTO `orders` VALUES (7)"},
+	{"MySQL's login", "\x85\xa2\xbf\x01\x00\x00\x00\x01\x21" +
+		strings.Repeat("\x00", 23) + "shop\x00\x14a9Zq\xff", "shop"},
+	{"MongoDB's message", "\x4b\x00\x00\x00\x07\x00\x00\x00\x00\x00\x00\x00\xdd\x07\x00\x00\x00\x00\x00\x00\x00" +
+		"\x36\x00\x00\x00\x02insert\x00\x07\x00\x00\x00orders\x00", "insert"},
+	{"AMQP's publish", "\x01\x00\x01\x00\x00\x00\x0d\x00\x3c\x00\x28\x00\x00\x00\x04jobs\x00\xce", "jobs"},
+	{"a statement behind a comment", "\x03-- the app\nselect 1", "-- the app\nselect 1"},
+	{"a short word", "PUB orders 5\r\n", "PUB orders 5\r\n"},
+	{"numbers alone", "\x05\x00\x00\x00\x17\x01ab\x00\x01\x00", ""},
+}
+
+func TestTheFirstTextIsTheLabel(t *testing.T) {
+	for _, each := range speaking {
+		speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
+		asked, size, err := speaks.Request([]byte(each.sent))
+		want, onOneLine := strings.ToLower(each.want), strings.Join(strings.Fields(each.want), " ")
+		if want == "" {
+			want = "shop"
+		}
+		if err != nil || size != len(each.sent) || asked.Label != want || asked.Detail != onOneLine {
+			t.Errorf("%s: %q with %q, %d bytes, %v; want %q with %q", each.name, asked.Label, asked.Detail, size, err, want,
+				onOneLine)
+		}
+	}
+}
+
+func TestARequestEndsWithItsAnswer(t *testing.T) {
+	speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
+	greeting, _, _ := speaks.Reply([]byte("hello"), nil)
+	first, _, _ := speaks.Request([]byte("insert"))
+	more, _, _ := speaks.Request([]byte("and more"))
+	answer, size, _ := speaks.Reply([]byte("done"), &first)
+	next, _, _ := speaks.Request([]byte("insert"))
+	if greeting != answer || size != 4 || first.NoEvent || first.Replies != 1 || next.NoEvent ||
+		!more.NoEvent || more.Replies != 0 {
+		t.Errorf("asked were %+v, %+v and, after %d bytes, %+v", first, more, size, next)
+	}
+}
+
+func TestEncryptedConnectionsAndHTTP2AreNoEvents(t *testing.T) {
+	for _, sent := range []string{"\x16\x03\x01\x00\xf4\x01", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"} {
+		speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
+		if asked, _, err := speaks.Request([]byte(sent)); err == nil {
+			t.Errorf("%q is taken for %+v", sent, asked)
+		}
+	}
+}

@@ -1,0 +1,157 @@
+package proxy
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"lostreply/harness/fault"
+)
+
+// Config says for whom a Listener is.
+type Config struct {
+	// Worker and Incarnation are the worker and its incarnation, as in fault.Event.
+	Worker      string
+	Incarnation int
+	Gate        *fault.Gate
+	// Named are the labels that a scenario uses. Only requests with such a label are named events.
+	Named []string
+}
+
+// Listener is the proxy between one incarnation of a worker and its servers.
+type Listener struct {
+	config  Config
+	named   map[string]string // Config.Named, by the lower-case label
+	ctx     context.Context
+	stop    context.CancelCauseFunc
+	traffic atomic.Uint64 // bytes read from all sides
+
+	mutex    sync.Mutex // guards what follows
+	closing  bool
+	serving  sync.WaitGroup
+	open     map[*connection]bool
+	sessions uint32
+	troubles []error
+}
+
+// ErrClosed is the cause of the context's end when Close is called.
+var ErrClosed = errors.New("the worker has ended")
+
+// firstSession is the first fault.Event.Session of this package. PostgreSQL's are smaller, as they are process ids.
+const firstSession = 1 << 31
+
+// New makes a listener. It serves the connections that Serve is given, until Close.
+func New(ctx context.Context, config Config) *Listener {
+	l := &Listener{config: config, named: map[string]string{}, open: map[*connection]bool{}, sessions: firstSession}
+	for _, name := range config.Named {
+		l.named[strings.ToLower(name)] = name
+	}
+	l.ctx, l.stop = context.WithCancelCause(context.WithoutCancel(ctx))
+	return l
+}
+
+// Serve starts to carry a worker's connection to a server, and returns at once.
+func (l *Listener) Serve(client, server net.Conn, protocol Protocol) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if l.closing {
+		_, _ = client.Close(), server.Close()
+		return
+	}
+	c := newConnection(l, client, server, protocol)
+	c.session = l.sessions
+	l.sessions++
+	l.open[c] = true
+	l.serving.Go(func() {
+		c.serve()
+		l.mutex.Lock()
+		defer l.mutex.Unlock()
+		delete(l.open, c)
+	})
+}
+
+// Close ends the listener. Call it after the worker has ended. It waits until the servers have done all that the worker
+// asked for. If ctx ends first, it closes the connections and returns an error.
+func (l *Listener) Close(ctx context.Context) error {
+	l.mutex.Lock()
+	l.closing = true
+	l.mutex.Unlock()
+	l.stop(ErrClosed)
+	gone := make(chan struct{})
+	go func() {
+		l.serving.Wait()
+		close(gone)
+	}()
+	select {
+	case <-gone:
+		return nil
+	case <-ctx.Done():
+	}
+	for _, c := range l.connections() {
+		c.cut()
+	}
+	<-gone
+	return fmt.Errorf("a server is not done with what worker %s asked for: %w", l.config.Worker, context.Cause(ctx))
+}
+
+func (l *Listener) connections() []*connection {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	open := make([]*connection, 0, len(l.open))
+	for c := range l.open {
+		open = append(open, c)
+	}
+	return open
+}
+
+// Traffic is how many bytes all sides have sent so far.
+func (l *Listener) Traffic() uint64 { return l.traffic.Load() }
+
+// Open is a request that has not been answered, or "" if there is none. If waits is true, the worker waits for a server
+// to send it new work.
+func (l *Listener) Open() (what string, waits bool) {
+	for _, c := range l.connections() {
+		asked, waiting := c.waitingFor()
+		what, waits = cmp.Or(what, asked), waits || waiting
+		if !c.client.AllHandled() || !c.server.AllHandled() {
+			what = cmp.Or(what, "something that is on its way")
+		}
+	}
+	return what, waits
+}
+
+// Troubles are the errors of connections that could not be read. The oldest comes first.
+func (l *Listener) Troubles() []error {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	return slices.Clone(l.troubles)
+}
+
+func (l *Listener) addTrouble(err error) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.troubles = append(l.troubles, err)
+}
+
+// namesOf are the named events that a request is.
+func (l *Listener) namesOf(asked *Request, server string) []string {
+	var names []string
+	if asked.Peer {
+		names = append(names, server)
+	}
+	if len(l.named) == 0 {
+		return names
+	}
+	for _, label := range append([]string{asked.Label}, asked.Aliases...) {
+		if name, is := l.named[strings.ToLower(label)]; is && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,61 @@
+package proxy_test
+
+import (
+	"strings"
+	"testing"
+
+	"lostreply/harness/proxy"
+)
+
+// packets are the packets with these bodies. The first one gets a number, and each other one the next.
+func packets(first byte, bodies ...string) string {
+	var text strings.Builder
+	for i, body := range bodies {
+		text.WriteString(string([]byte{byte(len(body)), 0, 0, first + byte(i)}) + body)
+	}
+	return text.String()
+}
+
+const (
+	mysqlGreeting = "\x4a\x00\x00\x00\x0a5.5.5-10.11.14-MariaDB\x00"
+	eof           = "\xfe\x00\x00\x02\x00"
+	more          = "\xfe\x00\x00\x0a\x00" // another result follows
+	fine          = "\x00\x01\x07\x02\x00\x00\x00"
+	prepared      = "\x00\x05\x00\x00\x00\x01\x00\x02\x00\x00\x00\x00" // number 5: a column, and two parameters
+)
+
+func TestMySQLIsReadAsItsClientsMeanIt(t *testing.T) {
+	login, brief := packets(1, "\x05\xa2\x3f\x00shop"), packets(1, "\x05\xa2\x3f\x01shop")
+	for _, each := range []struct{ name, sent, said, want string }{
+		{"rows", login + packets(0, "\x03select a from jobs"), packets(1, "\x01", "a", eof, "\x011", "\x012", eof),
+			"select a from jobs select a from jobs"},
+		{"rows, and nothing between", brief + packets(0, "\x03select a"),
+			packets(1, "\x01", "a", "\x011", "\xfe\x00\x00\x02\x00\x00\x00"),
+			"select a select a"},
+		{"two results", login + packets(0, "\x03call both") + packets(0, "\x0e"),
+			packets(1, "\x01", "a", eof, "\x011", more, fine) + packets(1, fine), "call both call both; shop no-event"},
+		{"an error", login + packets(0, "\x03insert again"), packets(1, "\xff\x26\x04#23000Duplicate"),
+			"insert again insert again, failed with 23000"},
+		{"a prepared statement", login + packets(0, "\x16insert jobs") + packets(0, "\x17\x05\x00\x00\x00\x00\x01") +
+			packets(0, "\x19\x05\x00\x00\x00") + packets(0, "\x01"),
+			packets(1, prepared, "?", "?", eof, "a", eof) + packets(1, fine), "prepare insert jobs no-event; insert jobs"},
+	} {
+		for _, pieces := range []bool{false, true} {
+			speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower)
+			if got := follow(t, speaks, each.sent, each.said, pieces); got != each.want {
+				t.Errorf("%s: %s, want %s", each.name, got, each.want)
+			}
+		}
+	}
+}
+
+func TestMySQLThatIsEncryptedIsNoEvent(t *testing.T) {
+	speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower)
+	wants := packets(1, "\x05\xaa\x3f\x00\x00\x00\x00\x01")
+	if asked, size, err := speaks.Request([]byte(wants)); size != len(wants) || !asked.NoEvent || err != nil {
+		t.Errorf("a login is %+v, %d bytes, %v", asked, size, err)
+	}
+	if asked, _, err := speaks.Request([]byte("\x16\x03\x01")); err == nil {
+		t.Errorf("what is encrypted is %+v", asked)
+	}
+}

@@ -1,0 +1,170 @@
+package postgres
+
+import (
+	"bytes"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"lostreply/harness/fault"
+)
+
+// answer judges a message of the server.
+func (t *roundTrips) answer(f frame) verdict {
+	if len(t.queue) == 0 {
+		return pass // a notification, a notice, a setting, or why the connection ends
+	}
+	g := t.queue[0]
+	if f.kind == 'Z' { // ReadyForQuery
+		return t.ready(g, f)
+	}
+	if g.failsWith != "" && len(g.flushed) == 0 {
+		t.answered = g
+		return g.answerFailing(f)
+	}
+	switch f.kind {
+	case 'C': // CommandComplete
+		tag := bytes.TrimSuffix(f.body, []byte{0})
+		g.outcome.addTag(tag)
+		if string(tag) == fault.RolledBack {
+			if g.rollbacks--; g.rollbacks < 0 { // it answers a COMMIT
+				g.outcome.undone = fault.RolledBack
+			}
+		}
+	case 'E':
+		var failed pgproto3.ErrorResponse
+		_ = failed.Decode(f.body)
+		g.outcome.found = true
+		g.outcome.undone = failed.Code
+		g.outcome.addText([]byte(failed.Code))
+		g.describes = nil
+	case 't': // ParameterDescription
+		g.learnTypes(f)
+	case 'T', 'n': // RowDescription, NoData
+		if g.described != nil { // else it describes a portal
+			g.described.columns, g.described = columnsOf(f), nil
+		}
+	case 'G': // CopyInResponse
+		t.copyIn(g)
+		return pass
+	case 'W': // CopyBothResponse
+		return pass
+	}
+	if len(g.flushed) > 0 {
+		return t.answerFlushed(g, f.kind)
+	}
+	if !g.withholds() || g.streams && !endsStatement(f.kind) {
+		return pass
+	}
+	return withhold
+}
+
+// answerFlushed withholds the answer to a part that ended with a Flush. No ReadyForQuery follows, so the answer ends
+// with the part's last statement.
+func (t *roundTrips) answerFlushed(g *group, kind byte) verdict {
+	p := &g.flushed[0]
+	switch {
+	case !endsStatement(kind) && g.streams:
+		return pass
+	case !endsStatement(kind):
+		return withhold
+	case kind != 'E' && p.unanswered > 1:
+		p.unanswered--
+		return withhold
+	}
+	roundTrip := &group{part: *p, outcome: g.outcome, streams: g.streams, before: t.status, after: t.status}
+	o := &roundTrip.outcome
+	g.outcome, g.streams, g.flushed = outcome{}, false, g.flushed[1:]
+	if o.status == 'T' || o.status == 'I' && p.endsTransaction { // ROLLBACK TO has the same tag, and ends nothing
+		roundTrip.after = o.status
+	}
+	if kind == 'E' { // the server skips the rest of the group
+		g.flushed, g.outcome.undone = nil, o.undone
+		if roundTrip.after == 'T' {
+			roundTrip.after = 'E'
+		}
+	}
+	if o.undone == "" && roundTrip.after == 'I' && !o.settled {
+		o.undone = fault.Uncommitted
+	}
+	t.status = roundTrip.after
+	t.judgeOutcome(roundTrip)
+	t.answered = roundTrip
+	return ask
+}
+
+// endsStatement tells whether a message says how a statement ended. If an answer is too large to withhold, only these
+// messages are withheld.
+func endsStatement(kind byte) bool {
+	switch kind {
+	case 'C', 'E', 's', 'I': // CommandComplete, ErrorResponse, PortalSuspended, EmptyQueryResponse
+		return true
+	}
+	return false
+}
+
+// stream stops withholding the answer that the server sends now, because it is too large.
+func (t *roundTrips) stream() {
+	if len(t.queue) > 0 {
+		t.queue[0].streams = true
+	}
+}
+
+// ready ends the oldest group, with the server's ReadyForQuery.
+func (t *roundTrips) ready(g *group, f frame) verdict {
+	g.before, g.after = t.status, 'I'
+	if len(f.body) > 0 {
+		g.after = f.body[0]
+	}
+	t.status = g.after
+	t.queue = t.queue[1:]
+	switch {
+	case g.rolledBack:
+		t.transaction = transaction{}
+		t.answered = g
+		return replace
+	case !g.executes:
+		return pass
+	}
+	t.judgeOutcome(g)
+	t.answered = g
+	return ask
+}
+
+// learnTypes keeps the types of a statement's parameters, from a ParameterDescription.
+func (g *group) learnTypes(f frame) {
+	var told pgproto3.ParameterDescription
+	if len(g.describes) == 0 || told.Decode(f.body) != nil {
+		return
+	}
+	g.describes, g.described = g.describes[1:], g.describes[0]
+	if g.described != nil {
+		g.described.oids = told.ParameterOIDs
+	}
+}
+
+// copyIn notes that the server waits for COPY data. In the extended protocol it has a Sync already, and ignores that.
+func (t *roundTrips) copyIn(g *group) {
+	if !g.extended || !g.complete {
+		return
+	}
+	for i, later := range t.queue {
+		if later.endsCopy {
+			t.queue = append(t.queue[:i], t.queue[i+1:]...)
+			return
+		}
+	}
+	g.absorbsSync = true
+}
+
+// answerFailing judges the answer to what the server got in the place of a round trip that fails.
+func (g *group) answerFailing(f frame) verdict {
+	switch {
+	case f.kind == 'A' || f.kind == 'N' || f.kind == 'S': // NotificationResponse, NoticeResponse, ParameterStatus
+		return pass
+	case g.rolledBack:
+		return drop
+	case f.kind == 'E':
+		return replace
+	}
+	return pass
+}

@@ -1,0 +1,142 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"lostreply/harness/fault"
+	"lostreply/harness/network"
+)
+
+// connection is a connection of the worker, with the connection to the server that serves it.
+type connection struct {
+	listener   *Listener
+	ctx        context.Context
+	stop       context.CancelCauseFunc
+	backend    atomic.Uint32    // the backend's process id; 0 until it is known
+	fromClient *network.Counted // the worker's socket
+	client     net.Conn         // the same, or what takes TLS off
+	server     *network.Counted
+	toServer   atomic.Pointer[network.Counted] // server, for other goroutines; nil until the worker has logged in
+	database   string                          // the worker's own name for it, until Config.Named has been called
+	// clientDone is closed when the client's side has been read to its end, serverDone when the backend has ended. Its
+	// locks are released by then.
+	clientDone, serverDone chan struct{}
+
+	silent  atomic.Bool           // nothing more is sent to either side
+	trouble atomic.Pointer[error] // what the worker is told before its connection ends
+
+	mutex      sync.Mutex // guards what follows
+	roundTrips *roundTrips
+	// answersDone is signalled when the server has answered everything, or never will.
+	answersDone  *sync.Cond
+	answersEnded bool // nobody reads the server's answers any more
+	// unconfirmed are faults that take effect when the worker gets its error.
+	unconfirmed []fault.Decision
+
+	// request and answer are what the gate holds now. There is at most one of each.
+	request request
+	answer  answer
+	// answerAtGate is locked while the gate holds an answer. If the worker gives up meanwhile, the proxy waits for the
+	// gate's decision: after Silence, the server must not notice.
+	answerAtGate sync.Mutex
+}
+
+func newConnection(l *Listener, client net.Conn) *connection {
+	counted := &network.Counted{Conn: client, Total: &l.traffic}
+	c := &connection{listener: l, client: counted, fromClient: counted, roundTrips: newRoundTrips(l.reader),
+		clientDone: make(chan struct{}), serverDone: make(chan struct{})}
+	c.answersDone = sync.NewCond(&c.mutex)
+	c.roundTrips.openLogin = l.config.Password == ""
+	c.ctx, c.stop = context.WithCancelCause(l.ctx)
+	return c
+}
+
+// serve serves the connection to its end.
+func (c *connection) serve() {
+	defer c.listener.forget(c)
+	defer c.stop(nil)
+	defer c.loseUnconfirmed()
+	err := c.open()
+	refusal, refused := errors.AsType[*pgconn.PgError](err)
+	if err != nil && err != io.EOF && !refused && c.ctx.Err() == nil {
+		c.listener.addTrouble(fmt.Errorf("a connection of worker %s to database %s: %w",
+			c.listener.config.Worker, c.listener.config.Database, err))
+		refusal = refuse(connectionFailure, err.Error())
+	}
+	if refusal != nil {
+		c.sayFatal(refusal)
+	}
+	_ = c.client.Close()
+}
+
+// connectionFailure is the SQLSTATE for a connection that ends because of trouble.
+const connectionFailure = "08006"
+
+// sayFatal tells the client why its connection ends. A client that has gone does not hear it.
+func (c *connection) sayFatal(why *pgconn.PgError) {
+	_, _ = c.client.Write(encode(failure("FATAL", why.Code, why.Message)))
+}
+
+// open does what the client asks for: it cancels a statement, or logs in and runs the connection to its end.
+func (c *connection) open() error {
+	release := c.closeOnEnd(c.client) // a client that never logs in must not keep Close waiting
+	defer release()
+	clear, client, asked, err := greet(c.ctx, c.client, c.listener.config.Authority)
+	c.client = clear
+	if request, cancels := asked.(*pgproto3.CancelRequest); cancels {
+		return c.cancel(request)
+	}
+	login, _ := asked.(*pgproto3.StartupMessage)
+	if err == nil {
+		err = c.admit(client, login)
+	}
+	if hungUp(err) {
+		return nil // a driver without a password does so, for example
+	}
+	if err != nil {
+		return err
+	}
+	release()
+	c.listener.countLogin()
+	replication := replicates(login)
+	if err := c.connectServer(client, login); err != nil {
+		return err
+	}
+	defer c.server.Close()
+	if replication {
+		c.reportDatabase()
+		c.pumpRaw()
+	} else {
+		c.pump()
+	}
+	return nil
+}
+
+// allHandled tells whether nothing is on its way from either side.
+func (c *connection) allHandled() bool {
+	server := c.toServer.Load()
+	return server != nil && server.AllHandled() && c.fromClient.AllHandled()
+}
+
+// closeOnEnd closes a socket when the listener ends. It returns a function that undoes this.
+func (c *connection) closeOnEnd(socket net.Conn) (undo func() bool) {
+	return context.AfterFunc(c.ctx, func() { _ = socket.Close() })
+}
+
+// cut closes both sockets at once.
+func (c *connection) cut() {
+	c.stop(ErrClosed)
+	_ = c.fromClient.Close()
+	if server := c.toServer.Load(); server != nil {
+		_ = server.Close()
+	}
+}

@@ -1,0 +1,17 @@
+// Package postgres is the PostgreSQL proxy between a worker and its database. It splits what they say into round trips:
+// a round trip is one exchange, up to the server's ReadyForQuery. The gate can hold each round trip twice: before the
+// server has seen it, and after the server has finished, while the worker still waits.
+//
+//	listener.go, connection.go, close.go   the proxy of one worker, and each of its connections
+//	login.go                               how a connection begins, and the proxy's own login to the server
+//	messages.go                            bytes -> messages, which are held back until a decision
+//	round trips.go, group.go, answer.go          messages -> round trips, without any socket
+//	transaction.go                         whether a COMMIT has anything to commit
+//	statement.go, names.go, params.go      which named events a statement is; package sqltext reads its text
+//	pump.go                                reads both sides, and asks the gate about each round trip
+//	held.go                                what a fault does to a held round trip, and to an idle connection
+//	transcript.go                          what both sides said, for a reader
+//
+// The package knows nothing of scenarios. For the messages, see the chapter "Frontend/Backend Protocol" of
+// PostgreSQL's documentation, version 3.
+package postgres

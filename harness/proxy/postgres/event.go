@@ -1,0 +1,63 @@
+package postgres
+
+import "lostreply/harness/fault"
+
+// requestEvent is the event of the round trip that has arrived and waits for the gate. Wrote tells whether the
+// transaction that the round trip ends has written anything.
+func (t *roundTrips) requestEvent(wrote bool) fault.Event {
+	p := &t.part
+	if p.endsTransaction && !wrote {
+		t.markIdleEnd(p)
+	}
+	e := fault.Event{
+		Phase: fault.Request, Names: p.names, Label: p.labels.String(), Effect: p.effect(),
+		Idle: p.idle, Empty: p.missed, Raw: (*requestText)(p.transcript),
+	}
+	if !p.closes {
+		e.Detail = "flushed"
+	}
+	return e
+}
+
+// responseEvent is the event of the round trip that the server has just finished.
+func (t *roundTrips) responseEvent() fault.Event {
+	g := t.answered
+	e := fault.Event{
+		Phase: fault.Response, Names: g.names, Label: g.labels.String(), Nth: g.numbers, Idle: g.idle, Empty: g.missed,
+		NotSaved: g.outcome.undone, Open: g.after != 'I', Raw: (*responseText)(g.transcript),
+	}
+	detail := make([]byte, 0, len(g.outcome.text)+16)
+	detail = append(detail, g.outcome.text...)
+	if g.before != g.after || g.after != 'I' {
+		detail = append(detail, ' ', '(', g.before, '>', g.after, ')')
+	}
+	if g.streams {
+		detail = append(detail, " too large to withhold: the worker has seen its rows"...)
+	}
+	if e.NotSaved == fault.Uncommitted {
+		detail = append(detail, " not committed yet"...)
+	}
+	e.Detail = string(detail)
+	return e
+}
+
+// effect is the effect of all statements of a part together.
+func (p *part) effect() fault.Effect {
+	joined, first := fault.Anything, true
+	for _, script := range p.scripts {
+		if script.unseen {
+			return fault.Anything
+		}
+		for _, own := range script.statements {
+			switch {
+			case first || own.Effect == joined:
+				joined, first = own.Effect, false
+			case own.Effect == fault.Anything || joined == fault.Anything:
+				return fault.Anything
+			default:
+				joined = fault.Changes
+			}
+		}
+	}
+	return joined
+}

@@ -1,0 +1,188 @@
+package postgres
+
+import (
+	"bytes"
+	"slices"
+
+	"lostreply/harness/fault"
+)
+
+// part is what a worker has sent and the server has not been given yet.
+type part struct {
+	messages   int
+	extended   bool // it uses the extended protocol: Parse, Bind, Execute
+	closes     bool // it ends its group: the server will answer with a ReadyForQuery
+	flushes    bool // it ends with a Flush
+	executes   bool // it executes more than pings, so the gate is asked about it
+	unanswered int  // its Executes that the server has not answered yet
+
+	scripts         []*script // what it executes; a script that comes several times in a row is here once
+	names           []string
+	labels          labels
+	first           *statement
+	endsTransaction bool // it has a COMMIT or ROLLBACK
+	rollbacks       int  // how many ROLLBACKs it has
+	works           bool // it does more than begin and end transactions
+	mayWrite        bool // what it does may be more than to read
+	notifies        bool // it calls pg_notify
+	hidden          bool // its answer does not tell all that it changes
+
+	idle       bool          // it found nothing, or ends a transaction that wrote nothing
+	missed     bool          // it is idle, and a write of its transaction matched no row
+	numbers    fault.Numbers // given by the gate, at the request
+	describes  []*prepared   // the statements that it asks the server to describe
+	transcript *transcript
+}
+
+// add adds what a Query or an Execute runs.
+func (p *part) add(e execution) {
+	if p.transcript == nil {
+		p.transcript = &transcript{}
+	}
+	p.transcript.executed = append(p.transcript.executed, e.prepared)
+	if !e.script.isRoundTrip() {
+		return
+	}
+	p.executes = true
+	if last := len(p.scripts) - 1; last < 0 || p.scripts[last] != e.script {
+		p.scripts = append(p.scripts, e.script)
+	}
+	p.addNames(e.names)
+	p.labels.add(e.script.label)
+	for _, own := range e.script.statements {
+		if p.first == nil {
+			p.first = own
+		}
+		p.endsTransaction = p.endsTransaction || own.endsTransaction
+		p.notifies = p.notifies || own.Notifies
+		p.hidden = p.hidden || own.Hidden
+		if !neutral(own.Command) {
+			p.works = true
+			p.mayWrite = p.mayWrite || own.Effect != fault.Reads
+		}
+		if own.Command == fault.RolledBack {
+			p.rollbacks++
+		}
+	}
+	if e.script.unseen {
+		p.works, p.mayWrite = true, true
+	}
+}
+
+func (p *part) addNames(names []string) {
+	for _, name := range names {
+		if !slices.Contains(p.names, name) {
+			p.names = append(p.names, name)
+		}
+	}
+}
+
+// group is what the server answers with one ReadyForQuery: a Query, or everything up to a Sync. It is a round trip if
+// it executes something.
+type group struct {
+	part
+	complete  bool      // the server has been given its end
+	described *prepared // the server describes its columns next
+	// flushed are parts that end with a Flush, and that the server has not answered. Each is a round trip of its own: the
+	// worker may wait for the answer before it sends more.
+	flushed []part
+	// streams: the answer is too large to withhold. The worker gets everything but the messages that end a statement.
+	streams bool
+	// For COPY in the extended protocol, the worker sends two Syncs, and the server ignores the first. absorbsSync: this
+	// is the COPY, and its second Sync is still to come. endsCopy: this is a second Sync that came before the server
+	// answered the COPY.
+	absorbsSync, endsCopy bool
+
+	failsWith     string // the SQLSTATE that the scenario wants, if any
+	rolledBack    bool   // the server got a ROLLBACK in its place
+	outcome       outcome
+	before, after byte // the transaction's status: I, T or E
+}
+
+// take adds a part that the server is given now.
+func (g *group) take(p part) {
+	g.complete = p.closes
+	g.extended = g.extended || p.extended
+	g.describes = append(g.describes, p.describes...)
+	if !p.executes {
+		return
+	}
+	g.rollbacks += p.rollbacks
+	if !p.flushes {
+		p.extended, p.describes, p.rollbacks = g.extended, g.describes, g.rollbacks
+		g.part = p
+	} else if g.outcome.undone == "" { // after an error, the server skips the rest of the group
+		g.flushed = append(g.flushed, p)
+	}
+}
+
+// waits tells whether the server has answered all that it was given of the group, and waits for its end.
+func (g *group) waits() bool {
+	return !g.complete && !g.executes && g.failsWith == "" && len(g.flushed) == 0
+}
+
+// withholds tells whether the worker gets the group's answer only after its ReadyForQuery.
+func (g *group) withholds() bool { return g.executes && g.complete && g.failsWith == "" }
+
+// outcome is what the server said about a round trip.
+type outcome struct {
+	text   []byte // command tags and SQLSTATEs
+	found  bool   // a statement returned or changed something, or failed
+	empty  bool   // a statement found nothing
+	wrote  bool   // a statement changed rows, or notified others
+	missed bool   // a write matched no row
+	undone string // as fault.Event.NotSaved
+	// status is the transaction's after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none. settled tells that a
+	// COMMIT or ROLLBACK came last.
+	status  byte
+	settled bool
+}
+
+// outcomeBound is the most that is kept of a long batch's tags, in bytes.
+const outcomeBound = 200
+
+func (o *outcome) addText(word []byte) {
+	if len(o.text)+len(word) > outcomeBound {
+		if !bytes.HasSuffix(o.text, []byte("...")) {
+			o.text = append(o.text, ", ..."...)
+		}
+		return
+	}
+	if len(o.text) > 0 {
+		o.text = append(o.text, ", "...)
+	}
+	o.text = append(o.text, word...)
+}
+
+// addTag adds a command tag, such as "UPDATE 1". Its number says whether the command found anything.
+func (o *outcome) addTag(tag []byte) {
+	o.addText(tag)
+	o.settled = false
+	last := tag[bytes.LastIndexByte(tag, ' ')+1:]
+	switch {
+	case len(last) > 0 && '0' <= last[0] && last[0] <= '9':
+		none := len(last) == 1 && last[0] == '0'
+		writes := countsWrites[string(tag[:bytes.IndexByte(tag, ' ')])]
+		o.empty, o.found = o.empty || none, o.found || !none
+		o.missed, o.wrote = o.missed || writes && none, o.wrote || writes && !none
+	case !neutral(string(tag)):
+		o.found = true
+		o.wrote = o.wrote || string(tag) == "NOTIFY"
+	case string(tag) == "BEGIN", string(tag) == "START TRANSACTION":
+		o.status = 'T'
+	case string(tag) == "COMMIT", string(tag) == "ROLLBACK":
+		o.status, o.settled = 'I', true
+	}
+}
+
+// countsWrites are the commands whose tag counts the rows that they changed.
+var countsWrites = map[string]bool{"INSERT": true, "UPDATE": true, "DELETE": true, "MERGE": true}
+
+// neutral tells whether a command by itself neither finds nor changes anything.
+func neutral(command string) bool {
+	switch command {
+	case "BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "SET":
+		return true
+	}
+	return false
+}

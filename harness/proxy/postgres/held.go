@@ -1,0 +1,212 @@
+package postgres
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"lostreply/harness/fault"
+	"lostreply/harness/network"
+)
+
+// failureText is the message of an error that the proxy makes up.
+const failureText = "lostreply: this query fails, as the scenario says"
+
+// request is a held round trip that the server has not seen. It implements fault.Target.
+type request struct {
+	*connection
+	decision fault.Decision
+	intake   *intake
+	err      error // ends the worker's direction
+}
+
+// Forward sends the round trip to the server.
+func (r *request) Forward() {
+	defer r.decision.Applied()
+	r.mutex.Lock()
+	lost := r.answersEnded
+	numbers := r.roundTrips.part.numbers
+	r.roundTrips.forwarded()
+	r.mutex.Unlock()
+	if lost {
+		r.unanswered(numbers)
+	}
+	r.intake.pass()
+	r.err = r.intake.Flush()
+}
+
+// Answer makes the round trip fail with an SQLSTATE. The server gets another round trip that fails, so that its
+// transaction is in the state that the worker expects. replaceAnswer then gives the worker its error, and confirms the
+// decision.
+func (r *request) Answer(sqlState string) {
+	r.unanswered(r.roundTrips.part.numbers)
+	r.intake.drop()
+	r.mutex.Lock()
+	r.unconfirmed = append(r.unconfirmed, r.decision)
+	instead := r.roundTrips.failed(sqlState)
+	r.mutex.Unlock()
+	_, r.err = r.server.Write(instead)
+}
+
+// Silence sends nothing more to either side until the listener's Close. If the worker gives up, the server does not
+// notice, as if the network were down: the backend stays, with its locks.
+func (r *request) Silence() {
+	defer r.decision.Applied()
+	r.unanswered(r.roundTrips.part.numbers)
+	r.silence()
+}
+
+// Close ends the connection. The server has not seen the round trip.
+func (r *request) Close() {
+	defer r.decision.Applied()
+	r.unanswered(r.roundTrips.part.numbers)
+	r.sever(r.awaitServer)
+}
+
+// awaitServer waits until the server has closed its side.
+func (c *connection) awaitServer() {
+	select {
+	case <-c.serverDone:
+	case <-c.ctx.Done():
+	}
+}
+
+// answer is a held answer: the server has finished the round trip, and the worker does not know. It implements
+// fault.Target.
+type answer struct {
+	*connection
+	decision fault.Decision
+	intake   *intake
+	err      error // ends the server's direction
+}
+
+// Forward sends the answer to the worker.
+func (a *answer) Forward() {
+	defer a.decision.Applied()
+	a.intake.pass()
+	a.err = a.intake.Flush()
+}
+
+// Answer tells the worker that the round trip has failed with an SQLSTATE, although it has not. The transaction's state
+// that the worker is told is the real one.
+func (a *answer) Answer(sqlState string) {
+	defer a.decision.Applied()
+	message := append(untilOutcome(a.intake.withheld()), encode(failure("ERROR", sqlState, failureText))...)
+	if done := a.roundTrips.answered; done.complete {
+		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: done.after})...)
+	}
+	a.intake.drop()
+	_, a.err = a.client.Write(message)
+}
+
+// Silence does the same as that of a request. The server has finished the round trip.
+func (a *answer) Silence() {
+	defer a.decision.Applied()
+	a.silence()
+}
+
+// Close ends the connection. The server has finished the round trip.
+func (a *answer) Close() {
+	defer a.decision.Applied()
+	a.sever(func() { _, _ = io.Copy(io.Discard, a.server) })
+}
+
+func (c *connection) silence() {
+	c.silent.Store(true)
+	if c.ctx.Err() != nil {
+		c.leave()
+	}
+}
+
+// sever ends the connection. If the server has nothing left to answer, its backend ends first: a worker that connects
+// again finds its locks released. The worker always sees an end of file, and never a reset.
+func (c *connection) sever(waitForBackend func()) {
+	c.silent.Store(true)
+	_ = c.server.CloseWrite()
+	if c.atRest() {
+		waitForBackend()
+	}
+	_ = network.CloseWrite(c.client)
+	if c.ctx.Err() != nil {
+		c.leave()
+	}
+}
+
+// atRest tells whether the server has nothing left to answer.
+func (c *connection) atRest() bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.roundTrips.atRest()
+}
+
+// replaceAnswer gives the worker the error that the scenario wants. It takes the place of the server's own error. After
+// a ROLLBACK that the proxy sent, there is none: then the error comes before the server's ReadyForQuery.
+func (c *connection) replaceAnswer(answers *intake, answer frame) error {
+	message := encode(failure("ERROR", c.roundTrips.answered.failsWith, failureText))
+	if answer.kind == 'Z' {
+		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: answer.body[0]})...)
+	}
+	answers.drop()
+	if err := answers.Flush(); err != nil {
+		return err
+	}
+	_, err := c.client.Write(message)
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if len(c.unconfirmed) > 0 { // answers come in the order of their round trips
+		c.unconfirmed[0].Applied()
+		c.unconfirmed = c.unconfirmed[1:]
+	}
+	return err
+}
+
+// errConnectionEnded is why a fault had no effect.
+var errConnectionEnded = errors.New("its connection ended first")
+
+// loseUnconfirmed tells the gate which faults had no effect, as the connection has ended.
+func (c *connection) loseUnconfirmed() {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	for _, decision := range c.unconfirmed {
+		decision.Lost(errConnectionEnded)
+	}
+	c.unconfirmed = nil
+}
+
+// untilOutcome is the beginning of an answer, up to the first message about rows or about how a statement ended.
+// Drivers need it: it tells them that their Parse has been done.
+func untilOutcome(answer []byte) []byte {
+	size := 0
+	for next := range frames(answer) {
+		if !strings.ContainsRune("123tTn", rune(next.kind)) {
+			break
+		}
+		size += next.size()
+	}
+	return bytes.Clone(answer[:size])
+}
+
+// Connection returns the connection of a backend, so that a fault can hit it between two round trips. It is nil if that
+// connection has ended or was cut. Quiet is false while something is on its way there.
+func (l *Listener) Connection(backend uint32) (of fault.Connection, quiet bool) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	for c := range l.connections {
+		if c.backend.Load() == backend && !c.silent.Load() {
+			return idle{c}, c.allHandled() && c.atRest()
+		}
+	}
+	return nil, false
+}
+
+// idle is a connection between two round trips.
+type idle struct{ of *connection }
+
+// Silence sends nothing more to either side until the listener's Close.
+func (i idle) Silence() { i.of.silence() }
+
+// Close ends the connection. The backend ends before the worker hears of it.
+func (i idle) Close() { i.of.sever(i.of.awaitServer) }

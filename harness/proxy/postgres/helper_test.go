@@ -1,0 +1,223 @@
+package postgres_test
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/database/databasetest"
+	"lostreply/harness/fault"
+	"lostreply/harness/network"
+	"lostreply/harness/proxy/postgres"
+)
+
+func TestMain(m *testing.M) {
+	databasetest.Main(m)
+}
+
+// patience bounds the waits of a test. Only a test that fails waits this long.
+const patience = time.Minute
+
+// breakpoints is a policy that holds the events at these addresses.
+type breakpoints map[fault.Address]*fault.Breakpoint
+
+func addressOf(name string, nth int, phase fault.Phase) fault.Address {
+	return fault.Address{Worker: "a", Incarnation: 1, Event: name, Nth: nth, Phase: phase}
+}
+
+func (h breakpoints) Decide(e fault.Event) *fault.Breakpoint {
+	if len(h) == 0 {
+		return nil
+	}
+	for _, address := range e.Addresses() {
+		if breakpoint := h[address]; breakpoint != nil {
+			return breakpoint
+		}
+	}
+	return nil
+}
+
+// bench is a listener under test, with its gate and a new database.
+type bench struct {
+	*postgres.Listener
+	gate     *fault.Gate
+	ctx      context.Context
+	database string
+	address  string    // the listener's, as host:port
+	harness  *pgx.Conn // a connection that does not go through the proxy
+}
+
+// open makes a bench. At the test's end, it closes the listener as after a worker's death.
+func open(t testing.TB, policy fault.Policy, change ...func(*postgres.Config)) *bench {
+	t.Helper()
+	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	t.Cleanup(cancel)
+	if policy == nil {
+		policy = breakpoints{}
+	}
+	server := databasetest.Start(t)
+	url := databasetest.Database(t, "")
+	harness := databasetest.Connect(t, url)
+	terminator := databasetest.Connect(t, url)
+	asker, asks := databasetest.Connect(t, url), sync.Mutex{}
+	b := &bench{gate: fault.New(policy), ctx: ctx, harness: harness,
+		database: harness.Config().Database}
+	config := postgres.Config{
+		Worker: "a", Incarnation: 1, Dial: server.Dial, Gate: b.gate,
+		Login:    postgres.Login{Database: b.database, User: harness.Config().User, AnyUser: true},
+		Password: "the worker's own",
+		Terminate: func(ctx context.Context, pid uint32, atWork bool) error {
+			_, err := terminator.Exec(ctx, postgres.TerminateSQL, pid, atWork)
+			return err
+		},
+		Wrote: func(ctx context.Context, pid uint32, found, missed bool) (wrote bool, err error) {
+			asks.Lock()
+			defer asks.Unlock()
+			err = asker.QueryRow(ctx, postgres.WroteSQL, int32(pid), found, missed).Scan(&wrote)
+			return wrote, err
+		},
+	}
+	for _, edit := range change {
+		edit(&config)
+	}
+	listener, err := postgres.New(ctx, config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.Listener = listener
+	ports := &network.Shared{}
+	t.Cleanup(ports.Close)
+	if b.address, err = ports.Serve("", 0, listener.Serve); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		b.gate.MarkDead("a", 1)
+		if err := b.Close(ctx); err != nil {
+			t.Error(err)
+		}
+	})
+	return b
+}
+
+// url is the database's URL for the worker.
+func (b *bench) url() string { return b.URL(b.address).String() + "?sslmode=disable" }
+
+// connect opens a connection of the worker. It is closed when the test ends.
+func (b *bench) connect(t testing.TB, options ...func(*pgx.ConnConfig)) *pgx.Conn {
+	t.Helper()
+	config, err := pgx.ParseConfig(b.url())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, option := range options {
+		option(config)
+	}
+	connection, err := pgx.ConnectConfig(b.ctx, config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = connection.Close(context.Background()) })
+	return connection
+}
+
+func (b *bench) exec(t testing.TB, connection *pgx.Conn, sql string, arguments ...any) {
+	t.Helper()
+	if _, err := connection.Exec(b.ctx, sql, arguments...); err != nil {
+		t.Fatalf("%s: %v", sql, err)
+	}
+}
+
+// value reads a number from the database, past the proxy.
+func (b *bench) value(t testing.TB, sql string, arguments ...any) (number int) {
+	t.Helper()
+	if err := b.harness.QueryRow(b.ctx, sql, arguments...).Scan(&number); err != nil {
+		t.Fatalf("%s: %v", sql, err)
+	}
+	return number
+}
+
+// until waits until a query gives true, past the proxy.
+func (b *bench) until(t testing.TB, sql string, arguments ...any) {
+	t.Helper()
+	err := clock.Until(b.ctx, func(ctx context.Context) (held bool, err error) {
+		err = b.harness.QueryRow(ctx, sql, arguments...).Scan(&held)
+		return held, err
+	})
+	if err != nil {
+		t.Fatalf("waiting for %s: %v", sql, err)
+	}
+}
+
+// reached waits until an event is held, and returns it.
+func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) fault.Event {
+	t.Helper()
+	select {
+	case <-breakpoint.Reached():
+		return breakpoint.Event()
+	case <-b.ctx.Done():
+		t.Fatalf("the breakpoint was not reached; the events were\n%s", b.events())
+	}
+	panic("unreachable")
+}
+
+// The faults of these tests.
+var (
+	closing   = fault.Fault{Name: "sever", Do: fault.Target.Close}
+	silencing = fault.Fault{Name: "blackhole", Do: fault.Target.Silence}
+)
+
+func failing(sqlState string) fault.Fault {
+	return fault.Fault{Name: "fail", Do: func(held fault.Target) { held.Answer(sqlState) }}
+}
+
+func (b *bench) resolve(t testing.TB, breakpoint *fault.Breakpoint, does fault.Fault) {
+	t.Helper()
+	if err := b.gate.Resolve(breakpoint, does); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// events is the history, with a line for each event.
+func (b *bench) events() string {
+	text := ""
+	for _, e := range b.gate.History() {
+		text += e.String()
+		if e.Idle {
+			text += " idle"
+		}
+		text += "\n"
+	}
+	return text
+}
+
+// result waits for a value from another goroutine.
+func result[T any](t testing.TB, b *bench, from <-chan T) T {
+	t.Helper()
+	select {
+	case value := <-from:
+		return value
+	case <-b.ctx.Done():
+		t.Fatalf("nothing came; the events were\n%s", b.events())
+	}
+	panic("unreachable")
+}
+
+// sqlState is the SQLSTATE of an error, or "" if it has none.
+func sqlState(err error) string {
+	var failure *pgconn.PgError
+	if errors.As(err, &failure) {
+		return failure.Code
+	}
+	return ""
+}
+
+// naming makes the statements with a label the named event `change`.
+func naming(label string) func(*postgres.Config) {
+	return func(c *postgres.Config) { c.Namer = postgres.Names{{Name: "change", Label: label}} }
+}

@@ -1,0 +1,251 @@
+package postgres
+
+import (
+	"context"
+	"crypto/subtle"
+	"crypto/tls"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"syscall"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"lostreply/harness/network"
+	"lostreply/harness/network/trust"
+)
+
+// Port is the port at which PostgreSQL listens by default.
+const Port = 5432
+
+// BeginningSize is how many bytes Begins needs to decide.
+const BeginningSize = 8
+
+// Begins tells whether a client's first bytes are PostgreSQL's protocol: the length of a packet, and its code. See
+// "Message Formats" in PostgreSQL's documentation.
+func Begins(first []byte) bool {
+	if len(first) < BeginningSize {
+		return false
+	}
+	const longest, cancels, encryptsByGSS = 10000, 80877102, 80877104
+	code := binary.BigEndian.Uint32(first[4:])
+	return binary.BigEndian.Uint32(first) <= longest && (code>>16 == 3 || code >= cancels && code <= encryptsByGSS)
+}
+
+// Login is how the proxy logs in to the server, which asks for no password.
+type Login struct {
+	// Database is the server's name for it. A client that asks for another one is refused.
+	Database string
+	// User is the role. A client that logs in as another one is refused, unless AnyUser is true.
+	User    string
+	AnyUser bool
+}
+
+// bytewise reads one byte at a time. Otherwise pgproto3 would also read what comes after the login, and nobody would
+// get that.
+type bytewise struct{ io.Reader }
+
+func (b bytewise) Read(into []byte) (int, error) { return b.Reader.Read(into[:min(1, len(into))]) }
+
+// greet answers a client's requests for encryption, until the client says what it wants: to log in, or to cancel a
+// statement. The connection that it returns is the client's own, or takes TLS off.
+func greet(ctx context.Context, client net.Conn, authority *trust.Authority) (
+	net.Conn, *pgproto3.Backend, pgproto3.FrontendMessage, error,
+) {
+	for {
+		backend := pgproto3.NewBackend(bytewise{client}, client)
+		asked, err := backend.ReceiveStartupMessage()
+		if err != nil {
+			return client, nil, nil, err
+		}
+		_, wantsTLS := asked.(*pgproto3.SSLRequest)
+		_, wantsGSS := asked.(*pgproto3.GSSEncRequest)
+		switch {
+		case wantsTLS && authority != nil:
+			if _, err = client.Write([]byte("S")); err == nil {
+				encrypted := tls.Server(client, &tls.Config{GetCertificate: authority.Certificate})
+				client, err = encrypted, encrypted.HandshakeContext(ctx)
+			}
+		case wantsTLS, wantsGSS:
+			_, err = client.Write([]byte("N"))
+		default:
+			return client, backend, asked, nil
+		}
+		if err != nil {
+			return client, nil, nil, err
+		}
+	}
+}
+
+// databaseOf is the database that a client asks for. By default, that has the user's name.
+func databaseOf(asked *pgproto3.StartupMessage) string {
+	if name := asked.Parameters["database"]; name != "" {
+		return name
+	}
+	return asked.Parameters["user"]
+}
+
+// AskedDatabase finds out which database a client asks for. The name is empty for a cancel request. Use the connection
+// that it returns from then on: all that the client has sent can be read from it.
+func AskedDatabase(ctx context.Context, client net.Conn, authority *trust.Authority) (net.Conn, string, error) {
+	client, _, asked, err := greet(ctx, client, authority)
+	if err != nil {
+		return client, "", err
+	}
+	name := ""
+	if login, is := asked.(*pgproto3.StartupMessage); is {
+		name = databaseOf(login)
+	}
+	packet, err := asked.Encode(nil)
+	return &prefixed{Conn: client, prefix: packet}, name, err
+}
+
+// prefixed is a connection of which some bytes were read too early. Read gives them first.
+type prefixed struct {
+	net.Conn
+	prefix []byte
+}
+
+func (p *prefixed) Read(into []byte) (int, error) {
+	if len(p.prefix) == 0 {
+		return p.Conn.Read(into)
+	}
+	count := copy(into, p.prefix)
+	p.prefix = p.prefix[count:]
+	return count, nil
+}
+
+// CloseWrite tells the other side that nothing more will come.
+func (p *prefixed) CloseWrite() error { return network.CloseWrite(p.Conn) }
+
+// refuse makes the error of a client that may not log in. It is not one of the listener's Troubles.
+func refuse(sqlState, reason string) *pgconn.PgError {
+	return &pgconn.PgError{Severity: "FATAL", Code: sqlState, Message: "lostreply: " + reason}
+}
+
+// admit lets a client in, or refuses it. If the listener has no password, only the worker can reach it.
+// Then whatever user, password and database the worker is configured with, it is led to the scenario's database. A
+// driver that insists on SCRAM can't log in: the proxy would have to know its password.
+func (c *connection) admit(client *pgproto3.Backend, asked *pgproto3.StartupMessage) error {
+	if c.listener.refuses() {
+		return refuse("57P03", "connections are refused now, as the scenario says")
+	}
+	config := &c.listener.config
+	if config.Password == "" {
+		c.database = databaseOf(asked)
+		asked.Parameters["user"], asked.Parameters["database"] = config.Login.User, config.Login.Database
+		return nil
+	}
+	client.Send(&pgproto3.AuthenticationCleartextPassword{}) // every driver knows this one
+	if err := client.Flush(); err != nil {
+		return err
+	}
+	answer, err := client.Receive()
+	if err != nil {
+		return err
+	}
+	sent, is := answer.(*pgproto3.PasswordMessage)
+	user, database := asked.Parameters["user"], databaseOf(asked)
+	switch {
+	case !is || subtle.ConstantTimeCompare([]byte(sent.Password), []byte(config.Password)) != 1:
+		return refuse("28P01", "wrong password: the worker's own is in DATABASE_URL, PGPASSWORD and ${DATABASE.password}")
+	case !config.Login.AnyUser && user != config.Login.User:
+		return refuse("28000", fmt.Sprintf("log in as the role %s, not as %s", config.Login.User, user))
+	case database != config.Login.Database:
+		c.listener.addStray(database)
+		return refuse("3D000", fmt.Sprintf("the database %s is not this worker's; it was given %s",
+			database, config.Login.Database))
+	}
+	return nil
+}
+
+// reportDatabase calls Config.Named once, with the worker's own name for the database. It is called when the client
+// sends its first query: one that only checks whether the server is up may name any database. Names that every server
+// has are left out, and so is the scenario's own.
+func (c *connection) reportDatabase() {
+	name, config := c.database, &c.listener.config
+	c.database = ""
+	switch name {
+	case "", "postgres", "template1", config.Login.Database:
+	case "replication": // tools that copy the whole server say so
+	default:
+		if config.Named != nil {
+			config.Named(name)
+		}
+	}
+}
+
+// connectServer logs in to the server, with the settings that the worker has asked for, and passes on the answer.
+func (c *connection) connectServer(client *pgproto3.Backend, asked *pgproto3.StartupMessage) error {
+	socket, err := c.listener.config.Dial(c.ctx)
+	if err != nil {
+		return fmt.Errorf("reach the server: %w", err)
+	}
+	defer c.closeOnEnd(socket)()
+	server := pgproto3.NewFrontend(bytewise{socket}, socket)
+	server.Send(asked)
+	for err = server.Flush(); err == nil; {
+		var answer pgproto3.BackendMessage
+		if answer, err = server.Receive(); err != nil {
+			break
+		}
+		switch answer := answer.(type) {
+		case *pgproto3.ErrorResponse:
+			return errors.Join(pgconn.ErrorResponseToPgError(answer), socket.Close())
+		case *pgproto3.BackendKeyData:
+			c.backend.Store(answer.ProcessID)
+		}
+		client.Send(answer)
+		if _, ready := answer.(*pgproto3.ReadyForQuery); ready {
+			c.server = &network.Counted{Conn: socket, Total: &c.listener.traffic}
+			c.toServer.Store(c.server)
+			_ = client.Flush() // if the worker has gone, the next read fails
+			return nil
+		}
+	}
+	if hungUp(err) {
+		err = io.EOF
+	}
+	_ = socket.Close()
+	return err
+}
+
+// cancel forwards a CancelRequest. The client's connection ends after the server has signalled the backend: some
+// drivers wait for that.
+func (c *connection) cancel(request *pgproto3.CancelRequest) error {
+	server, err := c.listener.config.Dial(c.ctx)
+	if err != nil {
+		return fmt.Errorf("reach the server with a cancel request: %w", err)
+	}
+	defer server.Close()
+	defer c.closeOnEnd(server)()
+	packet, err := request.Encode(nil)
+	if err == nil {
+		_, err = server.Write(packet)
+	}
+	if err != nil {
+		return fmt.Errorf("forward a cancel request: %w", err)
+	}
+	_, err = io.Copy(io.Discard, server)
+	return err
+}
+
+// replicates tells whether a client wants a replication connection. After its login, that speaks another protocol.
+func replicates(asked *pgproto3.StartupMessage) bool {
+	switch strings.ToLower(asked.Parameters["replication"]) {
+	case "off", "false", "no", "0", "":
+		return false
+	}
+	return true
+}
+
+// hungUp tells whether the other side has closed its connection, with an end or a reset. During a login, that is no
+// trouble: a killed worker does so, and a driver that gives up, and a check of the port.
+func hungUp(err error) bool {
+	var broken syscall.Errno
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &broken)
+}

@@ -1,0 +1,59 @@
+package postgres
+
+import (
+	"strings"
+
+	"lostreply/harness/proxy/postgres/sqltext"
+)
+
+// Statement is an SQL statement of a worker.
+type Statement = sqltext.Statement
+
+// Match says that a statement is a named event, if it has these parameters.
+type Match struct {
+	Name string
+	// Params are the values that $1, $2, ... must have, by their numbers. They can be text, decimal integers, and UUIDs
+	// in any spelling.
+	Params map[int]string
+}
+
+// Namer finds the named events that a statement is, without the built-in `commit`. Several connections call it at once.
+type Namer interface {
+	Matches(statement Statement) []Match
+}
+
+// NamedEvent is an entry of `events` in a system.yaml. A statement is this event if it meets every condition that is
+// not empty. If all are empty, no statement is.
+type NamedEvent struct {
+	Name string
+	// Contains is a part of the statement's text. White space, and upper and lower case, make no difference: nobody can
+	// see how a library writes its SQL.
+	Contains string
+	// Label is the Statement's label or its command. Upper and lower case make no difference.
+	Label string
+	// Params are as in Match.
+	Params map[int]string
+}
+
+// Names is a Namer for a list of named events. A statement can be several of them.
+type Names []NamedEvent
+
+// Matches are the named events that the statement is, in the list's order.
+func (n Names) Matches(statement Statement) []Match {
+	var matches []Match
+	text := strings.ToLower(fold(statement.Text))
+	for _, named := range n {
+		if named.Contains == "" && named.Label == "" && len(named.Params) == 0 {
+			continue
+		}
+		if strings.Contains(text, strings.ToLower(fold(named.Contains))) &&
+			(named.Label == "" || strings.EqualFold(fold(named.Label), statement.Label) ||
+				strings.EqualFold(fold(named.Label), statement.Command)) {
+			matches = append(matches, Match{Name: named.Name, Params: named.Params})
+		}
+	}
+	return matches
+}
+
+// fold replaces all white space by single spaces.
+func fold(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -1,0 +1,77 @@
+package postgres
+
+import (
+	"slices"
+	"sync/atomic"
+)
+
+// Refusal makes listeners refuse new connections (FATAL 57P03, "cannot connect now") until a channel is closed. The
+// listeners of all incarnations of a worker can share one.
+type Refusal struct {
+	until <-chan struct{}
+	met   atomic.Int64
+}
+
+// NewRefusal makes a refusal that lasts until the channel is closed.
+func NewRefusal(until <-chan struct{}) *Refusal { return &Refusal{until: until} }
+
+// Met counts the connections that were refused.
+func (r *Refusal) Met() int { return int(r.met.Load()) }
+
+// Over tells whether the refusal has ended.
+func (r *Refusal) Over() bool {
+	select {
+	case <-r.until:
+		return true
+	default:
+		return false
+	}
+}
+
+// Refuse makes the listener refuse new connections while the refusal lasts. Open connections go on.
+func (l *Listener) Refuse(refusal *Refusal) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.refusals = append(l.refusals, refusal)
+}
+
+// refuses tells whether new connections are refused now. If they are, it counts this one.
+func (l *Listener) refuses() bool {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	refused := false
+	for _, refusal := range l.refusals {
+		if !refusal.Over() {
+			refusal.met.Add(1)
+			refused = true
+		}
+	}
+	if refused {
+		l.attempts++
+	}
+	return refused
+}
+
+// countLogin counts a connection that has logged in.
+func (l *Listener) countLogin() {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.attempts++
+}
+
+// addStray notes that a client asked for another database than its own.
+func (l *Listener) addStray(database string) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.attempts++
+	if !slices.Contains(l.strays, database) {
+		l.strays = append(l.strays, database)
+	}
+}
+
+// Strays are the databases that the worker asked for and did not get, as they are not its own.
+func (l *Listener) Strays() []string {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	return slices.Clone(l.strays)
+}

@@ -1,0 +1,307 @@
+package postgres
+
+import (
+	"bytes"
+	"fmt"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+)
+
+// verdict is what to do with the message that has just been read.
+type verdict int
+
+const (
+	withhold verdict = iota // hold it back, with all that is held back already
+	pass                    // send it on, with all that is held back
+	ask                     // ask the gate what to do with all that is held back
+	drop                    // throw it away
+	replace                 // send the worker the error that the scenario wants
+)
+
+// roundTrips finds the round trips in the messages of one connection. It uses no socket. The connection's mutex guards
+// it.
+//
+// What a worker sends is collected in a part. A part ends with a message that the server must get at once: a Query,
+// Sync, Flush or COPY data. If a part executes something, the gate is asked about it. Else it passes at once. A message
+// that can't be decoded is left to the server, which refuses it.
+type roundTrips struct {
+	reader   *reader
+	prepared map[string]*prepared // by name, as the portals: later messages refer to them
+	portals  map[string]execution
+	part     part
+	queue    []*group // what the server has been given and has not answered, the oldest first
+	answered *group   // the round trip whose response waits for the gate, or was the last to do so
+
+	status      byte // the transaction's, after the last round trip: I, T or E
+	transaction transaction
+	copying     bool // the worker has sent COPY data since the last group's end
+	skipping    bool // a part failed without a Sync, so the server ignores everything up to the next one
+	openLogin   bool
+	undecided   []Undecided
+	bound       []Bound // the parameters of the round trip that arrives
+}
+
+// prepared is a statement that the worker has prepared with Parse, or the statements of a Query.
+type prepared struct {
+	text    string
+	script  *script
+	oids    []uint32                    // the types of its parameters, if the worker or the server has told them
+	columns []pgproto3.FieldDescription // of its rows
+}
+
+// execution is what an Execute or a Query runs, with the named events that it is.
+type execution struct {
+	*prepared
+	names []string
+}
+
+// outOfSight is a statement whose text the proxy does not have: the worker prepared it with SQL's PREPARE.
+var outOfSight = &prepared{
+	text: "(a statement that was prepared out of sight)", script: &script{label: "execute", unseen: true},
+}
+
+// newRoundTrips begins after the login.
+func newRoundTrips(r *reader) *roundTrips {
+	return &roundTrips{reader: r, prepared: map[string]*prepared{}, portals: map[string]execution{}, status: 'I'}
+}
+
+// request judges a message of the worker.
+func (t *roundTrips) request(f frame) verdict {
+	if t.skipping {
+		return t.skip(f)
+	}
+	switch f.kind {
+	case 'P':
+		t.parse(f)
+	case 'B':
+		t.bind(f)
+	case 'D':
+		t.describe(f)
+	case 'E':
+		t.execute(f)
+	case 'C': // Close: who uses the name again prepares it again
+	case 'Q':
+		t.query(f)
+		return t.endPart(true)
+	case 'S':
+		return t.sync()
+	case 'F': // FunctionCall: it has no statement, and the server answers it with a ReadyForQuery
+		t.part.messages++
+		return t.endPart(true)
+	case 'd', 'c', 'f': // CopyData, CopyDone, CopyFail
+		t.copying = true
+		return t.endPart(false)
+	default: // Flush, Terminate
+		t.part.flushes = f.kind == 'H'
+		return t.endPart(false)
+	}
+	t.part.messages++
+	t.part.extended = true
+	return withhold
+}
+
+func (t *roundTrips) endPart(closes bool) verdict {
+	t.part.closes = closes
+	if t.part.executes {
+		return ask
+	}
+	t.forwarded()
+	return pass
+}
+
+// sync ends a group. After COPY data, it ends the group of the COPY: the server has ignored that one's first Sync.
+func (t *roundTrips) sync() verdict {
+	copied := t.copying && t.part.messages == 0
+	t.copying = false
+	if !copied {
+		t.part.extended = true
+		return t.endPart(true)
+	}
+	if g := t.openGroup(); g != nil {
+		g.complete = true
+		return pass
+	}
+	for _, g := range t.queue {
+		if g.absorbsSync {
+			g.absorbsSync = false
+			return pass
+		}
+	}
+	t.queue = append(t.queue, &group{complete: true, endsCopy: true})
+	return pass
+}
+
+func (t *roundTrips) skip(f frame) verdict {
+	if f.kind == 'S' {
+		t.skipping = false
+		if g := t.openGroup(); g != nil {
+			g.complete = true
+		}
+	}
+	return pass
+}
+
+// openGroup is the group of which the server has a part, but not the end; nil if there is none.
+func (t *roundTrips) openGroup() *group {
+	if len(t.queue) == 0 {
+		return nil
+	}
+	if last := t.queue[len(t.queue)-1]; !last.complete {
+		return last
+	}
+	return nil
+}
+
+// growingGroup is the open group, or a new one.
+func (t *roundTrips) growingGroup() *group {
+	if g := t.openGroup(); g != nil {
+		return g
+	}
+	g := &group{}
+	t.queue = append(t.queue, g)
+	return g
+}
+
+// forwarded notes that the server is given the part now.
+func (t *roundTrips) forwarded() {
+	p := t.part
+	t.part = part{}
+	if p.messages > 0 || p.closes {
+		t.growingGroup().take(p)
+	}
+}
+
+// failed notes that the server will never get the part, and returns what it gets instead. That fails too, so that the
+// transaction's state is the same as after a real failure.
+func (t *roundTrips) failed(sqlState string) []byte {
+	p := t.part
+	t.part = part{}
+	atRest := len(t.queue) == 0
+	g := t.growingGroup()
+	g.failsWith = sqlState
+	g.executes = false
+	g.complete = p.closes
+	t.skipping = !p.closes
+	if p.closes && atRest && t.status != 'I' && p.first != nil && p.first.endsTransaction {
+		g.rolledBack = true // a COMMIT that fails ends its transaction
+		return encode(&pgproto3.Query{String: "ROLLBACK"})
+	}
+	switch {
+	case !p.extended:
+		return encode(&pgproto3.Query{String: failingText})
+	case p.closes:
+		return encode(&pgproto3.Parse{Query: failingText}, &pgproto3.Sync{})
+	}
+	return encode(&pgproto3.Parse{Query: failingText}, &pgproto3.Flush{})
+}
+
+// failingText is not SQL, so it fails in every state of a transaction. The server's log shows it.
+const failingText = "lostreply failed this query on purpose, as the scenario says"
+
+func (t *roundTrips) parse(f frame) {
+	var asked pgproto3.Parse
+	if asked.Decode(f.body) != nil {
+		return
+	}
+	read := t.reader.read(asked.Query)
+	t.skipDatabase(f.body[len(asked.Name)+1:][:len(asked.Query)], read)
+	t.prepared[asked.Name] = &prepared{script: read, text: shorten(asked.Query), oids: asked.ParameterOIDs}
+}
+
+func (t *roundTrips) bind(f frame) {
+	var asked pgproto3.Bind
+	if asked.Decode(f.body) != nil {
+		return
+	}
+	p := t.prepared[asked.PreparedStatement]
+	if p == nil {
+		p = outOfSight
+	}
+	bound := execution{prepared: p, names: p.script.names}
+	params := valuesOf(asked.Parameters, asked.ParameterFormatCodes, p.oids)
+	if p.script.needsParams {
+		bound.names = t.namesWith(p.script, params)
+	}
+	if t.reader.bound.Load() {
+		t.noteBound(p.script, params)
+	}
+	t.portals[asked.DestinationPortal] = bound
+}
+
+// namesWith are the named events that a script is with these parameters.
+func (t *roundTrips) namesWith(s *script, params []value) []string {
+	var names []string
+	for _, own := range s.statements {
+		for _, match := range own.matches {
+			outcome, number := match.compare(params)
+			switch outcome {
+			case equals:
+				names = append(names, match.Name)
+			case undecidable:
+				t.undecide(match.Name, fmt.Sprintf("the type of parameter $%d of %q is not one "+
+					"that can be compared (text, integer, uuid)", number, own.Label))
+			}
+		}
+	}
+	return names
+}
+
+func (t *roundTrips) undecide(event, reason string) {
+	t.undecided = append(t.undecided, Undecided{Event: event, Reason: reason})
+}
+
+// undecideText is for a Query. It has no parameters to compare: the driver wrote their values into the text.
+func (t *roundTrips) undecideText(s *script) {
+	for _, own := range s.statements {
+		for _, match := range own.matches {
+			if len(match.Params) > 0 {
+				t.undecide(match.Name, fmt.Sprintf("it names parameters, and this driver writes their "+
+					"values into the statement (%s): name it by contains, value included", own.Label))
+			}
+		}
+	}
+}
+
+func (t *roundTrips) describe(f frame) {
+	var asked pgproto3.Describe
+	if asked.Decode(f.body) == nil && asked.ObjectType == 'S' {
+		t.part.describes = append(t.part.describes, t.prepared[asked.Name])
+	}
+}
+
+func (t *roundTrips) execute(f frame) {
+	var asked pgproto3.Execute
+	if asked.Decode(f.body) != nil {
+		return
+	}
+	bound, known := t.portals[asked.Portal]
+	if !known {
+		bound = execution{prepared: outOfSight}
+	}
+	t.part.unanswered++
+	t.part.add(bound)
+}
+
+func (t *roundTrips) query(f frame) {
+	text, _, _ := bytes.Cut(f.body, []byte{0})
+	t.copying = false
+	t.part.messages++
+	read := t.reader.read(string(text))
+	asked := &prepared{script: read, text: shorten(string(text))}
+	t.skipDatabase(text, read)
+	if read.needsParams {
+		t.undecideText(read)
+	}
+	t.part.add(execution{prepared: asked, names: read.names})
+}
+
+// skipDatabase overwrites a CREATE DATABASE or DROP DATABASE, before the server gets it, by a statement that does
+// nothing. With an open login, the worker's database always exists, under another name.
+func (t *roundTrips) skipDatabase(text []byte, s *script) {
+	if !t.openLogin || len(s.statements) != 1 {
+		return
+	}
+	if command := s.statements[0].Command; command == "CREATE DATABASE" || command == "DROP DATABASE" {
+		copy(text, fmt.Sprintf("%-*s", len(text), "UNLISTEN a"))
+	}
+}

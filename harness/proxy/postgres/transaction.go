@@ -1,0 +1,97 @@
+package postgres
+
+import (
+	"context"
+	"slices"
+
+	"lostreply/harness/fault"
+)
+
+// transaction is what the server's answers have told about the open transaction.
+type transaction struct {
+	wrote  bool // it changed rows, or notified others
+	missed bool // a write matched no row
+	found  bool // a statement returned or changed something, or failed
+}
+
+// WroteSQL is the statement for Config.Wrote. $1 is the backend's process id, $2 is found, and $3 is missed. A
+// transaction gets an id with its first write, even if a function does that. Two things give it one without a write:
+//   - A row lock. Then it holds no lock on a table that is stronger than RowShareLock.
+//   - The next number of a sequence, but only after a checkpoint or each 32 numbers. An INSERT that finds its row there
+//     takes one, too. Then it has locked a sequence and, for writing, only the table of that INSERT.
+const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
+	SELECT NOT $2 AND bool_or(mode = 'RowShareLock') AND bool_and(mode IN ('AccessShareLock', 'RowShareLock'))
+		OR $3 AND bool_or(relkind = 'S')
+			AND count(DISTINCT oid) FILTER (WHERE mode = 'RowExclusiveLock' AND relkind IN ('r', 'p')) = 1
+	FROM pg_locks LEFT JOIN pg_class ON oid = relation
+	WHERE pid = $1 AND locktype = 'relation'), false) FROM pg_stat_get_activity($1)`
+
+// wrote tells whether the round trip before the gate ends a transaction that has written something. If nobody knows,
+// the answer is yes: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
+func (c *connection) wrote() bool {
+	wrote, known := c.wroteSoFar()
+	if known || c.listener.config.Wrote == nil {
+		return wrote || !known
+	}
+	c.mutex.Lock()
+	so := c.roundTrips.transaction
+	c.mutex.Unlock()
+	wrote, err := c.listener.config.Wrote(c.ctx, c.backend.Load(), so.found, so.missed)
+	return wrote || err != nil
+}
+
+// wroteSoFar is wrote, as far as the server's answers tell. It first waits for the answers to all earlier round trips.
+func (c *connection) wroteSoFar() (wrote, known bool) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	t := c.roundTrips
+	if g := t.openGroup(); !t.part.endsTransaction || t.part.mayWrite || g != nil && g.executes {
+		return true, true
+	}
+	defer context.AfterFunc(c.ctx, func() {
+		c.mutex.Lock()
+		defer c.mutex.Unlock()
+		c.answersDone.Broadcast()
+	})()
+	for !t.atRest() && !c.answersEnded && c.ctx.Err() == nil {
+		c.answersDone.Wait()
+	}
+	switch {
+	case t.transaction.wrote || t.status == 'E': // how a failed one ends is seen at the response
+		return true, true
+	case t.status == 'I':
+		return false, true
+	}
+	return false, false
+}
+
+// markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT is no event. It is one if a write
+// matched no row: a breakpoint can ask for that.
+func (t *roundTrips) markIdleEnd(p *part) {
+	p.idle = !p.works
+	p.missed = p.idle && t.transaction.missed
+	if !p.missed {
+		p.names = slices.DeleteFunc(p.names, func(name string) bool { return name == fault.CommitName })
+	}
+}
+
+// judgeOutcome tells whether a round trip found nothing, if its request has not told that already. It adds the round
+// trip to what is known of the transaction.
+func (t *roundTrips) judgeOutcome(g *group) {
+	o := &g.outcome
+	t.transaction.wrote = t.transaction.wrote || o.wrote || g.notifies
+	t.transaction.missed = t.transaction.missed || o.missed
+	t.transaction.found = t.transaction.found || o.found || g.hidden
+	if !g.idle {
+		g.idle = o.empty && !o.found && !g.hidden
+		g.missed = g.idle && o.missed
+	}
+	if g.after == 'I' || g.endsTransaction {
+		t.transaction = transaction{}
+	}
+}
+
+// atRest tells whether the server has nothing left to answer.
+func (t *roundTrips) atRest() bool {
+	return len(t.queue) == 0 || len(t.queue) == 1 && t.queue[0].waits()
+}

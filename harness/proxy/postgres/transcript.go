@@ -1,0 +1,169 @@
+package postgres
+
+import (
+	"bytes"
+	"encoding/hex"
+	"fmt"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"lostreply/harness/fault"
+)
+
+// transcript is what both sides said in one round trip, as raw bytes. They are made readable only if somebody wants to
+// read them.
+type transcript struct {
+	executed          []*prepared // one for each Execute, or one for a Query
+	requests, answers []byte      // their beginnings
+	outcome           []byte      // command tags and SQLSTATEs
+}
+
+// requestText and responseText make a transcript readable, for the event of each phase.
+type (
+	requestText  transcript
+	responseText transcript
+)
+
+const (
+	bytesKept  = 32 << 10 // of each side
+	rowsShown  = 10       // of each statement
+	valueShown = 300      // bytes of each value
+)
+
+// beginning is a copy of the first messages, as many as are kept.
+func beginning(messages []byte) []byte {
+	size := 0
+	for next := range frames(messages) {
+		if size+next.size() > bytesKept {
+			break
+		}
+		size += next.size()
+	}
+	return bytes.Clone(messages[:size])
+}
+
+// shorten cuts a statement's text.
+func shorten(text string) string { return fault.Cut(text, fault.MaxShownBytes) }
+
+// String is the round trip's SQL, with the parameters. A statement that is executed several times in a row is written
+// once.
+func (r *requestText) String() string {
+	var text strings.Builder
+	binds := (*transcript)(r).binds()
+	for i, statement := range r.executed {
+		if i == 0 || statement != r.executed[i-1] {
+			fmt.Fprintln(&text, strings.TrimSpace(statement.text))
+		}
+		for n, param := range valuesOf(binds[i].Parameters, binds[i].ParameterFormatCodes, statement.oids) {
+			fmt.Fprintf(&text, "$%d = %s\n", n+1, param.shown())
+		}
+	}
+	return fault.Cut(strings.TrimSpace(text.String()), fault.MaxShownBytes)
+}
+
+// binds are the Binds of what was executed. One that is not known is empty.
+func (t *transcript) binds() []pgproto3.Bind {
+	binds, portals, at := make([]pgproto3.Bind, len(t.executed)), map[string]pgproto3.Bind{}, 0
+	for f := range frames(t.requests) {
+		var bind pgproto3.Bind
+		var execute pgproto3.Execute
+		switch {
+		case f.kind == 'B' && bind.Decode(f.body) == nil:
+			portals[bind.DestinationPortal] = bind
+		case f.kind == 'E' && execute.Decode(f.body) == nil && at < len(binds):
+			binds[at] = portals[execute.Portal]
+			at++
+		}
+	}
+	return binds
+}
+
+// String is the rows and errors that came back, and how each statement ended.
+func (r *responseText) String() string {
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	binds, at, rows := (*transcript)(r).binds(), 0, 0
+	executed := append(r.executed, &prepared{}) // of a Query with several statements, only the first one is known
+	binds = append(binds, pgproto3.Bind{})
+	for f := range frames(r.answers) {
+		statement := executed[min(at, len(r.executed))]
+		switch f.kind {
+		case 'T':
+			statement.columns = columnsOf(f) // in later round trips, the driver may not ask for them
+		case 'D':
+			if rows == 0 {
+				fmt.Fprintln(table, strings.Join(namesOf(statement.columns), "\t"))
+			}
+			if rows++; rows <= rowsShown {
+				fmt.Fprintln(table, strings.Join(cells(f, statement.columns, binds[min(at, len(r.executed))].ResultFormatCodes), "\t"))
+			} else if rows == rowsShown+1 {
+				fmt.Fprintln(table, "…")
+			}
+		case 'E':
+			var failed pgproto3.ErrorResponse
+			_ = failed.Decode(f.body)
+			fmt.Fprintln(table, failed.Message)
+		}
+		if endsStatement(f.kind) {
+			at, rows = at+1, 0
+		}
+	}
+	_ = table.Flush()
+	return fault.Cut(text.String(), fault.MaxShownBytes) + string(r.outcome)
+}
+
+// columnsOf reads a RowDescription.
+func columnsOf(f frame) []pgproto3.FieldDescription {
+	var description pgproto3.RowDescription
+	_ = description.Decode(bytes.Clone(f.body))
+	return description.Fields
+}
+
+func namesOf(columns []pgproto3.FieldDescription) []string {
+	var names []string
+	for _, column := range columns {
+		names = append(names, string(column.Name))
+	}
+	return names
+}
+
+// cells are the values of a row.
+func cells(f frame, columns []pgproto3.FieldDescription, formats []int16) []string {
+	var row pgproto3.DataRow
+	_ = row.Decode(f.body)
+	var oids []uint32
+	for _, column := range columns {
+		oids = append(oids, column.DataTypeOID)
+	}
+	var cells []string
+	for _, value := range valuesOf(row.Values, formats, oids) {
+		cell := value.shown()
+		if strings.ContainsAny(cell, "\t\r\n") {
+			quoted := strconv.Quote(cell)
+			cell = quoted[1 : len(quoted)-1]
+		}
+		cells = append(cells, cell)
+	}
+	return cells
+}
+
+// shown is the value for a reader: as SQL writes it or, if it can't be read, in hexadecimal digits.
+func (v value) shown() string {
+	text, known := v.text()
+	switch {
+	case v.bytes == nil:
+		return "null"
+	case !known:
+		text = string(v.bytes)
+	}
+	unreadable := func(r rune) bool { return r < ' ' && !unicode.IsSpace(r) }
+	if !utf8.ValidString(text) || strings.ContainsFunc(text, unreadable) {
+		text = `\x` + hex.EncodeToString(v.bytes)
+	}
+	return fault.Cut(text, valueShown)
+}

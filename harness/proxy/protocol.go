@@ -1,0 +1,62 @@
+// Package proxy is the proxy between workers and servers other than PostgreSQL. It splits what they say into
+// requests and replies, which are events: so every fault can be applied to them. Each protocol is one file, which says
+// where a request and a reply end.
+package proxy
+
+import "lostreply/harness/fault"
+
+// Protocol reads one connection. Its methods are called one at a time.
+type Protocol interface {
+	// Server is the server's name for a reader, such as Redis.
+	Server() string
+	// Request reads the next request in what the worker has sent, and returns its size. The size is 0 if a part is
+	// missing: then Request is called again, with the same bytes and more. After an error, the connection goes on
+	// without events.
+	Request(sent []byte) (Request, int, error)
+	// Reply does the same with what the server has sent. To is the request that the server must answer next, or nil.
+	Reply(said []byte, to *Request) (Reply, int, error)
+	// Failure is for a request that must fail. The worker is told that error. The server gets another request instead,
+	// which it must answer with one message. If both are nil, the protocol's errors are not known, and the scenario ends
+	// as inconclusive.
+	Failure(code string, of *Request) (told, instead []byte)
+}
+
+// Request is a request of a worker.
+type Request struct {
+	// Label is its name in scenarios and reports, such as "lpush".
+	Label string
+	// Says is what a story says about it, such as "adds a job to Redis". It is empty if the label is enough.
+	Says string
+	// Aliases are further names, such as the commands of a transaction.
+	Aliases []string
+	// Peer says that it goes to another program of the system, which may never answer.
+	Peer bool
+	// Detail is more for a reader, such as the key.
+	Detail string
+	// Effect is what it can do at most.
+	Effect fault.Effect
+	// NoEvent says that it is only about the connection, or a part of another request.
+	NoEvent bool
+	// Instead is what the server gets in place of the request; nil for the request itself.
+	Instead []byte
+	// Waits says that the server answers when there is new work, so the worker has none now.
+	Waits bool
+	// Subscribes says that the server sends work without a request from now on.
+	Subscribes bool
+	// Polls says that it takes work if there is any. The server answers at once.
+	Polls bool
+	// Replies is how many messages answer it. It is 0 if the server says nothing.
+	Replies int
+}
+
+// Reply is a message of a server.
+type Reply struct {
+	// Pushed says that it answers no request, such as a message to a subscriber.
+	Pushed bool
+	// Empty says that the worker has looked for work, and found none.
+	Empty bool
+	// Error is why the request was not done. It is empty if it was.
+	Error string
+	// Detail is more for a reader.
+	Detail string
+}

@@ -1,0 +1,292 @@
+package proxy_test
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/fault"
+	"lostreply/harness/proxy"
+)
+
+// server keeps each command, and answers that it is done.
+type server struct {
+	mutex sync.Mutex
+	got   []string
+}
+
+func (s *server) commands() string {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return strings.Join(s.got, ",")
+}
+
+func (s *server) serve(conn net.Conn) {
+	defer conn.Close()
+	for lines := bufio.NewReader(conn); ; {
+		line, err := lines.ReadString('\n')
+		if err != nil {
+			return
+		}
+		said, count := strings.TrimSpace(line), 0
+		if _, err := fmt.Sscanf(line, "*%d", &count); err == nil {
+			words := make([]string, count)
+			for i := range words {
+				_, _ = lines.ReadString('\n') // its length
+				words[i], _ = lines.ReadString('\n')
+				words[i] = strings.TrimSpace(words[i])
+			}
+			said = strings.Join(words, " ")
+		}
+		s.mutex.Lock()
+		s.got = append(s.got, said)
+		s.mutex.Unlock()
+		if said == "quit" {
+			return
+		}
+		_, _ = fmt.Fprintf(conn, "+%s done\r\n", said)
+	}
+}
+
+// pair are the two ends of a connection.
+func pair(t *testing.T) (one, other net.Conn) {
+	t.Helper()
+	listener, err := net.Listen("unix", filepath.Join(t.TempDir(), "socket"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	if one, err = net.Dial("unix", listener.Addr().String()); err == nil {
+		other, err = listener.Accept()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _, _ = one.Close(), other.Close() })
+	return one, other
+}
+
+// world is a worker's connection to a server.
+type world struct {
+	server
+	*testing.T
+	ctx         context.Context
+	worker      net.Conn
+	replies     *bufio.Reader
+	gate        *fault.Gate
+	breakpoints map[string]*fault.Breakpoint
+	listener    *proxy.Listener
+}
+
+// connect connects a worker to a server, with breakpoints such as "get#1 response".
+func connect(t *testing.T, breakpoints ...string) *world {
+	t.Helper()
+	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
+	t.Cleanup(cancel)
+	w := &world{T: t, ctx: ctx, breakpoints: map[string]*fault.Breakpoint{}}
+	armed := fault.NewArmedBreakpoints()
+	config := proxy.Config{Worker: "a", Incarnation: 1, Named: []string{"get", "set", "subscribe"}}
+	for _, each := range breakpoints {
+		address := fault.Address{Worker: "a", Incarnation: 1}
+		name, phase, _ := strings.Cut(each, " ")
+		if _, err := fmt.Sscanf(strings.Replace(name, "#", " ", 1), "%s %d", &address.Event, &address.Nth); err != nil {
+			t.Fatal(err)
+		}
+		address.Phase = fault.Phase(phase)
+		breakpoint, err := armed.Arm(address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.breakpoints[each] = breakpoint
+	}
+	w.gate = fault.New(armed)
+	config.Gate = w.gate
+	w.listener = proxy.New(ctx, config)
+	near, client := pair(t)
+	far, upstream := pair(t)
+	go w.serve(upstream)
+	w.worker, w.replies = near, bufio.NewReader(near)
+	w.listener.Serve(client, far, new(proxy.Redis).Connection())
+	return w
+}
+
+func (w *world) says(commands ...string) {
+	w.Helper()
+	text := ""
+	for _, each := range commands {
+		text += command(strings.Fields(each)...)
+	}
+	if _, err := io.WriteString(w.worker, text); err != nil {
+		w.Fatal(err)
+	}
+}
+
+// hears checks what the worker gets next. "end" stands for the end of its connection.
+func (w *world) hears(want ...string) {
+	w.Helper()
+	_ = w.worker.SetReadDeadline(clock.Now().Add(time.Minute))
+	for _, each := range want {
+		got, err := w.replies.ReadString('\n')
+		if errors.Is(err, io.EOF) {
+			got = "end"
+		} else if err != nil {
+			w.Fatalf("the worker hears no %q: %v", each, err)
+		}
+		if !strings.HasPrefix(got, each) {
+			w.Errorf("the worker hears %q, want %q", got, each)
+		}
+	}
+}
+
+// apply applies a fault to a held event, and waits until it is done.
+func (w *world) apply(held string, do func(fault.Target)) {
+	w.Helper()
+	if err := w.try(held, do); err != nil {
+		w.Error(err)
+	}
+}
+
+// try is apply for a fault that may have no effect. The error says why.
+func (w *world) try(held string, do func(fault.Target)) error {
+	w.Helper()
+	breakpoint := w.breakpoints[held]
+	select {
+	case <-breakpoint.Reached():
+	case <-w.ctx.Done():
+		w.Fatalf("%s never came; these did:\n%v", held, w.gate.History())
+	}
+	if err := w.gate.Resolve(breakpoint, fault.Fault{Do: do}); err != nil {
+		w.Fatal(err)
+	}
+	select {
+	case <-breakpoint.Done():
+	case <-w.ctx.Done():
+		w.Fatalf("%s was resolved, but the fault was not done", held)
+	}
+	return breakpoint.Failure()
+}
+
+// got ends the worker, and checks which commands the server has got.
+func (w *world) got(want string) {
+	w.Helper()
+	_ = w.worker.Close()
+	if err := w.listener.Close(w.ctx); err != nil {
+		w.Error(err)
+	}
+	if got := w.commands(); got != want {
+		w.Errorf("the server got %s, want %s", got, want)
+	}
+}
+
+func TestRepliesOfAPipelineBelongToTheirRequests(t *testing.T) {
+	w := connect(t, "get#2 response")
+	w.says("get a", "set b 1", "get c", "set d 2")
+	w.hears("+get a done", "+set b 1 done")
+	w.apply("get#2 response", fault.Target.Forward)
+	w.hears("+get c done", "+set d 2 done")
+	w.got("get a,set b 1,get c,set d 2")
+	var labels []string
+	for _, e := range w.gate.History() {
+		if e.Phase == fault.Response {
+			labels = append(labels, fmt.Sprint(e.Label, e.Nth.Of(e.Label), " ", e.Detail))
+		}
+	}
+	if want := []string{"get1 a", "set1 b", "get2 c", "set2 d"}; !slices.Equal(labels, want) {
+		t.Errorf("answered were %q, want %q", labels, want)
+	}
+}
+
+func TestIfAReplyIsLostTheServerHasDoneTheRequest(t *testing.T) {
+	w := connect(t, "set#1 response")
+	w.says("get a", "set b 1")
+	w.hears("+get a done")
+	w.apply("set#1 response", fault.Target.Close)
+	w.hears("end")
+	w.got("get a,set b 1")
+}
+
+func TestIfARequestIsLostTheServerHasNotSeenIt(t *testing.T) {
+	w := connect(t, "set#1 request")
+	w.says("get a", "set b 1", "get c")
+	w.apply("set#1 request", fault.Target.Close)
+	w.hears("+get a done", "end")
+	w.got("get a")
+}
+
+func TestSilenceLastsUntilTheWorkerEnds(t *testing.T) {
+	for _, phase := range []string{"request", "response"} {
+		w := connect(t, "get#1 "+phase)
+		w.says("get a")
+		w.apply("get#1 "+phase, fault.Target.Silence)
+		w.says("get b")
+		want := ""
+		if phase == "response" {
+			want = "get a"
+		}
+		w.got(want)
+	}
+}
+
+func TestAFailureKeepsItsPlaceInAPipeline(t *testing.T) {
+	w := connect(t, "set#1 request")
+	w.says("get a", "set b 1", "get c")
+	w.apply("set#1 request", func(held fault.Target) { held.Answer("READONLY") })
+	w.hears("+get a done", "-READONLY lostreply", "+get c done")
+	w.got("get a,PING,get c")
+}
+
+func TestAFailedSubscriptionBringsNoWork(t *testing.T) {
+	w := connect(t, "subscribe#1 request")
+	w.says("subscribe jobs")
+	w.apply("subscribe#1 request", func(held fault.Target) { held.Answer("NOPERM") })
+	w.hears("-NOPERM lostreply")
+	if _, waits := w.listener.Open(); waits {
+		t.Error("the worker seems to wait for messages, although its subscription failed")
+	}
+}
+
+func TestARequestCannotFailOnceItsServerHasGone(t *testing.T) {
+	w := connect(t, "set#1 request")
+	w.says("quit", "set a 1")
+	w.hears("end")
+	err := w.try("set#1 request", func(held fault.Target) { held.Answer("READONLY") })
+	if !errors.Is(err, fault.ErrLost) {
+		t.Errorf("the error is %v, want %v", err, fault.ErrLost)
+	}
+}
+
+func TestWhatCannotBeReadIsCopied(t *testing.T) {
+	w := connect(t)
+	if _, err := io.WriteString(w.worker, "*x\r\nhello there\r\n"); err != nil {
+		t.Fatal(err)
+	}
+	w.hears("+*x done", "+hello there done")
+	w.got("*x,hello there")
+	if troubles := w.listener.Troubles(); len(troubles) != 1 || !strings.Contains(troubles[0].Error(), "tells no length") {
+		t.Errorf("its troubles are %v", troubles)
+	}
+}
+
+func TestEachPasswordIsRight(t *testing.T) {
+	w := connect(t)
+	w.says("AUTH secret", "auth app secret", "HELLO 3 AUTH app auth SETNAME w", "HELLO 3", "get a")
+	w.hears("+AUTH", "+AUTH", "+HELLO", "+HELLO 3 done", "+get a done")
+	w.got("AUTH default any,AUTH default any,HELLO 3 AUTH default auth SETNAME w,HELLO 3,get a")
+}
+
+func TestTheNumberedDatabasesAreOne(t *testing.T) {
+	w := connect(t)
+	w.says("SELECT 1", "get a")
+	w.hears("+SELECT", "+get a done")
+	w.got("SELECT 0,get a")
+}

@@ -1,0 +1,52 @@
+package scenario
+
+import (
+	"lostreply/harness/yaml"
+)
+
+// Mutation is an edit of a system's source code that brings a bug back, and the checks that must fail because of it.
+// Each mutation is a file in the system's folder of mutations. lostreply builds the program with the edit, so the
+// program itself needs no switch for it.
+type Mutation struct {
+	At     yaml.Position `key:"-"`
+	Name   yaml.Text     `key:"mutation,required" doc:"The mutation's name, which is the file's, too."`
+	System yaml.Text     `key:"system,required" doc:"The system's name."`
+	Title  string        `key:"title,required" doc:"One line: what is wrong."`
+	Edit   *Edit         `key:"edit" one:"change" doc:"The change of the source."`
+	Edits  []Edit        `key:"edits" one:"change" min:"1" doc:"Several changes, in this order."`
+	Fails  []Failure     `key:"fails,required" min:"1" doc:"Checks that must fail with it."`
+	Also   []yaml.Text   `key:"also" doc:"More scenarios that variants runs against it. * stands for any text."`
+
+	// File is where the mutation was read from.
+	File string `key:"-"`
+}
+
+// Edit replaces one place in the source code. The old text must be there exactly once.
+type Edit struct {
+	At       yaml.Position `key:"-"`
+	Package  yaml.Text     `key:"package,required" doc:"The package, from the module's root: ./dispatcher."`
+	Function yaml.Text     `key:"function,required" doc:"The function, such as (*Store).finish, or a const, var or type."`
+	Code     Replacement   `key:"code,required" doc:"Go code, or SQL in it. White space doesn't matter."`
+}
+
+// Replacement is what an edit looks for and what it puts there.
+type Replacement struct {
+	At  yaml.Position `key:"-"`
+	Old yaml.Text     `key:"old,required" min:"1" doc:"The text now. It must be there exactly once."`
+	New yaml.Text     `key:"new,required" doc:"The text with the mutation."`
+}
+
+// Failure names a check that must fail. This proves that the scenarios notice the mutation.
+type Failure struct {
+	At       yaml.Position `key:"-"`
+	Scenario yaml.Text     `key:"scenario,required" doc:"The scenario."`
+	Check    yaml.Text     `key:"check,required" doc:"The check's name, as it is printed."`
+}
+
+// Changes returns the edits in the order in which they are made.
+func (d *Mutation) Changes() []Edit {
+	if d.Edit != nil {
+		return append([]Edit{*d.Edit}, d.Edits...)
+	}
+	return d.Edits
+}

@@ -1,0 +1,170 @@
+package scenario
+
+import (
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/yaml"
+)
+
+// CheckService returns the mistakes of a service that the decoder can't find.
+func CheckService(service Service) yaml.Problems {
+	var found problemList
+	if service.Log != "" {
+		found.checkPath(service.At, service.Log)
+	}
+	if service.Key != nil {
+		found.checkHeader(service.Key.At, service.Key.Header)
+	}
+	taken := map[string]string{} // by method and path: the call that takes all such requests
+	for _, entry := range service.Calls.Entries {
+		call := entry.Value
+		method, paths := call.Method()
+		if method == "" {
+			found.addf(entry.At, "call %s has no path: give it one, such as post: /%s", entry.Name, entry.Name)
+		}
+		for _, path := range paths {
+			found.checkPath(call.At, path)
+			endpoint := method + " " + path
+			if first, is := taken[endpoint]; is {
+				found.addf(entry.At, "%s never comes: %s takes every %s", entry.Name, first, endpoint)
+			}
+			if call.With.Len() == 0 {
+				taken[endpoint] = entry.Name
+			}
+		}
+		found.checkCall(&call)
+	}
+	return found.list
+}
+
+func (p *problemList) checkCall(call *Call) {
+	for _, header := range call.Headers {
+		p.checkHeader(call.At, header)
+	}
+	if call.Key != nil {
+		p.checkHeader(call.Key.At, call.Key.Header)
+	}
+	if call.Answer != nil && call.Answer.Silence == "" {
+		p.checkAnswer(call.Answer, answerNames())
+	}
+}
+
+func (p *problemList) checkHeader(at yaml.Position, name string) {
+	if !isToken(name) {
+		p.addf(at, "%q can't be the name of a header", name)
+	}
+}
+
+// openParts matches the parts of a path that can vary: {NAME} and *.
+var openParts = regexp.MustCompile(`\{[^}/]*\}|\*`)
+
+func (p *problemList) checkPath(at yaml.Position, path string) {
+	plain := openParts.ReplaceAllString(path, "x")
+	parsed, err := url.ParseRequestURI(plain)
+	if !strings.HasPrefix(path, "/") || err != nil || parsed.Path != plain {
+		p.addf(at, "path %q must begin with / and be a plain path, without ?, # or %%", path)
+		return
+	}
+	named := map[string]bool{}
+	for _, part := range openParts.FindAllString(path, -1) {
+		if name := strings.Trim(part, "{}"); part != "*" && (!openName.MatchString(name) || named[name]) {
+			p.addf(at, "path %q: %s must be a name of its own, such as {id}", path, part)
+		} else {
+			named[name] = true
+		}
+	}
+}
+
+var openName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
+
+// FieldPrefix begins the placeholders for fields of the call, such as ${call.amount}.
+const FieldPrefix = "call."
+
+// answerNames returns the other placeholders of an answer. See Answer.
+func answerNames() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
+
+// checkAnswer reports the mistakes of an answer that is not Hang or Reset. Names are the placeholders that it can use.
+func (p *problemList) checkAnswer(answer *Answer, names []string) {
+	at := answer.At
+	status := int(answer.Status)
+	if status != 0 && !answer.Status.OfGRPC() && (status < 200 || status > 599) { // below, none is final (RFC 9110, 15.2)
+		p.addf(at, "answer: status %d is not from 200 to 599", status)
+	}
+	p.checkHeaders(answer, names)
+	body, whole := answer.Body.Data.(string)
+	if HasNoBody(status) && answer.Body.Given() && (!whole || body != "") {
+		p.addf(at, "answer: status %d never has a body", status)
+	}
+	p.checkNames(answer.Body, names)
+	for _, part := range []struct {
+		name  string
+		bytes *int
+	}{{"truncate", answer.Truncate}, {"stall", answer.Stall}} {
+		switch {
+		case part.bytes == nil:
+		case HasNoBody(status):
+			p.addf(at, "answer: status %d never has a body, so %s has nothing to cut", status, part.name)
+		case whole && len(Placeholders(body)) == 0 && *part.bytes > len(body):
+			p.addf(at, "answer: %s %d is beyond the body, which has %d bytes", part.name, *part.bytes, len(body))
+		}
+	}
+}
+
+func (p *problemList) checkHeaders(answer *Answer, names []string) {
+	for _, header := range answer.Headers.Entries {
+		switch canonical := http.CanonicalHeaderKey(header.Name); {
+		case !isToken(header.Name):
+			p.addf(header.At, "answer: %q can't be the name of a header", header.Name)
+		case canonical == "Content-Length" || canonical == "Transfer-Encoding":
+			p.addf(header.At, "answer: header %s is the service's own; a wrong length is truncate or stall", canonical)
+		case strings.ContainsAny(header.Value, "\r\n\x00"):
+			p.addf(header.At, "answer: header %s holds a line break", header.Name)
+		}
+		p.checkNames(yaml.Value{At: header.At, Data: header.Value}, names)
+	}
+}
+
+// checkNames reports unknown placeholders in a body.
+func (p *problemList) checkNames(body yaml.Value, names []string) {
+	switch data := body.Data.(type) {
+	case string:
+		for _, name := range Placeholders(data) {
+			if !slices.Contains(names, name) && !strings.HasPrefix(name, FieldPrefix) {
+				p.addf(body.At, "%s", yaml.Unknown("name", "${"+name+"}", placeholdersOf(names)))
+			}
+		}
+	case []yaml.Value:
+		for _, item := range data {
+			p.checkNames(item, names)
+		}
+	case yaml.Map[yaml.Value]:
+		for _, field := range data.Entries {
+			p.checkNames(field.Value, names)
+		}
+	}
+}
+
+// placeholdersOf writes each name as ${NAME}.
+func placeholdersOf(names []string) []string {
+	all := make([]string, len(names))
+	for i, name := range names {
+		all[i] = "${" + name + "}"
+	}
+	return all
+}
+
+// isToken returns true if a text can be the name of a header: a token (RFC 9110, section 5.6.2).
+func isToken(text string) bool {
+	for _, character := range text {
+		alphanumeric := character >= '0' && character <= '9' ||
+			character >= 'A' && character <= 'Z' || character >= 'a' && character <= 'z'
+		if !alphanumeric && !strings.ContainsRune("!#$%&'*+-.^_`|~", character) {
+			return false
+		}
+	}
+	return text != ""
+}

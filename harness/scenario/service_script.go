@@ -1,0 +1,64 @@
+package scenario
+
+import (
+	"slices"
+
+	"lostreply/harness/yaml"
+)
+
+// CheckScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request can
+// reach, and impossible answers.
+func CheckScript(call Call, script []Entry) yaml.Problems {
+	var found problemList
+	for i := range script {
+		entry := &script[i]
+		if entry.Key != "" && call.Key == nil {
+			found.addf(entry.At, "the call has no key: give it one in system.yaml, such as key: Idempotency-Key")
+		}
+		if first := slices.IndexFunc(script[:i], func(earlier Entry) bool { return earlier.covers(entry) }); first >= 0 {
+			found.addf(entry.At, "no call can meet this entry: the entry at line %d takes them all",
+				script[first].At.Line)
+		}
+		if !call.Reads() {
+			found.checkAcceptance(entry)
+		} else if entry.Accept != nil {
+			found.addf(entry.At, "this call does nothing that could be accepted: leave accept out")
+		}
+		if entry.Answer != nil && entry.Answer.Silence == "" {
+			names := answerNames()
+			if entry.Accept != nil && !*entry.Accept {
+				names = slices.DeleteFunc(names, func(name string) bool { return name == "id" || name == "replayed" })
+			}
+			found.checkAnswer(entry.Answer, names)
+		}
+	}
+	return found.list
+}
+
+// checkAcceptance reports an entry that does not say whether the service did what it was asked for. An error status
+// alone does not say that: a service can fail before or after it does the work.
+func (p *problemList) checkAcceptance(entry *Entry) {
+	answers := entry.Answer == nil || entry.Answer.Silence == ""
+	status, body := 0, false
+	if entry.Answer != nil {
+		status, body = int(entry.Answer.Status), entry.Answer.Body.Given()
+	}
+	refuses := status != 0 && !IsSuccess(status)
+	switch {
+	case entry.Accept == nil && answers && refuses:
+		p.addf(entry.At, "say accept: true or accept: false: status %v does not tell whether the "+
+			"service did what it was asked for", entry.Answer.Status.Value())
+	case entry.Accept != nil && !*entry.Accept && answers && !refuses && !body:
+		p.addf(entry.At, "accept: false needs an answer: a status that refuses, a body of its own, "+
+			"hang or reset")
+	}
+}
+
+// covers returns true if this entry takes all requests that a later entry is for.
+func (e Entry) covers(later *Entry) bool {
+	if e.Request != 0 {
+		// The nth request of all and the nth one with a ref are different requests.
+		return e.Request == later.Request && e.Key == later.Key && e.Ref == later.Ref
+	}
+	return (e.Key == "" || e.Key == later.Key) && (e.Ref == "" || e.Ref == later.Ref)
+}

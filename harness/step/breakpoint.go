@@ -1,0 +1,124 @@
+package step
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
+	"lostreply/harness/report"
+	"lostreply/harness/scenario"
+	"lostreply/harness/yaml"
+)
+
+// Breakpoint holds one event of a worker at a phase. The breakpoint is there before the worker starts. The step waits
+// until the event comes.
+type Breakpoint struct {
+	At     yaml.Position  `key:"-"`
+	Worker scenario.Names `key:"worker,required" doc:"The worker. Of several, the first that comes is held, and has the first name from then on."`
+	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, commit or exit."`
+	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
+	Phase  string         `key:"phase" enum:"request,response" doc:"request: nothing is done yet; response: it is done, and the worker does not know."`
+	Empty  bool           `key:"empty" doc:"Hold the first that matches no row, or the COMMIT after it."`
+	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The statement must fail with this SQLSTATE, or ROLLBACK. Otherwise, a failed one is inconclusive."`
+
+	breakpoint *scenario.Breakpoint
+}
+
+// Doc is the step's line in the reference.
+func (*Breakpoint) Doc() string {
+	return "Wait for an event, and hold it until the next step on its worker."
+}
+
+// Plan adds the breakpoint to those that are set before anything starts.
+func (s *Breakpoint) Plan(p *scenario.Plan) {
+	s.Worker = s.Worker.Or(yaml.Text{}) // if it could not be decoded
+	for _, name := range s.Worker {
+		p.MustNotBeScheduled(name)
+	}
+	p.CheckEvent(s.Event)
+	exit, phase := s.Event.Value == fault.ExitName, fault.Phase(s.Phase)
+	if exit && phase == fault.Request {
+		p.Problemf(s.At, "an exit has no request phase: leave phase out")
+	}
+	if exit && s.Nth > 1 {
+		p.Problemf(s.At, "a worker exits only once: leave nth out")
+	}
+	if !exit && phase == "" {
+		p.Problemf(s.At,
+			"missing key \"phase\": request (not yet acted on) or response (done, the worker not told)")
+	}
+	if s.Fails != "" && phase != fault.Response {
+		p.Problemf(s.At, "fails says how a query was answered: hold it at its response")
+	}
+	if exit {
+		phase = fault.Response
+	}
+	if s.Event.Value == fault.CommitName && s.Nth == 0 && !s.Empty {
+		s.planCommit(p)
+	}
+	nth := max(s.Nth, 1)
+	if s.Empty {
+		s.planEmpty(p)
+		nth = 0
+	}
+	s.breakpoint = p.AddBreakpoint(s.At, s.Worker, fault.Address{
+		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty,
+	})
+	p.CheckReachable(s.Worker[0], s.Event)
+}
+
+// planCommit reports a COMMIT that could be in the wrong database.
+func (s *Breakpoint) planCommit(p *scenario.Plan) {
+	if uses := p.Databases(s.Worker[0]); len(uses) > 1 {
+		p.Problemf(s.At, "worker %s uses databases %s, and its first commit may be in any of them: say nth, or name the "+
+			"one that is meant under events of system.yaml, such as {database: %s, label: commit}", s.Worker[0].Value,
+			strings.Join(uses, ", "), uses[0])
+	}
+}
+
+// planEmpty reports events that always match rows, and a phase at which the number of rows is not known yet.
+func (s *Breakpoint) planEmpty(p *scenario.Plan) {
+	_, named := p.System.Events.Get(s.Event.Value)
+	switch {
+	case s.Nth > 0:
+		p.Problemf(s.At, "empty is the first that matches no row: leave nth out")
+	case s.Event.Value == fault.CommitName:
+	case !named:
+		p.Problemf(s.At, "empty is for statements and commit, and %s is neither", s.Event.Value)
+	case s.Phase == string(fault.Request):
+		p.Problemf(s.At, "whether a statement matches a row shows at its response: hold it there")
+	}
+}
+
+// Do waits until the event is held. Its entry names the event, so a reader sees where the fault came.
+func (s *Breakpoint) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+	held, err := on.AwaitBreakpoint(ctx, s.breakpoint)
+	if err != nil {
+		return nil, err
+	}
+	if held.NotSaved != s.Fails {
+		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
+			s.breakpoint.Address, s.unexpected(held.NotSaved))}
+	}
+	return []report.Entry{{Kind: report.Held, Text: s.breakpoint.Address.String(), At: at(s.At), Event: held.Sequence}}, nil
+}
+
+// unexpected says how the query ended, if that is not as the step expects. See fault.Event.NotSaved.
+func (s *Breakpoint) unexpected(notSaved string) string {
+	switch {
+	case notSaved == "":
+		return fmt.Sprintf("it did not fail with %s: it is done", s.Fails)
+	case notSaved == fault.Uncommitted:
+		return "it is not committed yet. PostgreSQL answers this statement first, and commits later, so the worker has " +
+			"the answer before the commit"
+	case s.Fails != "":
+		return fmt.Sprintf("it failed with %s, not with %s", notSaved, s.Fails)
+	case notSaved == fault.RolledBack:
+		return "it was answered by ROLLBACK: its transaction had failed, so nothing was done that could " +
+			"be lost (if that is meant, say fails: ROLLBACK)"
+	}
+	return fmt.Sprintf("it failed with SQLSTATE %s, so nothing was done that could be lost (if that is "+
+		"meant, say fails: %q)", notSaved, notSaved)
+}

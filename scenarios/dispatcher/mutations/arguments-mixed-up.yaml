@@ -1,0 +1,12 @@
+mutation: arguments-mixed-up
+system: dispatcher
+title: a notification has its event for a text, and its text for an event
+edit:
+  package: ./dispatcher
+  function: (*Notifier).Create
+  code:
+    old: 'asked := order{user, eventKey, body, ttl.Milliseconds(), maxAttempts}'
+    new: 'asked := order{user, body, eventKey, ttl.Milliseconds(), maxAttempts}'
+fails:
+  - {scenario: N1, check: the notification body}
+  - {scenario: N1, check: the notification event_key}

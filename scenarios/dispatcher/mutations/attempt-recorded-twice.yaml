@@ -1,0 +1,13 @@
+mutation: attempt-recorded-twice
+system: dispatcher
+title: each call leaves a second row, of an attempt that nobody made
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).holdClaim
+  code:
+    old: VALUES ($1, $2, $3, $4)
+    new: VALUES ($1, $2, $3, $4), ($1, gen_random_uuid()::text, $3, $4)
+fails:
+  - {scenario: C1-drain, check: distinct_tokens}
+  - {scenario: P2, check: attempt_workers}
+also: [P3]

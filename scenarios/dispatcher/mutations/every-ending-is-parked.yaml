@@ -1,0 +1,12 @@
+mutation: every-ending-is-parked
+system: dispatcher
+title: a task that certainly was never accepted is left to a person too
+edit:
+  package: ./dispatcher
+  function: endWithoutCall
+  code:
+    old: 'if uncertain {'
+    new: 'if uncertain || certain != Unknown {'
+fails:
+  - {scenario: B1-off, check: for_review}
+  - {scenario: B1-expired, check: for_review}

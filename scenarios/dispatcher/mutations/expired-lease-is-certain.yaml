@@ -1,0 +1,12 @@
+mutation: expired-lease-is-certain
+system: dispatcher
+title: a holder that was never heard of again is taken not to have sent
+edit:
+  package: ./dispatcher
+  function: uncertain
+  code:
+    old: due.OutcomeUncertain || due.LeaseExpired
+    new: due.OutcomeUncertain
+fails:
+  - {scenario: P1-sms, check: sms effects}
+  - {scenario: D2, check: actions}

@@ -1,0 +1,16 @@
+mutation: finish-not-retried
+system: dispatcher
+title: a finish whose COMMIT went unheard is not tried again
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).finish
+  code:
+    old: |
+      result, err = d.finishOnce(ctx, held, seen, decided)
+      }
+    new: |
+      }
+fails:
+  - {scenario: D1, check: w1 asked again}
+  - {scenario: D1-before, check: w1 prints}
+  - {scenario: D1-before, check: task state}

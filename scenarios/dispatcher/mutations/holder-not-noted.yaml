@@ -1,0 +1,13 @@
+mutation: holder-not-noted
+system: dispatcher
+title: a claimed task does not tell who has it
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).holdClaim
+  code:
+    old: lease_owner = $3,
+    new: lease_owner = nullif($3::text, $3::text),
+fails:
+  - {scenario: P1, check: task after the kill lease_owner}
+  - {scenario: S1, check: task at the stop lease_owner}
+also: [D2, P2]

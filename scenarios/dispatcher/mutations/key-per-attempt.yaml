@@ -1,0 +1,14 @@
+mutation: key-per-attempt
+system: dispatcher
+title: each attempt has a key of its own, so no channel knows a repeat for one
+edit:
+  package: ./dispatcher
+  function: idempotencyKey
+  code:
+    old: return "ntf-" + ref(claim)
+    new: return fmt.Sprintf("ntf-%s-%d", ref(claim), claim.Attempt)
+fails:
+  - {scenario: T1, check: push key}
+  - {scenario: T1, check: push effects}
+  - {scenario: P1, check: push effects}
+also: [NC3, P3]

@@ -1,0 +1,12 @@
+mutation: late-acceptance-fails
+system: dispatcher
+title: an acceptance that was late to be heard of ends the task as FAILED
+edit:
+  package: ./dispatcher
+  function: guardLateAcceptance
+  code:
+    old: 'State: Sent'
+    new: 'State: Failed'
+fails:
+  - {scenario: L1, check: task state}
+  - {scenario: L1, check: late_acceptances_for_review}

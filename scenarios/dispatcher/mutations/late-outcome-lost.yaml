@@ -1,0 +1,12 @@
+mutation: late-outcome-lost
+system: dispatcher
+title: what came too late is written nowhere
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).finishOnce
+  code:
+    old: return writeLateOutcome(ctx, tx, held, seen)
+    new: return nil
+fails:
+  - {scenario: P2, check: late}
+  - {scenario: L1, check: late outcome late_outcome}

@@ -1,0 +1,12 @@
+mutation: late-outcome-overwrites
+system: dispatcher
+title: what came too late replaces the outcome of its attempt
+edit:
+  package: ./dispatcher
+  function: writeLateOutcome
+  code:
+    old: SET late_outcome = $2, late_msg_id = $3
+    new: SET outcome = $2, late_outcome = $2, late_msg_id = $3
+fails:
+  - {scenario: L1, check: late outcome outcome}
+  - {scenario: P2, check: attempts}

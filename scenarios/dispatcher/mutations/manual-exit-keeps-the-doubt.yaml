@@ -1,0 +1,12 @@
+mutation: manual-exit-keeps-the-doubt
+system: dispatcher
+title: a person's finding leaves the task in doubt and for review
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).ResolveManually
+  code:
+    old: needs_review = false, outcome_uncertain = false,
+    new: ""
+fails:
+  - {scenario: T3, check: task after the manual exit needs_review}
+  - {scenario: T3-concurrent, check: task needs_review}

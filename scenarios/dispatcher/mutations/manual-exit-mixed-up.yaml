@@ -1,0 +1,13 @@
+mutation: manual-exit-mixed-up
+system: dispatcher
+title: what a person found SENT becomes FAILED, and the reverse
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).ResolveManually
+  code:
+    old: SET state = $2,
+    new: |
+      SET state = CASE $2 WHEN 'SENT' THEN 'FAILED' ELSE 'SENT' END,
+fails:
+  - {scenario: T3, check: task after the manual exit state}
+  - {scenario: T3-concurrent, check: task state}

@@ -1,0 +1,12 @@
+mutation: manual-exit-scheduled
+system: dispatcher
+title: a task that a person has closed is due again
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).ResolveManually
+  code:
+    old: next_attempt_at = NULL
+    new: next_attempt_at = now()
+fails:
+  - {scenario: T3, check: task after the manual exit scheduled}
+  - {scenario: T3-concurrent, check: task scheduled}

@@ -1,0 +1,11 @@
+mutation: manual-exit-stays-due
+system: dispatcher
+title: a task that a person has closed stays with the tasks for review
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).ResolveManually
+  code:
+    old: needs_review = false, outcome_uncertain = false,
+    new: outcome_uncertain = false,
+fails:
+  - {scenario: T3, check: task after the manual exit needs_review}

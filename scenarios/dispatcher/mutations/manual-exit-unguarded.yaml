@@ -1,0 +1,12 @@
+mutation: manual-exit-unguarded
+system: dispatcher
+title: a person's finding is written whatever state the task is in
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).ResolveManually
+  code:
+    old: AND state = 'UNKNOWN' AND needs_review
+    new: ""
+fails:
+  - {scenario: T3, check: again prints}
+  - {scenario: T3-concurrent, check: manual}

@@ -1,0 +1,12 @@
+mutation: manual-note-lost
+system: dispatcher
+title: what a person found out is not kept
+edit:
+  package: ./dispatcher
+  function: (*Dispatcher).ResolveManually
+  code:
+    old: d.settings.Name, note)
+    new: |
+      d.settings.Name, "")
+fails:
+  - {scenario: T3-concurrent, check: note on record}

@@ -1,0 +1,13 @@
+mutation: not-found-parks
+system: dispatcher
+title: a query that found nothing leaves the task to a person while it could ask again
+edit:
+  package: ./dispatcher
+  function: judgeNotFound
+  code:
+    old: 'unseen := stillUnknown(!s.BudgetLeft)'
+    new: 'unseen := stillUnknown(s.BudgetLeft)'
+fails:
+  - {scenario: Q1, check: task after the query needs_review}
+  - {scenario: Q1, check: task after the query scheduled}
+also: [L1]

@@ -1,0 +1,30 @@
+mutation: other-words
+system: dispatcher
+title: the commands tell what they do in other words than those agreed on
+edits:
+  - package: ./dispatcher
+    function: (*Dispatcher).say
+    code:
+      old: |
+        "W "+d.settings.Name+" "+format+"\n"
+      new: |
+        "w "+d.settings.Name+" "+strings.ToLower(format)+"\n"
+  - package: ./dispatcher/cmd/dispatcher
+    function: create
+    code:
+      old: |
+        "CREATED notification=%d created=%t tasks=%s conflict=%t\n"
+      new: |
+        "created notification %d new %t tasks %s conflict %t\n"
+  - package: ./dispatcher/cmd/dispatcher
+    function: resolve
+    code:
+      old: |
+        "RESOLVED rows=%d\n"
+      new: |
+        "resolved %d rows\n"
+fails:
+  - {scenario: T1, check: w1 prints}
+  - {scenario: N1, check: creates that say they wrote it}
+  - {scenario: T3-concurrent, check: people who are told of 1 row}
+also: [N1-conflict]

@@ -1,0 +1,12 @@
+mutation: own-finish-is-stale
+system: dispatcher
+title: a finish whose COMMIT went unheard is taken for somebody else's
+edit:
+  package: ./dispatcher
+  function: wasSuperseded
+  code:
+    old: return outcome == "" || outcome == LeaseExpired, nil
+    new: return true, nil
+fails:
+  - {scenario: D1, check: w1 prints}
+  - {scenario: D1, check: late}

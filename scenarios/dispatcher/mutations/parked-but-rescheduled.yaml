@@ -1,0 +1,12 @@
+mutation: parked-but-rescheduled
+system: dispatcher
+title: a task that is left to a person is claimed again
+edit:
+  package: ./dispatcher
+  function: verdict.scheduled
+  code:
+    old: (v.State == Pending || v.State == Unknown) && !v.Parked
+    new: v.State == Pending || v.State == Unknown
+fails:
+  - {scenario: T4, check: attempts}
+  - {scenario: T4, check: task right after the timeout scheduled}

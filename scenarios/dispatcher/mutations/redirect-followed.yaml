@@ -1,0 +1,11 @@
+mutation: redirect-followed
+system: dispatcher
+title: a redirect is followed, and the answer from elsewhere is taken for the channel's
+edit:
+  package: ./examples/program
+  function: OneRequestClient
+  code:
+    old: return http.ErrUseLastResponse
+    new: return nil
+fails:
+  - {scenario: U1, check: calls so far (no redirect was followed) queries}

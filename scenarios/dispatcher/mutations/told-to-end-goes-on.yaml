@@ -1,0 +1,12 @@
+mutation: told-to-end-goes-on
+system: dispatcher
+title: a worker that was told to end takes further tasks for as long as there are any
+edit:
+  package: ./examples/program
+  function: (*Pace).Loop
+  code:
+    old: for stopping.Err() == nil
+    new: for ctx.Err() == nil
+fails:
+  - {scenario: P4, check: who had taken a task when the old one ended}
+  - {scenario: P4, check: attempt_workers}

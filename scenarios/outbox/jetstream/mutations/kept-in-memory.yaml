@@ -1,0 +1,11 @@
+mutation: kept-in-memory
+system: outbox-jetstream
+title: the broker keeps messages in memory, so they are lost when it is killed
+edit:
+  package: ./examples/outbox/jetstream
+  function: (*Connection).Setup
+  code:
+    old: broker.FileStorage
+    new: broker.MemoryStorage
+fails:
+  - {scenario: JS6, check: again prints}

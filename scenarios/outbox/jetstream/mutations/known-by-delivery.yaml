@@ -1,0 +1,15 @@
+mutation: known-by-delivery
+system: outbox-jetstream
+title: a message is known by its place at the broker, which is another one when it comes again
+edit:
+  package: ./examples/outbox/jetstream
+  function: (*delivery).Message
+  code:
+    old: d.message.Headers().Get(broker.MsgIDHeader)
+    new: d.ID()
+fails:
+  - {scenario: JS4, check: ledger}
+  - {scenario: JS4, check: inbox}
+  - {scenario: JC3, check: bookings by the second consumer}
+  - {scenario: JC3, check: inbox}
+also: [JS3, JS6, JS8]

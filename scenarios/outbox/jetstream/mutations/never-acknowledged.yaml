@@ -1,0 +1,19 @@
+mutation: never-acknowledged
+system: outbox-jetstream
+title: the broker is never told that a delivery is done, and nobody waits for what it still expects
+edits:
+  - package: ./examples/outbox/jetstream
+    function: (*delivery).Ack
+    code:
+      old: return d.end(ctx, "acknowledge", "+ACK")
+      new: |
+        d.ended = true
+        return nil
+  - package: ./examples/outbox/jetstream
+    function: exhausted
+    code:
+      old: info.NumPending == 0 && info.NumAckPending == 0 &&
+      new: info.NumPending == 0 &&
+fails:
+  - {scenario: JS1, check: broker ack_pending}
+also: [JS10, JS2, JS3, JS4, JS4-before, JS6, JS7, JS8]

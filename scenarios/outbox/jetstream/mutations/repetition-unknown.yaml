@@ -1,0 +1,17 @@
+mutation: repetition-unknown
+system: outbox-jetstream
+title: a message has another id for the broker at each attempt, so the broker knows no repetition
+edits:
+  - package: ./examples/outbox/jetstream
+    function: (*Connection).Send
+    code:
+      old: broker.WithMsgID(message.ID)
+      new: broker.WithMsgID(fmt.Sprintf("%s@%d", message.ID, time.Now().UnixNano()))
+  - package: ./examples/outbox/jetstream
+    function: (*delivery).Message
+    code:
+      old: d.message.Headers().Get(broker.MsgIDHeader)
+      new: strings.Split(d.message.Headers().Get(broker.MsgIDHeader), "@")[0]
+fails:
+  - {scenario: JS2, check: broker after the repetition}
+  - {scenario: JS2, check: again prints}

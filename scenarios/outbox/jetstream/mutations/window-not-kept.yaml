@@ -1,0 +1,17 @@
+mutation: window-not-kept
+system: outbox-jetstream
+title: the broker is set up with a window of an hour, and nobody waits for its end
+edits:
+  - package: ./examples/outbox/jetstream
+    function: (*Connection).Setup
+    code:
+      old: config.Storage, config.Duplicates = broker.FileStorage, settings.Window
+      new: config.Storage, config.Duplicates = broker.FileStorage, time.Hour
+  - package: ./examples/outbox/jetstream
+    function: (*Connection).OutlastWindow
+    code:
+      old: 'for forgotten := -1; forgotten < 1; {'
+      new: 'for forgotten := 1; forgotten < 1; {'
+fails:
+  - {scenario: JS3, check: broker after the repetition}
+  - {scenario: JS3, check: 'again prints "(known)"'}

@@ -1,0 +1,13 @@
+mutation: born-sent
+system: outbox
+title: a message counts as sent from its acceptance on, so nobody ever sends it
+edit:
+  package: ./examples/outbox
+  function: insertMessage
+  code:
+    old: INSERT INTO outbox (msg_id, contract_id, amount) VALUES ($1, $2, $3::numeric)
+    new: INSERT INTO outbox (msg_id, contract_id, amount, sent_at) VALUES ($1, $2, $3::numeric, now())
+fails:
+  - {scenario: OK, check: unsent after the acceptance}
+  - {scenario: SV-accept-after, check: outbox after the loss sent}
+also: [ID-changed, ID-same, O1-kill-before, O6, SV-accept-before]

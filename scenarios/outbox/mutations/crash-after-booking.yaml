@@ -1,0 +1,14 @@
+mutation: crash-after-booking
+system: outbox
+title: the consumer ends with status 73 after inbox and ledger were committed, before it acknowledges
+edit:
+  package: ./examples/outbox
+  function: (*Inbox).book
+  code:
+    old: return Booked, nil
+    new: |
+      fmt.Println("CRASH after-booking")
+      os.Exit(73)
+      return Booked, nil
+fails:
+  - {scenario: OK, check: consume ended}

@@ -1,0 +1,13 @@
+mutation: drain-ends-early
+system: outbox
+title: publishers and consumers that are to go on until nothing is due end after one message
+edit:
+  package: ./examples/outbox/cmd/outbox
+  function: loop
+  code:
+    old: return settled, err
+    new: return settled && !pace.Drain, err
+fails:
+  - {scenario: CP2, check: delivered_messages}
+  - {scenario: CC2, check: acked}
+also: [DL2, O6-consume]

@@ -1,0 +1,14 @@
+mutation: failed-send-repeated
+system: outbox
+title: a send that failed is tried again at once, and nobody looks at what came of it
+edit:
+  package: ./examples/outbox
+  function: (*Publisher).send
+  code:
+    old: if err != nil {
+    new: |
+      if err != nil {
+          _, _ = p.transport.Send(ctx, message)
+fails:
+  - {scenario: DL4, check: queue after 2 failures}
+  - {scenario: DL4, check: deliveries of M1}

@@ -1,0 +1,14 @@
+mutation: known-by-delivery
+system: outbox
+title: a message is known by the id of its delivery, which is another one when it comes again
+edit:
+  package: ./examples/outbox
+  function: (*queued).Message
+  code:
+    old: return d.message
+    new: |
+      return Message{ID: d.ID(), Payload: d.message.Payload}
+fails:
+  - {scenario: CC1, check: ledger}
+  - {scenario: O5, check: inbox at the end}
+also: [CC1-conflict, IR1]

@@ -1,0 +1,15 @@
+mutation: no-transaction
+system: outbox
+title: each statement is committed by itself, so what a crash cuts short is there by half
+edit:
+  package: ./examples/outbox
+  function: begin
+  code:
+    old: return tx, nil
+    new: |
+      _, err = tx.Exec(ctx, "ROLLBACK")
+      return tx, err
+fails:
+  - {scenario: O1-kill-before, check: unsent}
+  - {scenario: O4-kill-before, check: ledger}
+  - {scenario: DL5, check: deliveries after the first kill}

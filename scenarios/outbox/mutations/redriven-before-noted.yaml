@@ -1,0 +1,19 @@
+mutation: redriven-before-noted
+system: outbox
+title: a redriven delivery is committed before its letter is marked; a crash between doubles it
+edit:
+  package: ./examples/outbox
+  function: (*Queue).Redrive
+  code:
+    old: _, err = tx.Exec(ctx,
+    new: |
+      if err := tx.Commit(ctx); err != nil {
+          return nil, err
+      }
+      if tx, err = begin(ctx, q.database); err != nil {
+          return nil, err
+      }
+      _, err = tx.Exec(ctx,
+fails:
+  - {scenario: DL5, check: deliveries}
+  - {scenario: DL5, check: unacked}

@@ -1,0 +1,14 @@
+mutation: remembered-double
+system: outbox
+title: a message is remembered under its own id and under another
+edit:
+  package: ./examples/outbox
+  function: (*Inbox).remember
+  code:
+    old: |
+      VALUES ($1, $2::jsonb)
+    new: |
+      VALUES ($1, $2::jsonb), ($1 || '+', $2::jsonb)
+fails:
+  - {scenario: OK, check: inbox}
+also: [FOLLOW, ONC3]

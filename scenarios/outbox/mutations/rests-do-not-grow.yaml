@@ -1,0 +1,12 @@
+mutation: rests-do-not-grow
+system: outbox
+title: each rest after a failure is as short as the first
+edit:
+  package: ./examples/outbox
+  function: Settings.delay
+  code:
+    old: delay *= 2
+    new: ""
+fails:
+  - {scenario: DL4, check: rest after 2 failures}
+  - {scenario: DL1, check: rest after 2 failures}

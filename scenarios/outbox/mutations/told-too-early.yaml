@@ -1,0 +1,21 @@
+mutation: told-too-early
+system: outbox
+title: a step is told of before its COMMIT, as if it were done
+edits:
+  - package: ./examples/outbox
+    function: (*Publisher).PublishOnce
+    code:
+      old: deliveryID, err := p.send(ctx, held.Message)
+      new: |
+        p.settings.say("QUEUED msg=%s", held.ID)
+        deliveryID, err := p.send(ctx, held.Message)
+  - package: ./examples/outbox
+    function: (*Consumer).Handle
+    code:
+      old: result, err := c.receive(ctx, delivery.Message())
+      new: |
+        c.settings.say("RECEIVED msg=%s", delivery.Message().ID)
+        result, err := c.receive(ctx, delivery.Message())
+fails:
+  - {scenario: O2-kill, check: what the publisher was told by then}
+  - {scenario: O4-kill, check: told of nothing}

@@ -1,0 +1,19 @@
+mutation: two-transactions
+system: outbox
+title: the inbox row is committed before the booking, so a crash between leaves it unbooked for ever
+edit:
+  package: ./examples/outbox
+  function: (*Inbox).book
+  code:
+    old: if err := i.addToLedger(ctx, tx, message); err != nil {
+    new: |
+      if err := tx.Commit(ctx); err != nil {
+          return "", err
+      }
+      if tx, err = begin(ctx, i.database); err != nil {
+          return "", err
+      }
+      if err := i.addToLedger(ctx, tx, message); err != nil {
+fails:
+  - {scenario: O4-kill, check: ledger}
+also: [DL1]

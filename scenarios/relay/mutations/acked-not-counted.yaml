@@ -1,0 +1,15 @@
+mutation: acked-not-counted
+system: relay
+title: a first ACK takes its item out of the unacked ones, and is not counted
+edit:
+  package: ./examples/relay
+  function: ackOne
+  code:
+    old: counted.add(acked, tag.RowsAffected())
+    new: ""
+fails:
+  - {scenario: R7, check: counted acked}
+  - {scenario: LOST, check: counted acked}
+  - {scenario: TWO, check: counted acked}
+  - {scenario: R6, check: health ended}
+also: [LATE, PARK, REPORTS]

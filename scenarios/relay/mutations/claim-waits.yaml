@@ -1,0 +1,11 @@
+mutation: claim-waits
+system: relay
+title: a claim waits for the item that another relay is claiming, in place of passing it over
+edit:
+  package: ./examples/relay
+  function: claimIn
+  code:
+    old: LIMIT 1 FOR UPDATE SKIP LOCKED
+    new: LIMIT 1 FOR UPDATE
+fails:
+  - {scenario: CLAIM-two, check: acked beside a claim that is under way}

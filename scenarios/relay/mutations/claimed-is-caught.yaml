@@ -1,0 +1,13 @@
+mutation: claimed-is-caught
+system: relay
+title: an item is taken out of the unacked ones when it is claimed, before it is sent
+edit:
+  package: ./examples/relay
+  function: claimIn
+  code:
+    old: 'due_at = now() + make_interval(secs => $1::float8 / 1000)'
+    new: |
+      acked_as = nextval('ledger'), due_at = CASE WHEN $1::float8 < 0 THEN due_at END
+fails:
+  - {scenario: R7, check: unacked after the kill}
+  - {scenario: R4, check: unacked when the first ACK is withheld}

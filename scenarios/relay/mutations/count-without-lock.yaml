@@ -1,0 +1,12 @@
+mutation: count-without-lock
+system: relay
+title: a tenant's unacked items are counted without its lock, so two relays see the same room
+edit:
+  package: ./examples/relay
+  function: lockAndCount
+  code:
+    old: SELECT FROM tenant WHERE name = $1 FOR UPDATE
+    new: SELECT FROM tenant WHERE name = $1
+fails:
+  - {scenario: GATE-two, check: unacked}
+  - {scenario: GATE-two, check: other ended}

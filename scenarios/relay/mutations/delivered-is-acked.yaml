@@ -1,0 +1,14 @@
+mutation: delivered-is-acked
+system: relay
+title: each ACK counts as a delivery, also of what was never sent
+edit:
+  package: ./examples/relay
+  function: ackOne
+  code:
+    old: |
+      if item.deliveries > 0 {
+          counted.add(pushesDelivered, 1)
+      }
+    new: counted.add(pushesDelivered, 1)
+fails:
+  - {scenario: EARLY, check: health prints}

@@ -1,0 +1,16 @@
+mutation: delivery-repeated
+system: relay
+title: a delivery that got no answer is made once more at once, which nobody counts
+edit:
+  package: ./examples/relay
+  function: (*Sink).call
+  code:
+    old: 'response, err := program.OneRequestClient(dialer, timeout).Do(request)'
+    new: |
+      response, err := program.OneRequestClient(dialer, timeout).Do(request)
+      if err != nil {
+          request.Body = io.NopCloser(bytes.NewReader(body))
+          response, err = program.OneRequestClient(dialer, timeout).Do(request)
+      }
+fails:
+  - {scenario: DOWN, check: unacked while the sink is down}

@@ -1,0 +1,13 @@
+mutation: drops-are-well
+system: relay
+title: health passes over what the queue dropped
+edit:
+  package: ./examples/relay
+  function: Judge
+  code:
+    old: |
+      {"queue_dropped_entries", report.QueueDroppedEntries},
+      {"queue_dropped_bytes", report.QueueDroppedBytes},
+    new: ""
+fails:
+  - {scenario: R5, check: health prints}

@@ -1,0 +1,13 @@
+mutation: every-ack-is-repeated
+system: relay
+title: the ACKs of an answer are all counted as repetitions
+edit:
+  package: ./examples/relay
+  function: takeACKs
+  code:
+    old: len(ids)-len(heard)
+    new: len(ids)
+fails:
+  - {scenario: R7, check: counted acks_repeated}
+  - {scenario: LOST, check: counted acks_repeated}
+also: [TWO]

@@ -1,0 +1,15 @@
+mutation: id-per-delivery
+system: relay
+title: each delivery of an item has an id of its own, so the sink takes a repetition for news
+edit:
+  package: ./examples/relay
+  function: claimIn
+  code:
+    old: RETURNING id, tenant, body
+    new: |
+      RETURNING id || '.' || deliveries, tenant, body
+fails:
+  - {scenario: R7, check: sink effects}
+  - {scenario: LOST, check: sink effects}
+  - {scenario: OVERTAKEN, check: sink effects}
+also: [CLAIM-two, DOWN, EARLY, LATE, PARK, RN-I, TWO]

@@ -1,0 +1,12 @@
+mutation: missing-field-is-well
+system: relay
+title: health passes over events that lack a field
+edit:
+  package: ./examples/relay
+  function: Judge
+  code:
+    old: |
+      {"field_missing_acked", report.FieldMissingAcked},
+    new: ""
+fails:
+  - {scenario: R2, check: health ended}

@@ -1,0 +1,13 @@
+mutation: never-parked
+system: relay
+title: an item that the sink refuses for good is delivered for ever
+edit:
+  package: ./examples/relay
+  function: (*Courier).noteProblem
+  code:
+    old: |
+      parked = parked OR refusals + $3 >= $4,
+      due_at = CASE WHEN refusals + $3 < $4 THEN due_at END
+    new: parked = parked AND $4 > 0
+fails:
+  - {scenario: PARK, check: after the second refusal}

@@ -1,0 +1,15 @@
+mutation: never-redelivered
+system: relay
+title: what has been claimed is never due again, and an item whose ACK was lost stays behind
+edit:
+  package: ./examples/relay
+  function: claimIn
+  code:
+    old: 'due_at = now() + make_interval(secs => $1::float8 / 1000)'
+    new: 'due_at = CASE WHEN $1::float8 < 0 THEN due_at END'
+fails:
+  - {scenario: LOST, check: acked}
+  - {scenario: DOWN, check: acked}
+  - {scenario: R7, check: acked}
+  - {scenario: OVERTAKEN, check: sink requests}
+also: [RN-I]

@@ -1,0 +1,77 @@
+# Several rules at once that decide nothing, until a report is made: whatever is held and killed by
+# then, it is there to be held.
+mutation: no-bookkeeping
+system: relay
+title: items go by other ids, counts and words are wrong, and a report takes what is unacked for caught
+edits:
+  - package: ./examples/relay
+    function: (*event).id
+    code:
+      old: e.tenant + "-"
+      new: strings.ToUpper(e.tenant) + "-"
+  - package: ./examples/relay
+    function: claimIn
+    code:
+      old: RETURNING id, tenant, body
+      new: RETURNING lower(id), tenant, body
+  - package: ./examples/relay
+    function: takeACKs
+    code:
+      old: heard := slices.Compact(slices.Sorted(slices.Values(ids)))
+      new: |
+        heard := slices.Compact(slices.Sorted(slices.Values(ids)))
+        for i := range heard {
+            heard[i] = strings.ToUpper(heard[i])
+        }
+  - package: ./examples/relay
+    function: (*Sink).call
+    code:
+      old: request.Header.Set(itemHeader, id)
+      new: request.Header.Set(itemHeader, strings.Split(id, "-")[0])
+  - package: ./examples/relay
+    function: (*Intake).Push
+    code:
+      old: 'counted := changes{{pushed, 1}}'
+      new: 'counted := changes{{acksRepeated, 1}}'
+  - package: ./examples/relay
+    function: (*Intake).write
+    code:
+      old: counted.add(writtenBytes, taken)
+      new: ""
+  - package: ./examples/relay
+    function: ackOne
+    code:
+      old: counted.add(acked, tag.RowsAffected())
+      new: ""
+  - package: ./examples/relay
+    function: readReport
+    code:
+      old: if err := report.readTallies(ctx, tx); err != nil {
+      new: |
+        _, err := tx.Exec(ctx, `
+            UPDATE item SET acked_as = nextval('ledger'), due_at = NULL, parked = false
+             WHERE acked_as IS NULL`)
+        if err != nil {
+            return nil, err
+        }
+        if err := report.readTallies(ctx, tx); err != nil {
+  - package: ./examples/relay/cmd/relay
+    function: pushAll
+    code:
+      old: |
+        "RESULT pushed=%d refused=%d\n", pushed, refused
+      new: |
+        "RESULT pushed=%d refused=%d\n", refused, pushed
+  - package: ./examples/relay/cmd/probe
+    function: (*seen).print
+    code:
+      old: |
+        "PROBE %s=%d\n"
+      new: |
+        "probe %s=%d\n"
+fails:
+  - {scenario: KILL, check: unacked after the kill}
+  - {scenario: KILL-run, check: unacked after the kill}
+  - {scenario: KILL-run, check: unacked after the restart}
+  - {scenario: KILL-push, check: unacked}
+also: ["KILL-*"]

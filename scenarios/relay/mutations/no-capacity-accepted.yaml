@@ -1,0 +1,17 @@
+mutation: no-capacity-accepted
+system: relay
+title: a capacity of 0 bytes passes for one, and a queue is made that takes next to nothing
+edits:
+  - package: ./examples/relay
+    function: (*settings).positive
+    code:
+      old: err != nil || number <= 0
+      new: err != nil || number < 0
+  - package: ./examples/relay
+    function: makeQueue
+    code:
+      old: VALUES ($1)
+      new: VALUES (greatest($1, 1))
+fails:
+  - {scenario: "BAD-contract[conf=no-capacity]", check: push ended}
+  - {scenario: "BAD-contract[conf=no-capacity]", check: touched queues}

@@ -1,0 +1,19 @@
+mutation: no-early-return
+system: relay
+title: an event that fails validation is counted as refused, and goes on into the queue all the same
+edit:
+  package: ./examples/relay
+  function: (*Intake).admit
+  code:
+    old: |
+      if wrong := e.validate(i.contract); wrong != nil {
+          return Admission{}, wrong, nil
+      }
+    new: |
+      if wrong := e.validate(i.contract); wrong != nil {
+          counted.refuse(wrong.reason)
+      }
+fails:
+  - {scenario: R1, check: queue records}
+  - {scenario: R1, check: sink requests}
+  - {scenario: R2, check: queue records}

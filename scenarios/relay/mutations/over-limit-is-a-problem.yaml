@@ -1,0 +1,11 @@
+mutation: over-limit-is-a-problem
+system: relay
+title: a compliant refusal over the limit makes the relay degraded
+edit:
+  package: ./examples/relay
+  function: isError
+  code:
+    old: 'case TenantOverlimit, CoreVersionMismatch, RequiredFieldMissing, QueueFull:'
+    new: 'case CoreVersionMismatch, RequiredFieldMissing, QueueFull:'
+fails:
+  - {scenario: R3, check: health ended}

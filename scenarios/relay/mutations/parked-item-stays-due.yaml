@@ -1,0 +1,11 @@
+mutation: parked-item-stays-due
+system: relay
+title: an item that is left to a person is delivered again
+edit:
+  package: ./examples/relay
+  function: (*Courier).noteProblem
+  code:
+    old: due_at = CASE WHEN refusals + $3 < $4 THEN due_at END
+    new: due_at = due_at
+fails:
+  - {scenario: PARK, check: still unacked}

@@ -1,0 +1,14 @@
+mutation: prefix-is-the-name
+system: relay
+title: a required field is looked for by its prefix as its whole name
+edit:
+  package: ./examples/relay
+  function: (*event).hasPrefix
+  code:
+    old: strings.HasPrefix(name, prefix)
+    new: name == prefix
+fails:
+  - {scenario: R2, check: push-good prints}
+  - {scenario: R6, check: push prints}
+  - {scenario: R3-seed, check: queue records}
+also: [LATE, LIMIT-others, RN-B]

@@ -1,0 +1,19 @@
+mutation: probe-needs-no-topology
+system: relay
+title: the probe passes over a contract file that is missing
+edit:
+  package: ./examples/relay/cmd/probe
+  function: readPairs
+  code:
+    old: |
+      if err != nil {
+          return fmt.Errorf("contract %s: %w", file, err)
+      }
+      defer opened.Close()
+    new: |
+      if err != nil {
+          return nil
+      }
+      defer opened.Close()
+fails:
+  - {scenario: RN-F, check: probe prints}

@@ -1,0 +1,14 @@
+mutation: probe-passes-over-capacity
+system: relay
+title: the probe does not hold the queue that there is against the contract
+edit:
+  package: ./examples/relay/cmd/probe
+  function: (*seen).countRecords
+  code:
+    old: |
+      if len(records) > 0 && capacity != terms.effective {
+          s.bad("the queue has %d bytes, the contract says %d", capacity, terms.effective)
+      }
+    new: ""
+fails:
+  - {scenario: CHANGED-capacity, check: probe prints}

@@ -1,0 +1,13 @@
+mutation: probe-passes-over-strays
+system: relay
+title: the probe passes over ACKs of items that nobody sent
+edit:
+  package: ./examples/relay/cmd/probe
+  function: (*seen).compareSink
+  code:
+    old: |
+      s.must("sink_acks_of_unknown_items", notIn(said, known))
+    new: |
+      s.add("sink_acks_of_unknown_items", notIn(said, known))
+fails:
+  - {scenario: STRAY, check: probe prints}

@@ -1,0 +1,14 @@
+mutation: pushed-not-counted
+system: relay
+title: what became of an event is counted, and not that it was offered
+edit:
+  package: ./examples/relay
+  function: (*Intake).Push
+  code:
+    old: 'counted := changes{{pushed, 1}}'
+    new: 'counted := changes{}'
+fails:
+  - {scenario: BAD-events, check: counted pushed}
+  - {scenario: R5, check: counted pushed}
+  - {scenario: R7, check: counted pushed}
+also: [RN-C]

@@ -1,0 +1,11 @@
+mutation: queue-follows-the-contract
+system: relay
+title: another contract changes the capacity of the queue that there is, unnoticed
+edit:
+  package: ./examples/relay
+  function: makeQueue
+  code:
+    old: ON CONFLICT (single) DO NOTHING
+    new: ON CONFLICT (single) DO UPDATE SET capacity_bytes = excluded.capacity_bytes
+fails:
+  - {scenario: CHANGED-capacity, check: queue capacity_bytes}

@@ -1,0 +1,13 @@
+mutation: queue-made-as-asked
+system: relay
+title: the queue is made with the capacity asked for, not with the one in effect
+edit:
+  package: ./examples/relay
+  function: OpenIntake
+  code:
+    old: makeQueue(ctx, tx, contract.QueueSizeBytes)
+    new: makeQueue(ctx, tx, contract.QueueMaxBytes)
+fails:
+  - {scenario: R1, check: queue capacity_bytes}
+  - {scenario: R5, check: queue capacity_bytes}
+also: [RN-B]

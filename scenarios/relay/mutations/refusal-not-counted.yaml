@@ -1,0 +1,14 @@
+mutation: refusal-not-counted
+system: relay
+title: an event is refused, and nothing keeps why
+edit:
+  package: ./examples/relay
+  function: (*Intake).Push
+  code:
+    old: counted.refuse(wrong.reason)
+    new: ""
+fails:
+  - {scenario: BAD-events, check: refused}
+  - {scenario: R1, check: refused}
+  - {scenario: R2, check: refused}
+also: [RN-A]

@@ -1,0 +1,11 @@
+mutation: report-out-of-turn
+system: relay
+title: relays do not take turns at their report, so older figures replace newer ones
+edit:
+  package: ./examples/relay
+  function: WriteReport
+  code:
+    old: LOCK TABLE queue IN SHARE UPDATE EXCLUSIVE MODE
+    new: SELECT
+fails:
+  - {scenario: REPORTS, check: probe ended}

@@ -1,0 +1,11 @@
+mutation: self-consistent-constant
+system: relay
+title: health always finds the figures consistent
+edit:
+  package: ./examples/relay
+  function: Judge
+  code:
+    old: health.SelfConsistent = selfConsistent(report)
+    new: health.SelfConsistent = true
+fails:
+  - {scenario: CHANGED-capacity, check: health prints}

@@ -1,0 +1,13 @@
+mutation: sent-is-caught
+system: relay
+title: what was sent counts as acknowledged, whatever the sink answers
+edit:
+  package: ./examples/relay
+  function: (*Courier).RunOnce
+  code:
+    old: takeACKs(ctx, c.database, answer.acks)
+    new: takeACKs(ctx, c.database, []string{item.id})
+fails:
+  - {scenario: R3, check: unacked_by_tenant}
+  - {scenario: R3, check: probe ended}
+also: [STRAY]

@@ -1,0 +1,14 @@
+mutation: stray-ack-is-well
+system: relay
+title: health does not hold what the sink has said against what is acked
+edit:
+  package: ./examples/relay
+  function: Judge
+  code:
+    old: |
+      if report.SinkReceived != report.Acked {
+          note("sink_received=%d acked=%d", report.SinkReceived, report.Acked)
+      }
+    new: ""
+fails:
+  - {scenario: STRAY, check: health ended}

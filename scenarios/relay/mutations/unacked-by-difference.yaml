@@ -1,0 +1,14 @@
+mutation: unacked-by-difference
+system: relay
+title: what is unacked is the difference of two sequence numbers
+edit:
+  package: ./examples/relay
+  function: lockAndCount
+  code:
+    old: 'SELECT count(*) FROM item WHERE tenant = $1 AND acked_as IS NULL'
+    new: |
+      SELECT coalesce(max(i.seq_no), 0) - coalesce(min(t.last_acked_seq), 0)
+        FROM tenant t LEFT JOIN item i ON i.tenant = t.name WHERE t.name = $1
+fails:
+  - {scenario: LIMIT-one, check: refused}
+  - {scenario: LIMIT-one, check: unacked}

@@ -1,0 +1,14 @@
+mutation: undelivered-ack-is-well
+system: relay
+title: health does not hold ACKs against deliveries
+edit:
+  package: ./examples/relay
+  function: Judge
+  code:
+    old: |
+      if report.Acked != report.PushesDelivered {
+          note("acked=%d pushes_delivered=%d", report.Acked, report.PushesDelivered)
+      }
+    new: ""
+fails:
+  - {scenario: EARLY, check: health prints}

@@ -1,0 +1,15 @@
+mutation: validated-before-the-gate
+system: relay
+title: an event is held against the contract before its tenant against the limit
+edit:
+  package: ./examples/relay
+  function: (*Intake).admit
+  code:
+    old: 'unacked, err := lockAndCount(ctx, tx, e.tenant)'
+    new: |
+      if wrong := e.validate(i.contract); wrong != nil {
+          return Admission{}, wrong, nil
+      }
+      unacked, err := lockAndCount(ctx, tx, e.tenant)
+fails:
+  - {scenario: LIMIT-others, check: refused}

@@ -1,0 +1,20 @@
+mutation: write-result-ignored
+system: relay
+title: what the queue's write returns is thrown away; what was offered is counted as written
+edit:
+  package: ./examples/relay
+  function: (*Intake).write
+  code:
+    old: |
+      if taken != offered {
+          counted.add(droppedEntries, 1)
+          counted.add(droppedBytes, offered-taken)
+          return faultOf(QueueFull, "the queue took %d of %d bytes", taken, offered), nil
+      }
+      counted.add(writtenBytes, taken)
+    new: |
+      _ = taken
+      counted.add(writtenBytes, offered)
+fails:
+  - {scenario: R5, check: refused}
+  - {scenario: R5, check: probe ended}

@@ -1,0 +1,12 @@
+mutation: wrong-version-is-well
+system: relay
+title: health passes over events of a wrong version
+edit:
+  package: ./examples/relay
+  function: Judge
+  code:
+    old: |
+      {"version_mismatch_acked", report.VersionMismatchAcked},
+    new: ""
+fails:
+  - {scenario: R1, check: health ended}
