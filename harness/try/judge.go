@@ -87,6 +87,10 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 			missing = each
 		}
 	}
+	key, failed := t.setAside(r)
+	if failed && missing.call != "" { // the job was not done, and the worker says so
+		return verdict{}
+	}
 	for _, each := range expected {
 		if each.call != "" || same(each.left, each.view.values(r)) {
 			continue
@@ -96,6 +100,9 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 			v.kind, v.sum = t.compareNumber(r, each)
 		} else {
 			v.kind, v.sum = t.compareColumn(r, each, missing.call != "")
+		}
+		if failed && v.isUndone() {
+			v.kind, v.sum = lost, t.came(r)+", and the job is in "+key
 		}
 		return v
 	}

@@ -43,6 +43,10 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 			if o == nil {
 				o = &outcome{verdict: verdict{kind: unclear, doubt: "it was interrupted before time had passed"}}
 			}
+			if key, failed := t.setAside(&o.run); o.isUndone() && key != "" && !failed {
+				o.verdict = verdict{kind: unclear, doubt: "the job waits in the Redis key " + key + ". lostreply can't move " +
+					"your worker's own clock: shorten its retry delay or lease to under a minute for this test"}
+			}
 			for _, each := range alike {
 				own := each.attack
 				*each = *o
@@ -56,7 +60,8 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 
 // stateOf is what an attack has left of all that is expected.
 func (t *trial) stateOf(o *outcome) string {
-	state := fmt.Sprint(o.twins, o.overtakes, o.then)
+	aside, _ := t.setAside(&o.run)
+	state := fmt.Sprint(o.twins, o.overtakes, o.then, aside)
 	if !o.kills && o.then.restarts == 0 { // the worker lives on, and remembers what happened
 		state += fmt.Sprint(o.place, o.act.name)
 	}

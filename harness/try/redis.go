@@ -42,3 +42,20 @@ func hasKey(r *run, key fixture.Key) bool {
 		return other.Name == key.Name && other.Counts == key.Counts
 	})
 }
+
+// setAside is the key in which a queue library has put a job that went wrong; empty if there is none. BullMQ, Sidekiq,
+// Celery, RQ and asynq all use sorted sets for that, and Redis has no such key while the set is empty. Failed is true if
+// the library has given up. Otherwise the job waits for a retry, or for the end of a lease.
+func (t *trial) setAside(r *run) (name string, failed bool) {
+	for _, key := range r.keys {
+		last := key.Name[strings.LastIndex(key.Name, ":")+1:]
+		if key.Counts != "ZCARD" || hasKey(&t.busy, key) || ownKeys.MatchString(last) {
+			continue
+		}
+		if !givenUp.MatchString(key.Name) && last != "archived" { // asynq's word
+			return key.Name, false
+		}
+		name, failed = key.Name, true
+	}
+	return name, failed
+}

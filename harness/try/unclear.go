@@ -12,8 +12,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// An attack is unclear for one of these reasons. Two more are elsewhere: its runs end in different ways
-// (explore.go), or it was interrupted (later.go).
+// An attack is unclear for one of these reasons. More are elsewhere: its runs end in different ways
+// (explore.go), it was interrupted, or its job waits for the worker's own clock (later.go).
 
 // unended is why a run says nothing about what the programs leave in the end; empty if they came to rest.
 func (r *run) unended() string {
