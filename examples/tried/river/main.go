@@ -1,4 +1,3 @@
-// A worker of River, as its documentation shows: https://riverqueue.com/docs
 package main
 
 import (
@@ -23,15 +22,14 @@ func main() {
 		return err
 	}))
 	driver := riverpgxv5.New(must(pgxpool.New(ctx, os.Getenv("DATABASE_URL"))))
-	queues := map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: 10}}
-	client := must(river.NewClient(driver, &river.Config{Queues: queues, Workers: workers}))
+	client := must(river.NewClient(driver, &river.Config{Queues: map[string]river.QueueConfig{"default": {MaxWorkers: 10}}, Workers: workers}))
 	must(must(rivermigrate.New(driver, nil)).Migrate(ctx, rivermigrate.DirectionUp, nil))
 	if len(os.Args) > 1 {
 		must(client.Insert(ctx, order{}, nil))
-	} else {
-		must(0, client.Start(ctx))
-		<-client.Stopped()
+		return
 	}
+	must(0, client.Start(ctx))
+	<-client.Stopped()
 }
 
 func must[T any](value T, err error) T {

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"context"
 	"database/sql"
-	"fmt"
-	"log"
 	"net/http"
 	"os"
 
@@ -16,44 +14,27 @@ import (
 )
 
 func main() {
-	db, err := sql.Open("pgx", os.Getenv("DATABASE_URL"))
-	if err != nil {
-		log.Fatal(err)
-	}
-	logger := watermill.NewStdLogger(false, false)
-	if len(os.Args) > 1 && os.Args[1] == "publish" {
-		publisher, err := wsql.NewPublisher(wsql.BeginnerFromStdSQL(db), wsql.PublisherConfig{
-			SchemaAdapter: wsql.DefaultPostgreSQLSchema{}, AutoInitializeSchema: true,
-		}, logger)
-		if err == nil {
-			err = publisher.Publish("orders", message.NewMessage(watermill.NewUUID(), []byte(`{"order": 7}`)))
-		}
-		if err != nil {
-			log.Fatal(err)
-		}
+	db, schema := wsql.BeginnerFromStdSQL(must(sql.Open("pgx", os.Getenv("DATABASE_URL")))), wsql.DefaultPostgreSQLSchema{}
+	if len(os.Args) > 1 {
+		publisher := must(wsql.NewPublisher(db, wsql.PublisherConfig{SchemaAdapter: schema, AutoInitializeSchema: true}, nil))
+		must(0, publisher.Publish("orders", message.NewMessage(watermill.NewUUID(), []byte(`{"order": 7}`))))
 		return
 	}
-	subscriber, err := wsql.NewSubscriber(wsql.BeginnerFromStdSQL(db), wsql.SubscriberConfig{
-		SchemaAdapter: wsql.DefaultPostgreSQLSchema{}, OffsetsAdapter: wsql.DefaultPostgreSQLOffsetsAdapter{},
-		InitializeSchema: true,
-	}, logger)
-	if err != nil {
-		log.Fatal(err)
-	}
-	messages, err := subscriber.Subscribe(context.Background(), "orders")
-	if err != nil {
-		log.Fatal(err)
-	}
-	for m := range messages {
-		request, _ := http.NewRequest("POST", "http://partner.example/notify", bytes.NewReader(m.Payload))
-		request.Header.Set("Content-Type", "application/json")
-		request.Header.Set("Idempotency-Key", m.UUID)
-		answer, err := http.DefaultClient.Do(request)
-		if err != nil || answer.StatusCode >= 300 {
-			fmt.Println("partner:", err)
+	config := wsql.SubscriberConfig{SchemaAdapter: schema, OffsetsAdapter: wsql.DefaultPostgreSQLOffsetsAdapter{}, InitializeSchema: true}
+	for m := range must(must(wsql.NewSubscriber(db, config, nil)).Subscribe(context.Background(), "orders")) {
+		request := must(http.NewRequest("POST", "http://partner.example/notify", bytes.NewReader(m.Payload)))
+		request.Header = http.Header{"Content-Type": {"application/json"}, "Idempotency-Key": {m.UUID}}
+		if answer, err := http.DefaultClient.Do(request); err != nil || answer.StatusCode >= 300 {
 			m.Nack()
-			continue
+		} else {
+			m.Ack()
 		}
-		m.Ack()
 	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
 }
