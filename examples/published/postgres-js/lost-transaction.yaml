@@ -12,4 +12,4 @@ steps:
          where datname = current_database() and state = 'idle in transaction'
   - wait: {worker: order, line: 0 orders}
   - release: {worker: order}
-expect: [check: {fact: bills, rows: []}]
+expect: [check: {fact: bills, rows: [[0]]}]

@@ -9,4 +9,4 @@ variants:
   postgres-3.4.11:
     install: {npm: {postgres: 3.4.11}}
     fails: [{scenario: lost-transaction, check: bills}]
-facts: {bills: {sql: select item from bills}}
+facts: {bills: {sql: select count(*) from bills}}

@@ -8,5 +8,5 @@ steps:
   - sever: {worker: work}
 expect:
   - check: {fact: processed, rows: [["1"]]}
-  - check: {fact: active, rows: []}
+  - check: {fact: active, of: processed, rows: []}
   - check: {journal: pay, count: {effects: 1}}
