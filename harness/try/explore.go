@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 )
 
 // atOnce is how many attacks are done at once, for each processor: programs mostly wait until it is time to look again.
@@ -17,14 +18,19 @@ const atOnce = 4
 func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 	outcomes := make([]*outcome, len(all))
 	group, attempts := errgroup.WithContext(ctx)
-	group.SetLimit(atOnce * runtime.NumCPU())
+	slots := semaphore.NewWeighted(int64(atOnce * runtime.NumCPU()))
 	var mutex sync.Mutex
 	done, next := 0, 0
 	for i, each := range all {
+		takes := int64(1)
+		if i == 0 { // it is the most likely to find something, so it does not share its processor
+			takes += int64((atOnce - 1) * runtime.NumCPU())
+		}
+		if slots.Acquire(attempts, takes) != nil {
+			break
+		}
 		group.Go(func() error {
-			if attempts.Err() != nil {
-				return nil
-			}
+			defer slots.Release(takes)
 			o, err := t.attempt(attempts, each, followUp{})
 			if o == nil || err != nil {
 				return err
