@@ -29,7 +29,7 @@ type tryCommand struct {
 	Answer   map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'"`
 	Once     bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to heed keys, such as Stripe."`
 	Most     int               `help:"Try at most N crashes and lost replies, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
-	Shard    string            `help:"Try only the Ith of N parts, such as 1/3. To join the results, copy them into one folder." placeholder:"I/N"`
+	Shard    string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
 	Out      string            `help:"The folder for the scenarios and the report." default:"lostreply-tests" placeholder:"DIR"`
 	Verbose  bool              `short:"v" help:"List each crash and lost reply that is tried."`
 	JSON     bool              `name:"json" help:"Print the findings as JSON, for a program or a coding agent."`
@@ -90,7 +90,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		return status(exitFailed)
 	case ctx.Err() != nil:
 		return status(exitInterrupted)
-	case len(found.Doubts) > 0 || found.Tried == 0:
+	case len(found.Doubts) > 0 || found.Tried == 0 && shards == 0: // a shard may get nothing to try
 		return status(exitInconclusive)
 	}
 	return nil

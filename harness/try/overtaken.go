@@ -15,7 +15,7 @@ const early = "early"
 // overtaken is the attack that hits no worker, but a job: a later job is committed before it. A worker that remembers
 // the highest number that it has read never sees the early one.
 func (t *trial) overtaken() attack {
-	const says = "sees a later one first"
+	const says = "gets two jobs in the wrong order"
 	return attack{
 		place: place{worker: t.workers()[0].name},
 		act:   act{name: "overtaken", overtakes: true, says: says, saysWrite: says},

@@ -8,6 +8,8 @@ package try
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
@@ -284,22 +286,22 @@ func (t *trial) hosts() string {
 	return strings.Join(hosts, " and ")
 }
 
-// share returns the attacks of the shard.
+// share returns the attacks of the shard. It goes by a hash, not by the position in the list: a worker with several
+// connections does things in another order on each machine.
 func (o Options) share(all []attack) []attack {
 	if o.Shards == 0 {
 		return all
 	}
-	var own []attack
-	for i := o.Shard - 1; i < len(all); i += o.Shards {
-		own = append(own, all[i])
-	}
-	return own
+	return slices.DeleteFunc(slices.Clone(all), func(a attack) bool {
+		sum := sha256.Sum256(fmt.Append(nil, a.worker, a.event, a.nth, a.name))
+		return int(binary.BigEndian.Uint32(sum[:]))%o.Shards != o.Shard-1
+	})
 }
 
 // does says what the worker does with its work: each thing once, in order.
 func (t *trial) does() string {
 	var parts, tables []string
-	told := map[string]bool{}
+	told, always := map[string]bool{}, t.quiet.signs()
 	saves := func() {
 		if len(tables) > 0 {
 			parts = append(parts, "changes "+strings.Join(slices.Compact(slices.Sorted(slices.Values(tables))), " and "))
@@ -309,7 +311,7 @@ func (t *trial) does() string {
 	for _, e := range t.busy.result.History {
 		table, writes := story.Writes(e.Label)
 		switch {
-		case e.Phase != fault.Response || e.Idle || told[e.Label]:
+		case e.Phase != fault.Response || e.Idle || told[e.Label] || always[e.Worker+" "+e.Label]:
 		case e.Kind == fault.Call && !story.Reads(e.Label) && len(e.Names) > 0:
 			saves()
 			told[e.Label] = true
