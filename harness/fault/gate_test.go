@@ -31,7 +31,7 @@ type arrival struct {
 	err      error
 }
 
-// heldCommit holds a COMMIT. The service gets what Arrive returns at the end of the breakpoint.
+// heldCommit holds a COMMIT. The channel gets what Arrive returns at the end of the breakpoint.
 func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Breakpoint, <-chan arrival) {
 	t.Helper()
 	g, breakpoint := gateWithBreakpoint(t, fault.Address{

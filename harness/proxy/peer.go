@@ -8,7 +8,8 @@ type peer struct {
 	program string
 }
 
-// ProtocolOf chooses the protocol for a connection to another program of the system, by the first bytes of either side.
+// ProtocolOf chooses the protocol for a connection to another program of the system, by what the first read from either
+// side has returned.
 func ProtocolOf(program string, first []byte, label func(text string) string) Protocol {
 	if mysqlBegins.Match(first) {
 		return peer{newMySQL(label), program}

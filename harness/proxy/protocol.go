@@ -15,9 +15,9 @@ type Protocol interface {
 	Request(sent []byte) (Request, int, error)
 	// Reply does the same with what the server has sent. To is the request that the server must answer next, or nil.
 	Reply(said []byte, to *Request) (Reply, int, error)
-	// Failure is for a request that must fail. The worker is told that error. The server gets another request instead,
-	// which it must answer with one message. If both are nil, the protocol's errors are not known, and the scenario ends
-	// as inconclusive.
+	// Failure is for a request that must fail. Code is the `code` or `sqlstate` of the step `fail`. The worker is told
+	// that error. The server gets another request instead, which it must answer with one message. If both are nil, the
+	// protocol's errors are not known, and the scenario ends as inconclusive.
 	Failure(code string, of *Request) (told, instead []byte)
 }
 
@@ -33,7 +33,7 @@ type Request struct {
 	Peer bool
 	// Detail is more for a reader, such as the key.
 	Detail string
-	// Effect is what it can do at most.
+	// Effect is fault.Reads if it changes nothing. By default, it may change anything.
 	Effect fault.Effect
 	// NoEvent says that it is only about the connection, or a part of another request.
 	NoEvent bool

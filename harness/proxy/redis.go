@@ -103,7 +103,7 @@ func (r *redis) read(name string, arguments words) Request {
 	case known == pops:
 		asked.Says, asked.Polls = "takes work from Redis", true
 	case known == blocks:
-		asked.Says = "waits for work in Redis"
+		asked.Says = "asks Redis for work"
 		timeout := first // of BLMPOP and BZMPOP, it is the first word; of all others, the last
 		for word := first; word != nil && !strings.HasSuffix(name, "mpop"); word = arguments.next() {
 			timeout = word

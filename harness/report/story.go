@@ -66,7 +66,7 @@ func InShort(r Result) []string {
 		}
 	}
 	if passed := Count(r).Passed; passed > 0 {
-		lines = append(lines, fmt.Sprintf("ok   %d more", passed))
+		lines = append(lines, fmt.Sprintf("ok   %d of the checks", passed))
 	}
 	return lines
 }

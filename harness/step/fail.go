@@ -10,13 +10,14 @@ import (
 	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
+	"lostreply/harness/yaml"
 )
 
 // Fail answers a held request with an error. The other side never gets the request.
 type Fail struct {
 	Fault
 	SQLState string `key:"sqlstate" one:"error" pattern:"^[0-9A-Z]{5}$" doc:"An error of PostgreSQL or MySQL, such as 40001."`
-	Redis    string `key:"redis" one:"error" pattern:"^[A-Z]+$" doc:"An error of Redis, such as READONLY."`
+	Code     string `key:"code" one:"error" pattern:"^[A-Za-z0-9_]+$" doc:"An error of any other server, such as READONLY of Redis."`
 	// Status is checked by Plan.
 	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE."`
 }
@@ -38,9 +39,16 @@ func (s *Fail) Plan(p *scenario.Plan) {
 	if s.Status != 0 && !s.Status.OfGRPC() && (s.Status < 400 || s.Status > 599) {
 		p.Problemf(s.At, "status %d does not refuse a call: expected one from 400 to 599", s.Status)
 	}
-	if s.isCall(p.System) != (s.Status != 0) || s.Redis != "" && p.System.Redis == nil {
-		p.Problemf(s.At, "fail takes sqlstate for a query, redis for a command of Redis, and status for a call")
+	if s.isCall(p.System) != (s.Status != 0) || s.Code != "" && !hasOtherServer(p.System) {
+		p.Problemf(s.At, "fail takes sqlstate for SQL, code for another server such as Redis, and status for a call")
 	}
+}
+
+// hasOtherServer returns true if a system has a server besides PostgreSQL.
+func hasOtherServer(system *scenario.System) bool {
+	return system.Redis != nil || slices.ContainsFunc(system.Programs.Entries, func(e yaml.Entry[scenario.Program]) bool {
+		return e.Value.Sidecar || len(e.Value.Host) > 0
+	})
 }
 
 // isCall returns true if the held event is a call, not a query. A call to another program of the system is an event
@@ -58,6 +66,6 @@ func (s *Fail) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 			held.Answer(strconv.Itoa(int(s.Status)))
 			return
 		}
-		held.Answer(cmp.Or(s.SQLState, s.Redis))
+		held.Answer(cmp.Or(s.SQLState, s.Code))
 	})
 }

@@ -39,9 +39,8 @@ func (e *expectation) name() string { return cmp.Or(e.call, e.view.name) }
 
 // expect finds out what tells whether the work was done: what comes out the same when the worker does it twice.
 func (t *trial) expect(ctx context.Context) error {
-	var empty, repeat run
+	var repeat run
 	var group errgroup.Group
-	group.Go(func() error { empty = t.watch(ctx, job{}); return nil })
 	group.Go(func() error { t.before = t.watch(ctx, t.job); return nil })
 	group.Go(func() error { repeat = t.watch(ctx, t.job, t.workers()...); return nil })
 	_ = group.Wait()
@@ -49,13 +48,16 @@ func (t *trial) expect(ctx context.Context) error {
 		return context.Cause(ctx)
 	}
 	for _, each := range viewsOf(&t.before, &t.busy, &repeat) {
-		if !each.isOfStarts(&empty, &t.quiet, &t.busy) {
+		if !each.isOfStarts(&t.beforeQuiet, &t.quiet, &t.busy) {
 			t.views = append(t.views, each)
 			t.system.facts = append(t.system.facts, fact{each.name, each.reads()})
 		}
 	}
 	for _, call := range append(t.busy.done(), repeat.done()...) {
-		t.timed[call] = t.busy.sends(call) != repeat.sends(call) || t.quiet.sends(call) > 0
+		if !t.timed[call] && (t.busy.sends(call) != repeat.sends(call) || slices.Contains(t.quiet.done(), call)) {
+			t.timed[call] = true
+			t.notTested = append(t.notTested, "how often your worker calls "+call+" (it looks like a heartbeat)")
+		}
 	}
 	notCalled := func(s service) bool { return len(t.busy.calls[s.name]) == 0 }
 	t.system.services = slices.DeleteFunc(t.system.services, notCalled)

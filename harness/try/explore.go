@@ -38,7 +38,7 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 			mutex.Lock()
 			defer mutex.Unlock()
 			done++
-			t.Progress(done, len(all), "the last: "+each.worker+" "+each.what())
+			t.Progress(done, len(all), "last: "+each.String())
 			outcomes[i] = o
 			for ; next < len(all) && outcomes[next] != nil; next++ { // in order, so that the output is the same each time
 				if outcomes[next].isUndone() {

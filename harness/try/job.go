@@ -1,7 +1,6 @@
 package try
 
 import (
-	"context"
 	"maps"
 	"regexp"
 	"slices"
@@ -17,6 +16,9 @@ type job struct {
 	sql     []string // statements that add it
 	command bool     // the program jobProgram adds it
 	asks    bool     // this program sends a request to a worker, so the workers must run before it
+
+	// alreadyThere: the set-up has added it. When it is done, a second worker of each program starts.
+	alreadyThere bool
 }
 
 // jobProgram and setupProgram are the programs in system.yaml that run --job and --setup.
@@ -42,7 +44,7 @@ func (t *trial) take(text string) {
 
 // findJob finds out where the worker looks for work. For a table, the job is a new row in it. A service gives the work
 // by itself, so there is no job to add.
-func (t *trial) findJob(ctx context.Context, quiet *run) error {
+func (t *trial) findJob(quiet *run) error {
 	list, service := quiet.polledCall()
 	if list != "" && quiet.worksBy(list) {
 		t.unit = unitOf(list[strings.LastIndex(list, "/")+1:])
@@ -57,7 +59,7 @@ func (t *trial) findJob(ctx context.Context, quiet *run) error {
 		if !slices.Contains(tables, table) {
 			continue
 		}
-		if empty := t.watch(ctx, job{}); empty.whole && empty.tables[table].Columns == nil {
+		if t.beforeQuiet.whole && t.beforeQuiet.tables[table].Columns == nil {
 			return stop("your worker creates table %s only when it starts, so no row can be added before that.\n"+
 				"Say which command creates the table: --setup 'COMMAND'", table)
 		}

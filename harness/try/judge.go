@@ -82,7 +82,7 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 			continue
 		}
 		if sends := r.sends(each.call); sends > each.want {
-			return verdict{kind: twice, of: each.call, sum: t.work() + ", " + counted(sends, t.noun(each.call))}
+			return verdict{kind: twice, of: each.call, sum: t.sumOfCalls(each, counted(sends, t.noun(each.call)))}
 		} else if sends < each.want {
 			missing = each
 		}
@@ -113,11 +113,19 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 			to = " to " + t.current().ServiceName(service)
 		}
 		if missing.want > 1 {
-			came, to = counted(r.sends(missing.call), t.noun(missing.call)), fmt.Sprintf("%s, and not %d", to, missing.want)
+			came = counted(r.sends(missing.call), t.noun(missing.call))
 		}
-		return verdict{kind: lost, of: missing.call, sum: t.work() + ", " + came + to}
+		return verdict{kind: lost, of: missing.call, sum: t.sumOfCalls(missing, came+to)}
 	}
 	return verdict{}
+}
+
+// sumOfCalls is such as "1 order, 2 charges". If several calls are expected, there may be several jobs, too.
+func (t *trial) sumOfCalls(e expectation, came string) string {
+	if e.want > 1 {
+		return fmt.Sprintf("%s, and not %d", came, e.want)
+	}
+	return t.work() + ", " + came
 }
 
 // compareNumber tells what a wrong number of rows, tables or items means.
@@ -151,8 +159,8 @@ var givenUp = regexp.MustCompile(`(?i)fail|error|dead|cancel|abandon|reject|disc
 func (t *trial) compareColumn(r *run, e expectation, callMissing bool) (kind, string) {
 	v, is := e.view, e.view.values(r)
 	text := check.Text(is)
-	if len(is) == 1 {
-		text = check.Text(is[0])
+	if wrong := without(is, e.left); len(wrong) == 1 {
+		text = check.Text(wrong[0])
 	}
 	switch {
 	case addedAgain(v.values(&t.before), e.left, is):

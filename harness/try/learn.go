@@ -1,11 +1,15 @@
 package try
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"lostreply/harness/fault"
+	"lostreply/harness/scenario"
 )
 
 // Stuck is the error of Run when it can't find something out by itself. Its text says what the caller must add.
@@ -27,19 +31,20 @@ func (t *trial) learn(ctx context.Context) error {
 	if err := t.save(); err != nil {
 		return err
 	}
+	t.beforeQuiet = t.watch(ctx, job{})
 	if t.job.none() && first.ranOnce() {
 		t.unit, t.busy = "run", first
 		return nil
 	}
 	if t.job.none() {
-		if err := t.findJob(ctx, &first); err != nil {
+		if err := t.findJob(&first); err != nil {
 			return err
 		}
 	}
 	if t.job.none() { // the workers get their work from a service, so they already had some
 		t.busy = first
 	} else {
-		t.quiet = first
+		t.findQuiet(ctx, first)
 		if t.busy, err = t.watchAll(ctx, t.job); err != nil {
 			return err
 		}
@@ -77,7 +82,8 @@ func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
 		}
 		if t.current() == system {
 			if name, lines := r.failed(); name != "" {
-				return r, stop("%s does not run:\n  %s%s", name, strings.Join(lines, "\n  "), t.setupAdvice(lines))
+				return r, stop("%s ended with an error, although there was no fault:\n  %s%s", name, strings.Join(lines, "\n  "),
+					cmp.Or(t.setupAdvice(lines), t.answerAdvice(&r, name)))
 			}
 			return r, t.needsUntil(&r, work)
 		}
@@ -110,4 +116,20 @@ func (t *trial) setupAdvice(lines []string) string {
 		return ""
 	}
 	return "\nThe database is empty. Say how its tables are made: --setup 'npm run migrate'"
+}
+
+// answerAdvice asks for the answer to a worker's last call, if the fake had to make one up.
+func (t *trial) answerAdvice(r *run, worker string) string {
+	for _, e := range slices.Backward(r.result.History) {
+		if e.Worker != worker || e.Kind != fault.Call || len(e.Names) == 0 {
+			continue
+		}
+		service, _, _ := strings.Cut(e.Names[0], ".")
+		if slices.Contains(scenario.ReadyMadeNames(), service) {
+			break
+		}
+		return fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the answer? Give them:\n"+
+			"  --answer '%s={\"…\": …}'", t.current().ServiceName(service), idInPath.ReplaceAllString(e.Label, "/{id}$2"))
+	}
+	return ""
 }

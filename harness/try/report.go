@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"lostreply/fakes"
 	"lostreply/harness/check"
@@ -68,10 +69,11 @@ func (t *trial) story(o *outcome, of *report.Result) []story.Line {
 
 // draw writes a page with a picture of each finding, and returns its file.
 func (t *trial) draw() (string, error) {
+	name := filepath.Join(t.Folder, "report.html")
 	if len(t.shown) == 0 {
+		_ = os.Remove(name) // if an earlier try wrote one, it shows findings that are gone
 		return "", nil
 	}
-	name := filepath.Join(t.Folder, "report.html")
 	file, err := os.Create(name)
 	if err != nil {
 		return "", fmt.Errorf("draw what was found: %w", err)
@@ -98,7 +100,7 @@ func (t *trial) report(all []*outcome) (Report, error) {
 		case nothing:
 			t.countRepeats(each, r.Repeats)
 		case unclear:
-			r.Doubts = append(r.Doubts, each.what()+": "+each.doubt)
+			r.Doubts = append(r.Doubts, strings.Replace(each.attack.String(), ": ", ", ", 1)+": "+each.doubt)
 		default:
 			finding := t.findings[each.finding()]
 			if finding.Times++; finding.Times == 1 {

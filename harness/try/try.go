@@ -111,12 +111,13 @@ type trial struct {
 	commits     int      // of the command that adds the job; the last makes the job visible
 	cronWorkers []string // workers that do what is due and end: they are started again when time has passed
 
-	quiet  run             // the workers, with nothing to do
-	before run             // the work, without any worker
-	busy   run             // the workers, with work
-	views  []view          // what tells from outside whether the work was done
-	timed  map[string]bool // calls that do not depend on the work, such as a heartbeat: they are not compared
-	normal baseline        // what is left when nothing goes wrong
+	beforeQuiet run             // the database before the workers of quiet start
+	quiet       run             // the workers, with nothing to do
+	before      run             // the work, without any worker
+	busy        run             // the workers, with work
+	views       []view          // what tells from outside whether the work was done
+	timed       map[string]bool // calls that do not depend on the work, such as a heartbeat: they are not compared
+	normal      baseline        // what is left when nothing goes wrong
 
 	baselines map[setting]func() (baseline, error) // for runs that are more than the worker and its work
 	findings  map[string]*Finding                  // by outcome.finding

@@ -74,6 +74,17 @@ func distinct(values []any) []any {
 	return slices.CompactFunc(slices.Clone(values), func(a, b any) bool { return check.Text(a) == check.Text(b) })
 }
 
+// without returns the values that are left when each of the others is taken away once.
+func without(values, others []any) []any {
+	left := slices.Clone(values)
+	for _, other := range others {
+		if at := slices.IndexFunc(left, func(value any) bool { return check.Text(value) == check.Text(other) }); at >= 0 {
+			left = slices.Delete(left, at, at+1)
+		}
+	}
+	return left
+}
+
 // number is the value of a view that counts something.
 func number(values []any) int {
 	if len(values) == 0 {

@@ -125,6 +125,15 @@ func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 	if len(names) > 0 {
 		s.Steps = append(s.Steps, scenario.Step{Kind: "wait", Action: t.untilRest(names, work, &restless)})
 	}
+	if work.alreadyThere {
+		var seconds scenario.Names
+		for _, name := range names {
+			as := yaml.Text{Value: second(name.Value)}
+			seconds = append(seconds, as)
+			s.Steps = append(s.Steps, scenario.Step{Kind: "start", Action: &step.Start{Program: name, As: scenario.Names{as}}})
+		}
+		s.Steps = append(s.Steps, scenario.Step{Kind: "wait", Action: t.untilRest(seconds, work, &restless)})
+	}
 	s.Prepare()
 	r := t.observe(ctx, s)
 	if what := restless.Load(); what != nil {

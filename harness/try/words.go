@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/fault"
 	"lostreply/harness/scenario"
 )
 
@@ -86,6 +87,10 @@ const mailTwiceOrNever = "a mail server can't tell that it is the same mail, so 
 
 // explain tells why it went wrong, and what to change; empty if no rule knows.
 func (t *trial) explain(o *outcome) (why, fix string) {
+	unit := t.unit
+	if unit == "run" { // the advice is about what the run works on: the run itself is a new one after a crash
+		unit = "job"
+	}
 	if o.overtakes && o.isUndone() {
 		return "a job has its number before it is committed, and the worker looks only for higher numbers than it has seen",
 			"look for what is not done yet, whatever its number"
@@ -99,18 +104,22 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	call, isCall := t.current().Call(o.of)
 	if o.kind == lost && isCall && o.event == o.of && !o.kills && !o.twins {
 		return "the call failed, and the worker went on as if it had not",
-			"save the " + t.unit + " as done only if the call succeeds, and try it again later"
+			"save the " + unit + " as done only if the call succeeds, and try it again later"
+	}
+	if o.kind == lost && o.server != "" && strings.Contains(o.event, "pop") && o.phase == fault.Response {
+		return o.server + " removed the job when it handed it out, and the worker never got it",
+			"use a queue that keeps a job until it is done, as BLMOVE and streams do"
 	}
 	if o.kind == lost && service == scenario.MailName {
 		return mailTwiceOrNever,
 			"if a missing mail is worse than a second one, mark it as sent only afterwards; if not, delete this test"
 	}
 	if o.kind == lost && isCall {
-		return "the " + t.unit + " is saved, and nothing in the database says that the call is still due",
+		return "the " + unit + " is saved, and nothing in the database says that the call is still due",
 			"save with it that the call is due, do such work when the worker starts, and mark it as done only afterwards"
 	}
 	if t.isMarked(o) {
-		return "the " + t.unit + " is marked before the work is done, and nothing looks for what a dead worker has left",
+		return "the " + unit + " is marked before the work is done, and nothing looks for what a dead worker has left",
 			"look for what stays in this state too long, and do it again if that does no harm"
 	}
 	accepted := o.run.accepted(o.of)
@@ -121,30 +130,32 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	heedsKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // of others, nobody knows
 	switch {
 	case o.twins && key == "" && accepted[0].Worker != accepted[1].Worker && !heedsKeys:
-		return "both workers took the same " + t.unit,
+		return "both workers took the same " + unit,
 			"take it in one statement that only one worker can win, such as select … for update skip locked"
 	case service == scenario.MailName:
 		return mailTwiceOrNever,
 			"if a second mail is worse than a missing one, mark it as sent before; if not, delete this test"
 	case key == "" && !heedsKeys:
 		return "nothing tells " + shownAs + " that it is the same call",
-			"if it takes idempotency keys, build one from the " + t.unit + "'s id; if not, ask it what is done before you " +
+			"if it takes idempotency keys, build one from the " + unit + "'s id; if not, ask it what is done before you " +
 				"call again"
 	case key == "":
 		return "the call has no idempotency key, so " + shownAs + " can't know that it is the same",
-			"send one that is built from the " + t.unit + "'s id"
+			"send one that is built from the " + unit + "'s id"
 	case key == nextKey:
 		return "the call was repeated with the same key, but with --exactly-once that counts as a second one",
 			"ask " + shownAs + " what is done before you call again"
 	}
 	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", shownAs, t.noun(o.of)),
-		"build the key from the " + t.unit + "'s id, so each attempt sends the same one"
+		"build the key from the " + unit + "'s id, so each attempt sends the same one"
 }
 
 // isMarked tells whether work is stuck in another state than the one in which it was given to the worker.
 func (t *trial) isMarked(o *outcome) bool {
 	return o.kind == stuck && slices.ContainsFunc(t.views, func(v view) bool {
-		return v.name == o.of && v.table == t.table && v.column != "" && !same(v.values(&t.before), v.values(&o.run))
+		known := append(v.values(&t.before), v.values(&t.busy)...)
+		return v.name == o.of && (v.table == t.table || t.unit == "run" && states.MatchString(v.column)) &&
+			v.column != "" && len(without(distinct(v.values(&o.run)), known)) > 0
 	})
 }
 
