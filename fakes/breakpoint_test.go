@@ -18,7 +18,7 @@ func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
 		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 		s.awaitReached(policy.breakpoint)
 		s.expectStoppedAt(phase, fakes.OutcomePending)
-		s.resolve(policy.breakpoint, fault.Target.Forward)
+		s.resolve(policy.breakpoint, fault.Target.Release)
 		s.awaitDone(policy.breakpoint) // then the journal has the call, even before the caller has the answer
 		record := s.onlyRecord()
 		if !record.Accepted || phase == fault.Response && record.Outcome != fakes.OutcomeAnswered {
@@ -49,7 +49,7 @@ func TestABreakpointStopsOnlyItsOwnCall(t *testing.T) {
 	s.awaitReached(policy.breakpoint)
 	// Meanwhile, another call of the same worker goes on.
 	expectAnswer(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0001"}`)
-	s.resolve(policy.breakpoint, fault.Target.Forward)
+	s.resolve(policy.breakpoint, fault.Target.Release)
 	expectAnswer(t, call.result(), 200, `{"id":"sms-msg-0002"}`)
 }
 
@@ -59,7 +59,7 @@ func TestAHeldResponseHasTheStateBeforeTheBreakpoint(t *testing.T) {
 	call := s.begin("GET", "/messages?ref=task-1", "")
 	s.awaitReached(policy.breakpoint)
 	s.sendRef("task-1")
-	s.resolve(policy.breakpoint, fault.Target.Forward)
+	s.resolve(policy.breakpoint, fault.Target.Release)
 	expectAnswer(t, call.result(), 200, `{"ref":"task-1","count":0,"ids":[]}`)
 }
 
@@ -69,7 +69,7 @@ func TestSeverEndsTheConnectionWithoutAnAnswer(t *testing.T) {
 		s := newTestService(t, "push", push, "", policy)
 		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 		s.awaitReached(policy.breakpoint)
-		s.resolve(policy.breakpoint, fault.Target.Close)
+		s.resolve(policy.breakpoint, fault.Target.Sever)
 		s.awaitDone(policy.breakpoint)
 		if got := call.result(); !errors.Is(got.err, io.EOF) {
 			t.Errorf("severed at %s: got %+v", phase, got)
@@ -84,7 +84,7 @@ func TestABlackHoleIsSilentUntilTheCallerHangsUp(t *testing.T) {
 		s := newTestService(t, "push", push, "", policy)
 		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 		s.awaitReached(policy.breakpoint)
-		s.resolve(policy.breakpoint, fault.Target.Silence)
+		s.resolve(policy.breakpoint, fault.Target.Blackhole)
 		s.awaitDone(policy.breakpoint)
 		s.expectStoppedAt(phase, fakes.OutcomeBlackHoled)
 		call.hangUp()
@@ -98,7 +98,7 @@ func TestAFaultCanAnswerInPlaceOfTheService(t *testing.T) {
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
-	s.resolve(policy.breakpoint, func(held fault.Target) { held.Answer("503") })
+	s.resolve(policy.breakpoint, func(held fault.Target) { held.Fail("503") })
 	if got := call.result(); got.status != 503 {
 		t.Errorf("got %+v", got)
 	}
@@ -112,7 +112,7 @@ func TestAHeldRequestCountsEvenIfItsCallerHangsUp(t *testing.T) {
 	s.awaitReached(policy.breakpoint)
 	call.hangUp()
 	s.expectStoppedAt(fault.Request, "")
-	s.resolve(policy.breakpoint, fault.Target.Forward)
+	s.resolve(policy.breakpoint, fault.Target.Release)
 	s.settle()
 	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeAnswered {
 		t.Errorf("after the release: %+v", record)
@@ -175,7 +175,7 @@ func TestTheHistoryHasWholeCallsWithoutLogins(t *testing.T) {
 	s := newTestService(t, "push", push, "", nil)
 	s.call("POST", "/send?now=1", `{"to":"me"}`, "Idempotency-Key", "k",
 		"Authorization", "Bearer 12345678", "Cookie", "a=1")
-	history := fault.WriteOut(s.gate.History())
+	history := fault.FormatRaw(s.gate.History())
 	const asked = "POST /send?now=1\nAccept-Encoding: gzip\nAuthorization: …\nConnection: close\nContent-Length: 11\nCookie: …\n" +
 		"Idempotency-Key: k\nUser-Agent: Go-http-client/1.1\n\n" + `{"to":"me"}`
 	if history[0].Asked != asked {

@@ -38,7 +38,7 @@ func (x *exchange) run() ending {
 	}
 	answer := x.process()
 	service.note(x.number, func(record *Record) { record.Answer = string(answer.body) })
-	x.decision.Applied()
+	x.decision.ReportApplied()
 	e.Phase, e.Raw = fault.Response, answer.raw()
 	if !x.askGate(&e) {
 		return x.after
@@ -49,9 +49,9 @@ func (x *exchange) run() ending {
 // event returns the event of the call. A call that system.yaml does not list has no name, so no scenario can hold it.
 func (x *exchange) event() fault.Event {
 	e := x.requestEvent(fault.Call, x.call.method, x.call.path)
-	e.Effect = fault.Changes
+	e.Access = fault.Changes
 	if x.call.method == http.MethodGet || x.call.method == http.MethodHead {
-		e.Effect = fault.Reads
+		e.Access = fault.Reads
 	}
 	if x.call.name != "" {
 		e.Names = []string{scenario.CallName(x.server.service.name, x.call.name)}

@@ -44,7 +44,7 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 	if code := <-first; code != codes.Canceled {
 		t.Errorf("a canceled call: %v", code)
 	}
-	s.resolve(held.breakpoint, fault.Target.Forward)
+	s.resolve(held.breakpoint, fault.Target.Release)
 	s.awaitDone(held.breakpoint)
 	if err := conn.Close(); err != nil {
 		t.Fatal(err)

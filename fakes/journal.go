@@ -18,7 +18,7 @@ func (c *Service) Journal() []Record {
 	records := slices.Clone(c.journal)
 	for i := range records {
 		r := &records[i]
-		by := c.gate.Told(fault.Event{Worker: r.Worker, Incarnation: r.Incarnation})
+		by := c.gate.WithCurrentName(fault.Event{Worker: r.Worker, Incarnation: r.Incarnation})
 		r.Worker, r.Incarnation = by.Worker, by.Incarnation
 	}
 	return records

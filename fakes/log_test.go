@@ -68,7 +68,7 @@ func TestALostAnswerIsInTheJournal(t *testing.T) {
 	if got := s.Journal()[0].Answer; got != `{"id":"push-msg-0001","replayed":false}` {
 		t.Errorf("answer while held: %q", got)
 	}
-	s.resolve(breakpoint.breakpoint, fault.Target.Close)
+	s.resolve(breakpoint.breakpoint, fault.Target.Sever)
 	if got := call.result(); got.err == nil {
 		t.Errorf("the caller got %+v", got)
 	}

@@ -79,7 +79,7 @@ func TestTheReplyToAMailCanBeLost(t *testing.T) {
 	sent := make(chan string, 1)
 	go func() { sent <- s.mail("ann@example.com") }()
 	s.awaitReached(policy.breakpoint)
-	s.resolve(policy.breakpoint, fault.Target.Close)
+	s.resolve(policy.breakpoint, fault.Target.Sever)
 	s.awaitDone(policy.breakpoint)
 	if got := <-sent; got != "EOF" {
 		t.Errorf("the worker got %s", got)

@@ -65,7 +65,7 @@ func (p *passage) askGate(e *fault.Event) (goesOn bool) {
 	p.forwarded, p.after = false, hangUp
 	p.server.noteConnection(p.conn, e.Names)
 	*e, p.decision, _ = p.server.gate.Arrive(p.server.ctx, *e)
-	p.decision.On(p)
+	p.decision.ApplyTo(p)
 	return p.forwarded
 }
 
@@ -76,12 +76,12 @@ func (p *passage) noteOutcome(outcome string, status int) {
 	}
 }
 
-// Forward lets the call go on. The caller of askGate reports the decision as applied: at the request when the service
+// Release lets the call go on. The caller of askGate reports the decision as applied: at the request when the service
 // has the call, at the response when the worker has its answer.
-func (p *passage) Forward() { p.forwarded = true }
+func (p *passage) Release() { p.forwarded = true }
 
-// Answer sends an HTTP status in place of the real answer.
-func (p *passage) Answer(code string) {
+// Fail sends an HTTP status in place of the real answer.
+func (p *passage) Fail(code string) {
 	status, err := strconv.Atoi(code)
 	if err != nil {
 		status = http.StatusInternalServerError
@@ -89,39 +89,39 @@ func (p *passage) Answer(code string) {
 	p.after = p.reply(refusal(status, "this call fails, as the scenario says"))
 }
 
-// Silence keeps the connection open until the caller goes away, or the server is closed. A worker that is about to be
+// Blackhole keeps the connection open until the caller goes away, or the server is closed. A worker that is about to be
 // killed gets silence too. If it saw its connection end, it could still do something about that.
-func (p *passage) Silence() {
+func (p *passage) Blackhole() {
 	if p.decision.Abandoned {
 		p.noteOutcome(OutcomeAbandoned, 0)
 	} else {
 		p.noteOutcome(OutcomeBlackHoled, 0)
 	}
-	p.decision.Applied()
+	p.decision.ReportApplied()
 	select {
 	case <-p.caller.Done():
 	case <-p.server.ctx.Done():
 	}
 }
 
-// Close closes the connection without an answer.
-func (p *passage) Close() {
+// Sever closes the connection without an answer.
+func (p *passage) Sever() {
 	p.noteOutcome(OutcomeSevered, 0)
 	_ = network.Beneath(p.conn.Conn).Close()
-	p.decision.Applied()
+	p.decision.ReportApplied()
 }
 
 // reply sends the answer, or as much of it as the script says. The gate's decision counts as applied when the last byte
 // is sent, even if reply then waits for the caller to go away.
 func (p *passage) reply(a answer) ending {
-	defer p.decision.Applied()
+	defer p.decision.ReportApplied()
 	if a.message != nil {
 		a.body = a.message
 	}
 	switch {
 	case a.silence == scenario.Hang:
 		p.noteOutcome(OutcomeHung, 0)
-		p.decision.Applied()
+		p.decision.ReportApplied()
 		<-p.caller.Done()
 	case a.silence == scenario.Reset:
 		p.noteOutcome(OutcomeReset, 0)
@@ -132,7 +132,7 @@ func (p *passage) reply(a answer) ending {
 	case a.stall != nil:
 		p.noteOutcome(OutcomeStalled, a.status)
 		p.sendPart(a, *a.stall)
-		p.decision.Applied()
+		p.decision.ReportApplied()
 		<-p.caller.Done()
 	default:
 		p.noteOutcome(OutcomeAnswered, a.status)

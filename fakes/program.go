@@ -99,11 +99,11 @@ func (to *program) serve(p passage, r *http.Request) ending {
 	defer cancel()
 	sent := p.decision
 	answer, err := to.forward(ctx, r, func() {
-		sent.Applied()
+		sent.ReportApplied()
 		// Only now: the program gets the whole request, even if the caller hangs up before.
 		context.AfterFunc(p.caller, cancel)
 	})
-	sent.Applied()
+	sent.ReportApplied()
 	if err != nil {
 		return hangUp
 	}
@@ -149,7 +149,7 @@ func isEndless(answer *http.Response) bool {
 
 // sendBack sends the program's answer to the worker.
 func (p *passage) sendBack(answer *http.Response) ending {
-	defer p.decision.Applied()
+	defer p.decision.ReportApplied()
 	header := p.writer.Header()
 	header["Date"], header["Content-Type"] = nil, nil // or net/http would add them
 	maps.Copy(header, answer.Header)
@@ -162,7 +162,7 @@ func (p *passage) sendBack(answer *http.Response) ending {
 	p.writer.WriteHeader(answer.StatusCode)
 	if isEndless(answer) {
 		_ = http.NewResponseController(p.writer).Flush()
-		p.decision.Applied()
+		p.decision.ReportApplied()
 	}
 	_, err := io.Copy(flushing{p.writer}, answer.Body)
 	for name, values := range answer.Trailer {
@@ -193,7 +193,7 @@ func (p *passage) switchProtocol(answer *http.Response, program io.ReadWriteClos
 	defer worker.Close()
 	answer.Body = nil
 	_ = answer.Write(worker)
-	p.decision.Applied()
+	p.decision.ReportApplied()
 	go func() {
 		defer program.Close()
 		_, _ = io.Copy(program, fromWorker)

@@ -168,7 +168,7 @@ func TestTheHistoryHasWholeCallsToPrograms(t *testing.T) {
 	if _, err := http.ReadResponse(answers, nil); err != nil {
 		t.Fatal(err)
 	}
-	history := fault.WriteOut(gate.History())
+	history := fault.FormatRaw(gate.History())
 	if asked := history[0].Asked; asked != "POST /charges\nContent-Length: 4\n\nbody" {
 		t.Errorf("asked\n%s", asked)
 	}

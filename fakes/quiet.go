@@ -20,11 +20,11 @@ func (s *Server) Connection(event string) (of fault.Connection, quiet bool) {
 // kept is a connection that the worker keeps for its next call.
 type kept struct{ *connection }
 
-// Silence throws away whatever comes from now on.
-func (k kept) Silence() { k.silent.Store(true) }
+// Blackhole throws away whatever comes from now on.
+func (k kept) Blackhole() { k.silent.Store(true) }
 
-// Close closes the connection, as a server does when the next call takes too long.
-func (k kept) Close() { _ = network.Beneath(k.Conn).Close() }
+// Sever closes the connection, as a server does when the next call takes too long.
+func (k kept) Sever() { _ = network.Beneath(k.Conn).Close() }
 
 // noteConnection remembers over which connection a call came, before the gate knows of the call.
 func (s *Server) noteConnection(over *connection, names []string) {

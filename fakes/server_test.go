@@ -132,7 +132,7 @@ func TestSettleFailsWhileACallIsHeld(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "calls of a.1") {
 		t.Errorf("settled: %v", err)
 	}
-	s.resolve(policy.breakpoint, fault.Target.Forward)
+	s.resolve(policy.breakpoint, fault.Target.Release)
 	call.result()
 	s.settle()
 }

@@ -56,7 +56,7 @@ func RunScenario(
 		if err := on.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, trouble(fmt.Errorf("tear down: %w", err), s.At))
 		}
-		r.History, r.Calls = fault.WriteOut(on.History()), on.Told()
+		r.History, r.Calls = fault.FormatRaw(on.History()), on.StoryCalls()
 		r.Conceal(on.Secrets().Conceal)
 	}
 	r.Duration = clock.Since(started)

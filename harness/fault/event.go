@@ -26,22 +26,22 @@ type Kind string
 
 // The kinds of events.
 const (
-	Query    Kind = "query"     // one exchange of a worker with a server, such as PostgreSQL
-	Call     Kind = "call"      // one request of a worker to a service
-	PeerCall Kind = "peer call" // one request of a worker to another program of its system
+	Query    Kind = "query"     // a round trip to PostgreSQL or Redis
+	Call     Kind = "call"      // a round trip to a service
+	PeerCall Kind = "peer call" // a round trip to another program of the system
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
 
 // The built-in names of events.
 const (
 	ExitName   = "exit"   // a worker's end
-	CommitName = "commit" // a query with the COMMIT of a transaction with a write, even if that matched no row
+	CommitName = "commit" // the COMMIT of a transaction that ran a write statement, even one that changed no row
 )
 
 // Values of Event.NotSaved for queries that got no error.
 const (
 	RolledBack  = "ROLLBACK"    // the transaction had failed before, so the server answered COMMIT with ROLLBACK
-	Uncommitted = "UNCOMMITTED" // answered early, as the worker sent a Flush message. It commits later, by a Sync message
+	Uncommitted = "UNCOMMITTED" // the driver asked for the response early (Flush), and has not sent the Sync that commits
 )
 
 // Event is one phase of a query or call, or a worker's exit. So each query and each call gives two events, and an exit
@@ -49,22 +49,18 @@ const (
 type Event struct {
 	// Sequence is the event's place in the run's history, from 1. The gate assigns it.
 	Sequence int `json:"sequence"`
-	// Worker is the name of the worker whose event it is. Incarnation is the number of that worker's incarnation, from 1.
+	// Worker is the name of the worker. Incarnation counts its starts, from 1. It is 0 for a sidecar.
 	Worker      string `json:"worker"`
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
 	// Server is the server that took part in a query; empty for PostgreSQL.
 	Server string `json:"server,omitempty"`
-	// Names are the names by which a scenario can refer to the event: the name of a call, `commit`, `exit`, or the
-	// named events of system.yaml that the query's statements match. Most queries have none.
+	// Names are what a scenario can call the event: "stripe.pay", "update orders", "commit", "exit". A query can have
+	// several, because it can contain several statements. Most queries that the scenario does not mention have none.
 	Names []string `json:"names,omitempty"`
-	// Nth has a number for each of the names, from 1 in each incarnation of the worker. The gate assigns it. If a query's
-	// response shows that it found nothing, the next query gets the same number again. So a breakpoint at `request` can
-	// stop a query that finds nothing, and a breakpoint at `response` can't.
-	//
-	// The response of a call or a COMMIT has its request's number. The responses of other queries are counted by
-	// themselves, as they arrive. That gives the same number while only one query runs at a time.
+	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. Idle events are
+	// not counted, so the numbers are the same however often a worker polls. The gate sets Nth, in Gate.number.
 	Nth Numbers `json:"nth,omitempty"`
 	// Label describes the event for a reader: "POST /send", "update delivery_task".
 	Label string `json:"label,omitempty"`
@@ -73,47 +69,46 @@ type Event struct {
 	// Detail has further facts for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
-	// Idle is true at the response of a query that found nothing and changed nothing, as a poller's do. It is true at
-	// both phases of a COMMIT if its transaction wrote nothing. The gate does not count idle events.
+	// Idle is true at the response of a query that found no row and changed none, such as a poll of an empty queue. It is
+	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
-	// Empty is true for an idle event if a write matched no row. Such an event can be held, but only by a breakpoint that
-	// has Empty in its address.
+	// Empty marks one kind of idle event: a write statement that matched no row, or the COMMIT after it. Only a
+	// breakpoint with `empty: true` holds it.
 	Empty bool `json:"empty,omitempty"`
-	// Effect is set at every request, and at the responses of calls and of servers other than PostgreSQL. No file has it.
-	Effect Effect `json:"-"`
-	// Session identifies the server session of a query. lostreply uses it to see whether a worker is idle. No file has it.
+	// Access says whether the request reads or writes. It is not set in PostgreSQL's responses.
+	Access Access `json:"-"`
+	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 	// Open is true at a query's response if a transaction is open after it.
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved is why a query's changes are not saved at its response: the SQLSTATE or other error that the server
-	// answered, RolledBack or Uncommitted. It is empty if they are saved, or wait for the COMMIT of an open transaction.
-	// It is also empty if the worker itself sent ROLLBACK.
+	// NotSaved says at a response why the query did not do what the worker asked for. It is the server's error code,
+	// RolledBack or Uncommitted. It is empty after a success, also inside an open transaction.
 	NotSaved string `json:"undone,omitempty"`
-	// Asked is the whole request: SQL with its parameters, or a call's first line, headers and body. Got is the whole
-	// answer: rows and the command's tag, or status, headers and body. WriteOut fills in both from Raw.
-	// They are never part of evidence, or of the text that is printed.
+	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the response. FormatRaw fills
+	// in both from Raw. Only the HTML and JSON reports show them.
 	Asked string `json:"asked,omitempty"`
 	Got   string `json:"got,omitempty"`
-	// Raw is what WriteOut formats as Asked or Got after the run. Formatting during the run would slow the worker down.
+	// Raw is what FormatRaw formats as Asked or Got after the run. Formatting during the run would slow the worker down.
 	Raw fmt.Stringer `json:"-"`
 }
 
-// Effect is the most that an event can change for others, judged by its SQL, its command or its HTTP method.
-type Effect uint8
+// Access says whether a request reads or writes, judged by its SQL, its command or its HTTP method. lostreply uses it
+// to tell polling from work.
+type Access uint8
 
-// The effects of events. If the statements of a query have different effects, the query's is Anything if one of them
-// is, and Changes otherwise.
+// The kinds of access. A query that mixes several kinds counts as Changes, to be safe, or as Anything if that is
+// among them.
 const (
-	Anything Effect = iota // unknown, so it may change anything
-	Begins                 // begins a transaction that is not SERIALIZABLE
+	Anything Access = iota // unknown, so it may change anything
+	Begins                 // only begins a transaction. A SERIALIZABLE one is Anything: its reads can abort others
 	Reads                  // reads, and locks nothing
-	Changes                // changes or locks rows, and has no other effect
+	Changes                // may change or lock rows, and nothing else
 )
 
-// Address identifies one event of a run. With Empty, it is the first event of its name that matched no row.
-// Nth is 0 then.
+// Address identifies one event of a run, as a `breakpoint` step does. If Empty is set, Nth is 0, and the address
+// means the first event of that name for which Event.Empty is true.
 type Address struct {
 	Worker      string
 	Incarnation int
@@ -225,11 +220,11 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// Nearest returns the index of the address that is most like the wanted one, for messages. The name of the event counts
-// most, then the phase, then the number. It returns -1 if there are no addresses.
-func Nearest(wanted Address, came []Address) int {
+// Nearest returns the index of the address that is most like the wanted one. Error messages use it as a hint. The name
+// of the event counts most, then the phase, then the number. It returns -1 if there are no addresses.
+func Nearest(wanted Address, seen []Address) int {
 	best, bestDistance := -1, 0
-	for i, address := range came {
+	for i, address := range seen {
 		distance := distanceOf(wanted, address)
 		if best < 0 || distance < bestDistance {
 			best, bestDistance = i, distance

@@ -10,21 +10,20 @@ import (
 // Target is a request or response that a Decision is applied to. Each protocol has its own type for it. A fault calls
 // exactly one of its methods.
 type Target interface {
-	// Forward lets it go on as if nothing had happened.
-	Forward()
-	// Answer sends the worker an error in place of the real answer. The code is the protocol's own: an SQLSTATE, or an
+	// Release lets it go on as if nothing had happened.
+	Release()
+	// Fail sends the worker an error in place of the real answer. The code is the protocol's own: an SQLSTATE, or an
 	// HTTP status.
-	Answer(code string)
+	Fail(code string)
 	Connection
 }
 
-// Connection has the faults that need no held event: `sever` and `blackhole` can also hit a connection between two
-// requests.
+// Connection is the part of Target that also works between two requests, when no event is held.
 type Connection interface {
-	// Silence keeps the connection open, but lets nothing more through.
-	Silence()
-	// Close closes the connection without an answer.
-	Close()
+	// Blackhole keeps the connection open, but lets nothing more through.
+	Blackhole()
+	// Sever closes the connection without an answer.
+	Sever()
 }
 
 // Fault is something that can go wrong with an event.
@@ -39,11 +38,11 @@ type Fault struct {
 }
 
 // Release is no real fault: it lets the event go on.
-func Release() Fault { return Fault{Name: "release", Do: Target.Forward} }
+func Release() Fault { return Fault{Name: "release", Do: Target.Release} }
 
-// Decision is what the gate tells a protocol to do with an event. The protocol calls On, and then Applied, Lost or
-// Refused. The step that asked for the fault waits for that call, so that the next step finds the fault's effect. For
-// an event that was not held, Applied, Lost and Refused do nothing and can be left out.
+// Decision tells a protocol what to do with an event. The protocol calls ApplyTo, and then one of the Report methods.
+// The scenario waits for that report, so the fault has happened before the next step starts. An event that was not
+// held needs no report.
 type Decision struct {
 	// Abandoned means that nothing may go through any more: the worker is dead, or the run is over.
 	Abandoned  bool
@@ -51,26 +50,26 @@ type Decision struct {
 	breakpoint *Breakpoint // nil for an event that was not held
 }
 
-// On applies the decision to its event.
-func (d Decision) On(target Target) {
+// ApplyTo applies the decision to its event.
+func (d Decision) ApplyTo(target Target) {
 	switch {
 	case d.Abandoned:
-		target.Silence()
+		target.Blackhole()
 	case d.fault.Do == nil:
-		target.Forward()
+		target.Release()
 	default:
 		d.fault.Do(target)
 	}
 }
 
-// Applied reports that the decision has taken effect.
-func (d Decision) Applied() { d.end(nil) }
+// ReportApplied reports that the decision has taken effect.
+func (d Decision) ReportApplied() { d.end(nil) }
 
-// Lost reports why the decision can't take effect any more. It does nothing after Applied.
-func (d Decision) Lost(why error) { d.end(fmt.Errorf("%w: %w", ErrLost, why)) }
+// ReportTooLate reports that the connection or the worker ended first. It does nothing after ReportApplied.
+func (d Decision) ReportTooLate(why error) { d.end(fmt.Errorf("%w: %w", ErrTooLate, why)) }
 
-// Refused reports why the protocol can't apply this fault to this event.
-func (d Decision) Refused(why error) { d.end(why) }
+// ReportUnsupported reports why the protocol can't apply this fault to this event.
+func (d Decision) ReportUnsupported(why error) { d.end(why) }
 
 func (d Decision) end(failure error) {
 	if d.breakpoint != nil {
@@ -78,7 +77,7 @@ func (d Decision) end(failure error) {
 	}
 }
 
-// Breakpoint stops one event until a fault is applied to it.
+// Breakpoint holds one event until a fault is applied to it.
 type Breakpoint struct {
 	reached  chan struct{}
 	missed   chan struct{}
@@ -86,9 +85,11 @@ type Breakpoint struct {
 	done     chan struct{}
 	once     sync.Once // guards failure, and the closing of done
 	failure  error
-	late     bool // the event is recorded when the breakpoint is resolved, not when the event arrives
 	event    Event
 	decision Decision
+	// recordOnResolve delays the entry in the history. A Scheduler sets it, so that the history has the order that the
+	// scenario chose, not the order of arrival.
+	recordOnResolve bool
 }
 
 // NewBreakpoint makes a breakpoint that no event has reached.
@@ -99,15 +100,14 @@ func NewBreakpoint() *Breakpoint {
 	}
 }
 
-// Reached is closed when the breakpoint has stopped an event.
-func (h *Breakpoint) Reached() <-chan struct{} { return h.reached }
+// Reached is closed when the breakpoint has held an event.
+func (b *Breakpoint) Reached() <-chan struct{} { return b.reached }
 
-// Missed is closed when another breakpoint has stopped the event, by another of its names. Nothing can reach this
-// breakpoint then.
-func (h *Breakpoint) Missed() <-chan struct{} { return h.missed }
+// Missed is closed if the event has several names, and a breakpoint on another name got it first.
+func (b *Breakpoint) Missed() <-chan struct{} { return b.missed }
 
-// Event is the event that was stopped. It is valid once Reached is closed.
-func (h *Breakpoint) Event() Event { return h.event }
+// Event is the event that was held. It is valid once Reached is closed.
+func (b *Breakpoint) Event() Event { return b.event }
 
 // Errors of Gate.Resolve.
 var (
@@ -115,44 +115,41 @@ var (
 	ErrResolved   = errors.New("the breakpoint has already been acted on")
 )
 
-func (h *Breakpoint) finish(failure error) {
-	h.once.Do(func() {
-		h.failure = failure
-		close(h.done)
+func (b *Breakpoint) finish(failure error) {
+	b.once.Do(func() {
+		b.failure = failure
+		close(b.done)
 	})
 }
 
 // Done is closed when the fault has taken effect, or can't any more.
-func (h *Breakpoint) Done() <-chan struct{} { return h.done }
+func (b *Breakpoint) Done() <-chan struct{} { return b.done }
 
-// Failure is why the fault has not taken effect: an ErrLost, or the protocol's reason to refuse it. It is nil if the
+// Failure is why the fault has not taken effect: an ErrTooLate, or the protocol's reason to refuse it. It is nil if the
 // fault has taken effect. It is valid once Done is closed.
-func (h *Breakpoint) Failure() error { return h.failure }
+func (b *Breakpoint) Failure() error { return b.failure }
 
-// ErrLost means that the connection or the worker ended before the fault could be applied.
-var ErrLost = errors.New("nothing was left to act on")
+// ErrTooLate means that the connection or the worker ended before the fault could be applied.
+var ErrTooLate = errors.New("nothing was left to act on")
 
-// ArmedBreakpoints is the policy of a scenario's `breakpoint` steps: each breakpoint stops the event at its address.
-// All breakpoints are armed before any worker starts, so that no event can come before its breakpoint. Workers in a
-// `schedule` step have a Scheduler.
-type ArmedBreakpoints struct {
+// Breakpoints is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
+type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
-	races       map[workerID][]Address // the addresses of the breakpoint for which a worker races with others
-	names       names                  // of the workers that have raced
+	races       map[workerID][]Address // for each worker in `worker: [a, b]`, the addresses of all of them, until one wins
+	swaps       swaps                  // Decide needs a swap at once; the gate learns of it only when the step runs
 }
 
-// NewArmedBreakpoints makes a policy without breakpoints.
-func NewArmedBreakpoints() *ArmedBreakpoints {
-	return &ArmedBreakpoints{breakpoints: map[Address]*Breakpoint{}, races: map[workerID][]Address{}, names: names{}}
+// NewBreakpoints makes a policy without breakpoints.
+func NewBreakpoints() *Breakpoints {
+	return &Breakpoints{breakpoints: map[Address]*Breakpoint{}, races: map[workerID][]Address{}, swaps: swaps{}}
 }
 
-// Arm adds a breakpoint. Call it before the first event reaches the gate. It fails if the address has a breakpoint
-// already: only one of the two could stop the event.
+// Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
+// has a breakpoint already.
 //
-// With rivals, the breakpoint stops the first of these events, each of another worker. That worker then takes the name
-// of the first address, for all other breakpoints: see Gate.Exchange. Until then, no other breakpoint stops these
-// workers.
-func (a *ArmedBreakpoints) Arm(address Address, rivals ...Address) (*Breakpoint, error) {
+// Rivals are the same event in other workers, for `worker: [a, b]`. The first worker to arrive is held, and swaps
+// names with address.Worker (see names.go). Until then, the other breakpoints of these workers are ignored.
+func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
 	}
@@ -167,9 +164,9 @@ func (a *ArmedBreakpoints) Arm(address Address, rivals ...Address) (*Breakpoint,
 	return breakpoint, nil
 }
 
-// Decide stops an event that has a breakpoint. If several of its names have one, the breakpoint at the first name stops
+// Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds
 // the event, and the other breakpoints have missed it.
-func (a *ArmedBreakpoints) Decide(e Event) *Breakpoint {
+func (a *Breakpoints) Decide(e Event) *Breakpoint {
 	if !e.canBeHeld() || len(a.breakpoints) == 0 {
 		return nil
 	}
@@ -177,23 +174,23 @@ func (a *ArmedBreakpoints) Decide(e Event) *Breakpoint {
 		if !slices.ContainsFunc(e.Addresses(), func(own Address) bool { return slices.Contains(all, own) }) {
 			return nil
 		}
-		a.names.exchange(all[0].id(), e.id())
+		a.swaps.swap(all[0].id(), e.id())
 		for _, each := range all {
 			delete(a.races, each.id())
 		}
 	}
-	var stopping *Breakpoint
-	for _, address := range a.names.told(e).Addresses() {
+	var first *Breakpoint
+	for _, address := range a.swaps.current(e).Addresses() {
 		breakpoint := a.breakpoints[address]
 		if breakpoint == nil {
 			continue
 		}
 		delete(a.breakpoints, address)
-		if stopping == nil {
-			stopping = breakpoint
+		if first == nil {
+			first = breakpoint
 		} else {
 			close(breakpoint.missed)
 		}
 	}
-	return stopping
+	return first
 }

@@ -10,11 +10,9 @@ import (
 	"sync"
 )
 
-// Policy chooses the events that are held. ArmedBreakpoints stops the few events that `breakpoint` steps name.
-// Scheduler stops all events of the workers in a `schedule` step, and asks another policy, such as ArmedBreakpoints,
-// about all other events.
+// Policy chooses the events that are held. There are two: Breakpoints and Scheduler.
 type Policy interface {
-	// Decide returns a breakpoint that stops the event until Gate.Resolve, or nil to let the event pass. The gate calls it
+	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
 	// for one event after the other, in the order of their arrival, under its lock. So it must not block.
 	Decide(e Event) *Breakpoint
 }
@@ -24,16 +22,17 @@ type Gate struct {
 	mutex   sync.Mutex
 	policy  Policy
 	history history
-	names   names // since Exchange. All else in the gate has the names at the start
+	swaps   swaps // history, counts, dead and holding use the workers' original names
 	counts  map[countKey]int
 	dead    map[workerID]bool
-	open    []*Breakpoint // that were reached, and not resolved, in the order of their events
+	holding []*Breakpoint // those that hold an event now, the oldest first
 	changed chan struct{} // nil while nobody waits for the next event
 	watches []watch
 	repeats map[Address]repeat // by the address of the next event that gets the fault
 	closed  bool
 }
 
+// workerID names one incarnation of a worker.
 type workerID struct {
 	worker      string
 	incarnation int
@@ -43,7 +42,7 @@ func (e Event) id() workerID { return workerID{e.Worker, e.Incarnation} }
 
 func (a Address) id() workerID { return workerID{a.Worker, a.Incarnation} }
 
-// countKey counts requests and responses separately: see Event.Nth.
+// countKey counts requests and responses separately: see Gate.number.
 type countKey struct {
 	workerID
 	name  string
@@ -53,7 +52,7 @@ type countKey struct {
 // New makes a gate that asks policy about each event.
 func New(policy Policy) *Gate {
 	return &Gate{
-		policy: policy, names: names{}, counts: map[countKey]int{}, dead: map[workerID]bool{}, repeats: map[Address]repeat{},
+		policy: policy, swaps: swaps{}, counts: map[countKey]int{}, dead: map[workerID]bool{}, repeats: map[Address]repeat{},
 	}
 }
 
@@ -70,8 +69,8 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 	return g.Await(ctx, breakpoint)
 }
 
-// Admit is the first half of Arrive, which never waits. If it returns a breakpoint, the protocol must call Await for
-// the other half, or Lost on the decision. In between, the protocol can pass on what came before the held event.
+// Admit is the first half of Arrive, and never waits. The split lets a protocol flush earlier messages before it
+// blocks. If Admit returns a breakpoint, the protocol must then call Await, or Decision.ReportTooLate.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Incarnation == 0 { // of a sidecar, a helper program that is not tested: neither recorded nor held
 		return e, nil, Decision{}
@@ -86,14 +85,14 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if !g.closed {
 		breakpoint = g.policy.Decide(e)
 	}
-	if breakpoint == nil || !breakpoint.late {
+	if breakpoint == nil || !breakpoint.recordOnResolve {
 		g.record(&e)
 	}
 	if breakpoint == nil {
-		return e, nil, Decision{fault: g.repeated(g.names.told(e))}
+		return e, nil, Decision{fault: g.repeated(g.swaps.current(e))}
 	}
 	breakpoint.event = e
-	g.open = append(g.open, breakpoint)
+	g.holding = append(g.holding, breakpoint)
 	close(breakpoint.reached)
 	return e, breakpoint, Decision{breakpoint: breakpoint}
 }
@@ -104,7 +103,7 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 	case <-breakpoint.resolved:
 		return breakpoint.event, breakpoint.decision, nil
 	case <-ctx.Done():
-		Decision{breakpoint: breakpoint}.Lost(context.Cause(ctx))
+		Decision{breakpoint: breakpoint}.ReportTooLate(context.Cause(ctx))
 		return breakpoint.event, Decision{Abandoned: true}, context.Cause(ctx)
 	}
 }
@@ -116,30 +115,33 @@ func (e Event) canBeHeld() bool { return !e.Idle || e.Empty }
 func (g *Gate) record(e *Event) {
 	e.Sequence = g.history.count + 1
 	g.history.add(*e)
-	g.notify(g.names.told(*e))
+	g.notify(g.swaps.current(*e))
 	if g.changed != nil {
 		close(g.changed)
 		g.changed = nil
 	}
 }
 
-// number sets Event.Nth. Only the response shows whether a query is idle. If it is, the next request gets its number
-// again.
+// number sets Event.Nth. A request gets the next number of each of its names. For a response, there are three cases:
+//
+//   - An idle response gets no number, and its request's number is used again.
+//   - The response of a call or a COMMIT keeps its request's number.
+//   - Other responses have their own counter, as an earlier query that is still running may turn out to be idle.
 func (g *Gate) number(e *Event) {
-	requested := e.Nth
-	if len(e.Names) == 0 || e.Kind != Query && requested != nil {
+	requestNumbers := e.Nth
+	if len(e.Names) == 0 || e.Kind != Query && requestNumbers != nil {
 		return
 	}
 	e.Nth = nil
 	if e.Idle {
-		for _, number := range requested {
+		for _, number := range requestNumbers {
 			g.counts[countKey{e.id(), number.Name, Request}]--
 		}
 		return
 	}
 	e.Nth = make(Numbers, 0, len(e.Names))
 	for _, name := range e.Names {
-		nth := requested.Of(name)
+		nth := requestNumbers.Of(name)
 		if nth == 0 || name != CommitName {
 			key := countKey{e.id(), name, e.Phase}
 			g.counts[key]++
@@ -149,12 +151,12 @@ func (g *Gate) number(e *Event) {
 	}
 }
 
-// SkipResponses skips the numbers of responses that will never come. The protocol passes the numbers of the requests,
+// SkipResponses keeps the counter of responses in step when a request gets none, as after `sever` or `fail`. Call it
 // before the worker can send its next request.
-func (g *Gate) SkipResponses(worker string, incarnation int, requested Numbers) {
+func (g *Gate) SkipResponses(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	for _, number := range requested {
+	for _, number := range requestNumbers {
 		g.counts[countKey{workerID{worker, incarnation}, number.Name, Response}]++
 	}
 }
@@ -164,10 +166,10 @@ func (g *Gate) SkipResponses(worker string, incarnation int, requested Numbers) 
 func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if !slices.Contains(g.open, breakpoint) {
+	if !slices.Contains(g.holding, breakpoint) {
 		select {
 		case <-breakpoint.reached:
-			return fmt.Errorf("%w: %s", ErrResolved, g.names.told(breakpoint.event))
+			return fmt.Errorf("%w: %s", ErrResolved, g.swaps.current(breakpoint.event))
 		default:
 			return ErrNotReached
 		}
@@ -177,8 +179,8 @@ func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
 }
 
 func (g *Gate) resolve(breakpoint *Breakpoint, decision Decision) {
-	g.open = slices.DeleteFunc(g.open, func(each *Breakpoint) bool { return each == breakpoint })
-	if breakpoint.late {
+	g.holding = slices.DeleteFunc(g.holding, func(each *Breakpoint) bool { return each == breakpoint })
+	if breakpoint.recordOnResolve {
 		g.record(&breakpoint.event)
 	}
 	breakpoint.decision = decision
@@ -192,7 +194,7 @@ func (g *Gate) MarkDead(worker string, incarnation int) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	g.dead[workerID{worker, incarnation}] = true
-	for _, breakpoint := range g.heldBy(worker, incarnation) {
+	for _, breakpoint := range g.heldEventsOf(worker, incarnation) {
 		g.resolve(breakpoint, Decision{Abandoned: true})
 	}
 }
@@ -202,23 +204,23 @@ func (g *Gate) MarkDead(worker string, incarnation int) {
 func (g *Gate) IsHolding(worker string, incarnation int) bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	return len(g.heldBy(worker, incarnation)) > 0
+	return len(g.heldEventsOf(worker, incarnation)) > 0
 }
 
 // ReleaseAll lets every held event of one incarnation of a worker go on, except its exit. It returns their breakpoints.
 func (g *Gate) ReleaseAll(worker string, incarnation int) []*Breakpoint {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	held := g.heldBy(worker, incarnation)
+	held := g.heldEventsOf(worker, incarnation)
 	for _, breakpoint := range held {
 		g.resolve(breakpoint, Decision{fault: Release()})
 	}
 	return held
 }
 
-func (g *Gate) heldBy(worker string, incarnation int) []*Breakpoint {
+func (g *Gate) heldEventsOf(worker string, incarnation int) []*Breakpoint {
 	var held []*Breakpoint
-	for _, breakpoint := range g.open {
+	for _, breakpoint := range g.holding {
 		if breakpoint.event.id() == (workerID{worker, incarnation}) && breakpoint.event.Kind != Exit {
 			held = append(held, breakpoint)
 		}
@@ -232,7 +234,7 @@ func (g *Gate) Close() {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	g.closed = true
-	for _, breakpoint := range slices.Clone(g.open) {
+	for _, breakpoint := range slices.Clone(g.holding) {
 		g.resolve(breakpoint, Decision{Abandoned: true})
 	}
 }
@@ -249,9 +251,9 @@ func (g *Gate) History() []Event {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	all := g.history.all()
-	if len(g.names) > 0 {
+	if len(g.swaps) > 0 {
 		for i := range all {
-			all[i] = g.names.told(all[i])
+			all[i] = g.swaps.current(all[i])
 		}
 	}
 	return all
@@ -306,7 +308,7 @@ type history struct {
 }
 
 // pageSize is how many events fit on a page. Go rounds large allocations up to a multiple of 8 KB. The size of
-// an event is a multiple of 8 bytes, so 1024 events fill that exactly.
+// an event is a multiple of 8 bytes, so a page of 1024 events wastes no memory.
 const pageSize = 1024
 
 // pagesWithRaw is how many of the latest pages keep Event.Raw. Older pages drop it to save memory.

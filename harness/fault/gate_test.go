@@ -17,8 +17,8 @@ var commit = fault.Event{
 // gateWithBreakpoint makes a gate that holds the first event of an address.
 func gateWithBreakpoint(t *testing.T, address fault.Address) (*fault.Gate, *fault.Breakpoint) {
 	t.Helper()
-	breakpoints := fault.NewArmedBreakpoints()
-	breakpoint, err := breakpoints.Arm(address)
+	breakpoints := fault.NewBreakpoints()
+	breakpoint, err := breakpoints.Set(address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,15 +49,15 @@ func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Breakpoi
 // target notes which methods were called.
 type target struct{ called string }
 
-func (t *target) Forward()           { t.called += "forward " }
-func (t *target) Answer(code string) { t.called += "answer " + code + " " }
-func (t *target) Silence()           { t.called += "silence " }
-func (t *target) Close()             { t.called += "close " }
+func (t *target) Release()         { t.called += "forward " }
+func (t *target) Fail(code string) { t.called += "answer " + code + " " }
+func (t *target) Blackhole()       { t.called += "silence " }
+func (t *target) Sever()           { t.called += "close " }
 
 // does returns the method that a decision calls.
 func does(decision fault.Decision) string {
 	var on target
-	decision.On(&on)
+	decision.ApplyTo(&on)
 	return strings.TrimSpace(on.called)
 }
 
@@ -72,7 +72,7 @@ func isDone(breakpoint *fault.Breakpoint) bool {
 
 func TestABreakpointIsDoneWhenTheProtocolSaysSo(t *testing.T) {
 	g, breakpoint, arrivals := heldCommit(t, t.Context())
-	if err := g.Resolve(breakpoint, fault.Fault{Name: "sever", Do: fault.Target.Close}); err != nil {
+	if err := g.Resolve(breakpoint, fault.Fault{Name: "sever", Do: fault.Target.Sever}); err != nil {
 		t.Fatal(err)
 	}
 	got := <-arrivals
@@ -82,12 +82,12 @@ func TestABreakpointIsDoneWhenTheProtocolSaysSo(t *testing.T) {
 	if isDone(breakpoint) {
 		t.Fatal("the breakpoint is done before the protocol has applied the fault")
 	}
-	got.decision.Applied()
-	got.decision.Lost(errors.New("too late"))
+	got.decision.ReportApplied()
+	got.decision.ReportTooLate(errors.New("too late"))
 	if !isDone(breakpoint) || breakpoint.Failure() != nil {
 		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
 	}
-	fault.Decision{}.Applied() // of an event that was not held: nothing happens
+	fault.Decision{}.ReportApplied() // of an event that was not held: nothing happens
 }
 
 func TestAFaultIsLostIfTheConnectionHasEnded(t *testing.T) {
@@ -100,7 +100,7 @@ func TestAFaultIsLostIfTheConnectionHasEnded(t *testing.T) {
 	if err := g.Resolve(breakpoint, fault.Release()); err != nil {
 		t.Fatal(err)
 	}
-	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrLost) {
+	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrTooLate) {
 		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
 	}
 }
@@ -111,8 +111,8 @@ func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
 		Worker: "a", Incarnation: 1, Event: fault.CommitName, Nth: 1, Phase: fault.Request,
 	})
 	_, _, decision := g.Admit(commit)
-	decision.Lost(errors.New("the connection has ended"))
-	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrLost) {
+	decision.ReportTooLate(errors.New("the connection has ended"))
+	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrTooLate) {
 		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
 	}
 }
@@ -121,7 +121,7 @@ func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
 func TestAFaultIsRepeated(t *testing.T) {
 	g, breakpoint, arrivals := heldCommit(t, t.Context())
 	address := breakpoint.Event().Addresses()[0]
-	twice := fault.Fault{Name: "blackhole", Do: fault.Target.Silence, Times: 2}
+	twice := fault.Fault{Name: "blackhole", Do: fault.Target.Blackhole, Times: 2}
 	g.Repeat(address, twice)
 	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
@@ -137,7 +137,7 @@ func TestAFaultIsRepeated(t *testing.T) {
 	}
 }
 
-// A breakpoint with Empty stops a write that matched no row. It lets other idle events pass. Its fault can be repeated.
+// A breakpoint with Empty holds a write that matched no row. It lets other idle events pass. Its fault can be repeated.
 func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	address := fault.Address{Worker: "a", Incarnation: 1, Event: "finish", Phase: fault.Response, Empty: true}
 	g, breakpoint := gateWithBreakpoint(t, address)
@@ -155,7 +155,7 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	finish.Empty = true
 	go arrive(finish)
 	<-breakpoint.Reached()
-	twice := fault.Fault{Name: "sever", Do: fault.Target.Close, Times: 2}
+	twice := fault.Fault{Name: "sever", Do: fault.Target.Sever, Times: 2}
 	g.Repeat(address, twice)
 	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
@@ -171,7 +171,7 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 }
 
 func TestALongHistoryKeepsTheLatestRawTexts(t *testing.T) {
-	g := fault.New(fault.NewArmedBreakpoints())
+	g := fault.New(fault.NewBreakpoints())
 	const events = 20000
 	for range events {
 		e := fault.Event{Incarnation: 1, Phase: fault.Request, Raw: fault.Text("select 1")}
@@ -180,7 +180,7 @@ func TestALongHistoryKeepsTheLatestRawTexts(t *testing.T) {
 		}
 	}
 	kept := 0
-	for _, e := range fault.WriteOut(g.History()) {
+	for _, e := range fault.FormatRaw(g.History()) {
 		if e.Asked != "" {
 			kept++
 		} else if kept > 0 {

@@ -1,36 +1,37 @@
 package fault
 
-// names has the incarnations of workers that have another name than at their start, with the incarnation whose name
-// they have.
-type names map[workerID]workerID
+// `breakpoint: {worker: [a, b]}` holds whichever worker comes first. Later steps need one name for that worker, so it
+// is always called a. If b came first, the two swap names.
 
-// exchange gives two incarnations each other's name. Neither may have another name yet.
-func (n names) exchange(one, other workerID) {
+// swaps maps a worker's original name to its current one.
+type swaps map[workerID]workerID
+
+// swap swaps the names of two workers. Each worker can swap only once.
+func (s swaps) swap(one, other workerID) {
 	if one != other {
-		n[one], n[other] = other, one
+		s[one], s[other] = other, one
 	}
 }
 
-// told is the event with its worker's present name.
-func (n names) told(e Event) Event {
-	if now, renamed := n[e.id()]; renamed {
+// current returns the event with its worker's current name.
+func (s swaps) current(e Event) Event {
+	if now, swapped := s[e.id()]; swapped {
 		e.Worker, e.Incarnation = now.worker, now.incarnation
 	}
 	return e
 }
 
-// Exchange gives the worker of an event the name in an address, and gives the worker with that name the other's. The
-// history then has the new names, also for earlier events. Protocols still report events by a worker's name at its
-// start, and MarkDead, IsHolding and ReleaseAll take that name, too.
-func (g *Gate) Exchange(e Event, as Address) {
+// SwapNames swaps the names of e.Worker and as.Worker. History then returns the new names, also for earlier events.
+// Arrive, MarkDead, IsHolding and ReleaseAll still take the original names.
+func (g *Gate) SwapNames(e Event, as Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.names.exchange(e.id(), as.id())
+	g.swaps.swap(e.id(), as.id())
 }
 
-// Told is an event with its worker's present name.
-func (g *Gate) Told(e Event) Event {
+// WithCurrentName returns the event with its worker's current name.
+func (g *Gate) WithCurrentName(e Event) Event {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	return g.names.told(e)
+	return g.swaps.current(e)
 }

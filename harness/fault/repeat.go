@@ -1,6 +1,6 @@
 package fault
 
-// repeat is a fault that the next events of a name get too, although nothing holds them.
+// repeat is a fault that also hits the next events with the same name, without holding them.
 type repeat struct {
 	fault Fault
 	first Address // of the held event
@@ -20,14 +20,14 @@ func (g *Gate) Repeat(held Address, fault Fault) {
 
 // next is the address of the next event of the same name.
 func (a Address) next() Address {
-	if !a.Empty {
+	if !a.Empty { // empty events have no number, so they all share one address
 		a.Nth++
 	}
 	return a
 }
 
-// PendingRepeat returns the address of the event for which a repeated fault is still waiting, if any. Held is the
-// address that Repeat got with the fault.
+// PendingRepeat returns the address of the next event that a repeated fault is to hit, if any. Pass the same address
+// as to Repeat.
 func (g *Gate) PendingRepeat(held Address) (next Address, pending bool) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -6,10 +6,13 @@ import (
 	"sync"
 )
 
-// Scheduler is the policy of a `schedule` step: it holds every event of the step's workers. Requests wait until the
-// step picks one. Once no worker is running, responses and exits go on in order of worker name, so the same choices
-// give the same history. It is for programs that end by themselves: it can't tell a worker that sleeps from one that
-// works.
+// Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
+//
+// Scheduler holds every event of these workers. A request waits until the step picks it. Responses and exits wait
+// until every worker is held, blocked or gone. Then they are released in the order of the workers' names, so each run
+// has the same history.
+//
+// It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
 type Scheduler struct {
 	others       Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
@@ -17,10 +20,10 @@ type Scheduler struct {
 	changed      chan struct{}
 }
 
-// progress is how far one incarnation of a worker has come.
+// progress has the events of one worker that the Scheduler must remember.
 type progress struct {
 	waiting []waitingEvent // in the order of their arrival
-	latest  Event          // the last event that was let go; its zero value before the first
+	latest  Event          // the last event that was released; its zero value before the first
 }
 
 type waitingEvent struct {
@@ -40,7 +43,7 @@ func (s *Scheduler) Schedule(worker string, incarnation int) {
 	s.incarnations[workerID{worker, incarnation}] = &progress{}
 }
 
-// Decide stops every event of a scheduled worker.
+// Decide holds every event of a scheduled worker.
 func (s *Scheduler) Decide(e Event) *Breakpoint {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -49,17 +52,17 @@ func (s *Scheduler) Decide(e Event) *Breakpoint {
 		return s.others.Decide(e)
 	}
 	if e.Kind == Exit {
-		own.waiting = nil // the worker has ended: nothing can let these events go any more
+		own.waiting = nil // the worker has ended: nothing can release these events any more
 	}
 	breakpoint := NewBreakpoint()
-	breakpoint.late = true
+	breakpoint.recordOnResolve = true
 	own.waiting = append(own.waiting, waitingEvent{e, breakpoint})
 	close(s.changed)
 	s.changed = make(chan struct{})
 	return breakpoint
 }
 
-// Changed returns a channel that is closed when the next event of a scheduled worker arrives. Call it before Standings,
+// Changed returns a channel that is closed when the next event of a scheduled worker arrives. Call it before Statuses,
 // or an event between the two calls is missed.
 func (s *Scheduler) Changed() <-chan struct{} {
 	s.mutex.Lock()
@@ -67,88 +70,91 @@ func (s *Scheduler) Changed() <-chan struct{} {
 	return s.changed
 }
 
-// Standing is what one incarnation of a scheduled worker is doing.
-type Standing struct {
+// WorkerStatus is what one incarnation of a scheduled worker is doing.
+type WorkerStatus struct {
 	Worker      string
 	Incarnation int
 	State       State
-	// Event is the event that is held. If none is, it is the last event that was let go, or a zero value before the first.
+	// Event is the event that is held. If none is, it is the last event that was released, or a zero value before the
+	// first.
 	Event Event
 	// Breakpoint is the breakpoint of Event, if it is held.
 	Breakpoint *Breakpoint
 }
 
-// State is what a scheduled worker is doing, as a text for people.
+// State is printed between a worker and its event: "a.1 is running after: commit#1 response".
 type State string
 
 // The states of a scheduled worker.
 const (
-	Running    State = "runs since"         // on its way to its next event, or at work in PostgreSQL
-	Waiting    State = "waits to be chosen" // its request is held until the step picks it
-	AnswerHeld State = "is about to hear"   // the answer to its request, or its exit, is held
-	Ended      State = "has ended"          // its exit has been let go
+	Running      State = "is running after"   // on its way to its next event, or at work in PostgreSQL
+	Waiting      State = "waits to be chosen" // its request is held until the step picks it
+	ResponseHeld State = "is held at"         // a response or its exit is held
+	Ended        State = "has ended"          // its exit has been released
 )
 
-// Standings returns what each scheduled worker is doing, by name and incarnation.
-func (s *Scheduler) Standings() []Standing {
+// Statuses returns what each scheduled worker is doing, by name and incarnation.
+func (s *Scheduler) Statuses() []WorkerStatus {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	all := make([]Standing, 0, len(s.incarnations))
+	all := make([]WorkerStatus, 0, len(s.incarnations))
 	for of, own := range s.incarnations {
-		standing := own.standing()
-		standing.Worker, standing.Incarnation = of.worker, of.incarnation
-		all = append(all, standing)
+		status := own.status()
+		status.Worker, status.Incarnation = of.worker, of.incarnation
+		all = append(all, status)
 	}
-	slices.SortFunc(all, func(a, b Standing) int {
+	slices.SortFunc(all, func(a, b WorkerStatus) int {
 		return cmp.Or(cmp.Compare(a.Worker, b.Worker), cmp.Compare(a.Incarnation, b.Incarnation))
 	})
 	return all
 }
 
-// standing returns a held answer before a held request, if the worker has both.
-func (p *progress) standing() Standing {
+// status returns a held response before a held request, if the worker has both.
+func (p *progress) status() WorkerStatus {
 	for _, each := range p.waiting {
 		if each.event.Phase == Response {
-			return Standing{State: AnswerHeld, Event: each.event, Breakpoint: each.breakpoint}
+			return WorkerStatus{State: ResponseHeld, Event: each.event, Breakpoint: each.breakpoint}
 		}
 	}
 	switch {
 	case len(p.waiting) > 0:
-		return Standing{State: Waiting, Event: p.waiting[0].event, Breakpoint: p.waiting[0].breakpoint}
+		return WorkerStatus{State: Waiting, Event: p.waiting[0].event, Breakpoint: p.waiting[0].breakpoint}
 	case p.latest.Kind == Exit:
-		return Standing{State: Ended, Event: p.latest}
+		return WorkerStatus{State: Ended, Event: p.latest}
 	default:
-		return Standing{State: Running, Event: p.latest}
+		return WorkerStatus{State: Running, Event: p.latest}
 	}
 }
 
-// NoteLetGo notes that the caller is about to let the event of a standing go. The caller then resolves its breakpoint.
-func (s *Scheduler) NoteLetGo(standing Standing) {
+// MarkReleased notes that the held event goes on. Call it just before you resolve status.Breakpoint.
+func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	own := s.incarnations[workerID{standing.Worker, standing.Incarnation}]
-	own.latest = standing.Event
-	own.waiting = slices.DeleteFunc(own.waiting, func(each waitingEvent) bool { return each.breakpoint == standing.Breakpoint })
+	own := s.incarnations[workerID{status.Worker, status.Incarnation}]
+	own.latest = status.Event
+	own.waiting = slices.DeleteFunc(own.waiting, func(each waitingEvent) bool { return each.breakpoint == status.Breakpoint })
 }
 
-// Stuck returns the workers that wait, directly or through others, for a lock of a worker that is not running. It
-// leaves out deadlocks, which PostgreSQL ends. For each worker that waits for a lock, blockers has the workers that
-// hold the lock. An empty name stands for a session of no scheduled worker.
-func Stuck(blockers map[string][]string, running func(worker string) bool) map[string]bool {
-	stuck := map[string]bool{}
+// Blocked returns the workers that wait for a database lock that will not be freed, because its owner is not running
+// or is blocked too. It leaves out deadlocks, which PostgreSQL ends.
+//
+// blockers maps each waiting worker to the owners of the lock. An owner that is none of the workers has an empty
+// name.
+func Blocked(blockers map[string][]string, running func(worker string) bool) map[string]bool {
+	blocked := map[string]bool{}
 	for changed := true; changed; {
 		changed = false
 		for worker, holders := range blockers {
-			if stuck[worker] {
+			if blocked[worker] {
 				continue
 			}
 			for _, holder := range holders {
 				_, waits := blockers[holder]
-				if stuck[holder] || !waits && !running(holder) {
-					stuck[worker], changed = true, true
+				if blocked[holder] || !waits && !running(holder) {
+					blocked[worker], changed = true, true
 				}
 			}
 		}
 	}
-	return stuck
+	return blocked
 }

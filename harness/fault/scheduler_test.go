@@ -18,7 +18,7 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 			Worker: worker, Incarnation: 1, Kind: fault.Query, Phase: phase, Label: "select 1",
 			Names: []string{"look"}, Idle: phase == fault.Response,
 		})
-		decision.Applied()
+		decision.ReportApplied()
 	}()
 	<-changed
 }
@@ -26,11 +26,11 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 // letAllGo releases all held events, in the order of the standings.
 func letAllGo(t *testing.T, g *fault.Gate, s *fault.Scheduler) {
 	t.Helper()
-	for _, standing := range s.Standings() {
+	for _, standing := range s.Statuses() {
 		if standing.Breakpoint == nil {
 			continue
 		}
-		s.NoteLetGo(standing)
+		s.MarkReleased(standing)
 		if err := g.Resolve(standing.Breakpoint, fault.Release()); err != nil {
 			t.Fatal(err)
 		}
@@ -40,7 +40,7 @@ func letAllGo(t *testing.T, g *fault.Gate, s *fault.Scheduler) {
 
 func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 	for _, order := range [][]string{{"a", "b"}, {"b", "a"}} {
-		s := fault.NewScheduler(fault.NewArmedBreakpoints())
+		s := fault.NewScheduler(fault.NewBreakpoints())
 		g := fault.New(s)
 		for _, worker := range order {
 			s.Schedule(worker, 1)
@@ -63,7 +63,7 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 }
 
 func TestAnAbandonedEventIsInTheHistory(t *testing.T) {
-	s := fault.NewScheduler(fault.NewArmedBreakpoints())
+	s := fault.NewScheduler(fault.NewBreakpoints())
 	g := fault.New(s)
 	s.Schedule("a", 1)
 	arrive(t, g, s, "a", fault.Request)
@@ -81,7 +81,7 @@ func TestStuck(t *testing.T) {
 		what     string
 		blockers map[string][]string
 		running  string
-		stuck    string
+		blocked  string
 	}{
 		{"behind a worker that waits to be picked", map[string][]string{"b": {"a"}}, "b", "b"},
 		{"behind a worker that runs", map[string][]string{"b": {"a"}}, "a b", ""},
@@ -92,11 +92,11 @@ func TestStuck(t *testing.T) {
 		{"no worker waits for a lock", nil, "a", ""},
 	} {
 		running := strings.Fields(c.running)
-		got := fault.Stuck(c.blockers, func(worker string) bool {
+		got := fault.Blocked(c.blockers, func(worker string) bool {
 			return slices.Contains(running, worker)
 		})
-		if names := strings.Join(slices.Sorted(maps.Keys(got)), " "); names != c.stuck {
-			t.Errorf("%s: stuck are %q, expected %q", c.what, names, c.stuck)
+		if names := strings.Join(slices.Sorted(maps.Keys(got)), " "); names != c.blocked {
+			t.Errorf("%s: blocked are %q, expected %q", c.what, names, c.blocked)
 		}
 	}
 }

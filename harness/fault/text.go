@@ -16,9 +16,9 @@ type Text string
 // String returns the text.
 func (t Text) String() string { return string(t) }
 
-// WriteOut formats the Raw of each event as its Asked or Got. It changes the given history. Call it when the run is
+// FormatRaw formats the Raw of each event as its Asked or Got. It changes the given history. Call it when the run is
 // over.
-func WriteOut(history []Event) []Event {
+func FormatRaw(history []Event) []Event {
 	for i := range history {
 		e := &history[i]
 		switch {
@@ -33,8 +33,7 @@ func WriteOut(history []Event) []Event {
 	return history
 }
 
-// Cut shortens text to bound bytes and adds "…". It may cut a secret in half. process.Secrets.Conceal masks such a half
-// too.
+// Cut shortens text to bound bytes and adds "…". Reports still mask a password that is cut short.
 func Cut[T string | []byte](text T, bound int) string {
 	if len(text) <= bound {
 		return string(text)
@@ -43,8 +42,8 @@ func Cut[T string | []byte](text T, bound int) string {
 }
 
 // Normaliser replaces text that differs between two equal runs. Each UUID becomes a number, in the order in which the
-// UUIDs first appear. Times and loopback addresses become a word. The evidence of each scenario has its own Normaliser,
-// and passes its texts in order.
+// UUIDs first appear. Times and loopback addresses become a word. Use one Normaliser for each scenario, and give it the
+// texts in order.
 type Normaliser struct {
 	seen map[string]int
 }

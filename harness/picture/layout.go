@@ -9,13 +9,13 @@ import (
 // Sizes, in pixels.
 const (
 	minWidth     = 760
-	edge         = 12  // from the edge to a text
-	margin       = 70  // between an edge and the next lane, unless the lane's name needs more
+	textMargin   = 12  // from the edge to a text
+	laneMargin   = 70  // between an edge and the next lane, unless the lane's name needs more
 	minLaneGap   = 105 // between two lanes
 	textGap      = 10  // between a lane and a text beside it
 	maxName      = 240 // the width of a lane's name
 	headHeight   = 92  // the title, if it has one line, and the names
-	lineHeight   = 20  // one line of the title or of the foot
+	lineHeight   = 20  // one line of the title or of the footer
 	rowHeight    = 34
 	arrowBelow   = 7 // from a row's text down to its arrow
 	bottomMargin = 8 // below the lanes
@@ -75,35 +75,36 @@ type layout struct {
 	x             map[lane]int
 	width, height int
 	title         []string // its lines
-	foot          []piece  // the lines below the lanes
+	footer        []piece  // the lines below the lanes
 	top           int      // the first row
-	ground        int      // the end of the lanes
+	lanesBottom   int      // the end of the lanes
 }
 
 func (l *layout) y(row int) int { return l.top + row*rowHeight }
 
 func layOut(p Picture) layout {
-	l := layout{lanes: lanes(p), rows: rows(p.Lines), x: map[lane]int{}, width: margin}
-	last := margin
+	l := layout{lanes: lanes(p), rows: rows(p.Lines), x: map[lane]int{}}
+	x, rightMargin := laneMargin, laneMargin
 	if count := len(l.lanes); count > 0 {
-		l.width, last = max(margin, edge+halfName(l.lanes[0])), max(margin, edge+halfName(l.lanes[count-1]))
+		x = max(laneMargin, textMargin+halfName(l.lanes[0]))
+		rightMargin = max(laneMargin, textMargin+halfName(l.lanes[count-1]))
 	}
 	for i, gap := range l.gaps() {
-		l.x[l.lanes[i]] = l.width
-		l.width += gap
+		l.x[l.lanes[i]] = x
+		x += gap
 	}
-	l.width = max(l.width+last, minWidth)
+	l.width = max(x+rightMargin, minWidth)
 	title := p.Title
-	if title != "" && len(p.Failed) > 0 {
+	if title != "" && len(p.Failed) > 0 { // a title says what should happen, which is not what this picture shows
 		title = "Expected: " + title
 	}
-	l.title = wrapped(title, l.width-2*edge, "title")
-	l.foot = foot(p, l.width-2*edge)
+	l.title = wrapped(title, l.width-2*textMargin, "title")
+	l.footer = footer(p, l.width-2*textMargin)
 	l.top = headHeight + lineHeight*(len(l.title)-1)
 	l.height = l.top + rowHeight*len(l.rows)
-	l.ground = l.height - bottomMargin
-	if len(l.foot) > 0 {
-		l.height += lineHeight*len(l.foot) + 2*bottomMargin
+	l.lanesBottom = l.height - bottomMargin
+	if len(l.footer) > 0 {
+		l.height += lineHeight*len(l.footer) + 2*bottomMargin
 	}
 	return l
 }
@@ -115,31 +116,31 @@ func halfName(of lane) int { return min(textWidth(piece{"name", of.name()}), max
 // widened. The last lane has the gap 0.
 func (l *layout) gaps() []int {
 	gaps := make([]int, len(l.lanes))
-	between := max(len(gaps)-1, 0)
-	for i := range between {
+	gapCount := max(len(gaps)-1, 0)
+	for i := range gapCount {
 		gaps[i] = max(minLaneGap, halfName(l.lanes[i])+textGap+halfName(l.lanes[i+1]))
 	}
 	for _, row := range l.rows {
-		me, to := slices.Index(l.lanes, ofWorker(row.Line)), slices.Index(l.lanes, lane{server: row.To})
-		if me < 0 || to < 0 {
+		from, to := slices.Index(l.lanes, ofWorker(row.Line)), slices.Index(l.lanes, lane{other: row.To})
+		if from < 0 || to < 0 {
 			continue
 		}
 		missing := textWidth(pieces(row.Line)...) + 2*textGap
-		for _, each := range gaps[min(me, to):max(me, to)] {
+		for _, each := range gaps[min(from, to):max(from, to)] {
 			missing -= each
 		}
-		beside := me
-		if to < me {
-			beside = me - 1
+		beside := from
+		if to < from {
+			beside = from - 1
 		}
 		gaps[beside] += max(missing, 0)
 	}
-	total := 2 * margin
+	total := 2 * laneMargin
 	for _, each := range gaps {
 		total += each
 	}
-	for i := range between {
-		gaps[i] += max(minWidth-total, 0) / between
+	for i := range gapCount { // spread the lanes to fill minWidth
+		gaps[i] += max(minWidth-total, 0) / gapCount
 	}
 	return gaps
 }

@@ -27,29 +27,29 @@ func (p Picture) Mermaid() string {
 	}
 	allLanes := names[all[0]] + "," + names[all[len(all)-1]]
 	for _, each := range rows(p.Lines) {
-		me, to := names[ofWorker(each.Line)], names[lane{server: each.To}]
+		from, to := names[ofWorker(each.Line)], names[lane{other: each.To}]
 		switch {
 		case len(each.folded) > 0:
 			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))
-		case each.Time, me == "":
+		case each.TimePasses, from == "":
 			fmt.Fprintf(&out, "  Note over %s: %s\n", allLanes, plain(each.What))
 		case each.Fault && to != "":
-			fmt.Fprintf(&out, "  %s--x%s: %s%s\n", to, me, story.Mark, plain(each.What))
+			fmt.Fprintf(&out, "  %s--x%s: %s%s\n", to, from, story.Mark, plain(each.What))
 		case to == "":
 			mark := ""
 			if each.Fault {
 				mark = story.Mark
 			}
-			fmt.Fprintf(&out, "  Note over %s: %s%s\n", me, mark, plain(each.What))
+			fmt.Fprintf(&out, "  Note over %s: %s%s\n", from, mark, plain(each.What))
 		default:
 			arrow := "->>"
-			if each.Lost {
+			if each.RequestLost {
 				arrow = "-x"
 			}
-			fmt.Fprintf(&out, "  %s%s%s: %s\n", me, arrow, to, plain(strings.TrimSpace(each.Request()+" "+each.Outcome())))
+			fmt.Fprintf(&out, "  %s%s%s: %s\n", from, arrow, to, plain(strings.TrimSpace(each.Request()+" "+each.Outcome())))
 		}
 	}
-	for _, each := range slices.Concat(p.Failed, p.Shown) {
+	for _, each := range slices.Concat(p.Failed, p.Exposed) {
 		fmt.Fprintf(&out, "  Note over %s: %s%s\n", allLanes, story.Mark, plain(each))
 	}
 	return out.String()

@@ -12,20 +12,20 @@ import (
 type Picture struct {
 	Title string
 	Lines []story.Line
-	// Starts are the starts of workers, in their order. Without them, the order is that of the lines.
+	// Starts gives the order of the workers' lanes. If it is empty, they are ordered by their first lines.
 	Starts []Start
 	// Other are the lines of another run to compare with. Lines of this picture that are missing there get another
 	// colour. Nil for none.
 	Other []story.Line
-	// Failed are the checks that failed, in words. Shown is the damage that a negative control must show: a scenario
-	// that runs with a known bug, to prove that its checks work.
-	Failed, Shown []string
+	// Failed are the checks that failed, in words. Exposed is the damage that a negative control found, such as "two jobs
+	// for one order". Both are drawn in red.
+	Failed, Exposed []string
 	// Passed is how many checks passed.
 	Passed int
 }
 
-// IsLike tells whether two runs had the same lines and the same results. The order of the lines doesn't matter: it
-// varies if several workers run at once.
+// IsLike tells whether two runs had the same lines and the same failed checks. The order of the lines doesn't matter:
+// it varies if several workers run at once.
 func (p Picture) IsLike(other Picture) bool {
 	return len(p.Lines) == len(other.Lines) && !slices.ContainsFunc(p.Lines, missingFrom(other.Lines)) &&
 		slices.Equal(p.Failed, other.Failed)
@@ -41,14 +41,14 @@ type Start struct {
 type lane struct {
 	worker      string
 	incarnation int
-	server      string // a server or a service; empty for a worker
+	other       string // a server or a service; empty for a worker
 }
 
 func ofWorker(line story.Line) lane { return lane{worker: line.Worker, incarnation: line.Incarnation} }
 
 func (l lane) name() string {
-	if l.server != "" {
-		return l.server
+	if l.other != "" {
+		return l.other
 	}
 	return l.worker
 }
@@ -68,9 +68,9 @@ func lanes(p Picture) []lane {
 		switch line.To {
 		case "":
 		case story.Database:
-			add(&databases, lane{server: line.To})
+			add(&databases, lane{other: line.To})
 		default:
-			add(&services, lane{server: line.To})
+			add(&services, lane{other: line.To})
 		}
 	}
 	started := func(l lane) int { return slices.Index(p.Starts, Start{l.worker, l.incarnation}) }
@@ -79,7 +79,7 @@ func lanes(p Picture) []lane {
 }
 
 const (
-	// near is how many lines before and after a fault are always drawn.
+	// near is how many lines are always drawn around a fault, a move of the clock, the start and the end.
 	near = 3
 	// minFolded is how many lines in a row it takes to fold them.
 	minFolded = 20
@@ -101,7 +101,7 @@ func (r row) has(l lane) bool {
 func rows(lines []story.Line) []row {
 	keep := make([]bool, len(lines))
 	for i, line := range lines {
-		if line.Fault || line.Time || i == 0 || i == len(lines)-1 {
+		if line.Fault || line.TimePasses || i == 0 || i == len(lines)-1 {
 			for j := max(0, i-near); j < min(len(lines), i+near+1); j++ {
 				keep[j] = true
 			}

@@ -29,16 +29,16 @@ func (p Picture) draw(style string) string {
 		html.EscapeString(strings.Join(story.Text(p.Lines), "\n")), style)
 	d.out.WriteString(`<rect class="paper" width="100%" height="100%"/>` + "\n")
 	for i, line := range d.title {
-		d.text(edge, 24+i*lineHeight, "start", piece{"title", line})
+		d.text(textMargin, 24+i*lineHeight, "start", piece{"title", line})
 	}
 	for _, each := range d.lanes {
-		d.column(each)
+		d.lane(each)
 	}
 	for i, each := range d.rows {
 		d.row(i, each)
 	}
-	for i, each := range d.foot {
-		d.text(edge, d.ground+30+i*lineHeight, "start", each)
+	for i, each := range d.footer {
+		d.text(textMargin, d.lanesBottom+30+i*lineHeight, "start", each)
 	}
 	d.out.WriteString("</svg>\n")
 	return d.out.String()
@@ -51,12 +51,12 @@ type drawing struct {
 	isNew func(story.Line) bool
 }
 
-// missingFrom gives a function that tells whether a line is missing from another run. Call it once for each line: it
-// counts repeats. If there is no other run, no line is missing.
+// missingFrom gives a function that tells whether a line is missing from another run. Each call of that function uses
+// up one matching line of the other run. If there is no other run, no line is missing.
 func missingFrom(other []story.Line) func(story.Line) bool {
 	had := map[string]int{}
 	key := func(l story.Line) string {
-		if strings.HasPrefix(l.Key, "…") { // it is random, so it is new in each run
+		if strings.HasPrefix(l.Key, "…") { // stories shorten long keys like this, and those are mostly random
 			l.Key = "…"
 		}
 		return l.Who() + " " + l.To + " " + l.Request() + " " + l.Outcome()
@@ -83,7 +83,7 @@ func (d *drawing) text(x, y int, anchor string, pieces ...piece) {
 
 // beside writes a text next to a lane, on the right if it fits there, and else on the side with more room.
 func (d *drawing) beside(x, y int, each piece) {
-	right, left := d.width-x-textGap-edge, x-textGap-edge
+	right, left := d.width-x-textGap-textMargin, x-textGap-textMargin
 	if textWidth(each) <= right || right >= left {
 		d.text(x+textGap, y, "start", cut(each, right))
 	} else {
@@ -95,18 +95,18 @@ func (d *drawing) line(class string, fromX, fromY, toX, toY int) {
 	fmt.Fprintf(&d.out, `<line class="%s" x1="%d" y1="%d" x2="%d" y2="%d"/>`+"\n", class, fromX, fromY, toX, toY)
 }
 
-// column draws a lane with its name. A worker has a bar from its first row to its last. The bar is hollow while the
-// worker is stopped.
-func (d *drawing) column(of lane) {
+// lane draws a lane with its name. A worker has a bar from its first row to its last. The bar is hollow while the
+// worker is paused by a `stop` step.
+func (d *drawing) lane(of lane) {
 	x := d.x[of]
 	d.text(x, d.top-36, "middle", cut(piece{"name", of.name()}, maxName))
 	if of.incarnation > 1 {
 		d.text(x, d.top-21, "middle", piece{"note", story.Restarted})
 	}
-	d.line("lane", x, d.top-14, x, d.ground)
+	d.line("lane", x, d.top-14, x, d.lanesBottom)
 	first, last, stopped := -1, 0, -1
 	for i, row := range d.rows {
-		if of.server != "" || !row.has(of) {
+		if of.other != "" || !row.has(of) {
 			continue
 		}
 		last = i
@@ -140,7 +140,7 @@ func (d *drawing) bar(class string, x, first, last int) {
 
 // row draws one row.
 func (d *drawing) row(i int, each row) {
-	y, me, class := d.y(i), d.x[ofWorker(each.Line)], "row"
+	y, from, class := d.y(i), d.x[ofWorker(each.Line)], "row"
 	if d.isNew(each.Line) {
 		class = "row new"
 	}
@@ -152,18 +152,18 @@ func (d *drawing) row(i int, each row) {
 	switch {
 	case len(each.folded) > 0:
 		d.across(y, fmt.Sprintf("%d more lines, in which nothing went wrong", len(each.folded)))
-	case each.Time:
+	case each.TimePasses:
 		d.across(y, each.What)
 	case each.Fault && each.Worker == "":
-		d.text(edge, y+4, "start", cut(piece{"fault", story.Mark + each.What}, d.width-2*edge))
+		d.text(textMargin, y+4, "start", cut(piece{"fault", story.Mark + each.What}, d.width-2*textMargin))
 	case each.Worker == "":
-		d.text(edge, y+4, "start", cut(piece{"note", each.What}, d.width-2*edge))
+		d.text(textMargin, y+4, "start", cut(piece{"note", each.What}, d.width-2*textMargin))
 	case each.Fault && each.To == "":
-		d.beside(me, y+4, piece{"fault", story.Mark + each.What})
+		d.beside(from, y+4, piece{"fault", story.Mark + each.What})
 	case each.To == "":
-		d.beside(me, y+4, piece{"what", each.What})
+		d.beside(from, y+4, piece{"what", each.What})
 	default:
-		d.arrow(me, d.x[lane{server: each.To}], y, each.Line)
+		d.arrow(from, d.x[lane{other: each.To}], y, each.Line)
 	}
 	d.out.WriteString("</g>\n")
 }
@@ -171,28 +171,28 @@ func (d *drawing) row(i int, each row) {
 // across writes a text on a dotted line that crosses all lanes.
 func (d *drawing) across(y int, text string) {
 	half := textWidth(piece{"note", text})/2 + textGap
-	d.line("time", edge, y, d.width/2-half, y)
+	d.line("time", textMargin, y, d.width/2-half, y)
 	d.text(d.width/2, y+4, "middle", piece{"note", text})
-	d.line("time", d.width/2+half, y, d.width-edge, y)
+	d.line("time", d.width/2+half, y, d.width-textMargin, y)
 }
 
 // arrow draws a call or a transaction, or a reply that is lost.
-func (d *drawing) arrow(me, to, y int, line story.Line) {
+func (d *drawing) arrow(from, to, y int, line story.Line) {
 	direction, anchor := 1, "start"
-	if to < me {
+	if to < from {
 		direction, anchor = -1, "end"
 	}
-	d.text(me+textGap*direction, y, anchor, pieces(line)...)
+	d.text(from+textGap*direction, y, anchor, pieces(line)...)
 	y += arrowBelow
 	switch {
-	case line.Fault:
-		d.line("lost", to-2*direction, y, me+3*textGap*direction, y)
-		d.cross(me+3*textGap*direction, y)
-	case line.Lost:
-		d.line("lost", me+5*direction, y, to-3*textGap*direction, y)
+	case line.Fault: // the reply is lost
+		d.line("lost", to-2*direction, y, from+3*textGap*direction, y)
+		d.cross(from+3*textGap*direction, y)
+	case line.RequestLost:
+		d.line("lost", from+5*direction, y, to-3*textGap*direction, y)
 		d.cross(to-3*textGap*direction, y)
 	default:
-		d.line("arrow", me+5*direction, y, to-2*direction, y)
+		d.line("arrow", from+5*direction, y, to-2*direction, y)
 		fmt.Fprintf(&d.out, `<path class="head" d="M%d %dl%d -4v8z"/>`+"\n", to-2*direction, y, -7*direction)
 	}
 }
@@ -218,10 +218,10 @@ func pieces(line story.Line) []piece {
 	return all
 }
 
-// foot are the lines about the checks.
-func foot(p Picture, width int) []piece {
+// footer returns the lines with the results of the checks.
+func footer(p Picture, width int) []piece {
 	var lines []piece
-	for _, each := range slices.Concat(p.Failed, p.Shown) {
+	for _, each := range slices.Concat(p.Failed, p.Exposed) {
 		for i, line := range wrapped(story.Mark+each, width, "fault") {
 			if i > 0 {
 				line = "   " + line

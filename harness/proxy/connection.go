@@ -88,7 +88,7 @@ func (c *connection) serve() {
 	}
 	<-c.clientDone
 	for _, late := range c.queue { // what the gate held until after the server's end
-		late.decision.Lost(errEnded)
+		late.decision.ReportTooLate(errEnded)
 	}
 	_, _ = c.client.Close(), c.server.Close()
 }
@@ -140,7 +140,7 @@ func (c *connection) askRequest(asked *Request, size int) error {
 	c.request = request{connection: c, size: size, pending: pending{Request: *asked}}
 	r := &c.request
 	if asked.NoEvent {
-		r.Forward()
+		r.Release()
 		return r.err
 	}
 	r.names = c.listener.namesOf(asked, c.protocol.Server())
@@ -149,7 +149,7 @@ func (c *connection) askRequest(asked *Request, size int) error {
 	if err != nil {
 		return err
 	}
-	r.decision.On(r)
+	r.decision.ApplyTo(r)
 	return r.err
 }
 
@@ -203,7 +203,7 @@ func (c *connection) askReply(said *Reply, size int) error {
 	r := &c.reply
 	if of.failure != nil {
 		r.replace(of.failure)
-		of.decision.Applied()
+		of.decision.ReportApplied()
 		return r.err
 	}
 	e := c.event(fault.Response, &of)
@@ -215,7 +215,7 @@ func (c *connection) askReply(said *Reply, size int) error {
 	if _, r.decision, r.held, err = c.arrive(&c.fromServer, e); err != nil {
 		return err
 	}
-	r.decision.On(r)
+	r.decision.ApplyTo(r)
 	return r.err
 }
 
@@ -239,7 +239,7 @@ func (c *connection) event(phase fault.Phase, of *pending) fault.Event {
 	return fault.Event{
 		Worker: config.Worker, Incarnation: config.Incarnation, Kind: kind, Phase: phase,
 		Server: c.protocol.Server(), Names: of.names,
-		Nth: of.numbers, Label: of.Label, Story: of.Says, Detail: of.Detail, Effect: of.Effect,
+		Nth: of.numbers, Label: of.Label, Story: of.Says, Detail: of.Detail, Access: of.Access,
 		Session: c.session, Waits: of.Waits,
 	}
 }
@@ -253,7 +253,7 @@ func (c *connection) arrive(s *network.Stream, e fault.Event) (fault.Numbers, fa
 		return e.Nth, decision, false, nil
 	}
 	if err := s.Flush(); err != nil {
-		decision.Lost(err)
+		decision.ReportTooLate(err)
 		return nil, decision, true, err
 	}
 	e, decision, _ = gate.Await(c.listener.ctx, breakpoint) // if the wait fails, the decision says so
@@ -280,7 +280,7 @@ func (c *connection) dropQueue() {
 	defer c.mutex.Unlock()
 	for _, each := range c.queue {
 		c.unanswered(each.numbers)
-		each.decision.Lost(errEnded)
+		each.decision.ReportTooLate(errEnded)
 	}
 	c.queue, c.undelivered = nil, 0
 	c.delivered.Broadcast()

@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// errNoFailure is the error of Answer for a protocol whose errors are not known.
+// errNoFailure is the error of Fail for a protocol whose errors are not known.
 var errNoFailure = errors.New("nobody here knows how its server tells an error: use sever")
 
 // request is a request that the server has not seen. It implements fault.Target.
@@ -19,8 +19,8 @@ type request struct {
 	err  error // ends the worker's direction
 }
 
-// Forward sends the request to the server. If it was not held, that happens with the next ones, in one write.
-func (r *request) Forward() {
+// Release sends the request to the server. If it was not held, that happens with the next ones, in one write.
+func (r *request) Release() {
 	if r.Replies > 0 {
 		r.enqueue(&r.pending)
 	}
@@ -31,17 +31,17 @@ func (r *request) Forward() {
 	}
 	if r.held {
 		r.err = r.fromWorker.Flush()
-		r.decision.Applied()
+		r.decision.ReportApplied()
 	}
 }
 
-// Answer makes the request fail with a code. The server gets a harmless request instead, and its reply is replaced by
+// Fail makes the request fail with a code. The server gets a harmless request instead, and its reply is replaced by
 // the error: so the error comes in the right place among the replies.
-func (r *request) Answer(code string) {
+func (r *request) Fail(code string) {
 	told, instead := r.protocol.Failure(code, &r.Request)
 	if told == nil {
-		r.decision.Refused(errNoFailure)
-		r.Close()
+		r.decision.ReportUnsupported(errNoFailure)
+		r.Sever()
 		return
 	}
 	r.fromWorker.Replace(r.size, instead)
@@ -51,16 +51,16 @@ func (r *request) Answer(code string) {
 	r.err = r.fromWorker.Flush()
 }
 
-// Silence sends nothing more to either side until the worker has ended.
-func (r *request) Silence() {
-	defer r.decision.Applied()
+// Blackhole sends nothing more to either side until the worker has ended.
+func (r *request) Blackhole() {
+	defer r.decision.ReportApplied()
 	r.awaitReplies()
 	r.silent.Store(true)
 }
 
-// Close ends the connection. The server has not seen the request.
-func (r *request) Close() {
-	defer r.decision.Applied()
+// Sever ends the connection. The server has not seen the request.
+func (r *request) Sever() {
+	defer r.decision.ReportApplied()
 	r.awaitReplies()
 	r.sever()
 }
@@ -97,24 +97,24 @@ type reply struct {
 	err      error // ends the server's direction
 }
 
-// Forward sends the reply to the worker. If it was not held, that happens with the next ones, in one write.
-func (r *reply) Forward() {
+// Release sends the reply to the worker. If it was not held, that happens with the next ones, in one write.
+func (r *reply) Release() {
 	r.fromServer.Pass(r.size)
 	if r.held {
 		r.err = r.deliver()
-		r.decision.Applied()
+		r.decision.ReportApplied()
 	}
 }
 
-// Answer tells the worker that the request has failed, although it has not.
-func (r *reply) Answer(code string) {
+// Fail tells the worker that the request has failed, although it has not.
+func (r *reply) Fail(code string) {
 	told, _ := r.protocol.Failure(code, &r.of.Request)
 	if told == nil {
-		r.decision.Refused(errNoFailure)
-		r.Close()
+		r.decision.ReportUnsupported(errNoFailure)
+		r.Sever()
 		return
 	}
-	defer r.decision.Applied()
+	defer r.decision.ReportApplied()
 	r.replace(told)
 }
 
@@ -124,15 +124,15 @@ func (r *reply) replace(told []byte) {
 	r.err = r.fromServer.Flush()
 }
 
-// Silence sends nothing more to either side until the worker has ended.
-func (r *reply) Silence() {
-	defer r.decision.Applied()
+// Blackhole sends nothing more to either side until the worker has ended.
+func (r *reply) Blackhole() {
+	defer r.decision.ReportApplied()
 	r.silent.Store(true)
 }
 
-// Close ends the connection. It first waits until the server has done all that it was asked for.
-func (r *reply) Close() {
-	defer r.decision.Applied()
+// Sever ends the connection. It first waits until the server has done all that it was asked for.
+func (r *reply) Sever() {
+	defer r.decision.ReportApplied()
 	r.err = r.fromServer.Flush()
 	r.silent.Store(true)
 	_ = r.server.CloseWrite()

@@ -33,8 +33,8 @@ type Request struct {
 	Peer bool
 	// Detail is more for a reader, such as the key.
 	Detail string
-	// Effect is fault.Reads if it changes nothing. By default, it may change anything.
-	Effect fault.Effect
+	// Access is fault.Reads if it changes nothing. By default, it may change anything.
+	Access fault.Access
 	// NoEvent says that it is only about the connection, or a part of another request.
 	NoEvent bool
 	// Instead is what the server gets in place of the request; nil for the request itself.

@@ -94,7 +94,7 @@ func connect(t *testing.T, breakpoints ...string) *world {
 	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
 	t.Cleanup(cancel)
 	w := &world{T: t, ctx: ctx, breakpoints: map[string]*fault.Breakpoint{}}
-	armed := fault.NewArmedBreakpoints()
+	armed := fault.NewBreakpoints()
 	config := proxy.Config{Worker: "a", Incarnation: 1, Named: []string{"get", "set", "subscribe"}}
 	for _, each := range breakpoints {
 		address := fault.Address{Worker: "a", Incarnation: 1}
@@ -103,7 +103,7 @@ func connect(t *testing.T, breakpoints ...string) *world {
 			t.Fatal(err)
 		}
 		address.Phase = fault.Phase(phase)
-		breakpoint, err := armed.Arm(address)
+		breakpoint, err := armed.Set(address)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -192,7 +192,7 @@ func TestRepliesOfAPipelineBelongToTheirRequests(t *testing.T) {
 	w := connect(t, "get#2 response")
 	w.says("get a", "set b 1", "get c", "set d 2")
 	w.hears("+get a done", "+set b 1 done")
-	w.apply("get#2 response", fault.Target.Forward)
+	w.apply("get#2 response", fault.Target.Release)
 	w.hears("+get c done", "+set d 2 done")
 	w.got("get a,set b 1,get c,set d 2")
 	var labels []string
@@ -210,7 +210,7 @@ func TestIfAReplyIsLostTheServerHasDoneTheRequest(t *testing.T) {
 	w := connect(t, "set#1 response")
 	w.says("get a", "set b 1")
 	w.hears("+get a done")
-	w.apply("set#1 response", fault.Target.Close)
+	w.apply("set#1 response", fault.Target.Sever)
 	w.hears("end")
 	w.got("get a,set b 1")
 }
@@ -218,7 +218,7 @@ func TestIfAReplyIsLostTheServerHasDoneTheRequest(t *testing.T) {
 func TestIfARequestIsLostTheServerHasNotSeenIt(t *testing.T) {
 	w := connect(t, "set#1 request")
 	w.says("get a", "set b 1", "get c")
-	w.apply("set#1 request", fault.Target.Close)
+	w.apply("set#1 request", fault.Target.Sever)
 	w.hears("+get a done", "end")
 	w.got("get a")
 }
@@ -227,7 +227,7 @@ func TestSilenceLastsUntilTheWorkerEnds(t *testing.T) {
 	for _, phase := range []string{"request", "response"} {
 		w := connect(t, "get#1 "+phase)
 		w.says("get a")
-		w.apply("get#1 "+phase, fault.Target.Silence)
+		w.apply("get#1 "+phase, fault.Target.Blackhole)
 		w.says("get b")
 		want := ""
 		if phase == "response" {
@@ -240,7 +240,7 @@ func TestSilenceLastsUntilTheWorkerEnds(t *testing.T) {
 func TestAFailureKeepsItsPlaceInAPipeline(t *testing.T) {
 	w := connect(t, "set#1 request")
 	w.says("get a", "set b 1", "get c")
-	w.apply("set#1 request", func(held fault.Target) { held.Answer("READONLY") })
+	w.apply("set#1 request", func(held fault.Target) { held.Fail("READONLY") })
 	w.hears("+get a done", "-READONLY lostreply", "+get c done")
 	w.got("get a,PING,get c")
 }
@@ -248,7 +248,7 @@ func TestAFailureKeepsItsPlaceInAPipeline(t *testing.T) {
 func TestAFailedSubscriptionBringsNoWork(t *testing.T) {
 	w := connect(t, "subscribe#1 request")
 	w.says("subscribe jobs")
-	w.apply("subscribe#1 request", func(held fault.Target) { held.Answer("NOPERM") })
+	w.apply("subscribe#1 request", func(held fault.Target) { held.Fail("NOPERM") })
 	w.hears("-NOPERM lostreply")
 	if _, waits := w.listener.Open(); waits {
 		t.Error("the worker seems to wait for messages, although its subscription failed")
@@ -259,9 +259,9 @@ func TestARequestCannotFailOnceItsServerHasGone(t *testing.T) {
 	w := connect(t, "set#1 request")
 	w.says("quit", "set a 1")
 	w.hears("end")
-	err := w.try("set#1 request", func(held fault.Target) { held.Answer("READONLY") })
-	if !errors.Is(err, fault.ErrLost) {
-		t.Errorf("the error is %v, want %v", err, fault.ErrLost)
+	err := w.try("set#1 request", func(held fault.Target) { held.Fail("READONLY") })
+	if !errors.Is(err, fault.ErrTooLate) {
+		t.Errorf("the error is %v, want %v", err, fault.ErrTooLate)
 	}
 }
 

@@ -18,8 +18,8 @@ func (l *Listener) Connection(session uint32) (of fault.Connection, quiet bool) 
 // idle is a connection between two requests.
 type idle struct{ of *connection }
 
-// Silence sends nothing more to either side until the worker has ended.
-func (i idle) Silence() { i.of.silent.Store(true) }
+// Blackhole sends nothing more to either side until the worker has ended.
+func (i idle) Blackhole() { i.of.silent.Store(true) }
 
-// Close ends the connection.
-func (i idle) Close() { i.of.sever() }
+// Sever ends the connection.
+func (i idle) Sever() { i.of.sever() }

@@ -57,13 +57,13 @@ func (r *redis) Request(sent []byte) (Request, int, error) {
 
 // read is the request of a command. It also follows what the command changes for the connection.
 func (r *redis) read(name string, arguments words) Request {
-	asked := Request{Label: name, Effect: fault.Changes, Replies: 1}
+	asked := Request{Label: name, Access: fault.Changes, Replies: 1}
 	known := commands[name]
 	switch {
 	case strings.HasSuffix(name, "subscribe"):
 		return r.subscribe(name, arguments)
 	case name == "multi":
-		r.transaction = &Request{Effect: fault.Reads}
+		r.transaction = &Request{Access: fault.Reads}
 		known = noEvent
 	case name == "discard":
 		r.transaction = nil
@@ -87,7 +87,7 @@ func (r *redis) read(name string, arguments words) Request {
 		asked.Instead = commandOf("SELECT", "0")
 	case known == runs:
 		script := r.scripts.run(name, &arguments)
-		asked.Label, asked.Says, asked.Effect, asked.Polls = script.label, script.says, script.effect, script.polls
+		asked.Label, asked.Says, asked.Access, asked.Polls = script.label, script.says, script.effect, script.polls
 	}
 	first := arguments.next()
 	if strings.HasPrefix(name, "xread") {
@@ -99,7 +99,7 @@ func (r *redis) read(name string, arguments words) Request {
 	case known == noEvent:
 		asked.NoEvent = true
 	case known == reads:
-		asked.Effect = fault.Reads
+		asked.Access = fault.Reads
 	case known == pops:
 		asked.Says, asked.Polls = "takes work from Redis", true
 	case known == blocks:
@@ -113,7 +113,7 @@ func (r *redis) read(name string, arguments words) Request {
 	}
 	if r.transaction != nil && known != noEvent {
 		r.transaction.Aliases = append(r.transaction.Aliases, asked.Label)
-		r.transaction.Effect = max(r.transaction.Effect, asked.Effect)
+		r.transaction.Access = max(r.transaction.Access, asked.Access)
 		asked.NoEvent, asked.Waits = true, false
 	}
 	return asked
@@ -174,7 +174,7 @@ func (r *redis) subscribe(name string, channels words) Request {
 	if r.subscribed[kind] == nil {
 		r.subscribed[kind] = map[string]bool{}
 	}
-	own, asked := r.subscribed[kind], Request{Label: name, Effect: fault.Reads}
+	own, asked := r.subscribed[kind], Request{Label: name, Access: fault.Reads}
 	for channel := channels.next(); channel != nil; channel = channels.next() {
 		if asked.Replies++; asked.Replies == 1 {
 			asked.Detail = string(channel[:min(len(channel), longestDetail)])

@@ -20,7 +20,7 @@ type scripts struct {
 // script is what is known about a script. Its fields are those of a Request.
 type script struct {
 	label, says string
-	effect      fault.Effect
+	effect      fault.Access
 	polls       bool
 }
 

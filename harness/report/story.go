@@ -97,7 +97,7 @@ func (r Result) Picture() picture.Picture {
 			p.entry.Line.Exposes = ""
 			drawn.Failed = append(drawn.Failed, p.inWords())
 		case line.Exposes != "":
-			drawn.Shown = append(drawn.Shown, line.Exposes)
+			drawn.Exposed = append(drawn.Exposed, line.Exposes)
 		}
 	}
 	return drawn

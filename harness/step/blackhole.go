@@ -18,5 +18,5 @@ func (*Blackhole) Doc() string {
 
 // Do silences the connection.
 func (s *Blackhole) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	return s.cut(ctx, on, fault.Connection.Silence)
+	return s.cut(ctx, on, fault.Connection.Blackhole)
 }

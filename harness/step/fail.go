@@ -63,9 +63,9 @@ func (s *Fail) isCall(system *scenario.System) bool {
 func (s *Fail) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	return s.act(ctx, on, func(held fault.Target) {
 		if s.Status != 0 {
-			held.Answer(strconv.Itoa(int(s.Status)))
+			held.Fail(strconv.Itoa(int(s.Status)))
 			return
 		}
-		held.Answer(cmp.Or(s.SQLState, s.Code))
+		held.Fail(cmp.Or(s.SQLState, s.Code))
 	})
 }

@@ -17,5 +17,5 @@ func (*Sever) Doc() string { return "Close the connection of an event, without a
 
 // Do closes the connection.
 func (s *Sever) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	return s.cut(ctx, on, fault.Connection.Close)
+	return s.cut(ctx, on, fault.Connection.Sever)
 }

@@ -61,7 +61,7 @@ func (s *Terminate) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry
 		if failed = worker.Terminate(ctx, s.Grace); failed == nil {
 			failed = worker.AwaitSignal(ctx)
 		}
-		held.Forward()
+		held.Release()
 	}})
 	if err != nil {
 		return nil, err

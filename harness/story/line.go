@@ -19,12 +19,12 @@ type Line struct {
 	Again bool
 	// Refused is the status with which a service refused a call: "503".
 	Refused string
-	// Lost marks a request that never arrived.
-	Lost bool
+	// RequestLost marks a request that never arrived.
+	RequestLost bool
 	// Fault marks what went wrong.
 	Fault bool
-	// Time marks that a clock was moved.
-	Time bool
+	// TimePasses marks that a clock was moved.
+	TimePasses bool
 	// Main marks what the story is about, such as the call that was made twice. Text leaves out other lines first.
 	Main bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.

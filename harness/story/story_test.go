@@ -118,7 +118,7 @@ func TestFaultWhereNothingIsTold(t *testing.T) {
 	for text, e := range map[string]fault.Event{
 		"calls billing":                   {Kind: fault.PeerCall, Label: "POST /charge", Names: []string{"billing"}},
 		"sends update jobs to PostgreSQL": {Kind: fault.Query, Label: "update jobs", Idle: true},
-		"sends blpop to Redis":            {Kind: fault.Query, Label: "blpop", Server: "Redis", Effect: fault.Changes, Idle: true},
+		"sends blpop to Redis":            {Kind: fault.Query, Label: "blpop", Server: "Redis", Access: fault.Changes, Idle: true},
 	} {
 		e.Worker, e.Incarnation, e.Phase = "w", 1, fault.Response
 		expectStory(t, story.Run{
@@ -160,7 +160,7 @@ func TestRollback(t *testing.T) {
 }
 
 // A click on a line of a report shows each of its events once.
-func TestWriteOutsideTransactionIsOneEvent(t *testing.T) {
+func TestFormatRawsideTransactionIsOneEvent(t *testing.T) {
 	insert := fault.Event{
 		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, Label: "insert jobs",
 	}

@@ -64,7 +64,7 @@ func (t *teller) addCall(e fault.Event) {
 		t.add(idOf(e).line("", "wants to call "+record.Service, e.Sequence)) // no arrow: that comes with the call
 	case e.Phase == fault.Request:
 		line := request(e, record)
-		line.Lost = len(e.Names) > 0 && !call.answered
+		line.RequestLost = len(e.Names) > 0 && !call.answered
 		t.add(line)
 	}
 }

@@ -94,7 +94,7 @@ func RequestText(e fault.Event) string {
 }
 
 // changesServer tells whether an event may change something in a server other than PostgreSQL.
-func changesServer(e fault.Event) bool { return e.Server != "" && e.Effect != fault.Reads }
+func changesServer(e fault.Event) bool { return e.Server != "" && e.Access != fault.Reads }
 
 // addChange adds the line of a request that changed something in a server other than PostgreSQL. Workers may repeat a
 // request on purpose, so it is "done again" only after a lost reply. Otherwise, repeats in a row share a line.

@@ -24,7 +24,7 @@ func (t *teller) addSteps(events int) {
 				t.moved = 0
 			}
 			t.moved += step.By
-			line.What, line.Time = later(t.moved), true
+			line.What, line.TimePasses = later(t.moved), true
 		case "database":
 			line.What, line.Fault = step.Text, true
 		case "restart": // of a server
@@ -44,7 +44,7 @@ func (t *teller) addSteps(events int) {
 	}
 }
 
-func (t *teller) endsWithTime() bool { return len(t.lines) > 0 && t.lines[len(t.lines)-1].Time }
+func (t *teller) endsWithTime() bool { return len(t.lines) > 0 && t.lines[len(t.lines)-1].TimePasses }
 
 // later says how far a clock was moved: "… 1 h 30 min later".
 func later(by time.Duration) string {
@@ -158,7 +158,7 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 	canLoseChanges := t.canLoseChanges(e)
 	request, told := t.heldRequest(e, canLoseChanges)
 	if !told {
-		request.Lost = lostRequest
+		request.RequestLost = lostRequest
 		if e.Phase == fault.Request && !lostRequest && (canLoseChanges || changesServer(e)) {
 			request.To = "" // no arrow: it has not gone out yet
 		}

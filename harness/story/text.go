@@ -115,5 +115,5 @@ func farthest(lines []Line) int {
 // alike tells whether two lines have the same text.
 func alike(a, b Line) bool {
 	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
-		a.Time == b.Time
+		a.TimePasses == b.TimePasses
 }

@@ -54,7 +54,7 @@ func (t *trial) expect(ctx context.Context) error {
 		}
 	}
 	for _, call := range append(t.busy.done(), repeat.done()...) {
-		if !t.timed[call] && (t.busy.sends(call) != repeat.sends(call) || slices.Contains(t.quiet.done(), call)) {
+		if !t.timed[call] && (t.busy.effects(call) != repeat.effects(call) || slices.Contains(t.quiet.done(), call)) {
 			t.timed[call] = true
 			t.notTested = append(t.notTested, "how often your worker calls "+call+" (it looks like a heartbeat)")
 		}
@@ -79,7 +79,7 @@ func (t *trial) expectations(r *run) []expectation {
 		if service, _, _ := strings.Cut(call, "."); r.countsRepeats(service) {
 			counted = "acceptances"
 		}
-		want := r.sends(call)
+		want := r.effects(call)
 		all = append(all, expectation{
 			text: fmt.Sprintf("{journal: %s, count: {%s: %d}}", call, counted, want), call: call, want: want,
 		})

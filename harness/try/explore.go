@@ -65,7 +65,7 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 }
 
 const (
-	// mostWays: if the runs of one attack have gone wrong in this many different ways, it is unclear.
+	// mostWays: if the runs of one attack have gone wrong in this many different ways, it is inconclusive.
 	mostWays = 3
 	// mostRestarts is how often a worker is started again after it ended with an error by itself.
 	mostRestarts = 2
@@ -85,7 +85,7 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 			return o, nil
 		case o.mustRestart():
 			then.restarts++
-		case o.kind == nothing || o.kind == unclear || causes[o.cause()]:
+		case o.kind == nothing || o.kind == inconclusive || causes[o.cause()]:
 			return o, nil
 		case o.isUndone() && !then.later: // giveTime goes on from here
 			return o, nil
@@ -98,7 +98,7 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 			}
 			then.newWorker = true
 		case len(causes) == mostWays-1:
-			o.verdict = verdict{kind: unclear, doubt: "its runs end in different ways"}
+			o.verdict = verdict{kind: inconclusive, doubt: "its runs end in different ways"}
 			return o, nil
 		default: // the next run has the check by which its scenario fails
 			causes[o.cause()] = true

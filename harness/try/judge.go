@@ -16,13 +16,13 @@ import (
 type kind int
 
 const (
-	nothing   kind = iota
-	twice          // something was done more often than it should
-	lost           // something will never be done, or its result was thrown away
-	stuck          // the work is never finished
-	hangs          // the worker does nothing more, and does not end as it does without a fault
-	wontStart      // the worker ends with an error at every start
-	unclear        // the runs do not show whether anything is wrong
+	nothing      kind = iota
+	twice             // something was done more often than it should
+	lost              // something will never be done, or its result was thrown away
+	stuck             // the work is never finished
+	hangs             // the worker does nothing more, and does not end as it does without a fault
+	wontStart         // the worker ends with an error at every start
+	inconclusive      // the runs do not show whether anything is wrong
 )
 
 // verdict is what is wrong after an attack.
@@ -30,7 +30,7 @@ type verdict struct {
 	kind  kind
 	of    string // the call or view that shows it
 	sum   string // 1 order, 2 charges
-	doubt string // why it is unclear
+	doubt string // why it is inconclusive
 }
 
 // isUndone tells whether work is left that a worker may still do.
@@ -57,7 +57,7 @@ func (t *trial) judge(o *outcome, soon []expectation) verdict {
 		v = verdict{}
 	}
 	if why := o.run.unended(); why != "" {
-		v = verdict{kind: unclear, doubt: why}
+		v = verdict{kind: inconclusive, doubt: why}
 	}
 	if o.doesHang() {
 		v = verdict{kind: hangs, sum: fmt.Sprintf("the %s does nothing more, and does not end", o.worker)}
@@ -65,9 +65,9 @@ func (t *trial) judge(o *outcome, soon []expectation) verdict {
 	if len(o.broken) > 0 && v.kind != twice && o.reached() {
 		v = verdict{kind: wontStart, sum: "every start from now on ends with an error"}
 	}
-	if v.kind != nothing && v.kind != unclear {
+	if v.kind != nothing && v.kind != inconclusive {
 		if why := t.guessed(&o.run, v.of); why != "" {
-			v = verdict{kind: unclear, doubt: why}
+			v = verdict{kind: inconclusive, doubt: why}
 		}
 	}
 	return v
@@ -81,7 +81,7 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 		if each.call == "" {
 			continue
 		}
-		if sends := r.sends(each.call); sends > each.want {
+		if sends := r.effects(each.call); sends > each.want {
 			return verdict{kind: twice, of: each.call, sum: t.sumOfCalls(each, counted(sends, t.noun(each.call)))}
 		} else if sends < each.want {
 			missing = each
@@ -113,7 +113,7 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 			to = " to " + t.current().ServiceName(service)
 		}
 		if missing.want > 1 {
-			came = counted(r.sends(missing.call), t.noun(missing.call))
+			came = counted(r.effects(missing.call), t.noun(missing.call))
 		}
 		return verdict{kind: lost, of: missing.call, sum: t.sumOfCalls(missing, came+to)}
 	}
@@ -224,14 +224,14 @@ func (o *outcome) reached() bool {
 
 // calledAny tells whether a run made any of the calls that the work makes.
 func (t *trial) calledAny(r *run) bool {
-	return slices.ContainsFunc(t.normal.expected, func(e expectation) bool { return e.call != "" && r.sends(e.call) > 0 })
+	return slices.ContainsFunc(t.normal.expected, func(e expectation) bool { return e.call != "" && r.effects(e.call) > 0 })
 }
 
 // came is what reached a service, such as 1 charge.
 func (t *trial) came(r *run) string {
 	for _, each := range t.normal.expected {
 		if each.call != "" {
-			return counted(r.sends(each.call), t.noun(each.call)) + " came"
+			return counted(r.effects(each.call), t.noun(each.call)) + " came"
 		}
 	}
 	return "it was done"

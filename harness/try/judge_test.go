@@ -92,7 +92,7 @@ func TestARepeatBeforeAnythingElseIsAtOnce(t *testing.T) {
 func TestAWorkerThatDoesNothingMoreAndDoesNotEndHangs(t *testing.T) {
 	t.Parallel()
 	reads := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "select jobs", Effect: fault.Reads,
+		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "select jobs", Access: fault.Reads,
 	}
 	wants := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "insert steps"}
 	refused := wants
@@ -116,7 +116,7 @@ func TestExactlyOnceTrustsTheKeysOfReadyMadeServices(t *testing.T) {
 	calls := []fakes.Record{{Call: "pay", Accepted: true}, {Call: "pay", Accepted: true, Replayed: true}}
 	r := run{repeats: true, calls: map[string][]fakes.Record{"stripe": calls, "shop": calls}}
 	for call, want := range map[string]int{"stripe.pay": 1, "shop.pay": 2} {
-		if got := r.sends(call); got != want {
+		if got := r.effects(call); got != want {
 			t.Errorf("%s was repeated with the same key: with --exactly-once that counts as %d, want %d", call, got, want)
 		}
 	}

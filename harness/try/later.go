@@ -41,10 +41,10 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 				return err
 			}
 			if o == nil {
-				o = &outcome{verdict: verdict{kind: unclear, doubt: "it was interrupted before time had passed"}}
+				o = &outcome{verdict: verdict{kind: inconclusive, doubt: "it was interrupted before time had passed"}}
 			}
 			if key, failed := t.setAside(&o.run); o.isUndone() && key != "" && !failed {
-				o.verdict = verdict{kind: unclear, doubt: "the job waits in the Redis key " + key + ". lostreply can't move " +
+				o.verdict = verdict{kind: inconclusive, doubt: "the job waits in the Redis key " + key + ". lostreply can't move " +
 					"your worker's own clock: shorten its retry delay or lease to under a minute for this test"}
 			}
 			for _, each := range alike {
@@ -67,7 +67,7 @@ func (t *trial) stateOf(o *outcome) string {
 	}
 	for _, each := range t.normal.expected {
 		if each.call != "" {
-			state += fmt.Sprint(" ", o.run.sends(each.call))
+			state += fmt.Sprint(" ", o.run.effects(each.call))
 		} else {
 			state += " " + check.Text(each.view.values(&o.run))
 		}

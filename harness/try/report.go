@@ -19,7 +19,7 @@ import (
 
 // tell reports a finding at once, and writes a scenario for it. Outcomes with the same finding are told once.
 func (t *trial) tell(o *outcome) error {
-	if o.kind == nothing || o.kind == unclear || t.findings[o.finding()] != nil {
+	if o.kind == nothing || o.kind == inconclusive || t.findings[o.finding()] != nil {
 		return nil
 	}
 	shown := o.run.result
@@ -99,7 +99,7 @@ func (t *trial) report(all []*outcome) (Report, error) {
 		switch each.kind {
 		case nothing:
 			t.countRepeats(each, r.Repeats)
-		case unclear:
+		case inconclusive:
 			r.Doubts = append(r.Doubts, strings.Replace(each.attack.String(), ": ", ", ", 1)+": "+each.doubt)
 		default:
 			finding := t.findings[each.finding()]

@@ -1,8 +1,8 @@
 // Package try finds out by itself what a worker does, and what goes wrong after a crash or a lost reply. For each
 // finding it writes a scenario, which fails until the worker is fixed.
 //
-// Run shows the whole way. The rules are in these files: judge.go has what a finding is, unclear.go what nobody can
-// tell, and later.go what waits until time has passed or a timer has fired.
+// Run shows the whole way. The rules are in these files: judge.go has what a finding is, inconclusive.go what nobody
+// can tell, and later.go what waits until time has passed or a timer has fired.
 package try
 
 import (
@@ -91,7 +91,7 @@ type Report struct {
 	Repeats map[string]int `json:"repeats,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
 	NotTested []string `json:"not_tested,omitempty"`
-	// Doubts are the unclear attacks, each with the reason.
+	// Doubts are the inconclusive attacks, each with the reason.
 	Doubts []string `json:"cannot_tell,omitempty"`
 }
 
@@ -322,7 +322,7 @@ func (t *trial) does() string {
 			} else {
 				parts = append(parts, fmt.Sprintf("calls %s at %s", e.Label, t.current().ServiceName(service)))
 			}
-		case e.Server != "" && e.Effect == fault.Changes:
+		case e.Server != "" && e.Access == fault.Changes:
 			saves()
 			parts, told[e.Label] = append(parts, story.RequestText(e)), true
 		case e.Kind == fault.Query && writes && !told[table]:

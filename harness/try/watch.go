@@ -262,8 +262,8 @@ func (r *run) accepted(name string) []fakes.Record {
 	})
 }
 
-// sends is how often a call was accepted.
-func (r *run) sends(name string) int { return len(r.accepted(name)) }
+// effects is how often a call was accepted.
+func (r *run) effects(name string) int { return len(r.accepted(name)) }
 
 // crashed are the workers whose last incarnation ended with an error by itself.
 func (r *run) crashed() []string {

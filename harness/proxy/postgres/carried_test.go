@@ -125,7 +125,7 @@ func TestAFaultAfterTheEndOfItsConnectionIsLost(t *testing.T) {
 	case <-b.ctx.Done():
 		t.Fatal("nobody said whether the fault was done")
 	}
-	if err := breakpoint.Failure(); !errors.Is(err, fault.ErrLost) {
+	if err := breakpoint.Failure(); !errors.Is(err, fault.ErrTooLate) {
 		t.Errorf("failed a round trip that had ended: %v", err)
 	}
 }

@@ -46,7 +46,7 @@ type connection struct {
 	request request
 	answer  answer
 	// answerAtGate is locked while the gate holds an answer. If the worker gives up meanwhile, the proxy waits for the
-	// gate's decision: after Silence, the server must not notice.
+	// gate's decision: after Blackhole, the server must not notice.
 	answerAtGate sync.Mutex
 }
 

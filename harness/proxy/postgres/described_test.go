@@ -27,7 +27,7 @@ func TestColumnsAreKnownOfAStatementThatWasDescribedBefore(t *testing.T) {
 			_ = c.forwardRequests(&intake{Stream: network.Stream{From: bytes.NewReader(exchange[0]), To: c.server}})
 			_ = c.forwardAnswers(&intake{Stream: network.Stream{From: bytes.NewReader(exchange[1]), To: c.client}})
 		}
-		history := fault.WriteOut(gate.History())
+		history := fault.FormatRaw(gate.History())
 		if got := history[len(history)-1].Got; got != "balance\n42\nSELECT 1" {
 			t.Errorf("%s: got\n%s", what, got)
 		}

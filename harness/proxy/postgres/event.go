@@ -10,7 +10,7 @@ func (t *roundTrips) requestEvent(wrote bool) fault.Event {
 		t.markIdleEnd(p)
 	}
 	e := fault.Event{
-		Phase: fault.Request, Names: p.names, Label: p.labels.String(), Effect: p.effect(),
+		Phase: fault.Request, Names: p.names, Label: p.labels.String(), Access: p.access(),
 		Idle: p.idle, Empty: p.missed, Raw: (*requestText)(p.transcript),
 	}
 	if !p.closes {
@@ -41,8 +41,8 @@ func (t *roundTrips) responseEvent() fault.Event {
 	return e
 }
 
-// effect is the effect of all statements of a part together.
-func (p *part) effect() fault.Effect {
+// access is the access of all statements of a part together.
+func (p *part) access() fault.Access {
 	joined, first := fault.Anything, true
 	for _, script := range p.scripts {
 		if script.unseen {
@@ -50,9 +50,9 @@ func (p *part) effect() fault.Effect {
 		}
 		for _, own := range script.statements {
 			switch {
-			case first || own.Effect == joined:
-				joined, first = own.Effect, false
-			case own.Effect == fault.Anything || joined == fault.Anything:
+			case first || own.Access == joined:
+				joined, first = own.Access, false
+			case own.Access == fault.Anything || joined == fault.Anything:
 				return fault.Anything
 			default:
 				joined = fault.Changes

@@ -58,7 +58,7 @@ func (p *part) add(e execution) {
 		p.hidden = p.hidden || own.Hidden
 		if !neutral(own.Command) {
 			p.works = true
-			p.mayWrite = p.mayWrite || own.Effect != fault.Reads
+			p.mayWrite = p.mayWrite || own.Access != fault.Reads
 		}
 		if own.Command == fault.RolledBack {
 			p.rollbacks++

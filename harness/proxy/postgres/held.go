@@ -23,9 +23,9 @@ type request struct {
 	err      error // ends the worker's direction
 }
 
-// Forward sends the round trip to the server.
-func (r *request) Forward() {
-	defer r.decision.Applied()
+// Release sends the round trip to the server.
+func (r *request) Release() {
+	defer r.decision.ReportApplied()
 	r.mutex.Lock()
 	lost := r.answersEnded
 	numbers := r.roundTrips.part.numbers
@@ -38,10 +38,10 @@ func (r *request) Forward() {
 	r.err = r.intake.Flush()
 }
 
-// Answer makes the round trip fail with an SQLSTATE. The server gets another round trip that fails, so that its
+// Fail makes the round trip fail with an SQLSTATE. The server gets another round trip that fails, so that its
 // transaction is in the state that the worker expects. replaceAnswer then gives the worker its error, and confirms the
 // decision.
-func (r *request) Answer(sqlState string) {
+func (r *request) Fail(sqlState string) {
 	r.unanswered(r.roundTrips.part.numbers)
 	r.intake.drop()
 	r.mutex.Lock()
@@ -51,17 +51,17 @@ func (r *request) Answer(sqlState string) {
 	_, r.err = r.server.Write(instead)
 }
 
-// Silence sends nothing more to either side until the listener's Close. If the worker gives up, the server does not
+// Blackhole sends nothing more to either side until the listener's Close. If the worker gives up, the server does not
 // notice, as if the network were down: the backend stays, with its locks.
-func (r *request) Silence() {
-	defer r.decision.Applied()
+func (r *request) Blackhole() {
+	defer r.decision.ReportApplied()
 	r.unanswered(r.roundTrips.part.numbers)
 	r.silence()
 }
 
-// Close ends the connection. The server has not seen the round trip.
-func (r *request) Close() {
-	defer r.decision.Applied()
+// Sever ends the connection. The server has not seen the round trip.
+func (r *request) Sever() {
+	defer r.decision.ReportApplied()
 	r.unanswered(r.roundTrips.part.numbers)
 	r.sever(r.awaitServer)
 }
@@ -83,17 +83,17 @@ type answer struct {
 	err      error // ends the server's direction
 }
 
-// Forward sends the answer to the worker.
-func (a *answer) Forward() {
-	defer a.decision.Applied()
+// Release sends the answer to the worker.
+func (a *answer) Release() {
+	defer a.decision.ReportApplied()
 	a.intake.pass()
 	a.err = a.intake.Flush()
 }
 
-// Answer tells the worker that the round trip has failed with an SQLSTATE, although it has not. The transaction's state
+// Fail tells the worker that the round trip has failed with an SQLSTATE, although it has not. The transaction's state
 // that the worker is told is the real one.
-func (a *answer) Answer(sqlState string) {
-	defer a.decision.Applied()
+func (a *answer) Fail(sqlState string) {
+	defer a.decision.ReportApplied()
 	message := append(untilOutcome(a.intake.withheld()), encode(failure("ERROR", sqlState, failureText))...)
 	if done := a.roundTrips.answered; done.complete {
 		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: done.after})...)
@@ -102,15 +102,15 @@ func (a *answer) Answer(sqlState string) {
 	_, a.err = a.client.Write(message)
 }
 
-// Silence does the same as that of a request. The server has finished the round trip.
-func (a *answer) Silence() {
-	defer a.decision.Applied()
+// Blackhole does the same as that of a request. The server has finished the round trip.
+func (a *answer) Blackhole() {
+	defer a.decision.ReportApplied()
 	a.silence()
 }
 
-// Close ends the connection. The server has finished the round trip.
-func (a *answer) Close() {
-	defer a.decision.Applied()
+// Sever ends the connection. The server has finished the round trip.
+func (a *answer) Sever() {
+	defer a.decision.ReportApplied()
 	a.sever(func() { _, _ = io.Copy(io.Discard, a.server) })
 }
 
@@ -157,7 +157,7 @@ func (c *connection) replaceAnswer(answers *intake, answer frame) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if len(c.unconfirmed) > 0 { // answers come in the order of their round trips
-		c.unconfirmed[0].Applied()
+		c.unconfirmed[0].ReportApplied()
 		c.unconfirmed = c.unconfirmed[1:]
 	}
 	return err
@@ -171,7 +171,7 @@ func (c *connection) loseUnconfirmed() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for _, decision := range c.unconfirmed {
-		decision.Lost(errConnectionEnded)
+		decision.ReportTooLate(errConnectionEnded)
 	}
 	c.unconfirmed = nil
 }
@@ -205,8 +205,8 @@ func (l *Listener) Connection(backend uint32) (of fault.Connection, quiet bool) 
 // idle is a connection between two round trips.
 type idle struct{ of *connection }
 
-// Silence sends nothing more to either side until the listener's Close.
-func (i idle) Silence() { i.of.silence() }
+// Blackhole sends nothing more to either side until the listener's Close.
+func (i idle) Blackhole() { i.of.silence() }
 
-// Close ends the connection. The backend ends before the worker hears of it.
-func (i idle) Close() { i.of.sever(i.of.awaitServer) }
+// Sever ends the connection. The backend ends before the worker hears of it.
+func (i idle) Sever() { i.of.sever(i.of.awaitServer) }

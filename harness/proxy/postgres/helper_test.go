@@ -168,12 +168,12 @@ func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) fault.Event 
 
 // The faults of these tests.
 var (
-	closing   = fault.Fault{Name: "sever", Do: fault.Target.Close}
-	silencing = fault.Fault{Name: "blackhole", Do: fault.Target.Silence}
+	closing   = fault.Fault{Name: "sever", Do: fault.Target.Sever}
+	silencing = fault.Fault{Name: "blackhole", Do: fault.Target.Blackhole}
 )
 
 func failing(sqlState string) fault.Fault {
-	return fault.Fault{Name: "fail", Do: func(held fault.Target) { held.Answer(sqlState) }}
+	return fault.Fault{Name: "fail", Do: func(held fault.Target) { held.Fail(sqlState) }}
 }
 
 func (b *bench) resolve(t testing.TB, breakpoint *fault.Breakpoint, does fault.Fault) {

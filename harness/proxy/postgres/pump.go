@@ -179,7 +179,7 @@ func (c *connection) askRequest(requests *intake) error {
 	c.roundTrips.part.numbers = numbers
 	c.mutex.Unlock()
 	c.request = request{connection: c, decision: decision, intake: requests, err: errSilent}
-	decision.On(&c.request)
+	decision.ApplyTo(&c.request)
 	return c.request.err
 }
 
@@ -200,7 +200,7 @@ func (c *connection) askAnswer(answers *intake) error {
 		return err
 	}
 	c.answer = answer{connection: c, decision: decision, intake: answers, err: errSilent}
-	decision.On(&c.answer)
+	decision.ApplyTo(&c.answer)
 	return c.answer.err
 }
 

@@ -40,7 +40,7 @@ func TestARoundTripTellsItsSQLAndWhatCameBack(t *testing.T) {
 		worker := b.connect(t)
 		for _, when := range []string{"prepared for it", "prepared before"} {
 			_, _ = worker.Exec(b.ctx, c.sql, c.arguments...) // one is to fail
-			history := fault.WriteOut(b.gate.History())
+			history := fault.FormatRaw(b.gate.History())
 			if asked := history[len(history)-2].Asked; asked != c.sql+c.asked {
 				t.Errorf("%s: asked\n%s\nwant\n%s", when, asked, c.sql+c.asked)
 			}

@@ -15,8 +15,8 @@ type Statement struct {
 	Label string
 	// Command is how the server's answer begins, such as "UPDATE" or "COMMIT".
 	Command string
-	// Effect is what the statement can do at most.
-	Effect fault.Effect
+	// Access is what the statement can do at most.
+	Access fault.Access
 	// Hidden says that the statement can change something although its answer says "0". A WITH query in it changes data,
 	// and the answer counts only the rows of the SELECT or INSERT around that.
 	Hidden bool
@@ -29,7 +29,7 @@ func Split(text string) []Statement {
 	var statements []Statement
 	for _, piece := range splitStatements(text) {
 		own := summarize(piece.tokens)
-		own.Text, own.Effect, own.Notifies = piece.text, piece.effect, piece.notifies
+		own.Text, own.Access, own.Notifies = piece.text, piece.access, piece.notifies
 		statements = append(statements, own)
 	}
 	return statements

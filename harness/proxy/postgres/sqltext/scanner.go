@@ -18,7 +18,7 @@ type piece struct {
 	text     string
 	from, to int     // its place in the whole text, without the comments before it
 	tokens   []token // those that a label needs
-	effect   fault.Effect
+	access   fault.Access
 	notifies bool // it calls pg_notify
 }
 
@@ -31,16 +31,16 @@ const (
 // scanner cuts a text into statements, as the server does while standard_conforming_strings is on. See "Lexical
 // Structure" in PostgreSQL's documentation.
 type scanner struct {
-	text    string
-	at      int
-	begin   int // where the statement begins, with the comments before it
-	first   int // where its first word begins
-	depth   int // how many parentheses are open
-	inside  int // how many tokens came since the last one opened
-	atomic  int // how many BEGIN ATOMIC and CASE are open in a function's body: there, a semicolon does not end it
-	current []token
-	effects effects
-	pieces  []piece
+	text         string
+	at           int
+	begin        int // where the statement begins, with the comments before it
+	first        int // where its first word begins
+	depth        int // how many parentheses are open
+	inside       int // how many tokens came since the last one opened
+	atomic       int // how many BEGIN ATOMIC and CASE are open in a function's body: there, a semicolon does not end it
+	current      []token
+	accessFinder accessFinder
+	pieces       []piece
 }
 
 // splitStatements cuts a text into its statements, with their comments. A comment after the last semicolon belongs to
@@ -60,13 +60,13 @@ func (s *scanner) end(at, next int) {
 	case len(s.current) > 0:
 		s.pieces = append(s.pieces, piece{
 			text: s.text[s.begin:at], from: s.first, to: at,
-			tokens: s.current, effect: s.effects.judge(firstWord(s.current)), notifies: s.effects.notifies,
+			tokens: s.current, access: s.accessFinder.judge(firstWord(s.current)), notifies: s.accessFinder.notifies,
 		})
 	case len(s.pieces) > 0 && strings.TrimSpace(s.text[s.begin:at]) != "":
 		s.pieces[len(s.pieces)-1].text += s.text[s.begin:at]
 	}
 	s.current, s.depth, s.inside, s.atomic = nil, 0, 0, 0
-	s.effects = effects{}
+	s.accessFinder = accessFinder{}
 	s.begin = next
 }
 
@@ -103,7 +103,7 @@ func (s *scanner) add(t token) {
 	}
 	t.depth = s.depth
 	s.inside++
-	s.effects.add(t)
+	s.accessFinder.add(t)
 	if len(s.current) < tokensKept && (s.depth == 0 || s.depth == 1 && s.inside <= tokensInside) ||
 		len(s.current) == 0 {
 		s.current = append(s.current, t)

@@ -9,7 +9,7 @@ import (
 // TestEffects checks what each statement can do at most. An unknown function can do anything.
 func TestEffects(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]fault.Effect{
+	for text, want := range map[string]fault.Access{
 		"begin": fault.Begins,
 		"START TRANSACTION ISOLATION LEVEL READ COMMITTED":                  fault.Begins,
 		"begin isolation level serializable":                                fault.Anything,
@@ -39,7 +39,7 @@ func TestEffects(t *testing.T) {
 		"select a from b where c in (select (((((((((((((f(1))))))))))))))": fault.Anything,
 	} {
 		statements := Split(text)
-		if len(statements) != 1 || statements[0].Effect != want {
+		if len(statements) != 1 || statements[0].Access != want {
 			t.Errorf("%s\n  is read as %+v, want effect %d", text, statements, want)
 		}
 	}

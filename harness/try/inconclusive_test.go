@@ -17,7 +17,7 @@ func TestAskingWhatIsDoneIsUnclear(t *testing.T) {
 	for name, each := range map[string]struct {
 		service, path string
 		asked         map[string]any
-		unclear       bool
+		inconclusive  bool
 	}{
 		"about the mail":             {"postmark", "/messages", map[string]any{"tag": "receipt-1"}, true},
 		"by another name":            {"postmark", "/messages", map[string]any{"about": "receipt-1"}, true},
@@ -30,10 +30,10 @@ func TestAskingWhatIsDoneIsUnclear(t *testing.T) {
 		r := run{calls: map[string][]fakes.Record{each.service: {get, post, get, post}}}
 		shop := &trial{loaded: &scenario.System{}, busy: r}
 		doubt := shop.guessed(&r, each.service+".email")
-		if (doubt != "") != each.unclear {
-			t.Errorf("it asks %s: unclear is %v, want %v", name, doubt != "", each.unclear)
+		if (doubt != "") != each.inconclusive {
+			t.Errorf("it asks %s: inconclusive is %v, want %v", name, doubt != "", each.inconclusive)
 		}
-		if each.unclear && !strings.Contains(doubt, `--answer 'GET /messages={"FIELD": ${count}}'`) {
+		if each.inconclusive && !strings.Contains(doubt, `--answer 'GET /messages={"FIELD": ${count}}'`) {
 			t.Errorf("it asks %s: %q does not say how to answer", name, doubt)
 		}
 	}

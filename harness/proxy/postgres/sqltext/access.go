@@ -6,8 +6,8 @@ import (
 	"lostreply/harness/fault"
 )
 
-// effects finds out what a statement can do at most. It needs every token, while a label needs only some.
-type effects struct {
+// accessFinder finds out what a statement can do at most. It needs every token, while a label needs only some.
+type accessFinder struct {
 	latest       token
 	lead         string // what stands before the latest name
 	writes       bool   // it has one of the words of writing
@@ -46,7 +46,7 @@ func wordsOf(text string) map[string]bool {
 }
 
 // add adds the next token.
-func (e *effects) add(t token) {
+func (e *accessFinder) add(t token) {
 	previous := e.latest
 	e.latest = t
 	e.notifies = e.notifies || t.text == "pg_notify"
@@ -66,8 +66,8 @@ func (e *effects) add(t token) {
 	}
 }
 
-// judge is the effect of the statement. First is its first word.
-func (e *effects) judge(first string) fault.Effect {
+// judge is the access of the statement. First is its first word.
+func (e *accessFinder) judge(first string) fault.Access {
 	switch first {
 	case "begin", "start":
 		if !e.serializable {

@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// An attack is unclear for one of these reasons. More are elsewhere: its runs end in different ways
+// An attack is inconclusive for one of these reasons. More are elsewhere: its runs end in different ways
 // (explore.go), it was interrupted, or its job waits for the worker's own clock (later.go).
 
 // unended is why a run says nothing about what the programs leave in the end; empty if they came to rest.

@@ -10,7 +10,7 @@ import (
 func TestEffectOfAPart(t *testing.T) {
 	t.Parallel()
 	reader := newReader(nil, nil)
-	for text, want := range map[string]fault.Effect{
+	for text, want := range map[string]fault.Access{
 		"select 1; select 2":       fault.Reads,
 		"begin; select 1":          fault.Changes,
 		"select 1; update a set b": fault.Changes,
@@ -18,12 +18,12 @@ func TestEffectOfAPart(t *testing.T) {
 		"lock a; select 1":         fault.Anything,
 	} {
 		own := part{scripts: []*script{reader.read(text)}}
-		if got := own.effect(); got != want {
+		if got := own.access(); got != want {
 			t.Errorf("%s: effect %d, want %d", text, got, want)
 		}
 	}
 	unseen := part{scripts: []*script{{unseen: true}}}
-	if got := unseen.effect(); got != fault.Anything {
+	if got := unseen.access(); got != fault.Anything {
 		t.Errorf("a text that nobody knows: effect %d, want Anything", got)
 	}
 }
