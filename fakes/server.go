@@ -132,7 +132,7 @@ func (s *Server) waitUntilEmpty(ctx context.Context) error {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return fmt.Errorf("%d of its connections and calls are still open (a process of it lives, "+
+			return fmt.Errorf("%d of its connections and calls are still open (a process of it runs, "+
 				"or a call is held): %w", open, context.Cause(ctx))
 		}
 	}

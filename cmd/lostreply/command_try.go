@@ -27,7 +27,7 @@ type tryCommand struct {
 	Job      []string          `help:"SQL or a command that gives the worker something to do. Default: a row in the table in which it looks for work." placeholder:"SQL|COMMAND" sep:"none"`
 	Until    string            `help:"SQL that is true once the work is done, for a worker that never comes to rest." placeholder:"SQL"`
 	Answer   map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'"`
-	Once     bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to heed keys, such as Stripe."`
+	Once     bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to honour keys, such as Stripe."`
 	Most     int               `help:"Try at most N crashes and lost replies, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
 	Shard    string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
 	Out      string            `help:"The folder for the scenarios and the report." default:"lostreply-tests" placeholder:"DIR"`

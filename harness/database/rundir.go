@@ -22,7 +22,7 @@ const (
 	socketName      = ".s.PGSQL.5432"
 )
 
-// runDir is the directory of one server. Its lock is held while this process lives.
+// runDir is the directory of one server. Its lock is held while this process runs.
 type runDir struct {
 	path string
 	lock *flock.Flock

@@ -41,7 +41,7 @@ const (
 // Values of Event.NotSaved for queries that got no error.
 const (
 	RolledBack  = "ROLLBACK"    // the transaction had failed before, so the server answered COMMIT with ROLLBACK
-	Uncommitted = "UNCOMMITTED" // the driver asked for the response early (Flush), and has not sent the Sync that commits
+	Uncommitted = "UNCOMMITTED" // it ran, but its autocommit waits until the driver sends PostgreSQL's Sync message
 )
 
 // Event is one phase of a query or call, or a worker's exit. So each query and each call gives two events, and an exit
@@ -57,7 +57,8 @@ type Event struct {
 	// Server is the server that took part in a query; empty for PostgreSQL.
 	Server string `json:"server,omitempty"`
 	// Names are what a scenario can call the event: "stripe.pay", "update orders", "commit", "exit". A query can have
-	// several, because it can contain several statements. Most queries that the scenario does not mention have none.
+	// several, because it can contain several statements. Except for "commit", a query gets only names that the scenario
+	// or system.yaml uses.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. Idle events are
 	// not counted, so the numbers are the same however often a worker polls. The gate sets Nth, in Gate.number.
@@ -69,7 +70,7 @@ type Event struct {
 	// Detail has further facts for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
-	// Idle is true at the response of a query that found no row and changed none, such as a poll of an empty queue. It is
+	// Idle is true at the response of a query that found no row and changed none, such as a poll that finds no job. It is
 	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
 	// Empty marks one kind of idle event: a write statement that matched no row, or the COMMIT after it. Only a
@@ -84,7 +85,7 @@ type Event struct {
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
 	// NotSaved says at a response why the query did not do what the worker asked for. It is the server's error code,
-	// RolledBack or Uncommitted. It is empty after a success, also inside an open transaction.
+	// RolledBack or Uncommitted. It is empty for a statement that succeeded between BEGIN and COMMIT: see Open.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the response. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.
@@ -98,13 +99,12 @@ type Event struct {
 // to tell polling from work.
 type Access uint8
 
-// The kinds of access. A query that mixes several kinds counts as Changes, to be safe, or as Anything if that is
-// among them.
+// The kinds of access. If any statement of a query is Anything, so is the query. Any other mix is Changes.
 const (
-	Anything Access = iota // unknown, so it may change anything
+	Anything Access = iota // unknown, such as a call of a stored function, or ALTER TABLE
 	Begins                 // only begins a transaction. A SERIALIZABLE one is Anything: its reads can abort others
-	Reads                  // reads, and locks nothing
-	Changes                // may change or lock rows, and nothing else
+	Reads                  // only reads, such as a plain SELECT or an HTTP GET
+	Changes                // changes or locks data, such as UPDATE or an HTTP POST
 )
 
 // Address identifies one event of a run, as a `breakpoint` step does. If Empty is set, Nth is 0, and the address

@@ -135,8 +135,8 @@ var ErrTooLate = errors.New("nothing was left to act on")
 // Breakpoints is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
-	races       map[workerID][]Address // for each worker in `worker: [a, b]`, the addresses of all of them, until one wins
-	swaps       swaps                  // Decide needs a swap at once; the gate learns of it only when the step runs
+	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
+	swaps       swaps                  // changes when a worker wins a race. Gate.swaps follows later, when the step calls SwapNames
 }
 
 // NewBreakpoints makes a policy without breakpoints.

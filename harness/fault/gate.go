@@ -70,7 +70,8 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 }
 
 // Admit is the first half of Arrive, and never waits. The split lets a protocol flush earlier messages before it
-// blocks. If Admit returns a breakpoint, the protocol must then call Await, or Decision.ReportTooLate.
+// blocks. If Admit returns a breakpoint, the protocol must then call Await. If the connection has broken meanwhile, it
+// calls Decision.ReportTooLate instead.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Incarnation == 0 { // of a sidecar, a helper program that is not tested: neither recorded nor held
 		return e, nil, Decision{}
@@ -124,12 +125,13 @@ func (g *Gate) record(e *Event) {
 
 // number sets Event.Nth. A request gets the next number of each of its names. For a response, there are three cases:
 //
-//   - An idle response gets no number, and its request's number is used again.
+//   - An idle response gets no number, and the next request reuses its request's number.
 //   - The response of a call or a COMMIT keeps its request's number.
-//   - Other responses have their own counter, as an earlier query that is still running may turn out to be idle.
+//   - Other responses have their own counter. If requests 1 and 2 overlap and 1 turns out idle, 2 gets response 1.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
-	if len(e.Names) == 0 || e.Kind != Query && requestNumbers != nil {
+	isCallResponse := e.Kind != Query && requestNumbers != nil
+	if len(e.Names) == 0 || isCallResponse {
 		return
 	}
 	e.Nth = nil
@@ -142,7 +144,7 @@ func (g *Gate) number(e *Event) {
 	e.Nth = make(Numbers, 0, len(e.Names))
 	for _, name := range e.Names {
 		nth := requestNumbers.Of(name)
-		if nth == 0 || name != CommitName {
+		if isCommitResponse := name == CommitName && nth != 0; !isCommitResponse {
 			key := countKey{e.id(), name, e.Phase}
 			g.counts[key]++
 			nth = g.counts[key]

@@ -21,12 +21,12 @@ func (s swaps) current(e Event) Event {
 	return e
 }
 
-// SwapNames swaps the names of e.Worker and as.Worker. History then returns the new names, also for earlier events.
-// Arrive, MarkDead, IsHolding and ReleaseAll still take the original names.
-func (g *Gate) SwapNames(e Event, as Address) {
+// SwapNames swaps the names of winner.Worker and first.Worker. History then returns the new names, also for earlier
+// events. Arrive, MarkDead, IsHolding and ReleaseAll still take the original names.
+func (g *Gate) SwapNames(winner Event, first Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.swaps.swap(e.id(), as.id())
+	g.swaps.swap(winner.id(), first.id())
 }
 
 // WithCurrentName returns the event with its worker's current name.

@@ -8,7 +8,7 @@ type repeat struct {
 }
 
 // Repeat applies the fault to the next events of the same name too: to fault.Times events in all, with the held one.
-// Call it before Resolve, or the next event can come too early.
+// Call it before Resolve, or the next event may pass without the fault.
 func (g *Gate) Repeat(held Address, fault Fault) {
 	if fault.Times < 2 {
 		return

@@ -9,12 +9,12 @@ import (
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
 // Scheduler holds every event of these workers. A request waits until the step picks it. Responses and exits wait
-// until every worker is held, blocked or gone. Then they are released in the order of the workers' names, so each run
-// has the same history.
+// until every worker is held, waits for a database lock, or has exited. Then they are released in the order of the
+// workers' names, so each run has the same history.
 //
 // It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
 type Scheduler struct {
-	others       Policy
+	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
 	incarnations map[workerID]*progress
 	changed      chan struct{}
@@ -31,9 +31,9 @@ type waitingEvent struct {
 	breakpoint *Breakpoint
 }
 
-// NewScheduler makes a scheduler without workers. It asks the policy others about the events of all other workers.
-func NewScheduler(others Policy) *Scheduler {
-	return &Scheduler{others: others, incarnations: map[workerID]*progress{}, changed: make(chan struct{})}
+// NewScheduler makes a scheduler without workers. Events of unscheduled workers go to fallback.
+func NewScheduler(fallback Policy) *Scheduler {
+	return &Scheduler{fallback: fallback, incarnations: map[workerID]*progress{}, changed: make(chan struct{})}
 }
 
 // Schedule adds one incarnation of a worker. Call it before the worker starts.
@@ -49,7 +49,7 @@ func (s *Scheduler) Decide(e Event) *Breakpoint {
 	defer s.mutex.Unlock()
 	own := s.incarnations[e.id()]
 	if own == nil {
-		return s.others.Decide(e)
+		return s.fallback.Decide(e)
 	}
 	if e.Kind == Exit {
 		own.waiting = nil // the worker has ended: nothing can release these events any more
@@ -135,8 +135,8 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	own.waiting = slices.DeleteFunc(own.waiting, func(each waitingEvent) bool { return each.breakpoint == status.Breakpoint })
 }
 
-// Blocked returns the workers that wait for a database lock that will not be freed, because its owner is not running
-// or is blocked too. It leaves out deadlocks, which PostgreSQL ends.
+// Blocked returns the workers that wait for a database lock that will not be freed, because its owner is held at the
+// gate or is blocked too. It leaves out deadlocks, which PostgreSQL ends.
 //
 // blockers maps each waiting worker to the owners of the lock. An owner that is none of the workers has an empty
 // name.

@@ -33,7 +33,7 @@ func FormatRaw(history []Event) []Event {
 	return history
 }
 
-// Cut shortens text to bound bytes and adds "…". Reports still mask a password that is cut short.
+// Cut shortens text to bound bytes and adds "…".
 func Cut[T string | []byte](text T, bound int) string {
 	if len(text) <= bound {
 		return string(text)

@@ -14,7 +14,7 @@ const (
 	minLaneGap   = 105 // between two lanes
 	textGap      = 10  // between a lane and a text beside it
 	maxName      = 240 // the width of a lane's name
-	headHeight   = 92  // the title, if it has one line, and the names
+	headHeight   = 92  // a one-line title plus the lanes' names
 	lineHeight   = 20  // one line of the title or of the footer
 	rowHeight    = 34
 	arrowBelow   = 7 // from a row's text down to its arrow
@@ -95,7 +95,7 @@ func layOut(p Picture) layout {
 	}
 	l.width = max(x+rightMargin, minWidth)
 	title := p.Title
-	if title != "" && len(p.Failed) > 0 { // a title says what should happen, which is not what this picture shows
+	if title != "" && len(p.Failed) > 0 { // the title describes a passing run, but this run failed
 		title = "Expected: " + title
 	}
 	l.title = wrapped(title, l.width-2*textMargin, "title")
@@ -121,7 +121,7 @@ func (l *layout) gaps() []int {
 		gaps[i] = max(minLaneGap, halfName(l.lanes[i])+textGap+halfName(l.lanes[i+1]))
 	}
 	for _, row := range l.rows {
-		from, to := slices.Index(l.lanes, ofWorker(row.Line)), slices.Index(l.lanes, lane{other: row.To})
+		from, to := slices.Index(l.lanes, ofWorker(row.Line)), slices.Index(l.lanes, lane{peer: row.To})
 		if from < 0 || to < 0 {
 			continue
 		}

@@ -27,7 +27,7 @@ func (p Picture) Mermaid() string {
 	}
 	allLanes := names[all[0]] + "," + names[all[len(all)-1]]
 	for _, each := range rows(p.Lines) {
-		from, to := names[ofWorker(each.Line)], names[lane{other: each.To}]
+		from, to := names[ofWorker(each.Line)], names[lane{peer: each.To}]
 		switch {
 		case len(each.folded) > 0:
 			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))

@@ -14,8 +14,7 @@ type Picture struct {
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are ordered by their first lines.
 	Starts []Start
-	// Other are the lines of another run to compare with. Lines of this picture that are missing there get another
-	// colour. Nil for none.
+	// Other is a run to compare with, or nil. Lines that it lacks are highlighted.
 	Other []story.Line
 	// Failed are the checks that failed, in words. Exposed is the damage that a negative control found, such as "two jobs
 	// for one order". Both are drawn in red.
@@ -31,7 +30,7 @@ func (p Picture) IsLike(other Picture) bool {
 		slices.Equal(p.Failed, other.Failed)
 }
 
-// Start is the start of a worker. Incarnation counts them, from 1.
+// Start is one start of a worker. Incarnation is 1 for the first.
 type Start struct {
 	Worker      string
 	Incarnation int
@@ -41,14 +40,14 @@ type Start struct {
 type lane struct {
 	worker      string
 	incarnation int
-	other       string // a server or a service; empty for a worker
+	peer        string // a server or a service; empty for a worker
 }
 
 func ofWorker(line story.Line) lane { return lane{worker: line.Worker, incarnation: line.Incarnation} }
 
 func (l lane) name() string {
-	if l.other != "" {
-		return l.other
+	if l.peer != "" {
+		return l.peer
 	}
 	return l.worker
 }
@@ -68,9 +67,9 @@ func lanes(p Picture) []lane {
 		switch line.To {
 		case "":
 		case story.Database:
-			add(&databases, lane{other: line.To})
+			add(&databases, lane{peer: line.To})
 		default:
-			add(&services, lane{other: line.To})
+			add(&services, lane{peer: line.To})
 		}
 	}
 	started := func(l lane) int { return slices.Index(p.Starts, Start{l.worker, l.incarnation}) }
@@ -81,7 +80,7 @@ func lanes(p Picture) []lane {
 const (
 	// near is how many lines are always drawn around a fault, a move of the clock, the start and the end.
 	near = 3
-	// minFolded is how many lines in a row it takes to fold them.
+	// minFolded is the fewest consecutive lines that are folded.
 	minFolded = 20
 )
 

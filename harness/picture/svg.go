@@ -56,7 +56,7 @@ type drawing struct {
 func missingFrom(other []story.Line) func(story.Line) bool {
 	had := map[string]int{}
 	key := func(l story.Line) string {
-		if strings.HasPrefix(l.Key, "…") { // stories shorten long keys like this, and those are mostly random
+		if strings.HasPrefix(l.Key, "…") { // a long idempotency key, shortened. These are mostly random, so treat them as equal
 			l.Key = "…"
 		}
 		return l.Who() + " " + l.To + " " + l.Request() + " " + l.Outcome()
@@ -106,7 +106,7 @@ func (d *drawing) lane(of lane) {
 	d.line("lane", x, d.top-14, x, d.lanesBottom)
 	first, last, stopped := -1, 0, -1
 	for i, row := range d.rows {
-		if of.other != "" || !row.has(of) {
+		if of.peer != "" || !row.has(of) {
 			continue
 		}
 		last = i
@@ -163,7 +163,7 @@ func (d *drawing) row(i int, each row) {
 	case each.To == "":
 		d.beside(from, y+4, piece{"what", each.What})
 	default:
-		d.arrow(from, d.x[lane{other: each.To}], y, each.Line)
+		d.arrow(from, d.x[lane{peer: each.To}], y, each.Line)
 	}
 	d.out.WriteString("</g>\n")
 }

@@ -5,8 +5,8 @@
 // These processes are members of a worker:
 //   - The first one, the leader, and its process group. A signal to the group also reaches a process that is just being
 //     forked.
-//   - Processes that have left the group, such as daemons. In a private network, they are those in the worker's network.
-//     Elsewhere, they are those that have inherited the marker that Start puts into the environment.
+//   - Processes that have left the group, such as daemons. In a private network, they are those in the worker's
+//     network. Elsewhere, they are those that have inherited the marker that Start puts into the environment.
 package process
 
 import (
@@ -85,7 +85,7 @@ func Start(ctx context.Context, spec Spec) (*Group, error) {
 	return g, nil
 }
 
-// live starts the worker and waits for its end. It keeps its thread while the leader lives, because the kernel
+// live starts the worker and waits for its end. It keeps its thread while the leader runs, because the kernel
 // kills the leader when the thread that started it ends.
 func (g *Group) live(started chan<- error) {
 	runtime.LockOSThread()
@@ -167,7 +167,7 @@ func (g *Group) signal(members []int, signal unix.Signal) {
 }
 
 // Leftovers are the command lines of the members that are alive after the leader has ended, sorted by pid. There
-// are none while the leader lives. Each call looks at all processes.
+// are none while the leader runs. Each call looks at all processes.
 func (g *Group) Leftovers() []string {
 	if !isClosed(g.leaderEnded) || isClosed(g.ended) {
 		return nil

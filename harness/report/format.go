@@ -42,7 +42,7 @@ func (e End) verdict(summary check.Summary) check.Verdict {
 
 // Options are for all formats.
 type Options struct {
-	// Verbose prints every event, and what each worker printed. Only text heeds it.
+	// Verbose prints every event, and what each worker printed. Only the text format uses it.
 	Verbose bool
 	// Again makes the command that runs a scenario again.
 	Again Again

@@ -33,7 +33,7 @@ func awaitEnd(ctx context.Context, worker *fixture.Worker) error {
 	case <-ctx.Done():
 		reason := fmt.Sprintf("worker %s did not end: %v", worker.Name, context.Cause(ctx))
 		if left := worker.Leftovers(); len(left) > 0 {
-			reason += "; its first process did, but what it started lives on: " +
+			reason += "; its first process did, but what it started keeps running: " +
 				strings.Join(left, " | ")
 		}
 		if worker.OnlyServed() {

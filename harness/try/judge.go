@@ -191,8 +191,8 @@ func addedAgain(before, want, is []any) bool {
 	return planned*more > 0
 }
 
-// doesHang tells whether the worker, which ends without a fault, lives on and has changed nothing since the attack. It
-// may still have looked for something, connected anew, or been refused.
+// doesHang tells whether the worker, which ends without a fault, keeps running and has changed nothing since the
+// attack. It may still have looked for something, connected again, or been refused.
 func (o *outcome) doesHang() bool {
 	if !slices.Contains(o.normal.ended, o.worker) || o.kills || o.twins || o.overtakes || !o.reached() {
 		return false

@@ -62,7 +62,7 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 func (t *trial) stateOf(o *outcome) string {
 	aside, _ := t.setAside(&o.run)
 	state := fmt.Sprint(o.twins, o.overtakes, o.then, aside)
-	if !o.kills && o.then.restarts == 0 { // the worker lives on, and remembers what happened
+	if !o.kills && o.then.restarts == 0 { // the worker keeps running, and remembers what happened
 		state += fmt.Sprint(o.place, o.act.name)
 	}
 	for _, each := range t.normal.expected {

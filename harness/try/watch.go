@@ -248,7 +248,7 @@ func (r *run) done() []string {
 }
 
 // countsRepeats tells whether a call counts again if it is repeated with the same key. Ready-made services are known to
-// heed keys.
+// honour keys.
 func (r *run) countsRepeats(service string) bool {
 	return r.repeats && !slices.Contains(scenario.ReadyMadeNames(), service)
 }

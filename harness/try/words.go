@@ -127,15 +127,15 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "", ""
 	}
 	key, nextKey := accepted[0].Key, accepted[1].Key
-	heedsKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // of others, nobody knows
+	honoursKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // of others, nobody knows
 	switch {
-	case o.twins && key == "" && accepted[0].Worker != accepted[1].Worker && !heedsKeys:
+	case o.twins && key == "" && accepted[0].Worker != accepted[1].Worker && !honoursKeys:
 		return "both workers took the same " + unit,
 			"take it in one statement that only one worker can win, such as select … for update skip locked"
 	case service == scenario.MailName:
 		return mailTwiceOrNever,
 			"if a second mail is worse than a missing one, mark it as sent before; if not, delete this test"
-	case key == "" && !heedsKeys:
+	case key == "" && !honoursKeys:
 		return "nothing tells " + shownAs + " that it is the same call",
 			"if it takes idempotency keys, build one from the " + unit + "'s id; if not, ask it what is done before you " +
 				"call again"
