@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// FuzzRoundTrips checks that round trips neither panics nor grows, whatever the worker and the server say, and in
+// FuzzRoundTrips checks that roundTrips neither panics nor grows, whatever the worker and the server say, and in
 // whatever order.
 func FuzzRoundTrips(f *testing.F) {
 	f.Add(append(message("Qbegin; update t set a = 1; commit_"), message("S")...),
