@@ -52,8 +52,8 @@ type outcome struct {
 // judge tells what is wrong after an attack. Each rule overrules those above it. Soon is what a run without the fault
 // leaves before time has passed.
 func (t *trial) judge(o *outcome, soon []expectation) verdict {
-	v := t.compare(&o.run, o.normal.expected)
-	if t.compare(&o.run, soon).kind == nothing { // the work was done so late that it is not tidied up yet
+	v := t.compare(&o.run, o.event, o.normal.expected)
+	if t.compare(&o.run, o.event, soon).kind == nothing { // the work was done so late that it is not tidied up yet
 		v = verdict{}
 	}
 	if why := o.run.unended(); why != "" {
@@ -74,21 +74,25 @@ func (t *trial) judge(o *outcome, soon []expectation) verdict {
 }
 
 // compare tells how a run differs from what is expected. It looks for a call that was made too often, then for a view
-// that differs, and then for a missing call.
-func (t *trial) compare(r *run, expected []expectation) verdict {
+// that differs, and then for a missing call. Attacked is the event that got the fault.
+func (t *trial) compare(r *run, attacked string, expected []expectation) verdict {
 	var missing expectation
+	wentThrough := false // the attacked call, in spite of the fault
 	for _, each := range expected {
 		if each.call == "" {
 			continue
 		}
-		if sends := r.effects(each.call); sends > each.want {
-			return verdict{kind: twice, of: each.call, sum: t.sumOfCalls(each, counted(sends, t.noun(each.call)))}
-		} else if sends < each.want {
+		if effects := r.effects(each.call); effects > each.want {
+			return verdict{kind: twice, of: each.call, sum: t.sumOfCalls(each, counted(effects, t.noun(each.call)))}
+		} else if effects < each.want {
 			missing = each
+		} else if each.call == attacked {
+			wentThrough = true
 		}
 	}
+	mayGiveUp := missing.call != "" && !wentThrough
 	key, failed := t.setAside(r)
-	if failed && missing.call != "" { // the job was not done, and the worker says so
+	if failed && mayGiveUp { // the job was not done, and the worker says so
 		return verdict{}
 	}
 	for _, each := range expected {
@@ -99,7 +103,7 @@ func (t *trial) compare(r *run, expected []expectation) verdict {
 		if each.view.column == "" {
 			v.kind, v.sum = t.compareNumber(r, each)
 		} else {
-			v.kind, v.sum = t.compareColumn(r, each, missing.call != "")
+			v.kind, v.sum = t.compareColumn(r, each, mayGiveUp)
 		}
 		if failed && v.isUndone() {
 			v.kind, v.sum = lost, t.came(r)+", and the job is in "+key
@@ -156,7 +160,7 @@ func (t *trial) compareNumber(r *run, e expectation) (kind, string) {
 var givenUp = regexp.MustCompile(`(?i)fail|error|dead|cancel|abandon|reject|discard`)
 
 // compareColumn tells what wrong values in a column mean.
-func (t *trial) compareColumn(r *run, e expectation, callMissing bool) (kind, string) {
+func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, string) {
 	v, is := e.view, e.view.values(r)
 	text := check.Text(is)
 	if wrong := without(is, e.left); len(wrong) == 1 {
@@ -165,7 +169,7 @@ func (t *trial) compareColumn(r *run, e expectation, callMissing bool) (kind, st
 	switch {
 	case addedAgain(v.values(&t.before), e.left, is):
 		return twice, fmt.Sprintf("%s of %s is %s, and not %s", v.column, v.table, text, check.Text(e.left[0]))
-	case givenUp.MatchString(text) && callMissing: // nothing was done, and the worker says so
+	case givenUp.MatchString(text) && mayGiveUp: // nothing was done, and the worker says so
 		return nothing, ""
 	case givenUp.MatchString(text):
 		return lost, fmt.Sprintf("%s, and the %s says %s", t.came(r), strings.TrimSuffix(v.table, "s"), text)

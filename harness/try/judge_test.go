@@ -62,7 +62,7 @@ func TestCompare(t *testing.T) {
 		for range each.charges {
 			after.calls["shop"] = append(after.calls["shop"], fakes.Record{Call: "charge", Accepted: true})
 		}
-		if got := shop.compare(&after, shop.normal.expected); got != each.want {
+		if got := shop.compare(&after, "shop.charge", shop.normal.expected); got != each.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, each.want)
 		}
 	}
@@ -119,5 +119,22 @@ func TestExactlyOnceTrustsTheKeysOfReadyMadeServices(t *testing.T) {
 		if got := r.effects(call); got != want {
 			t.Errorf("%s was repeated with the same key: with --exactly-once that counts as %d, want %d", call, got, want)
 		}
+	}
+}
+
+func TestAJobThatSaysFailedAfterItsChargeIsLostAlthoughLaterCallsAreMissing(t *testing.T) {
+	t.Parallel()
+	shop := &trial{table: "orders", unit: "order", loaded: &scenario.System{}}
+	shop.normal.expected = []expectation{
+		{call: "shop.charge", want: 1}, {call: "shop.ship", want: 1},
+		{view: view{table: "orders", column: "state"}, left: []any{"paid"}},
+	}
+	o := &outcome{attack: attack{place: place{event: "shop.charge"}}, normal: shop.normal, run: run{
+		whole:  true,
+		tables: map[string]check.Table{"orders": {Columns: []string{"state"}, Rows: [][]any{{"failed"}}}},
+		calls:  map[string][]fakes.Record{"shop": {{Call: "charge", Accepted: true}}},
+	}}
+	if got := shop.judge(o, shop.normal.expected); got.kind != lost {
+		t.Errorf("got %+v, want that the job is lost", got)
 	}
 }
