@@ -83,7 +83,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 			return err
 		}
 	} else {
-		printSummary(found)
+		printSummary(found, ctx.Err() != nil)
 	}
 	switch {
 	case len(found.Findings) > 0:
@@ -144,7 +144,7 @@ func (n *narrator) found(f try.Finding) {
 }
 
 // printSummary lists the findings, the worst first.
-func printSummary(r try.Report) {
+func printSummary(r try.Report, interrupted bool) {
 	fmt.Println()
 	for _, each := range r.Findings {
 		fmt.Printf("%s in %d of %d tries.   Run it again: %s %s\n", each.Headline, each.Times, r.Tried, commandName(), each.File)
@@ -152,8 +152,8 @@ func printSummary(r try.Report) {
 	switch {
 	case len(r.Findings) > 0:
 		fmt.Println("Pictures: " + r.Picture)
-	case r.Tried < r.Planned:
-		fmt.Printf("INTERRUPTED: nothing was found in %d of %d crashes and lost replies\n", r.Tried, r.Planned)
+	case interrupted:
+		fmt.Printf("INTERRUPTED: nothing was found in %d of %d crashes and lost replies\n", r.Tried-len(r.Doubts), r.Planned)
 	case len(r.Doubts) > 0:
 		fmt.Printf("NOTHING FOUND in %d of %d crashes and lost replies; the others had no clear result\n",
 			r.Tried-len(r.Doubts), r.Tried)
