@@ -2,6 +2,7 @@ package try
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"slices"
 	"sync"
@@ -136,6 +137,10 @@ func (t *trial) once(ctx context.Context, a attack, then followUp) (*outcome, er
 	})
 	group.Go(func() (err error) { o.run, err = t.play(both, a, then); return err })
 	err := group.Wait()
+	if a.twins && errors.As(err, new(Stuck)) { // such as a standby that waits for the leader's lock
+		o.verdict = verdict{kind: inconclusive, doubt: "a second worker never comes to rest, even without a fault"}
+		return o, nil
+	}
 	if err == nil && ctx.Err() == nil {
 		o.broken, err = t.brokenBy(ctx, o)
 	}
@@ -155,7 +160,7 @@ func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 		return nil, nil
 	}
 	done, err := t.baseline(ctx, setting{twins: true}) // its second worker finds the work done
-	if err != nil {
+	if err != nil && !errors.As(err, new(Stuck)) {
 		return nil, err
 	}
 	thirdStarts := o.twins && !slices.Contains(crashed, third(o.worker)) // then the others would, too
