@@ -32,6 +32,9 @@ func (t *trial) learn(ctx context.Context) error {
 		return err
 	}
 	t.beforeQuiet = t.watch(ctx, job{})
+	if err := t.needsFewerJobs(ctx, &first); err != nil {
+		return err
+	}
 	if t.job.none() && first.ranOnce() {
 		t.unit, t.busy = "run", first
 		return nil

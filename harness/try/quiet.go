@@ -3,6 +3,7 @@ package try
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"lostreply/harness/fault"
 )
@@ -10,41 +11,70 @@ import (
 // findQuiet finds out what the workers do without work, such as a heartbeat. That is neither attacked nor compared.
 //
 // Usually the first run shows it. But the set-up may have left jobs, and their calls must not count as heartbeats. Then
-// a second worker of each program starts when these jobs are done, and only what happens from then on counts.
+// two parts count: the start, until a worker looks for these jobs; and the start of a second worker when they are done.
 func (t *trial) findQuiet(ctx context.Context, first run) {
-	if !first.mayHaveWorked(&t.beforeQuiet) {
-		t.quiet = first
+	t.quiet = first
+	table := first.seededTable(&t.beforeQuiet)
+	if table == "" {
 		return
 	}
-	r := t.watch(ctx, job{alreadyThere: true}, t.workers()...)
-	programs := map[string]string{} // by the name of the second worker
-	for _, each := range t.workers() {
-		programs[second(each.name)] = each.name
-	}
-	from := slices.IndexFunc(r.result.History, func(e fault.Event) bool { return programs[e.Worker] != "" })
-	if !r.whole || from < 0 { // the report lists the calls under "Not tested"
-		t.quiet = first
-		return
-	}
-	r.result.History = r.result.History[from:]
-	for i, e := range r.result.History {
-		if program := programs[e.Worker]; program != "" {
-			r.result.History[i].Worker = program
+	looks := slices.IndexFunc(first.result.History, func(e fault.Event) bool {
+		return e.Kind == fault.Query && isCalled(table, e.Label[strings.LastIndex(e.Label, " ")+1:])
+	})
+	history := slices.Clone(first.result.History[:max(looks, 0)])
+
+	t.beforeQuiet, t.quiet = first, t.watch(ctx, job{alreadyThere: true}, t.workers()...)
+	secondStarted := false
+	for _, e := range t.quiet.result.History {
+		for _, each := range t.workers() {
+			if e.Worker == second(each.name) {
+				e.Worker, secondStarted = each.name, true
+			}
+		}
+		if secondStarted {
+			history = append(history, e)
 		}
 	}
-	t.beforeQuiet, t.quiet = first, r
+	t.quiet.result.History = history
 }
 
-// mayHaveWorked tells whether the workers have called a service, or changed rows that were in the table in which they
-// look for work.
-func (r *run) mayHaveWorked(before *run) bool {
-	if len(r.done()) > 0 {
-		return true
+// seededTable is the table in which the set-up has left jobs that this run has worked on; empty if there is none.
+func (r *run) seededTable(before *run) string {
+	if tables := r.lookedIn(); len(tables) > 0 {
+		if len(before.tables[tables[0]].Rows) > 0 && len(r.done()) > 0 || r.changedRows(before, tables[0]) > 0 {
+			return tables[0]
+		}
 	}
-	tables := r.lookedIn()
-	if len(tables) == 0 {
-		return false
+	for _, table := range tablesOf(before.columns) { // a cron job may end before it has looked in vain
+		if r.ranOnce() && r.changedRows(before, table) > 0 {
+			return table
+		}
 	}
-	was := before.tables[tables[0]].Rows
-	return len(was) > 0 && !slices.EqualFunc(was, r.tables[tables[0]].Rows, same)
+	return ""
+}
+
+// changedRows counts the rows that a table had before, and that were changed or removed.
+func (r *run) changedRows(before *run, table string) int {
+	count := 0
+	for _, was := range before.tables[table].Rows {
+		if !slices.ContainsFunc(r.tables[table].Rows, func(is []any) bool { return same(was, is) }) {
+			count++
+		}
+	}
+	return count
+}
+
+// needsFewerJobs stops at a cron job that does only some of the set-up's jobs in each run. Started again after a crash,
+// it would do the next ones, and that looks like work that is done twice.
+func (t *trial) needsFewerJobs(ctx context.Context, first *run) error {
+	table := first.seededTable(&t.beforeQuiet)
+	if table == "" || !first.ranOnce() {
+		return nil
+	}
+	again := t.watch(ctx, job{alreadyThere: true}, t.workers()...)
+	if again.whole && again.changedRows(&t.beforeQuiet, table) > first.changedRows(&t.beforeQuiet, table) {
+		return stop("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
+			"Give a --setup that adds no jobs: lostreply then adds one", table)
+	}
+	return nil
 }

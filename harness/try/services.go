@@ -24,6 +24,7 @@ func (t *trial) addNewServices(r *run) error {
 	for _, call := range r.strangers {
 		address := net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
 		method, path, speaksHTTP := strings.Cut(call.Request, " ")
+		t.nameUnsupported(call, address)
 		ready := scenario.ReadyMadeAt(call.Host, call.Port)
 		switch {
 		case ready != "" && call.Distrust == "":
@@ -59,6 +60,22 @@ func (t *trial) addNewServices(r *run) error {
 	var err error
 	t.loaded, err = t.system.save(t.Folder)
 	return err
+}
+
+// unsupported are queues and databases that try can't run, by their usual port or the first part of their host.
+var unsupported = map[string]string{
+	"5671": "RabbitMQ", "5672": "RabbitMQ", "9092": "Kafka", "4222": "NATS", "1883": "MQTT", "7233": "Temporal",
+	"3306": "MySQL", "27017": "MongoDB", "sqs": "Amazon SQS", "pubsub": "Google Pub/Sub",
+}
+
+// nameUnsupported says at once that a worker wants such a server. The worker may not need it, so try goes on.
+func (t *trial) nameUnsupported(call fixture.Call, address string) {
+	first, _, _ := strings.Cut(call.Host, ".")
+	name := cmp.Or(unsupported[strconv.Itoa(int(call.Port))], unsupported[first])
+	if name != "" && !slices.Contains(t.system.ignored, address) {
+		t.say("your worker connects to %s at %s, which `try` can't run.\n"+
+			"       If its jobs come from there, write a scenario: see \"Other protocols\" in docs/LIMITS.md", name, address)
+	}
 }
 
 // serviceNamed returns the service with a name, and adds it if it is new.

@@ -236,11 +236,13 @@ func (r *run) ofJob() string {
 	return ""
 }
 
-// done are the calls of a run that do something, each once.
+// done are the calls of a run that do something, each once. To get an access token (RFC 6749, section 3.2) does not
+// count: every start of a worker may need a new one.
 func (r *run) done() []string {
 	var calls []string
 	for _, e := range r.result.History {
-		if e.Kind == fault.Call && len(e.Names) > 0 && !story.Reads(e.Label) && !slices.Contains(calls, e.Names[0]) {
+		harmless := story.Reads(e.Label) || strings.HasSuffix(e.Label, "/token")
+		if e.Kind == fault.Call && len(e.Names) > 0 && !harmless && !slices.Contains(calls, e.Names[0]) {
 			calls = append(calls, e.Names[0])
 		}
 	}
