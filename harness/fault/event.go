@@ -46,6 +46,8 @@ const (
 
 // Event is one phase of a query or call, or a worker's exit. So each query and each call gives two events, and an exit
 // gives one.
+//
+// The JSON keys are part of the published report format, so they stay when a field is renamed.
 type Event struct {
 	// Sequence is the event's place in the run's history, from 1. The gate assigns it.
 	Sequence int `json:"sequence"`
@@ -54,11 +56,11 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is the server that took part in a query; empty for PostgreSQL.
+	// Server is the name of the server, such as "Redis". It is empty for PostgreSQL, and for a service.
 	Server string `json:"server,omitempty"`
 	// Names are what a scenario can call the event: "stripe.pay", "update orders", "commit", "exit". A query can have
-	// several, because it can contain several statements. Except for "commit", a query gets only names that the scenario
-	// or system.yaml uses.
+	// several, because it can contain several statements. A query is named "update orders" only if the scenario uses that
+	// name.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. Idle events are
 	// not counted, so the numbers are the same however often a worker polls. The gate sets Nth, in Gate.number.
@@ -73,8 +75,8 @@ type Event struct {
 	// Idle is true at the response of a query that found no row and changed none, such as a poll that finds no job. It is
 	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
-	// Empty marks one kind of idle event: a write statement that matched no row, or the COMMIT after it. Only a
-	// breakpoint with `empty: true` holds it.
+	// Empty marks one kind of idle event: a write statement that matched no row, or the COMMIT of a transaction with only
+	// such writes. Only a breakpoint with `empty: true` holds it.
 	Empty bool `json:"empty,omitempty"`
 	// Access says whether the request reads or writes. It is not set in PostgreSQL's responses.
 	Access Access `json:"-"`
@@ -85,7 +87,7 @@ type Event struct {
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
 	// NotSaved says at a response why the query did not do what the worker asked for. It is the server's error code,
-	// RolledBack or Uncommitted. It is empty for a statement that succeeded between BEGIN and COMMIT: see Open.
+	// RolledBack or Uncommitted. It is "" on success, even if the transaction has yet to commit. Check Open for that.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the response. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.
@@ -99,12 +101,13 @@ type Event struct {
 // to tell polling from work.
 type Access uint8
 
-// The kinds of access. If any statement of a query is Anything, so is the query. Any other mix is Changes.
+// The kinds of access. If any statement of a query is Unknown, so is the query. Any other mix, even BEGIN with SELECT,
+// counts as Changes: it is safer to take a read for a write than the reverse.
 const (
-	Anything Access = iota // unknown, such as a call of a stored function, or ALTER TABLE
-	Begins                 // only begins a transaction. A SERIALIZABLE one is Anything: its reads can abort others
-	Reads                  // only reads, such as a plain SELECT or an HTTP GET
-	Changes                // changes or locks data, such as UPDATE or an HTTP POST
+	Unknown Access = iota // it may change anything, such as a call of a stored function, or ALTER TABLE
+	Begins                // BEGIN. With SERIALIZABLE it is Unknown, as even reads can then make other transactions fail
+	Reads                 // only reads, such as a plain SELECT or an HTTP GET
+	Changes               // changes or locks data, such as UPDATE or an HTTP POST
 )
 
 // Address identifies one event of a run, as a `breakpoint` step does. If Empty is set, Nth is 0, and the address

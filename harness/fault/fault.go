@@ -103,7 +103,7 @@ func NewBreakpoint() *Breakpoint {
 // Reached is closed when the breakpoint has held an event.
 func (b *Breakpoint) Reached() <-chan struct{} { return b.reached }
 
-// Missed is closed if the event has several names, and a breakpoint on another name got it first.
+// Missed is closed if another breakpoint holds this one's event. That can happen when an event has several names.
 func (b *Breakpoint) Missed() <-chan struct{} { return b.missed }
 
 // Event is the event that was held. It is valid once Reached is closed.
@@ -136,7 +136,7 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	swaps       swaps                  // changes when a worker wins a race. Gate.swaps follows later, when the step calls SwapNames
+	swaps       swaps                  // a copy of Gate.swaps: Decide needs the new names at once, before the step calls SwapNames
 }
 
 // NewBreakpoints makes a policy without breakpoints.
@@ -147,8 +147,8 @@ func NewBreakpoints() *Breakpoints {
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
 // has a breakpoint already.
 //
-// Rivals are the same event in other workers, for `worker: [a, b]`. The first worker to arrive is held, and swaps
-// names with address.Worker (see names.go). Until then, the other breakpoints of these workers are ignored.
+// For `worker: [a, b]`, address is a's event, and rivals has b's. Whoever arrives first is held, and is called a from
+// then on (see names.go). Until then nobody knows who a is, so other breakpoints for a and b hold nothing.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
@@ -174,7 +174,7 @@ func (a *Breakpoints) Decide(e Event) *Breakpoint {
 		if !slices.ContainsFunc(e.Addresses(), func(own Address) bool { return slices.Contains(all, own) }) {
 			return nil
 		}
-		a.swaps.swap(all[0].id(), e.id())
+		a.swaps.swap(all[0].id(), e.id()) // e wins the race, and takes the name that is listed first
 		for _, each := range all {
 			delete(a.races, each.id())
 		}

@@ -22,7 +22,7 @@ type Gate struct {
 	mutex   sync.Mutex
 	policy  Policy
 	history history
-	swaps   swaps // history, counts, dead and holding use the workers' original names
+	swaps   swaps // from original to current names. history, counts, dead and holding use the original ones
 	counts  map[countKey]int
 	dead    map[workerID]bool
 	holding []*Breakpoint // those that hold an event now, the oldest first
@@ -123,19 +123,15 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request gets the next number of each of its names. For a response, there are three cases:
-//
-//   - An idle response gets no number, and the next request reuses its request's number.
-//   - The response of a call or a COMMIT keeps its request's number.
-//   - Other responses have their own counter. If requests 1 and 2 overlap and 1 turns out idle, 2 gets response 1.
+// number sets Event.Nth. A request arrives without numbers. A response arrives with those of its request.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallResponse := e.Kind != Query && requestNumbers != nil
-	if len(e.Names) == 0 || isCallResponse {
+	if len(e.Names) == 0 || isCallResponse { // a call is never idle, so its request's number is final
 		return
 	}
 	e.Nth = nil
-	if e.Idle {
+	if e.Idle { // only the response shows that, so the request was counted already: undo it
 		for _, number := range requestNumbers {
 			g.counts[countKey{e.id(), number.Name, Request}]--
 		}
@@ -143,18 +139,21 @@ func (g *Gate) number(e *Event) {
 	}
 	e.Nth = make(Numbers, 0, len(e.Names))
 	for _, name := range e.Names {
-		nth := requestNumbers.Of(name)
-		if isCommitResponse := name == CommitName && nth != 0; !isCommitResponse {
-			key := countKey{e.id(), name, e.Phase}
-			g.counts[key]++
-			nth = g.counts[key]
+		if nth := requestNumbers.Of(name); name == CommitName && nth != 0 {
+			// Whether a COMMIT is idle is known at its request, so that number is final, too.
+			e.Nth = append(e.Nth, Number{Name: name, Nth: nth})
+			continue
 		}
-		e.Nth = append(e.Nth, Number{Name: name, Nth: nth})
+		// Requests and responses have separate counters, so that responses are numbered without gaps. Say two queries
+		// overlap, and the first turns out idle. Then the second has request number 2, and response number 1.
+		key := countKey{e.id(), name, e.Phase}
+		g.counts[key]++
+		e.Nth = append(e.Nth, Number{Name: name, Nth: g.counts[key]})
 	}
 }
 
-// SkipResponses keeps the counter of responses in step when a request gets none, as after `sever` or `fail`. Call it
-// before the worker can send its next request.
+// SkipResponses counts a response that will never come, as after `sever` or `fail`. So later responses get the right
+// numbers. Call it before the worker can send its next request.
 func (g *Gate) SkipResponses(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

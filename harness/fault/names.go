@@ -21,12 +21,13 @@ func (s swaps) current(e Event) Event {
 	return e
 }
 
-// SwapNames swaps the names of winner.Worker and first.Worker. History then returns the new names, also for earlier
-// events. Arrive, MarkDead, IsHolding and ReleaseAll still take the original names.
-func (g *Gate) SwapNames(winner Event, first Address) {
+// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. History then
+// returns the new names, also for earlier events. Arrive, MarkDead, IsHolding and ReleaseAll still take the original
+// names.
+func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.swaps.swap(winner.id(), first.id())
+	g.swaps.swap(winner.id(), listedFirst.id())
 }
 
 // WithCurrentName returns the event with its worker's current name.

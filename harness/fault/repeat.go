@@ -7,8 +7,8 @@ type repeat struct {
 	left  int     // how many events are still to get the fault
 }
 
-// Repeat applies the fault to the next events of the same name too: to fault.Times events in all, with the held one.
-// Call it before Resolve, or the next event may pass without the fault.
+// Repeat also applies the fault to the next fault.Times-1 events of the same name. Call it before Resolve, or the
+// next event may pass without the fault.
 func (g *Gate) Repeat(held Address, fault Fault) {
 	if fault.Times < 2 {
 		return

@@ -8,9 +8,9 @@ import (
 
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
-// Scheduler holds every event of these workers. A request waits until the step picks it. Responses and exits wait
-// until every worker is held, waits for a database lock, or has exited. Then they are released in the order of the
-// workers' names, so each run has the same history.
+// Scheduler holds every event of these workers. A request waits until the step picks it. Responses and exits are held
+// until no worker can go on: each one is held, is blocked by a database lock, or has exited. Then they are released in
+// the order of the workers' names, so each run has the same history.
 //
 // It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
 type Scheduler struct {
@@ -138,19 +138,19 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 // Blocked returns the workers that wait for a database lock that will not be freed, because its owner is held at the
 // gate or is blocked too. It leaves out deadlocks, which PostgreSQL ends.
 //
-// blockers maps each waiting worker to the owners of the lock. An owner that is none of the workers has an empty
-// name.
+// blockers maps each waiting worker to the owners of the lock. running tells whether an owner can go on, and so may
+// free its lock.
 func Blocked(blockers map[string][]string, running func(worker string) bool) map[string]bool {
 	blocked := map[string]bool{}
 	for changed := true; changed; {
 		changed = false
-		for worker, holders := range blockers {
+		for worker, owners := range blockers {
 			if blocked[worker] {
 				continue
 			}
-			for _, holder := range holders {
-				_, waits := blockers[holder]
-				if blocked[holder] || !waits && !running(holder) {
+			for _, owner := range owners {
+				_, waits := blockers[owner]
+				if blocked[owner] || !waits && !running(owner) {
 					blocked[worker], changed = true, true
 				}
 			}

@@ -33,7 +33,7 @@ func (p Picture) Mermaid() string {
 			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))
 		case each.TimePasses, from == "":
 			fmt.Fprintf(&out, "  Note over %s: %s\n", allLanes, plain(each.What))
-		case each.Fault && to != "":
+		case each.Fault && to != "": // a lost reply: the arrow points back to the worker
 			fmt.Fprintf(&out, "  %s--x%s: %s%s\n", to, from, story.Mark, plain(each.What))
 		case to == "":
 			mark := ""

@@ -78,8 +78,9 @@ func lanes(p Picture) []lane {
 }
 
 const (
-	// near is how many lines are always drawn around a fault, a move of the clock, the start and the end.
-	near = 3
+	// contextLines is how many lines stay unfolded on each side of an important line: a fault, a move of the clock, or
+	// the story's first or last line.
+	contextLines = 3
 	// minFolded is the fewest consecutive lines that are folded.
 	minFolded = 20
 )
@@ -101,7 +102,7 @@ func rows(lines []story.Line) []row {
 	keep := make([]bool, len(lines))
 	for i, line := range lines {
 		if line.Fault || line.TimePasses || i == 0 || i == len(lines)-1 {
-			for j := max(0, i-near); j < min(len(lines), i+near+1); j++ {
+			for j := max(0, i-contextLines); j < min(len(lines), i+contextLines+1); j++ {
 				keep[j] = true
 			}
 		}

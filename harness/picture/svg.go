@@ -55,18 +55,18 @@ type drawing struct {
 // up one matching line of the other run. If there is no other run, no line is missing.
 func missingFrom(other []story.Line) func(story.Line) bool {
 	had := map[string]int{}
-	key := func(l story.Line) string {
-		if strings.HasPrefix(l.Key, "…") { // a long idempotency key, shortened. These are mostly random, so treat them as equal
+	signature := func(l story.Line) string {
+		if strings.HasPrefix(l.Key, "…") { // Request prints the idempotency key. Shortened ones are mostly random: ignore them
 			l.Key = "…"
 		}
 		return l.Who() + " " + l.To + " " + l.Request() + " " + l.Outcome()
 	}
 	for _, each := range other {
-		had[key(each)]++
+		had[signature(each)]++
 	}
 	return func(l story.Line) bool {
-		had[key(l)]--
-		return other != nil && had[key(l)] < 0
+		had[signature(l)]--
+		return other != nil && had[signature(l)] < 0
 	}
 }
 

@@ -106,7 +106,7 @@ func (s *scripts) run(command string, arguments *words) script {
 	switch {
 	case strings.HasSuffix(command, "_ro"):
 		known.effect = fault.Reads
-	case known.effect == fault.Anything:
+	case known.effect == fault.Unknown:
 		known.effect = fault.Changes
 	}
 	return known

@@ -87,7 +87,7 @@ func changes(query fault.Event) bool {
 	if query.Server == "" && settings.MatchString(query.Label) {
 		return false
 	}
-	return query.Access == fault.Anything || query.Access == fault.Changes && !strings.HasPrefix(query.Label, "select ")
+	return query.Access == fault.Unknown || query.Access == fault.Changes && !strings.HasPrefix(query.Label, "select ")
 }
 
 // attack is an act at a place.

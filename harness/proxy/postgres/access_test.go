@@ -14,8 +14,8 @@ func TestEffectOfAPart(t *testing.T) {
 		"select 1; select 2":       fault.Reads,
 		"begin; select 1":          fault.Changes,
 		"select 1; update a set b": fault.Changes,
-		"select 1; lock a":         fault.Anything,
-		"lock a; select 1":         fault.Anything,
+		"select 1; lock a":         fault.Unknown,
+		"lock a; select 1":         fault.Unknown,
 	} {
 		own := part{scripts: []*script{reader.read(text)}}
 		if got := own.access(); got != want {
@@ -23,7 +23,7 @@ func TestEffectOfAPart(t *testing.T) {
 		}
 	}
 	unseen := part{scripts: []*script{{unseen: true}}}
-	if got := unseen.access(); got != fault.Anything {
+	if got := unseen.access(); got != fault.Unknown {
 		t.Errorf("a text that nobody knows: effect %d, want Anything", got)
 	}
 }

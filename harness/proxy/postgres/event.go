@@ -43,17 +43,17 @@ func (t *roundTrips) responseEvent() fault.Event {
 
 // access is the access of all statements of a part together.
 func (p *part) access() fault.Access {
-	joined, first := fault.Anything, true
+	joined, first := fault.Unknown, true
 	for _, script := range p.scripts {
 		if script.unseen {
-			return fault.Anything
+			return fault.Unknown
 		}
 		for _, own := range script.statements {
 			switch {
 			case first || own.Access == joined:
 				joined, first = own.Access, false
-			case own.Access == fault.Anything || joined == fault.Anything:
-				return fault.Anything
+			case own.Access == fault.Unknown || joined == fault.Unknown:
+				return fault.Unknown
 			default:
 				joined = fault.Changes
 			}

@@ -85,7 +85,7 @@ func (e *accessFinder) judge(first string) fault.Access {
 			return fault.Changes
 		}
 	}
-	return fault.Anything
+	return fault.Unknown
 }
 
 // firstWord is a statement's first token that is not a parenthesis.
