@@ -40,8 +40,8 @@ const (
 
 // Values of Event.NotSaved for queries that got no error.
 const (
-	RolledBack  = "ROLLBACK"    // the transaction had failed before, so the server answered COMMIT with ROLLBACK
-	Uncommitted = "UNCOMMITTED" // it ran, but its autocommit waits until the driver sends PostgreSQL's Sync message
+	RolledBack = "ROLLBACK"    // the transaction had failed before, so the server answered COMMIT with ROLLBACK
+	AwaitsSync = "UNCOMMITTED" // it ran without BEGIN, and PostgreSQL saves it only when the driver ends the batch (Sync)
 )
 
 // Event is one phase of a query or call, or a worker's exit. So each query and each call gives two events, and an exit
@@ -59,15 +59,19 @@ type Event struct {
 	// Server is the name of the server, such as "Redis". It is empty for PostgreSQL, and for a service.
 	Server string `json:"server,omitempty"`
 	// Names are what a scenario can call the event: "stripe.pay", "update orders", "commit", "exit". A query can have
-	// several, because it can contain several statements. A query is named "update orders" only if the scenario uses that
-	// name.
+	// several, because it can contain several statements. A statement other than COMMIT gets a name only if the scenario
+	// or system.yaml mentions it, so Names can be empty.
 	Names []string `json:"names,omitempty"`
-	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. Idle events are
-	// not counted, so the numbers are the same however often a worker polls. The gate sets Nth, in Gate.number.
+	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. The gate sets
+	// it. Idle queries are not counted, so the numbers don't depend on how often a worker polls.
+	//
+	// Usually only the response shows that a query is idle. So the number of a request is provisional, and can occur
+	// again. A breakpoint at a request can therefore hold a poll that will find nothing.
 	Nth Numbers `json:"nth,omitempty"`
 	// Label describes the event for a reader: "POST /send", "update delivery_task".
 	Label string `json:"label,omitempty"`
-	// Story is how a story tells the event, such as "adds a job to Redis". If it is empty, the story uses the label.
+	// Story is the event's text in the terminal and in pictures, such as "adds a job to Redis". If it is empty, the story
+	// uses the label.
 	Story string `json:"says,omitempty"`
 	// Detail has further facts for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
@@ -75,8 +79,8 @@ type Event struct {
 	// Idle is true at the response of a query that found no row and changed none, such as a poll that finds no job. It is
 	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
-	// Empty marks one kind of idle event: a write statement that matched no row, or the COMMIT of a transaction with only
-	// such writes. Only a breakpoint with `empty: true` holds it.
+	// Empty marks an idle write: one that matched no row, or the COMMIT of a transaction with only such writes.
+	// Breakpoints skip idle events, but one with `empty: true` holds these.
 	Empty bool `json:"empty,omitempty"`
 	// Access says whether the request reads or writes. It is not set in PostgreSQL's responses.
 	Access Access `json:"-"`
@@ -86,8 +90,11 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved says at a response why the query did not do what the worker asked for. It is the server's error code,
-	// RolledBack or Uncommitted. It is "" on success, even if the transaction has yet to commit. Check Open for that.
+	// NotSaved says why a query did not do what the worker asked for. At a response, it is one of:
+	//
+	//   - "" if the query succeeded. Its transaction may still be open: see Open.
+	//   - the server's error code, such as "23505".
+	//   - one of the constants RolledBack and AwaitsSync.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the response. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.
@@ -101,11 +108,11 @@ type Event struct {
 // to tell polling from work.
 type Access uint8
 
-// The kinds of access. If any statement of a query is Unknown, so is the query. Any other mix, even BEGIN with SELECT,
-// counts as Changes: it is safer to take a read for a write than the reverse.
+// The kinds of access. If any statement of a query is Unknown, so is the query. Otherwise, a query with statements of
+// different kinds counts as Changes, so that work is never mistaken for polling.
 const (
 	Unknown Access = iota // it may change anything, such as a call of a stored function, or ALTER TABLE
-	Begins                // BEGIN. With SERIALIZABLE it is Unknown, as even reads can then make other transactions fail
+	Begins                // a BEGIN without SERIALIZABLE
 	Reads                 // only reads, such as a plain SELECT or an HTTP GET
 	Changes               // changes or locks data, such as UPDATE or an HTTP POST
 )

@@ -136,7 +136,7 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	swaps       swaps                  // a copy of Gate.swaps: Decide needs the new names at once, before the step calls SwapNames
+	swaps       swaps                  // Decide records each swap of names here at once. The step tells the gate later, by SwapNames
 }
 
 // NewBreakpoints makes a policy without breakpoints.
@@ -147,8 +147,8 @@ func NewBreakpoints() *Breakpoints {
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
 // has a breakpoint already.
 //
-// For `worker: [a, b]`, address is a's event, and rivals has b's. Whoever arrives first is held, and is called a from
-// then on (see names.go). Until then nobody knows who a is, so other breakpoints for a and b hold nothing.
+// In a race (`worker: [a, b]`), address belongs to the worker that is listed first, and rivals to the others. The
+// winner is held, and takes the name address.Worker. Until then, the other breakpoints of these workers are off.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

@@ -70,8 +70,8 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 }
 
 // Admit is the first half of Arrive, and never waits. The split lets a protocol flush earlier messages before it
-// blocks. If Admit returns a breakpoint, the protocol must then call Await. If the connection has broken meanwhile, it
-// calls Decision.ReportTooLate instead.
+// blocks. If Admit returns a breakpoint, the protocol must call either Await or, if the connection has broken,
+// ReportTooLate on the returned Decision.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Incarnation == 0 { // of a sidecar, a helper program that is not tested: neither recorded nor held
 		return e, nil, Decision{}
@@ -131,7 +131,7 @@ func (g *Gate) number(e *Event) {
 		return
 	}
 	e.Nth = nil
-	if e.Idle { // only the response shows that, so the request was counted already: undo it
+	if e.Idle { // if its request was counted, take that back
 		for _, number := range requestNumbers {
 			g.counts[countKey{e.id(), number.Name, Request}]--
 		}
@@ -152,9 +152,10 @@ func (g *Gate) number(e *Event) {
 	}
 }
 
-// SkipResponses counts a response that will never come, as after `sever` or `fail`. So later responses get the right
-// numbers. Call it before the worker can send its next request.
-func (g *Gate) SkipResponses(worker string, incarnation int, requestNumbers Numbers) {
+// CountMissingResponse is for a request that gets no response event, such as one that never reached the server. It
+// advances the counters anyway. So later responses get the right numbers. Call it before the worker can send its next
+// request.
+func (g *Gate) CountMissingResponse(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for _, number := range requestNumbers {

@@ -6,7 +6,7 @@ package fault
 // swaps maps a worker's original name to its current one.
 type swaps map[workerID]workerID
 
-// swap swaps the names of two workers. Each worker can swap only once.
+// swap swaps the names of two workers. A worker never swaps twice: scenario.Plan refuses a second race for it.
 func (s swaps) swap(one, other workerID) {
 	if one != other {
 		s[one], s[other] = other, one

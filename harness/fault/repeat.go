@@ -39,7 +39,8 @@ func (g *Gate) PendingRepeat(held Address) (next Address, pending bool) {
 	return Address{}, false
 }
 
-// repeated returns the repeated fault that an event gets. Without one, it returns a Fault that does nothing.
+// repeated returns the repeated fault that an event gets. If there is none, it returns the zero Fault, which ApplyTo
+// treats as Release.
 func (g *Gate) repeated(e Event) Fault {
 	if !e.canBeHeld() || len(g.repeats) == 0 {
 		return Fault{}

@@ -8,9 +8,9 @@ import (
 
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
-// Scheduler holds every event of these workers. A request waits until the step picks it. Responses and exits are held
-// until no worker can go on: each one is held, is blocked by a database lock, or has exited. Then they are released in
-// the order of the workers' names, so each run has the same history.
+// Scheduler holds every event of these workers. A request waits until the step picks it. When every worker is held, is
+// blocked by a database lock, or has exited, the step releases the responses and exits in the order of the workers'
+// names, so each run has the same history.
 //
 // It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
 type Scheduler struct {
@@ -82,7 +82,7 @@ type WorkerStatus struct {
 	Breakpoint *Breakpoint
 }
 
-// State is printed between a worker and its event: "a.1 is running after: commit#1 response".
+// State is what a scheduled worker is doing. Messages use its value: "a.1 is running after: commit#1 response".
 type State string
 
 // The states of a scheduled worker.

@@ -14,7 +14,7 @@ type Picture struct {
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are ordered by their first lines.
 	Starts []Start
-	// Other is a run to compare with, or nil. Lines that it lacks are highlighted.
+	// Other is a run to compare with, or nil. Lines of this run that are not in Other are highlighted.
 	Other []story.Line
 	// Failed are the checks that failed, in words. Exposed is the damage that a negative control found, such as "two jobs
 	// for one order". Both are drawn in red.

@@ -51,12 +51,15 @@ type drawing struct {
 	isNew func(story.Line) bool
 }
 
-// missingFrom gives a function that tells whether a line is missing from another run. Each call of that function uses
-// up one matching line of the other run. If there is no other run, no line is missing.
+// missingFrom gives a function that tells whether a line is missing from another run. Call it once for each line, as
+// duplicates count: if the other run has a line once, a second one is missing. If there is no other run, no line is
+// missing.
 func missingFrom(other []story.Line) func(story.Line) bool {
 	had := map[string]int{}
 	signature := func(l story.Line) string {
-		if strings.HasPrefix(l.Key, "…") { // Request prints the idempotency key. Shortened ones are mostly random: ignore them
+		// l.Request() includes the idempotency key. Long keys, shown as "…2fde", are usually UUIDs that differ
+		// between runs, so they are not compared.
+		if strings.HasPrefix(l.Key, "…") {
 			l.Key = "…"
 		}
 		return l.Who() + " " + l.To + " " + l.Request() + " " + l.Outcome()

@@ -292,7 +292,7 @@ var errEnded = errors.New("its connection ended first")
 // unanswered tells the gate that no response will come to a request.
 func (c *connection) unanswered(asked fault.Numbers) {
 	config := &c.listener.config
-	config.Gate.SkipResponses(config.Worker, config.Incarnation, asked)
+	config.Gate.CountMissingResponse(config.Worker, config.Incarnation, asked)
 }
 
 // cut closes both sides at once.

@@ -110,7 +110,7 @@ func (s *Breakpoint) unexpected(notSaved string) string {
 	switch {
 	case notSaved == "":
 		return fmt.Sprintf("it did not fail with %s: it is done", s.Fails)
-	case notSaved == fault.Uncommitted:
+	case notSaved == fault.AwaitsSync:
 		return "it is not committed yet. PostgreSQL answers this statement first, and commits later, so the worker has " +
 			"the answer before the commit"
 	case s.Fails != "":

@@ -50,9 +50,9 @@ func (c changes) String() string {
 // of one worker in a row share a line.
 func (t *teller) addSaved(e fault.Event) {
 	own := idOf(e)
-	t.refused[own] = t.refused[own] || e.NotSaved != "" && e.NotSaved != fault.Uncommitted
+	t.refused[own] = t.refused[own] || e.NotSaved != "" && e.NotSaved != fault.AwaitsSync
 	switch {
-	case e.NotSaved == fault.Uncommitted: // the worker's next Sync message commits it: another event
+	case e.NotSaved == fault.AwaitsSync: // the worker's next Sync message commits it: another event
 		return
 	case e.NotSaved != "" && e.Open: // it failed, but ROLLBACK TO SAVEPOINT can still rescue what came before
 		return

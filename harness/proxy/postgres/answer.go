@@ -84,7 +84,7 @@ func (t *roundTrips) answerFlushed(g *group, kind byte) verdict {
 		}
 	}
 	if o.undone == "" && roundTrip.after == 'I' && !o.settled {
-		o.undone = fault.Uncommitted
+		o.undone = fault.AwaitsSync
 	}
 	t.status = roundTrip.after
 	t.judgeOutcome(roundTrip)

@@ -34,7 +34,7 @@ func (t *roundTrips) responseEvent() fault.Event {
 	if g.streams {
 		detail = append(detail, " too large to withhold: the worker has seen its rows"...)
 	}
-	if e.NotSaved == fault.Uncommitted {
+	if e.NotSaved == fault.AwaitsSync {
 		detail = append(detail, " not committed yet"...)
 	}
 	e.Detail = string(detail)

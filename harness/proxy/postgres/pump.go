@@ -238,7 +238,7 @@ func (c *connection) endAnswers() {
 // unanswered tells the gate that the round trips with these numbers will have no response.
 func (c *connection) unanswered(numbers fault.Numbers) {
 	config := &c.listener.config
-	config.Gate.SkipResponses(config.Worker, config.Incarnation, numbers)
+	config.Gate.CountMissingResponse(config.Worker, config.Incarnation, numbers)
 }
 
 // past is a deadline that makes a waiting read return at once.

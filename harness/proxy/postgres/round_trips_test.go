@@ -98,7 +98,7 @@ func TestWhatIsUndone(t *testing.T) {
 		{"refused", ">Qinsert into t values (1)_\n<EC23505__\n<ZI", "23505"},
 		{"a COMMIT of nothing", ">Qcommit_\n<CROLLBACK_\n<ZI", fault.RolledBack},
 		{"a ROLLBACK", ">Qrollback_\n<CROLLBACK_\n<ZI", ""},
-		{"flushed", insert + ">H\n<1\n<2\n<CINSERT 0 1_", fault.Uncommitted},
+		{"flushed", insert + ">H\n<1\n<2\n<CINSERT 0 1_", fault.AwaitsSync},
 		{"flushed in a transaction",
 			">Qbegin_\n<CBEGIN_\n<ZT\n" + insert + ">H\n<1\n<2\n<CINSERT 0 1_", ""},
 		{"flushed with its COMMIT", ">Qbegin_\n<CBEGIN_\n<ZT\n" + insert + commit +
