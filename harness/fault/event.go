@@ -112,7 +112,7 @@ type Access uint8
 // different kinds counts as Changes, so that work is never mistaken for polling.
 const (
 	Unknown Access = iota // it may change anything, such as a call of a stored function, or ALTER TABLE
-	Begins                // a BEGIN without SERIALIZABLE
+	Begins                // only begins a transaction
 	Reads                 // only reads, such as a plain SELECT or an HTTP GET
 	Changes               // changes or locks data, such as UPDATE or an HTTP POST
 )

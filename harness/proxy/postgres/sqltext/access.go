@@ -8,12 +8,11 @@ import (
 
 // accessFinder finds out what a statement can do at most. It needs every token, while a label needs only some.
 type accessFinder struct {
-	latest       token
-	lead         string // what stands before the latest name
-	writes       bool   // it has one of the words of writing
-	unsure       bool   // it calls an unknown function, or reads a system view
-	serializable bool
-	notifies     bool // it calls pg_notify
+	latest   token
+	lead     string // what stands before the latest name
+	writes   bool   // it has one of the words of writing
+	unsure   bool   // it calls an unknown function, or reads a system view
+	notifies bool   // it calls pg_notify
 }
 
 // writing are the words of statements that change or lock rows, such as FOR UPDATE.
@@ -61,7 +60,6 @@ func (e *accessFinder) add(t token) {
 	default:
 		e.lead = previous.text
 		e.writes = e.writes || !t.quoted && writing[t.text]
-		e.serializable = e.serializable || !t.quoted && t.text == "serializable"
 		e.unsure = e.unsure || strings.HasPrefix(t.text, "pg_")
 	}
 }
@@ -70,9 +68,7 @@ func (e *accessFinder) add(t token) {
 func (e *accessFinder) judge(first string) fault.Access {
 	switch first {
 	case "begin", "start":
-		if !e.serializable {
-			return fault.Begins
-		}
+		return fault.Begins
 	case "show":
 		return fault.Reads
 	case "select", "with", "values", "table":

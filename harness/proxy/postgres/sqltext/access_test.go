@@ -12,7 +12,7 @@ func TestEffects(t *testing.T) {
 	for text, want := range map[string]fault.Access{
 		"begin": fault.Begins,
 		"START TRANSACTION ISOLATION LEVEL READ COMMITTED":                  fault.Begins,
-		"begin isolation level serializable":                                fault.Unknown,
+		"begin isolation level serializable":                                fault.Begins,
 		"select 1":                                                          fault.Reads,
 		"(select a from b) union (select count(*) from d)":                  fault.Reads,
 		"select coalesce(max(n), 0) from a where b in (select c from d)":    fault.Reads,
