@@ -65,8 +65,8 @@ type Event struct {
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. The gate sets
 	// it. Idle queries are not counted, so the numbers don't depend on how often a worker polls.
 	//
-	// Usually only the response shows that a query is idle. So the number of a request is provisional, and can occur
-	// again. A breakpoint at a request can therefore hold a poll that will find nothing.
+	// Usually only the response shows that a query is idle. So each request takes the next number, and gives it back if
+	// its response is idle. A breakpoint at a request can therefore hold a poll that will find nothing.
 	Nth Numbers `json:"nth,omitempty"`
 	// Label describes the event for a reader: "POST /send", "update delivery_task".
 	Label string `json:"label,omitempty"`
@@ -79,7 +79,7 @@ type Event struct {
 	// Idle is true at the response of a query that found no row and changed none, such as a poll that finds no job. It is
 	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
-	// Empty marks an idle write: one that matched no row, or the COMMIT of a transaction with only such writes.
+	// Empty is a special case of Idle: a write that matched no row, or the COMMIT of a transaction with only such writes.
 	// Breakpoints skip idle events, but one with `empty: true` holds these.
 	Empty bool `json:"empty,omitempty"`
 	// Access says whether the request reads or writes. It is not set in PostgreSQL's responses.
@@ -90,7 +90,7 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved says why a query did not do what the worker asked for. At a response, it is one of:
+	// NotSaved says why a query failed, or why its commit did not happen. At a response, it is one of:
 	//
 	//   - "" if the query succeeded. Its transaction may still be open: see Open.
 	//   - the server's error code, such as "23505".
@@ -109,7 +109,7 @@ type Event struct {
 type Access uint8
 
 // The kinds of access. If any statement of a query is Unknown, so is the query. Otherwise, a query with statements of
-// different kinds counts as Changes, so that work is never mistaken for polling.
+// different kinds, such as "BEGIN; SELECT 1", counts as Changes, so that work is never mistaken for polling.
 const (
 	Unknown Access = iota // it may change anything, such as a call of a stored function, or ALTER TABLE
 	Begins                // only begins a transaction

@@ -136,7 +136,10 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	swaps       swaps                  // Decide records each swap of names here at once. The step tells the gate later, by SwapNames
+	// swaps is separate from Gate.swaps. The breakpoints must follow a swap as soon as a worker wins, or its next event
+	// could slip past. The gate's names change only when the scenario reaches the step, so they stay the same during
+	// the steps before it.
+	swaps swaps
 }
 
 // NewBreakpoints makes a policy without breakpoints.
@@ -147,8 +150,9 @@ func NewBreakpoints() *Breakpoints {
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
 // has a breakpoint already.
 //
-// In a race (`worker: [a, b]`), address belongs to the worker that is listed first, and rivals to the others. The
-// winner is held, and takes the name address.Worker. Until then, the other breakpoints of these workers are off.
+// For a race (`worker: [a, b]`), pass the first worker's event as address, and the others' events as rivals. The
+// winner is held, and takes the name address.Worker. No event of these workers is held before one of them wins: a
+// breakpoint on such an event is never reached, and the scenario is inconclusive.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

@@ -109,7 +109,8 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 	}
 }
 
-// canBeHeld is false for idle events, which have no number. The exception is a write that matched no row.
+// canBeHeld tells whether a `breakpoint` step or a repeated fault can name the event. Idle events have no number, so
+// they are left out, unless they are Empty.
 func (e Event) canBeHeld() bool { return !e.Idle || e.Empty }
 
 // record adds an event to the history.
@@ -123,7 +124,8 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request arrives without numbers. A response arrives with those of its request.
+// number sets Event.Nth. A request arrives without numbers. A response arrives with those of its request. The response
+// of a call or a COMMIT keeps them, an idle response gives them back, and any other gets its own.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallResponse := e.Kind != Query && requestNumbers != nil
@@ -309,8 +311,7 @@ type history struct {
 	count int
 }
 
-// pageSize is how many events fit on a page. Go rounds large allocations up to a multiple of 8 KB. The size of
-// an event is a multiple of 8 bytes, so a page of 1024 events wastes no memory.
+// pageSize is how many events fit on a page.
 const pageSize = 1024
 
 // pagesWithRaw is how many of the latest pages keep Event.Raw. Older pages drop it to save memory.

@@ -9,8 +9,8 @@ import (
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
 // Scheduler holds every event of these workers. A request waits until the step picks it. When every worker is held, is
-// blocked by a database lock, or has exited, the step releases the responses and exits in the order of the workers'
-// names, so each run has the same history.
+// blocked by a database lock, or has exited, the step releases all response events and exit events in the order of the
+// workers' names, so each run has the same history.
 //
 // It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
 type Scheduler struct {
@@ -109,7 +109,7 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 	return all
 }
 
-// status returns a held response before a held request, if the worker has both.
+// status reports the response if both a response and a request are held.
 func (p *progress) status() WorkerStatus {
 	for _, each := range p.waiting {
 		if each.event.Phase == Response {

@@ -21,7 +21,7 @@ const (
 	bottomMargin = 8 // below the lanes
 )
 
-// minScalePercent is how far a page may shrink a picture.
+// minScalePercent is the smallest size, in percent, at which a web page shows a picture.
 const minScalePercent = 75
 
 // letterWidth estimates the width of a letter, by the CSS class of its text.
