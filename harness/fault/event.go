@@ -41,7 +41,7 @@ const (
 // Values of Event.NotSaved for queries that got no error.
 const (
 	RolledBack = "ROLLBACK"    // the transaction had failed before, so the server answered COMMIT with ROLLBACK
-	AwaitsSync = "UNCOMMITTED" // it ran without BEGIN, and PostgreSQL saves it only when the driver ends the batch (Sync)
+	AwaitsSync = "UNCOMMITTED" // the statement ran without BEGIN, and PostgreSQL saves it only when the driver ends the batch (Sync)
 )
 
 // Event is one phase of a query or call, or a worker's exit. So each query and each call gives two events, and an exit
@@ -59,8 +59,8 @@ type Event struct {
 	// Server is the name of the server, such as "Redis". It is empty for PostgreSQL, and for a service.
 	Server string `json:"server,omitempty"`
 	// Names are what a scenario can call the event: "stripe.pay", "update orders", "commit", "exit". A query can have
-	// several, because it can contain several statements. A statement other than COMMIT gets a name only if the scenario
-	// or system.yaml mentions it, so Names can be empty.
+	// several, because it can contain several statements. A statement is named by its verb and table, but Names lists only
+	// "commit" and the names that the scenario or system.yaml uses.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. The gate sets
 	// it. Idle queries are not counted, so the numbers don't depend on how often a worker polls.
@@ -73,16 +73,16 @@ type Event struct {
 	// Story is the event's text in the terminal and in pictures, such as "adds a job to Redis". If it is empty, the story
 	// uses the label.
 	Story string `json:"says,omitempty"`
-	// Detail has further facts for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
+	// Detail is extra text for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
 	// Idle is true at the response of a query that found no row and changed none, such as a poll that finds no job. It is
 	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
 	// Empty is a special case of Idle: a write that matched no row, or the COMMIT of a transaction with only such writes.
-	// Breakpoints skip idle events, but one with `empty: true` holds these.
+	// Breakpoints skip events with Idle set, but one with `empty: true` holds these.
 	Empty bool `json:"empty,omitempty"`
-	// Access says whether the request reads or writes. It is not set in PostgreSQL's responses.
+	// Access says whether the request reads or writes. Read it from the request's event, not from the response's.
 	Access Access `json:"-"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`

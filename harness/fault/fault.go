@@ -136,9 +136,8 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// swaps is separate from Gate.swaps. The breakpoints must follow a swap as soon as a worker wins, or its next event
-	// could slip past. The gate's names change only when the scenario reaches the step, so they stay the same during
-	// the steps before it.
+	// Names are swapped in two places. Here it happens as soon as the race is won, so later breakpoints match the right
+	// worker. In Gate it happens at the race's step, so earlier steps still see the old names.
 	swaps swaps
 }
 
@@ -171,7 +170,7 @@ func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, erro
 // Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds
 // the event, and the other breakpoints have missed it.
 func (a *Breakpoints) Decide(e Event) *Breakpoint {
-	if !e.canBeHeld() || len(a.breakpoints) == 0 {
+	if !e.isAddressable() || len(a.breakpoints) == 0 {
 		return nil
 	}
 	if all := a.races[e.id()]; all != nil {

@@ -73,7 +73,7 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 // blocks. If Admit returns a breakpoint, the protocol must call either Await or, if the connection has broken,
 // ReportTooLate on the returned Decision.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
-	if e.Incarnation == 0 { // of a sidecar, a helper program that is not tested: neither recorded nor held
+	if e.Incarnation == 0 { // a sidecar's events are neither recorded nor held
 		return e, nil, Decision{}
 	}
 	g.mutex.Lock()
@@ -109,9 +109,9 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 	}
 }
 
-// canBeHeld tells whether a `breakpoint` step or a repeated fault can name the event. Idle events have no number, so
-// they are left out, unless they are Empty.
-func (e Event) canBeHeld() bool { return !e.Idle || e.Empty }
+// isAddressable tells whether a `breakpoint` step or a repeated fault can name the event. Idle events have no number,
+// so they are left out, unless they are Empty.
+func (e Event) isAddressable() bool { return !e.Idle || e.Empty }
 
 // record adds an event to the history.
 func (g *Gate) record(e *Event) {
@@ -147,7 +147,8 @@ func (g *Gate) number(e *Event) {
 			continue
 		}
 		// Requests and responses have separate counters, so that responses are numbered without gaps. Say two queries
-		// overlap, and the first turns out idle. Then the second has request number 2, and response number 1.
+		// overlap, and the first turns out idle. Then the second has request number 2, and response number 1. A third request
+		// gets number 2 again; a breakpoint holds the first event with its number.
 		key := countKey{e.id(), name, e.Phase}
 		g.counts[key]++
 		e.Nth = append(e.Nth, Number{Name: name, Nth: g.counts[key]})
@@ -155,8 +156,8 @@ func (g *Gate) number(e *Event) {
 }
 
 // CountMissingResponse is for a request that gets no response event, such as one that never reached the server. It
-// advances the counters anyway. So later responses get the right numbers. Call it before the worker can send its next
-// request.
+// skips one response number, so that the next request and its response have the same number. Call it before the worker
+// can send its next request.
 func (g *Gate) CountMissingResponse(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -7,7 +7,7 @@ type repeat struct {
 	left  int     // how many events are still to get the fault
 }
 
-// Repeat also applies the fault to the next fault.Times-1 events of the same name. Call it before Resolve, or the
+// Repeat sets the fault up for the next fault.Times-1 events of the same name. Call it before Resolve, or the
 // next event may pass without the fault.
 func (g *Gate) Repeat(held Address, fault Fault) {
 	if fault.Times < 2 {
@@ -42,7 +42,7 @@ func (g *Gate) PendingRepeat(held Address) (next Address, pending bool) {
 // repeated returns the repeated fault that an event gets. If there is none, it returns the zero Fault, which ApplyTo
 // treats as Release.
 func (g *Gate) repeated(e Event) Fault {
-	if !e.canBeHeld() || len(g.repeats) == 0 {
+	if !e.isAddressable() || len(g.repeats) == 0 {
 		return Fault{}
 	}
 	for _, address := range e.Addresses() {

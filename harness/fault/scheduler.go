@@ -135,8 +135,8 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	own.waiting = slices.DeleteFunc(own.waiting, func(each waitingEvent) bool { return each.breakpoint == status.Breakpoint })
 }
 
-// Blocked returns the workers that wait for a database lock that will not be freed, because its owner is held at the
-// gate or is blocked too. It leaves out deadlocks, which PostgreSQL ends.
+// Blocked returns the workers that wait, directly or through others, for a database lock whose owner is held at the
+// gate. It leaves out deadlocks, which PostgreSQL ends.
 //
 // blockers maps each waiting worker to the owners of the lock. running tells whether an owner can go on, and so may
 // free its lock.

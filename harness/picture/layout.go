@@ -129,11 +129,11 @@ func (l *layout) gaps() []int {
 		for _, each := range gaps[min(from, to):max(from, to)] {
 			missing -= each
 		}
-		beside := from
+		gapAtWorker := from
 		if to < from {
-			beside = from - 1
+			gapAtWorker = from - 1
 		}
-		gaps[beside] += max(missing, 0)
+		gaps[gapAtWorker] += max(missing, 0)
 	}
 	total := 2 * laneMargin
 	for _, each := range gaps {

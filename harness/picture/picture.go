@@ -16,8 +16,8 @@ type Picture struct {
 	Starts []Start
 	// Other is a run to compare with, or nil. Lines of this run that are not in Other are highlighted.
 	Other []story.Line
-	// Failed are the checks that failed, in words. Exposed is the damage that the scenario expects from a program with a
-	// known bug, such as "two jobs for one order". Both are drawn in red.
+	// Failed are the checks that failed, in words. Exposed is the damage that a negative control expected and found, such
+	// as "two jobs for one order". Both are drawn in red.
 	Failed, Exposed []string
 	// Passed is how many checks passed.
 	Passed int
