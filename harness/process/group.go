@@ -61,8 +61,8 @@ type Group struct {
 	mutex       sync.Mutex // guards the fields below
 	reaped      bool       // the leader is reaped, so its pid may belong to another process
 	ending      Ending
-	outsiders   map[int]bool // the members that were seen outside of the group
-	parents     map[int]int  // the parent of each process of a container, before its last signal
+	outsiders   map[int]string // the members that were seen outside of the group, each with Seen.started
+	parents     map[int]int    // the parent of each process of a container, before its last signal
 	leaderEnded chan struct{}
 	ended       chan struct{}
 }
@@ -75,7 +75,7 @@ func Start(ctx context.Context, spec Spec) (*Group, error) {
 		return nil, fmt.Errorf("start %s: %w", spec.Name, context.Cause(ctx))
 	}
 	g := &Group{
-		spec: spec, outsiders: map[int]bool{}, leaderEnded: make(chan struct{}), ended: make(chan struct{}),
+		spec: spec, outsiders: map[int]string{}, leaderEnded: make(chan struct{}), ended: make(chan struct{}),
 	}
 	started := make(chan error)
 	go g.live(started)
@@ -128,12 +128,25 @@ func (g *Group) belongs(pid int) bool {
 	switch group, err := unix.Getpgid(pid); {
 	case err != nil:
 		return false
-	case group == g.leader || pid == g.leader:
+	case group == g.leader || pid == g.leader || g.isKnownOutsider(pid):
 		return true
 	case g.spec.Owns != nil:
 		return g.spec.Owns(pid)
 	}
 	return isMarked(pid, g.spec.Marker+"\x00")
+}
+
+// isKnownOutsider tells whether a process was seen as a member outside of the group. A dying process loses its
+// environment and its network before it can be reaped, so these no longer show whose it is.
+func (g *Group) isKnownOutsider(pid int) bool {
+	g.mutex.Lock()
+	started, known := g.outsiders[pid]
+	g.mutex.Unlock()
+	if !known {
+		return false
+	}
+	seen, found := Look(pid)
+	return found && seen.started == started
 }
 
 // members lists the worker's members that can still run, sorted.
@@ -144,7 +157,8 @@ func (g *Group) members() ([]int, error) {
 	defer g.mutex.Unlock()
 	for _, pid := range pids {
 		if group, err := unix.Getpgid(pid); err == nil && group != g.leader {
-			g.outsiders[pid] = true
+			seen, _ := Look(pid)
+			g.outsiders[pid] = seen.started
 		}
 	}
 	return pids, err
@@ -160,7 +174,7 @@ func (g *Group) signal(members []int, signal unix.Signal) {
 	}
 	_ = unix.Kill(-g.leader, signal)
 	for _, pid := range members {
-		if g.outsiders[pid] {
+		if _, outside := g.outsiders[pid]; outside {
 			_ = unix.Kill(pid, signal)
 		}
 	}

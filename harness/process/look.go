@@ -15,6 +15,8 @@ type Seen struct {
 	Parent int
 	// State is the letter of proc_pid_stat(5), such as R for running.
 	State byte
+	// started is the time of its start, in clock ticks. It tells two processes with the same pid apart.
+	started string
 }
 
 // isDead tells whether a process or thread in this state can't run any more: it is a zombie, or is being removed.
@@ -32,7 +34,7 @@ func readStat(path string) (read Seen, found bool) {
 	// The program's name stands before them in parentheses, and may have parentheses itself.
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
 	parent, err := strconv.Atoi(fields[1])
-	return Seen{Parent: parent, State: fields[0][0]}, err == nil
+	return Seen{Parent: parent, State: fields[0][0], started: fields[19]}, err == nil
 }
 
 // All lists the ids of all processes, ascending.
