@@ -21,13 +21,13 @@ func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
 		s.resolve(policy.breakpoint, fault.Target.Release)
 		s.awaitDone(policy.breakpoint) // then the journal has the call, even before the caller has the answer
 		record := s.onlyRecord()
-		if !record.Accepted || phase == fault.Response && record.Outcome != fakes.OutcomeAnswered {
+		if !record.Accepted || phase == fault.Reply && record.Outcome != fakes.OutcomeAnswered {
 			t.Errorf("released at %s: %+v", phase, record)
 		}
 		expectAnswer(t, call.result(), 200, `{"id":"push-msg-0001","replayed":false}`)
 
 		if history := historyOf(s); history != "a.1 call request push.send#1 (POST /send) key=k\n"+
-			"a.1 call response push.send#1 (POST /send) key=k" {
+			"a.1 call reply push.send#1 (POST /send) key=k" {
 			t.Errorf("history:\n%s", history)
 		}
 	}
@@ -53,8 +53,8 @@ func TestABreakpointStopsOnlyItsOwnCall(t *testing.T) {
 	expectAnswer(t, call.result(), 200, `{"id":"sms-msg-0002"}`)
 }
 
-func TestAHeldResponseHasTheStateBeforeTheBreakpoint(t *testing.T) {
-	policy := newHoldAt("sms.query", fault.Response)
+func TestAHeldReplyHasTheStateBeforeTheBreakpoint(t *testing.T) {
+	policy := newHoldAt("sms.query", fault.Reply)
 	s := newTestService(t, "sms", sms, "", policy)
 	call := s.begin("GET", "/messages?ref=task-1", "")
 	s.awaitReached(policy.breakpoint)
@@ -140,7 +140,7 @@ func TestADeadWorkersHeldRequestDoesNotArrive(t *testing.T) {
 }
 
 func TestADeadWorkersAcceptedRequestStaysAccepted(t *testing.T) {
-	policy := newHoldAt("push.send", fault.Response)
+	policy := newHoldAt("push.send", fault.Reply)
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)

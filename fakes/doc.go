@@ -4,7 +4,7 @@
 //
 // A call goes this way, and a scenario can stop it at the two gates:
 //
-//	read -> gate (request) -> journal -> acceptance -> gate (response) -> reply
+//	read -> gate (request) -> journal -> acceptance -> gate (reply) -> reply
 //
 // The journal has the calls that arrived at the service. So a call that a fault stops at its request is not in it, even
 // if the step `fail` answers it. The journal has each outcome before the worker can see that outcome.

@@ -39,7 +39,7 @@ func (x *exchange) run() ending {
 	answer := x.process()
 	service.note(x.number, func(record *Record) { record.Answer = string(answer.body) })
 	x.decision.ReportApplied()
-	e.Phase, e.Raw = fault.Response, answer.raw()
+	e.Phase, e.Raw = fault.Reply, answer.raw()
 	if !x.askGate(&e) {
 		return x.after
 	}

@@ -295,7 +295,7 @@ func (s *testService) onlyRecord() fakes.Record {
 }
 
 // expectStoppedAt checks the journal after the only call was stopped at a phase. At its request, it must have no
-// record. At its response, it must be accepted, and have the outcome.
+// record. At its reply, it must be accepted, and have the outcome.
 func (s *testService) expectStoppedAt(phase fault.Phase, outcome string) {
 	s.t.Helper()
 	if phase == fault.Request {
@@ -305,7 +305,7 @@ func (s *testService) expectStoppedAt(phase fault.Phase, outcome string) {
 		return
 	}
 	if record := s.onlyRecord(); !record.Accepted || record.Outcome != outcome {
-		s.t.Errorf("the call was stopped at its response: %+v, want outcome %s", record, outcome)
+		s.t.Errorf("the call was stopped at its reply: %+v, want outcome %s", record, outcome)
 	}
 }
 

@@ -61,7 +61,7 @@ func TestTheLogHasTheJournalButNotItsOwnReaders(t *testing.T) {
 }
 
 func TestALostAnswerIsInTheJournal(t *testing.T) {
-	breakpoint := newHoldAt("push.send", fault.Response)
+	breakpoint := newHoldAt("push.send", fault.Reply)
 	s := newTestService(t, "push", push, "", breakpoint)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k1")
 	s.awaitReached(breakpoint.breakpoint)

@@ -74,7 +74,7 @@ func TestAnyCommandOfAMailCanBeRefused(t *testing.T) {
 }
 
 func TestTheReplyToAMailCanBeLost(t *testing.T) {
-	policy := newHoldAt("smtp.send", fault.Response)
+	policy := newHoldAt("smtp.send", fault.Reply)
 	s := newMailService(t, "", policy)
 	sent := make(chan string, 1)
 	go func() { sent <- s.mail("ann@example.com") }()

@@ -17,7 +17,7 @@ import (
 type ending int
 
 const (
-	keep   ending = iota // the answer was sent whole; the connection can carry another call
+	keep   ending = iota // the reply was sent whole; the connection can carry another call
 	hangUp               // the connection is closed, unless it is already
 )
 
@@ -77,10 +77,10 @@ func (p *passage) noteOutcome(outcome string, status int) {
 }
 
 // Release lets the call go on. The caller of askGate reports the decision as applied: at the request when the service
-// has the call, at the response when the worker has its answer.
+// has the call, at the reply when the worker has its reply.
 func (p *passage) Release() { p.forwarded = true }
 
-// Fail sends an HTTP status in place of the real answer.
+// Fail sends an HTTP status in place of the real reply.
 func (p *passage) Fail(code string) {
 	status, err := strconv.Atoi(code)
 	if err != nil {
@@ -104,14 +104,14 @@ func (p *passage) Blackhole() {
 	}
 }
 
-// Sever closes the connection without an answer.
+// Sever closes the connection without a reply.
 func (p *passage) Sever() {
 	p.noteOutcome(OutcomeSevered, 0)
 	_ = network.Beneath(p.conn.Conn).Close()
 	p.decision.ReportApplied()
 }
 
-// reply sends the answer, or as much of it as the script says. The gate's decision counts as applied when the last byte
+// reply sends the reply, or as much of it as the script says. The gate's decision counts as applied when the last byte
 // is sent, even if reply then waits for the caller to go away.
 func (p *passage) reply(a answer) ending {
 	defer p.decision.ReportApplied()
@@ -156,7 +156,7 @@ func (p *passage) sendPart(a answer, bytes int) {
 	p.send(a, announced)
 }
 
-// setHeaders sets the headers of an answer. There is no Date, so that an answer has the same bytes in each run.
+// setHeaders sets the headers of a reply. There is no Date, so that a reply has the same bytes in each run.
 func (p *passage) setHeaders(a answer) http.Header {
 	header := p.writer.Header()
 	header["Date"] = nil
@@ -170,7 +170,7 @@ func (p *passage) setHeaders(a answer) http.Header {
 	return header
 }
 
-// send writes an answer to the socket. It ignores errors: they mean that the caller has gone away, and its request
+// send writes a reply to the socket. It ignores errors: they mean that the caller has gone away, and its request
 // counts all the same.
 func (p *passage) send(a answer, announced int) {
 	defer func() { _ = http.NewResponseController(p.writer).Flush() }()

@@ -23,7 +23,7 @@ func NewProgramServer(worker string, incarnation int, gate *fault.Gate) *Server 
 
 // Begins reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. Peek returns
 // the first count bytes, or fewer if the client sends no more. Begins asks for as few bytes as it can, because a client
-// of another protocol may send a few bytes and then wait for an answer.
+// of another protocol may send a few bytes and then wait for a reply.
 func Begins(peek func(count int) []byte) bool {
 	for count := 1; ; count++ {
 		first := peek(count)
@@ -69,7 +69,7 @@ func (s *Server) ServeProgram(near, far net.Conn, name string) {
 }
 
 // Close closes the connection to the program. net/http calls it, also when the program has closed its end. The worker's
-// connection is closed too, but only after the worker has its answer: see connState.
+// connection is closed too, but only after the worker has its reply: see connState.
 func (to *program) Close() error {
 	to.gone.Store(true)
 	if !to.caller.answering.Load() && !to.caller.silent.Load() {
@@ -78,7 +78,7 @@ func (to *program) Close() error {
 	return to.Conn.Close()
 }
 
-// serve handles one call, from its request to its answer.
+// serve handles one call, from its request to its reply.
 func (to *program) serve(p passage, r *http.Request) ending {
 	var body []byte
 	var err error
@@ -98,7 +98,7 @@ func (to *program) serve(p passage, r *http.Request) ending {
 	ctx, cancel := context.WithCancel(p.server.ctx)
 	defer cancel()
 	sent := p.decision
-	answer, err := to.forward(ctx, r, func() {
+	reply, err := to.forward(ctx, r, func() {
 		sent.ReportApplied()
 		// Only now: the program gets the whole request, even if the caller hangs up before.
 		context.AfterFunc(p.caller, cancel)
@@ -107,19 +107,19 @@ func (to *program) serve(p passage, r *http.Request) ending {
 	if err != nil {
 		return hangUp
 	}
-	defer answer.Body.Close()
+	defer reply.Body.Close()
 	body = nil
-	if !isEndless(answer) {
-		answer.Body, body, _ = readAhead(answer.Body)
+	if !isEndless(reply) {
+		reply.Body, body, _ = readAhead(reply.Body)
 	}
-	e.Phase, e.Raw = fault.Response, rawAnswer(answer.StatusCode, answer.Header, body)
+	e.Phase, e.Raw = fault.Reply, rawReply(reply.StatusCode, reply.Header, body)
 	if !p.askGate(&e) {
 		return p.after
 	}
-	return p.sendBack(answer)
+	return p.sendBack(reply)
 }
 
-// forward sends the request to the program unchanged, and returns when the headers of the answer have arrived. It calls
+// forward sends the request to the program unchanged, and returns when the headers of the reply have arrived. It calls
 // sent when the whole request is sent.
 func (to *program) forward(ctx context.Context, r *http.Request, sent func()) (*http.Response, error) {
 	r.URL.Scheme, r.URL.Host = "http", r.Host
@@ -141,31 +141,31 @@ func readAhead(body io.ReadCloser) (whole io.ReadCloser, start []byte, err error
 	}{io.MultiReader(bytes.NewReader(start), body), body}, start, err
 }
 
-// isEndless reports whether the end of an answer may never come: it is a stream of events, or another protocol follows.
-func isEndless(answer *http.Response) bool {
-	return answer.StatusCode == http.StatusSwitchingProtocols ||
-		strings.HasPrefix(answer.Header.Get("Content-Type"), "text/event-stream")
+// isEndless reports whether the end of a reply may never come: it is a stream of events, or another protocol follows.
+func isEndless(reply *http.Response) bool {
+	return reply.StatusCode == http.StatusSwitchingProtocols ||
+		strings.HasPrefix(reply.Header.Get("Content-Type"), "text/event-stream")
 }
 
-// sendBack sends the program's answer to the worker.
-func (p *passage) sendBack(answer *http.Response) ending {
+// sendBack sends the program's reply to the worker.
+func (p *passage) sendBack(reply *http.Response) ending {
 	defer p.decision.ReportApplied()
 	header := p.writer.Header()
 	header["Date"], header["Content-Type"] = nil, nil // or net/http would add them
-	maps.Copy(header, answer.Header)
-	if answer.Close {
+	maps.Copy(header, reply.Header)
+	if reply.Close {
 		header.Set("Connection", "close")
 	}
-	if program, switches := answer.Body.(io.ReadWriteCloser); switches {
-		return p.switchProtocol(answer, program)
+	if program, switches := reply.Body.(io.ReadWriteCloser); switches {
+		return p.switchProtocol(reply, program)
 	}
-	p.writer.WriteHeader(answer.StatusCode)
-	if isEndless(answer) {
+	p.writer.WriteHeader(reply.StatusCode)
+	if isEndless(reply) {
 		_ = http.NewResponseController(p.writer).Flush()
 		p.decision.ReportApplied()
 	}
-	_, err := io.Copy(flushing{p.writer}, answer.Body)
-	for name, values := range answer.Trailer {
+	_, err := io.Copy(flushing{p.writer}, reply.Body)
+	for name, values := range reply.Trailer {
 		header[http.TrailerPrefix+name] = values
 	}
 	if err != nil {
@@ -174,7 +174,7 @@ func (p *passage) sendBack(answer *http.Response) ending {
 	return keep
 }
 
-// flushing sends each part of an answer at once.
+// flushing sends each part of a reply at once.
 type flushing struct{ to http.ResponseWriter }
 
 func (f flushing) Write(part []byte) (int, error) {
@@ -184,15 +184,15 @@ func (f flushing) Write(part []byte) (int, error) {
 
 // switchProtocol copies bytes both ways until one side ends. That is for other protocols that begin with an HTTP call,
 // such as WebSocket.
-func (p *passage) switchProtocol(answer *http.Response, program io.ReadWriteCloser) ending {
+func (p *passage) switchProtocol(reply *http.Response, program io.ReadWriteCloser) ending {
 	worker, fromWorker, err := http.NewResponseController(p.writer).Hijack()
 	if err != nil {
 		return hangUp
 	}
 	defer p.server.remove(p.conn)
 	defer worker.Close()
-	answer.Body = nil
-	_ = answer.Write(worker)
+	reply.Body = nil
+	_ = reply.Write(worker)
 	p.decision.ReportApplied()
 	go func() {
 		defer program.Close()

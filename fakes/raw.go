@@ -22,8 +22,8 @@ func rawRequest(r *http.Request, body []byte) fault.Text {
 	return rawMessage(r.Method+" "+r.URL.RequestURI(), r.Header, body)
 }
 
-// rawAnswer is an answer as the history shows it.
-func rawAnswer(status int, header http.Header, body []byte) fault.Text {
+// rawReply is an answer as the history shows it.
+func rawReply(status int, header http.Header, body []byte) fault.Text {
 	line := strings.TrimSpace(fmt.Sprint(scenario.Status(status).Value(), " ", http.StatusText(status)))
 	return rawMessage(line, header, body)
 }
@@ -55,5 +55,5 @@ func (a answer) raw() fault.Text {
 	for name, value := range a.headers {
 		header.Set(name, value)
 	}
-	return rawAnswer(a.status, header, a.body)
+	return rawReply(a.status, header, a.body)
 }

@@ -5,7 +5,7 @@ system: charge
 steps:
   - start: {program: worker}
   - sql: {run: insert into orders (amount_cents) values (4900)}
-  - breakpoint: {worker: worker, event: stripe.pay, phase: response}
+  - breakpoint: {worker: worker, event: stripe.pay, phase: reply}
   - kill: {worker: worker}
   - start: {program: worker}
 expect:

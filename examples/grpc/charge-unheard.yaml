@@ -3,7 +3,7 @@ title: "negative control: the reply to a charge is lost, and gRPC's own retry ch
 system: grpc
 steps:
   - start: {program: charge}
-  - breakpoint: {worker: charge, event: payments.Charge, phase: response}
+  - breakpoint: {worker: charge, event: payments.Charge, phase: reply}
   - sever: {worker: charge}
   - wait: {worker: charge}
 expect:

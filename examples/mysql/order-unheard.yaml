@@ -3,7 +3,7 @@ title: "negative control: the reply is lost, and Sequelize, told to try again, t
 system: mysql
 steps:
   - start: {program: order}
-  - breakpoint: {worker: order, event: insert orders, phase: response}
+  - breakpoint: {worker: order, event: insert orders, phase: reply}
   - sever: {worker: order}
   - wait: {worker: order}
   - run: {program: orders}

@@ -3,7 +3,7 @@ title: "negative control: the reply to a mail is lost, and the customer gets two
 system: nodemailer
 steps:
   - start: {program: receipt}
-  - breakpoint: {worker: receipt, event: smtp.send, phase: response}
+  - breakpoint: {worker: receipt, event: smtp.send, phase: reply}
   - sever: {worker: receipt}
   - wait: {worker: receipt}
 expect:

@@ -4,7 +4,7 @@ system: rabbitmq
 deadline: 5m # RabbitMQ takes its time to start on a busy machine
 steps:
   - start: {program: publish}
-  - breakpoint: {worker: publish, event: rabbitmq, nth: 7, phase: response} # -v tells the numbers
+  - breakpoint: {worker: publish, event: rabbitmq, nth: 7, phase: reply} # -v tells the numbers
   - sever: {worker: publish}
   - wait: {worker: publish}
   - run: {program: read}

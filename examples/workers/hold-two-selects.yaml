@@ -5,8 +5,8 @@ matrix: {language: [go, node, python]}
 steps:
   - sql: {run: "insert into job (cents) values (1999)"}
   - start: {program: "${matrix.language}", as: [a, b]}
-  - breakpoint: {worker: a, event: look, phase: response}
-  - breakpoint: {worker: b, event: look, phase: response}
+  - breakpoint: {worker: a, event: look, phase: reply}
+  - breakpoint: {worker: b, event: look, phase: reply}
   - check: {title: job that both have read, fact: job, row: {state: due, attempt: 0}}
   - release: {worker: a}
   - wait: {worker: a}

@@ -5,7 +5,7 @@ matrix: {language: [go, node, python]}
 steps:
   - sql: {run: "insert into job (cents) values (1999)"}
   - start: {program: "${matrix.language}", as: a}
-  - breakpoint: {worker: a, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: a, event: commit, nth: 1, phase: reply}
   - kill: {worker: a}
   - check: {title: job after the kill, fact: job, row: {state: claimed, attempt: 1, leased: true}}
   - run: {program: "${matrix.language}", as: early, prints: NOTHING}

@@ -5,7 +5,7 @@ matrix: {language: [go, node, python]}
 steps:
   - sql: {run: "insert into job (cents) values (1999)"}
   - start: {program: "${matrix.language}", as: [late, idle]}
-  - breakpoint: {worker: [late, idle], event: stripe.pay, phase: response} # late is whichever gets the job
+  - breakpoint: {worker: [late, idle], event: stripe.pay, phase: reply} # late is whichever gets the job
   - wait: {worker: idle}
   - advance: {by: 31s}
   - run: {program: "${matrix.language}", as: next, prints: "CLAIMED job=1 attempt=2"}

@@ -5,7 +5,7 @@ matrix: {language: [go, node, python]}
 steps:
   - sql: {run: "insert into job (cents) values (1999)"}
   - start: {program: "${matrix.language}", as: a}
-  - breakpoint: {worker: a, event: stripe.pay, phase: response}
+  - breakpoint: {worker: a, event: stripe.pay, phase: reply}
   - check: {title: accepted before the reply is lost, journal: stripe, count: {acceptances: 1}}
   - sever: {worker: a}
   - wait: {worker: a, exit: 1}

@@ -5,7 +5,7 @@ matrix: {language: [go, node, python]}
 steps:
   - sql: {run: "insert into job (cents) values (1999)"}
   - start: {program: "${matrix.language}", as: a}
-  - breakpoint: {worker: a, event: commit, nth: 2, phase: response}
+  - breakpoint: {worker: a, event: commit, nth: 2, phase: reply}
   - sever: {worker: a}
   - wait: {worker: a, exit: 1}
   - check: {title: job although the worker failed, fact: job, row: {state: done, attempt: 1}}

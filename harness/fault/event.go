@@ -11,15 +11,15 @@ import (
 // Phase says whether an event comes before or after the other side has done the work.
 type Phase string
 
-// The two phases of a query or call. At Request, the other side has done nothing yet. At Response, it has done the
-// work, but the worker does not know that yet. An exit has the phase Response.
+// The two phases of a query or call. At Request, the other side has done nothing yet. At Reply, it has done the
+// work, but the worker does not know that yet. An exit has the phase Reply.
 const (
-	Request  Phase = "request"
-	Response Phase = "response"
+	Request Phase = "request"
+	Reply   Phase = "reply"
 )
 
 // Phases lists the valid phases in the order in which they happen.
-func Phases() []Phase { return []Phase{Request, Response} }
+func Phases() []Phase { return []Phase{Request, Reply} }
 
 // Kind is the kind of an event.
 type Kind string
@@ -65,8 +65,8 @@ type Event struct {
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. The gate sets
 	// it. Idle queries are not counted, so the numbers don't depend on how often a worker polls.
 	//
-	// Usually only the response shows that a query is idle. So each request takes the next number, and gives it back if
-	// its response is idle. A breakpoint at a request can therefore hold a poll that will find nothing.
+	// Usually only the reply shows that a query is idle. So each request takes the next number, and gives it back if
+	// its reply is idle. A breakpoint at a request can therefore hold a poll that will find nothing.
 	Nth Numbers `json:"nth,omitempty"`
 	// Label describes the event for a reader: "POST /send", "update delivery_task".
 	Label string `json:"label,omitempty"`
@@ -76,27 +76,27 @@ type Event struct {
 	// Detail is extra text for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
-	// Idle is true at the response of a query that found no row and changed none, such as a poll that finds no job. It is
+	// Idle is true at the reply of a query that found no row and changed none, such as a poll that finds no job. It is
 	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
 	// Empty is a special case of Idle: a write that matched no row, or the COMMIT of a transaction with only such writes.
 	// Breakpoints skip events with Idle set, but one with `empty: true` holds these.
 	Empty bool `json:"empty,omitempty"`
-	// Access says whether the request reads or writes. Read it from the request's event, not from the response's.
+	// Access says whether the request reads or writes. Read it from the request's event, not from the reply's.
 	Access Access `json:"-"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
-	// Open is true at a query's response if a transaction is open after it.
+	// Open is true at a query's reply if a transaction is open after it.
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved says why a query failed, or why its commit did not happen. At a response, it is one of:
+	// NotSaved says why a query failed, or why its commit did not happen. At a reply, it is one of:
 	//
 	//   - "" if the query succeeded. Its transaction may still be open: see Open.
 	//   - the server's error code, such as "23505".
 	//   - one of the constants RolledBack and AwaitsSync.
 	NotSaved string `json:"undone,omitempty"`
-	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the response. FormatRaw fills
+	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the reply. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.
 	Asked string `json:"asked,omitempty"`
 	Got   string `json:"got,omitempty"`
@@ -128,7 +128,7 @@ type Address struct {
 	Empty       bool `json:",omitempty"`
 }
 
-// String writes an address as it appears in output: "a.1 push#2 response". An idle event has no number.
+// String writes an address as it appears in output: "a.1 push#2 reply". An idle event has no number.
 func (a Address) String() string {
 	if a.Nth == 0 {
 		why := "idle: not counted"

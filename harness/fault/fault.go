@@ -7,12 +7,12 @@ import (
 	"sync"
 )
 
-// Target is a request or response that a Decision is applied to. Each protocol has its own type for it. A fault calls
+// Target is a request or reply that a Decision is applied to. Each protocol has its own type for it. A fault calls
 // exactly one of its methods.
 type Target interface {
 	// Release lets it go on as if nothing had happened.
 	Release()
-	// Fail sends the worker an error in place of the real answer. The code is the protocol's own: an SQLSTATE, or an
+	// Fail sends the worker an error in place of the real reply. The code is the protocol's own: an SQLSTATE, or an
 	// HTTP status.
 	Fail(code string)
 	Connection
@@ -22,7 +22,7 @@ type Target interface {
 type Connection interface {
 	// Blackhole keeps the connection open, but lets nothing more through.
 	Blackhole()
-	// Sever closes the connection without an answer.
+	// Sever closes the connection without a reply.
 	Sever()
 }
 

@@ -1,5 +1,5 @@
 // Package fault numbers the events of a run, holds them, and decides which fault each of them gets. A query or
-// call gives two events, its request and its response. A worker's exit gives one. A protocol calls Gate.Arrive for each
+// call gives two events, its request and its reply. A worker's exit gives one. A protocol calls Gate.Arrive for each
 // event, and carries out the Decision that it gets back. The package touches no socket and no process.
 package fault
 
@@ -42,7 +42,7 @@ func (e Event) id() workerID { return workerID{e.Worker, e.Incarnation} }
 
 func (a Address) id() workerID { return workerID{a.Worker, a.Incarnation} }
 
-// countKey counts requests and responses separately: see Gate.number.
+// countKey counts requests and replies separately: see Gate.number.
 type countKey struct {
 	workerID
 	name  string
@@ -57,7 +57,7 @@ func New(policy Policy) *Gate {
 }
 
 // Arrive numbers an event, records it, waits while it is held, and returns what to do with it. The event that it
-// returns has its numbers in Nth. The protocol must copy them from the request to the event of its response.
+// returns has its numbers in Nth. The protocol must copy them from the request to the event of its reply.
 //
 // If ctx ends first, Arrive returns an abandoned Decision and the context's cause. No fault can be applied to the event
 // any more.
@@ -124,12 +124,12 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request arrives without numbers. A response arrives with those of its request. The response
-// of a call or a COMMIT keeps them, an idle response gives them back, and any other gets its own.
+// number sets Event.Nth. A request arrives without numbers. A reply arrives with those of its request. The reply
+// of a call or a COMMIT keeps them, an idle reply gives them back, and any other gets its own.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
-	isCallResponse := e.Kind != Query && requestNumbers != nil
-	if len(e.Names) == 0 || isCallResponse { // a call is never idle, so its request's number is final
+	isCallReply := e.Kind != Query && requestNumbers != nil
+	if len(e.Names) == 0 || isCallReply { // a call is never idle, so its request's number is final
 		return
 	}
 	e.Nth = nil
@@ -146,8 +146,8 @@ func (g *Gate) number(e *Event) {
 			e.Nth = append(e.Nth, Number{Name: name, Nth: nth})
 			continue
 		}
-		// Requests and responses have separate counters, so that responses are numbered without gaps. Say two queries
-		// overlap, and the first turns out idle. Then the second has request number 2, and response number 1. A third request
+		// Requests and replies have separate counters, so that replies are numbered without gaps. Say two queries
+		// overlap, and the first turns out idle. Then the second has request number 2, and reply number 1. A third request
 		// gets number 2 again; a breakpoint holds the first event with its number.
 		key := countKey{e.id(), name, e.Phase}
 		g.counts[key]++
@@ -155,14 +155,14 @@ func (g *Gate) number(e *Event) {
 	}
 }
 
-// CountMissingResponse is for a request that gets no response event, such as one that never reached the server. It
-// skips one response number, so that the next request and its response have the same number. Call it before the worker
+// CountMissingReply is for a request that gets no reply event, such as one that never reached the server. It
+// skips one reply number, so that the next request and its reply have the same number. Call it before the worker
 // can send its next request.
-func (g *Gate) CountMissingResponse(worker string, incarnation int, requestNumbers Numbers) {
+func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for _, number := range requestNumbers {
-		g.counts[countKey{workerID{worker, incarnation}, number.Name, Response}]++
+		g.counts[countKey{workerID{worker, incarnation}, number.Name, Reply}]++
 	}
 }
 

@@ -117,7 +117,7 @@ func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
 	}
 }
 
-// Two tries get no answer. The third does.
+// Two tries get no reply. The third does.
 func TestAFaultIsRepeated(t *testing.T) {
 	g, breakpoint, arrivals := heldCommit(t, t.Context())
 	address := breakpoint.Event().Addresses()[0]
@@ -139,9 +139,9 @@ func TestAFaultIsRepeated(t *testing.T) {
 
 // A breakpoint with Empty holds a write that matched no row. It lets other idle events pass. Its fault can be repeated.
 func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
-	address := fault.Address{Worker: "a", Incarnation: 1, Event: "finish", Phase: fault.Response, Empty: true}
+	address := fault.Address{Worker: "a", Incarnation: 1, Event: "finish", Phase: fault.Reply, Empty: true}
 	g, breakpoint := gateWithBreakpoint(t, address)
-	finish := fault.Event{Worker: "a", Incarnation: 1, Kind: fault.Query, Phase: fault.Response,
+	finish := fault.Event{Worker: "a", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply,
 		Names: []string{"finish"}, Idle: true}
 	done := make(chan string, 1)
 	arrive := func(e fault.Event) {

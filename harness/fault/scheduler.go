@@ -9,7 +9,7 @@ import (
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
 // Scheduler holds every event of these workers. A request waits until the step picks it. When every worker is held, is
-// blocked by a database lock, or has exited, the step releases all response events and exit events in the order of the
+// blocked by a database lock, or has exited, the step releases all reply events and exit events in the order of the
 // workers' names, so each run has the same history.
 //
 // It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
@@ -82,15 +82,15 @@ type WorkerStatus struct {
 	Breakpoint *Breakpoint
 }
 
-// State is what a scheduled worker is doing. Messages use its value: "a.1 is running after: commit#1 response".
+// State is what a scheduled worker is doing. Messages use its value: "a.1 is running after: commit#1 reply".
 type State string
 
 // The states of a scheduled worker.
 const (
-	Running      State = "is running after"   // on its way to its next event, or at work in PostgreSQL
-	Waiting      State = "waits to be chosen" // its request is held until the step picks it
-	ResponseHeld State = "is held at"         // a response or its exit is held
-	Ended        State = "has ended"          // its exit has been released
+	Running   State = "is running after"   // on its way to its next event, or at work in PostgreSQL
+	Waiting   State = "waits to be chosen" // its request is held until the step picks it
+	ReplyHeld State = "is held at"         // a reply or its exit is held
+	Ended     State = "has ended"          // its exit has been released
 )
 
 // Statuses returns what each scheduled worker is doing, by name and incarnation.
@@ -109,11 +109,11 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 	return all
 }
 
-// status reports the response if both a response and a request are held.
+// status reports the reply if both a reply and a request are held.
 func (p *progress) status() WorkerStatus {
 	for _, each := range p.waiting {
-		if each.event.Phase == Response {
-			return WorkerStatus{State: ResponseHeld, Event: each.event, Breakpoint: each.breakpoint}
+		if each.event.Phase == Reply {
+			return WorkerStatus{State: ReplyHeld, Event: each.event, Breakpoint: each.breakpoint}
 		}
 	}
 	switch {

@@ -16,7 +16,7 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 	go func() {
 		_, decision, _ := g.Arrive(t.Context(), fault.Event{
 			Worker: worker, Incarnation: 1, Kind: fault.Query, Phase: phase, Label: "select 1",
-			Names: []string{"look"}, Idle: phase == fault.Response,
+			Names: []string{"look"}, Idle: phase == fault.Reply,
 		})
 		decision.ReportApplied()
 	}()
@@ -56,7 +56,7 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 			lines = append(lines, e.Worker+" "+string(e.Phase))
 		}
 		got := strings.Join(lines, ", ")
-		if got != "a request, b request, a response, b response" {
+		if got != "a request, b request, a reply, b reply" {
 			t.Errorf("events arrived in the order %v: the history is %s", order, got)
 		}
 	}

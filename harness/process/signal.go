@@ -58,7 +58,7 @@ func (g *Group) hasOrphans() bool {
 	return false
 }
 
-// AwaitSleep returns when all threads of the worker sleep at the same time. If the worker waits for an answer,
+// AwaitSleep returns when all threads of the worker sleep at the same time. If the worker waits for a reply,
 // it has then handled all signals.
 func (g *Group) AwaitSleep(ctx context.Context) error {
 	var running []int
@@ -86,7 +86,7 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 	return nil
 }
 
-// AwaitSignal returns when the worker has handled its last signal. The worker must be waiting for an answer.
+// AwaitSignal returns when the worker has handled its last signal. The worker must be waiting for a reply.
 //
 // In a container, the signal may end a process between the first one and its other descendants, as with npm.
 // The first process then ends half a second later, and the kernel kills the rest. Whether a job is done by then

@@ -206,7 +206,7 @@ func (c *connection) askReply(said *Reply, size int) error {
 		of.decision.ReportApplied()
 		return r.err
 	}
-	e := c.event(fault.Response, &of)
+	e := c.event(fault.Reply, &of)
 	e.Idle, e.NotSaved = said.Empty, said.Error
 	if said.Detail != "" {
 		e.Detail = said.Detail
@@ -289,10 +289,10 @@ func (c *connection) dropQueue() {
 // errEnded is why a fault had no effect.
 var errEnded = errors.New("its connection ended first")
 
-// unanswered tells the gate that no response will come to a request.
+// unanswered tells the gate that no reply will come to a request.
 func (c *connection) unanswered(asked fault.Numbers) {
 	config := &c.listener.config
-	config.Gate.CountMissingResponse(config.Worker, config.Incarnation, asked)
+	config.Gate.CountMissingReply(config.Worker, config.Incarnation, asked)
 }
 
 // cut closes both sides at once.

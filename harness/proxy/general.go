@@ -11,13 +11,13 @@ import (
 // one request. What the server sends before a request, such as a greeting, is no reply.
 type general struct {
 	label   func(text string) string // finds a label for a request's text
-	waiting bool                     // for an answer
+	waiting bool                     // for a reply
 }
 
 // Server returns "": it could be any.
 func (g *general) Server() string { return "" }
 
-// Request is an event only for the first bytes after an answer. The others belong to the same request.
+// Request is an event only for the first bytes after a reply. The others belong to the same request.
 func (g *general) Request(sent []byte) (Request, int, error) {
 	switch {
 	case len(sent) == 0:

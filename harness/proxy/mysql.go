@@ -108,7 +108,7 @@ func (m *mysql) logIn(how uint32) {
 	}
 }
 
-// Reply reads all packets that answer a command.
+// Reply reads all packets of the reply to a command.
 func (m *mysql) Reply(said []byte, to *Request) (Reply, int, error) {
 	if to == nil {
 		return Reply{}, len(said), nil

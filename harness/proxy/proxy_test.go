@@ -88,7 +88,7 @@ type world struct {
 	listener    *proxy.Listener
 }
 
-// connect connects a worker to a server, with breakpoints such as "get#1 response".
+// connect connects a worker to a server, with breakpoints such as "get#1 reply".
 func connect(t *testing.T, breakpoints ...string) *world {
 	t.Helper()
 	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
@@ -189,15 +189,15 @@ func (w *world) got(want string) {
 }
 
 func TestRepliesOfAPipelineBelongToTheirRequests(t *testing.T) {
-	w := connect(t, "get#2 response")
+	w := connect(t, "get#2 reply")
 	w.says("get a", "set b 1", "get c", "set d 2")
 	w.hears("+get a done", "+set b 1 done")
-	w.apply("get#2 response", fault.Target.Release)
+	w.apply("get#2 reply", fault.Target.Release)
 	w.hears("+get c done", "+set d 2 done")
 	w.got("get a,set b 1,get c,set d 2")
 	var labels []string
 	for _, e := range w.gate.History() {
-		if e.Phase == fault.Response {
+		if e.Phase == fault.Reply {
 			labels = append(labels, fmt.Sprint(e.Label, e.Nth.Of(e.Label), " ", e.Detail))
 		}
 	}
@@ -207,10 +207,10 @@ func TestRepliesOfAPipelineBelongToTheirRequests(t *testing.T) {
 }
 
 func TestIfAReplyIsLostTheServerHasDoneTheRequest(t *testing.T) {
-	w := connect(t, "set#1 response")
+	w := connect(t, "set#1 reply")
 	w.says("get a", "set b 1")
 	w.hears("+get a done")
-	w.apply("set#1 response", fault.Target.Sever)
+	w.apply("set#1 reply", fault.Target.Sever)
 	w.hears("end")
 	w.got("get a,set b 1")
 }
@@ -224,13 +224,13 @@ func TestIfARequestIsLostTheServerHasNotSeenIt(t *testing.T) {
 }
 
 func TestSilenceLastsUntilTheWorkerEnds(t *testing.T) {
-	for _, phase := range []string{"request", "response"} {
+	for _, phase := range []string{"request", "reply"} {
 		w := connect(t, "get#1 "+phase)
 		w.says("get a")
 		w.apply("get#1 "+phase, fault.Target.Blackhole)
 		w.says("get b")
 		want := ""
-		if phase == "response" {
+		if phase == "reply" {
 			want = "get a"
 		}
 		w.got(want)

@@ -147,7 +147,7 @@ func commandOf(words ...string) []byte {
 // longestDetail is the longest Request.Detail, in bytes.
 const longestDetail = 100
 
-// longWait is for how long a worker must wait for an answer to be taken for one that has no other work. Celery waits
+// longWait is for how long a worker must wait for a reply to be taken for one that has no other work. Celery waits
 // for a second here and there while it starts.
 const longWait = 3 * time.Second
 

@@ -17,7 +17,7 @@ func command(words ...string) string {
 	return text
 }
 
-// dialogue are commands with Redis's answers, and what follow says about them.
+// dialogue are commands with Redis's replies, and what follow says about them.
 var dialogue = []struct{ name, sent, said, want string }{
 	{"a list that has work", command("BLPOP", "jobs", "5"), "*2\r\n$4\r\njobs\r\n$1\r\n7\r\n", "blpop jobs waits"},
 	{"a list that has none", command("BLPOP", "jobs", "5"), "*-1\r\n", "blpop jobs waits, empty"},

@@ -58,7 +58,7 @@ func TestServer(t *testing.T) {
 	reads("[zrange zrange2] [[a 7]] <nil>", "ZRANGE", "due", "0", "-1", "WITHSCORES")
 	reads("[get] [] <nil>", "GET", "none")
 	if _, err := server.Do(ctx, "BLPOP", "none", "5.1"); err != nil { // by default, the client waits for 5 seconds
-		t.Error("an answer that takes long:", err)
+		t.Error("a reply that takes long:", err)
 	}
 	reads("[] [] LPOP may change something, or reads no data", "LPOP", "jobs")
 	if err := server.Advance(ctx, time.Hour); err != nil {

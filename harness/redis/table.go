@@ -17,7 +17,7 @@ import (
 // there is no row.
 //
 // Read refuses commands that may change something, as the next check must find the same data. It also refuses those
-// that read no data, such as PING: a check of their answer would prove nothing.
+// that read no data, such as PING: a check of their reply would prove nothing.
 func (s *Server) Read(ctx context.Context, command ...string) (check.Table, error) {
 	if !proxy.IsRedisRead(command[0]) {
 		return check.Table{}, fmt.Errorf("%s may change something, or reads no data", command[0])

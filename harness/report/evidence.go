@@ -52,7 +52,7 @@ func Evidence(r Result) []byte {
 
 // namedEvents lists a worker's events that have a name, without those that depend on time:
 //   - all events of a worker that ran beside another one without a breakpoint
-//   - looks for work that found nothing, and a request that had no answer at the end
+//   - looks for work that found nothing, and a request that had no reply at the end
 //   - events after the last breakpoint, if the worker still ran at the last check
 //   - requests to another program of the system, in a protocol that lostreply does not know
 func namedEvents(r Result, worker Worker) string {
@@ -60,7 +60,7 @@ func namedEvents(r Result, worker Worker) string {
 		return ""
 	}
 	var kept []fault.Event
-	idleRequests := map[string]int{} // left out, by label: their responses are left out too
+	idleRequests := map[string]int{} // left out, by label: their replies are left out too
 	looks := map[string]bool{}       // the names of the events that look for work
 	for _, e := range r.History {
 		switch {
@@ -105,7 +105,7 @@ func heldLast(r Result, events []fault.Event) int {
 	return -1
 }
 
-// withoutLastLook removes the last look for work if the worker ended before the answer.
+// withoutLastLook removes the last look for work if the worker ended before the reply.
 func withoutLastLook(kept []fault.Event, looks map[string]bool) []fault.Event {
 	open := -1
 	for i, e := range kept {
@@ -123,7 +123,7 @@ func withoutLastLook(kept []fault.Event, looks map[string]bool) []fault.Event {
 	return slices.Delete(kept, open, open+1)
 }
 
-// withoutRequestOf removes the request of an idle response.
+// withoutRequestOf removes the request of an idle reply.
 func withoutRequestOf(kept []fault.Event, idle fault.Event) []fault.Event {
 	for i := len(kept) - 1; i >= 0; i-- {
 		if kept[i].Phase == fault.Request && kept[i].Label == idle.Label && kept[i].Kind == idle.Kind {

@@ -20,8 +20,8 @@ func turnOf(phase fault.Phase, name string, nth int) fault.Event {
 // lookAgain is a look for work that finds nothing, in a transaction. Its COMMIT is idle at both phases.
 func lookAgain(nth int) []fault.Event {
 	return []fault.Event{
-		turnOf(fault.Request, "take", nth), turnOf(fault.Response, "take", 0),
-		turnOf(fault.Request, "commit", 0), turnOf(fault.Response, "commit", 0),
+		turnOf(fault.Request, "take", nth), turnOf(fault.Reply, "take", 0),
+		turnOf(fault.Request, "commit", 0), turnOf(fault.Reply, "commit", 0),
 	}
 }
 
@@ -31,9 +31,9 @@ func expectTaken(t *testing.T, quiet bool, history []fault.Event) {
 	t.Helper()
 	r := report.Result{History: history, Workers: []report.Worker{{Name: "w", Incarnation: 1, Quiet: quiet}}}
 	if quiet {
-		r.Entries = []report.Entry{{Kind: report.Held, Text: "w.1 commit#1 response"}}
+		r.Entries = []report.Entry{{Kind: report.Held, Text: "w.1 commit#1 reply"}}
 	}
-	want := "events w.1: take#1 request, take#1 response, commit#1 request, commit#1 response\n"
+	want := "events w.1: take#1 request, take#1 reply, commit#1 request, commit#1 reply\n"
 	if got := string(report.Evidence(r)); !strings.Contains(got, want) {
 		t.Errorf("after %d events: no %q in\n%s", len(history), want, got)
 	}
@@ -43,8 +43,8 @@ func expectTaken(t *testing.T, quiet bool, history []fault.Event) {
 // what it was doing when it was killed.
 func TestEvidenceOfEmptyLooks(t *testing.T) {
 	history := []fault.Event{
-		turnOf(fault.Request, "take", 1), turnOf(fault.Response, "take", 1),
-		turnOf(fault.Request, "commit", 1), turnOf(fault.Response, "commit", 1),
+		turnOf(fault.Request, "take", 1), turnOf(fault.Reply, "take", 1),
+		turnOf(fault.Request, "commit", 1), turnOf(fault.Reply, "commit", 1),
 	}
 	for range 3 {
 		for _, next := range lookAgain(2) {
@@ -60,8 +60,8 @@ func TestEvidenceOfLateWork(t *testing.T) {
 	var before []fault.Event
 	for range 3 {
 		history := append(slices.Clone(before),
-			turnOf(fault.Request, "take", 1), turnOf(fault.Response, "take", 1),
-			turnOf(fault.Request, "commit", 1), turnOf(fault.Response, "commit", 1))
+			turnOf(fault.Request, "take", 1), turnOf(fault.Reply, "take", 1),
+			turnOf(fault.Request, "commit", 1), turnOf(fault.Reply, "commit", 1))
 		expectTaken(t, false, history)
 		before = append(before, lookAgain(1)...)
 	}
@@ -71,11 +71,11 @@ func TestEvidenceOfLateWork(t *testing.T) {
 // breakpoint.
 func TestEvidenceOfUnfinishedWork(t *testing.T) {
 	history := []fault.Event{
-		turnOf(fault.Request, "take", 1), turnOf(fault.Response, "take", 1),
-		turnOf(fault.Request, "finish", 1), turnOf(fault.Response, "finish", 1),
+		turnOf(fault.Request, "take", 1), turnOf(fault.Reply, "take", 1),
+		turnOf(fault.Request, "finish", 1), turnOf(fault.Reply, "finish", 1),
 	}
 	for _, each := range []struct{ held, want string }{
-		{"w.1 take#1 response", "events w.1: take#1 request, take#1 response\nVERDICT"},
+		{"w.1 take#1 reply", "events w.1: take#1 request, take#1 reply\nVERDICT"},
 		{"", "system \nVERDICT"},
 	} {
 		r := report.Result{Workers: []report.Worker{{Name: "w", Incarnation: 1, Quiet: true}}}

@@ -124,7 +124,7 @@ func htmlPointOf(r Result, entry Entry) htmlPoint {
 	return point
 }
 
-// exchanges are the requests and responses in full, by the sequence number of each event. They are compressed JSON in
+// exchanges are the requests and replies in full, by the sequence number of each event. They are compressed JSON in
 // Base64, which the page unpacks when somebody clicks on a line of the picture.
 func exchanges(r Result) string {
 	texts, asked := map[int]string{}, map[string]fault.Event{}

@@ -10,7 +10,7 @@ import (
 )
 
 // jsonVersion names the form of the document. It changes if programs that read the document would break.
-const jsonVersion = "lostreply-report/1"
+const jsonVersion = "lostreply-report/2"
 
 //go:embed report.schema.json
 var jsonSchema []byte

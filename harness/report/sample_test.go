@@ -87,7 +87,7 @@ func passed() report.Result {
 		Scenario: "S1", Title: "sent once", System: "mail", File: "scenarios/mail/S1.yaml",
 		Attempts: 1, Duration: 1234567 * time.Microsecond,
 		Entries: []report.Entry{
-			{Kind: report.Held, Text: "w1.1 push#1 response", At: "scenarios/mail/S1.yaml:7", After: 2},
+			{Kind: report.Held, Text: "w1.1 push#1 reply", At: "scenarios/mail/S1.yaml:7", After: 2},
 			{
 				Kind: report.Check, At: "scenarios/mail/S1.yaml:9", After: 3,
 				Line: check.Line{Verdict: check.Pass, Name: "push effects", Expected: "1", Actual: "1"},
@@ -132,8 +132,8 @@ func inconclusive() report.Result {
 		Scenario: "S3", Title: "a breakpoint that nobody reaches", System: "other",
 		File: "scenarios/other/S 3.yaml", Attempts: 1, Duration: time.Second,
 		Entries: []report.Entry{{
-			Kind: report.Trouble, Text: "w1.1 push#2 response was not reached",
-			At: "scenarios/other/S 3.yaml:5", Context: []string{"it came to:", "  w1.1 push#1 response"},
+			Kind: report.Trouble, Text: "w1.1 push#2 reply was not reached",
+			At: "scenarios/other/S 3.yaml:5", Context: []string{"it came to:", "  w1.1 push#1 reply"},
 		}},
 	}
 }
@@ -145,12 +145,12 @@ func history(worker string) []fault.Event {
 			Names: []string{"push"}, Nth: fault.Numbers{{Name: "push", Nth: 1}}, Label: "POST /send",
 		},
 		{
-			Sequence: 2, Worker: worker, Incarnation: 1, Kind: fault.Call, Phase: fault.Response,
+			Sequence: 2, Worker: worker, Incarnation: 1, Kind: fault.Call, Phase: fault.Reply,
 			Names: []string{"push"}, Nth: fault.Numbers{{Name: "push", Nth: 1}}, Label: "POST /send",
 			Detail: "key=k1",
 		},
 		{
-			Sequence: 3, Worker: worker, Incarnation: 1, Kind: fault.Exit, Phase: fault.Response,
+			Sequence: 3, Worker: worker, Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply,
 			Names: []string{"exit"}, Nth: fault.Numbers{{Name: "exit", Nth: 1}}, Label: "exit 0",
 		},
 	}

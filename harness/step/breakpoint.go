@@ -19,7 +19,7 @@ type Breakpoint struct {
 	Worker scenario.Names `key:"worker,required" doc:"The worker. Of several, the first that comes is held, and has the first name from then on."`
 	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, commit or exit."`
 	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
-	Phase  string         `key:"phase" enum:"request,response" doc:"request: nothing is done yet; response: it is done, and the worker does not know."`
+	Phase  string         `key:"phase" enum:"request,reply" doc:"request: nothing is done yet; reply: it is done, and the worker does not know."`
 	Empty  bool           `key:"empty" doc:"Hold the first that matches no row, or the COMMIT after it."`
 	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The statement must fail with this SQLSTATE, or ROLLBACK. Otherwise, a failed one is inconclusive."`
 
@@ -47,13 +47,13 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	}
 	if !exit && phase == "" {
 		p.Problemf(s.At,
-			"missing key \"phase\": request (not yet acted on) or response (done, the worker not told)")
+			"missing key \"phase\": request (not yet acted on) or reply (done, the worker not told)")
 	}
-	if s.Fails != "" && phase != fault.Response {
-		p.Problemf(s.At, "fails says how a query was answered: hold it at its response")
+	if s.Fails != "" && phase != fault.Reply {
+		p.Problemf(s.At, "fails says how a query was answered: hold it at its reply")
 	}
 	if exit {
-		phase = fault.Response
+		phase = fault.Reply
 	}
 	if s.Event.Value == fault.CommitName && s.Nth == 0 && !s.Empty {
 		s.planCommit(p)
@@ -88,7 +88,7 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 	case !named:
 		p.Problemf(s.At, "empty is for statements and commit, and %s is neither", s.Event.Value)
 	case s.Phase == string(fault.Request):
-		p.Problemf(s.At, "whether a statement matches a row shows at its response: hold it there")
+		p.Problemf(s.At, "whether a statement matches a row shows at its reply: hold it there")
 	}
 }
 
@@ -112,7 +112,7 @@ func (s *Breakpoint) unexpected(notSaved string) string {
 		return fmt.Sprintf("it did not fail with %s: it is done", s.Fails)
 	case notSaved == fault.AwaitsSync:
 		return "it is not committed yet. PostgreSQL answers this statement first, and commits later, so the worker has " +
-			"the answer before the commit"
+			"the reply before the commit"
 	case s.Fails != "":
 		return fmt.Sprintf("it failed with %s, not with %s", notSaved, s.Fails)
 	case notSaved == fault.RolledBack:

@@ -33,7 +33,7 @@ func (s *Fail) Plan(p *scenario.Plan) {
 	if s.breakpoint == nil {
 		return
 	}
-	if s.breakpoint.Address.Phase == fault.Response {
+	if s.breakpoint.Address.Phase == fault.Reply {
 		p.Problemf(s.At, "fail answers instead of forwarding: hold it at its request")
 	}
 	if s.Status != 0 && !s.Status.OfGRPC() && (s.Status < 400 || s.Status > 599) {

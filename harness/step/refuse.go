@@ -20,7 +20,7 @@ type Refuse struct {
 }
 
 // RefusedUntil is the event that ends a refusal: the next one of its name that the other side has done, whether or not
-// the worker gets the answer.
+// the worker gets the reply.
 type RefusedUntil struct {
 	At     yaml.Position `key:"-"`
 	Worker yaml.Text     `key:"worker" doc:"Whose event it is. Default: the refused worker's."`

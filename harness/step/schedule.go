@@ -29,7 +29,7 @@ type ScheduleEntry struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker,required" doc:"The worker that goes on, or several, one after the other."`
 	Before yaml.Text      `key:"before" most:"limit" doc:"Until it is about to send this event. Default: one event."`
-	After  yaml.Text      `key:"after" most:"limit" doc:"Until it has the answer to this event, or has ended (exit). Default: one event."`
+	After  yaml.Text      `key:"after" most:"limit" doc:"Until it has the reply to this event, or has ended (exit). Default: one event."`
 }
 
 // Order is the order of a schedule.

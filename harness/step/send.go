@@ -18,8 +18,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Send sends an HTTP request to a worker, such as a webhook, and checks the answer. With As, the step does not wait
-// for the answer, so the next step can hold the worker. A later wait step can wait for the answer. No answer is
+// Send sends an HTTP request to a worker, such as a webhook, and checks the reply. With As, the step does not wait
+// for the reply, so the next step can hold the worker. A later wait step can wait for the reply. No reply is
 // expected from a killed worker.
 type Send struct {
 	At      yaml.Position    `key:"-"`
@@ -35,9 +35,9 @@ type Send struct {
 	Headers yaml.Map[string] `key:"headers" doc:"More headers."`
 	Sign    *Signature       `key:"sign" doc:"Sign it as a webhook."`
 	Times   int              `key:"times" min:"1" doc:"Send it this many times, one after the other. Default: 1."`
-	Status  int              `key:"status" min:"100" max:"599" doc:"The status of the answer. Default: any 2xx."`
-	Answers scenario.Strings `key:"answers" doc:"Parts of the answer's body."`
-	As      yaml.Text        `key:"as" doc:"The request's name. The step does not wait for the answer; wait: {answer: NAME} does."`
+	Status  int              `key:"status" min:"100" max:"599" doc:"The status of the reply. Default: any 2xx."`
+	Replies scenario.Strings `key:"replies" doc:"Parts of the reply's body."`
+	As      yaml.Text        `key:"as" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
 
 	method string
 	target *url.URL
@@ -68,7 +68,7 @@ func (s *Send) Plan(p *scenario.Plan) {
 			p.Problemf(s.At, "the secret of sign is not base64: %v", err)
 		}
 	}
-	if len(s.Answers) > 0 {
+	if len(s.Replies) > 0 {
 		p.CountCheck(true)
 	}
 	p.MustNotBeScheduled(s.To)
@@ -76,7 +76,7 @@ func (s *Send) Plan(p *scenario.Plan) {
 	s.lint(p)
 }
 
-// lint warns if the next step holds the worker: then its answer may never come. Only a worker that answers before
+// lint warns if the next step holds the worker: then its reply may never come. Only a worker that answers before
 // it does its work is safe.
 func (s *Send) lint(p *scenario.Plan) {
 	steps := p.Scenario.Steps
@@ -89,8 +89,8 @@ func (s *Send) lint(p *scenario.Plan) {
 	}
 }
 
-// useAs is the advice for a step that waits for the answer of a held worker.
-const useAs = "give the request a name (as: NAME), and this step does not wait; wait: {answer: NAME} does so later"
+// useAs is the advice for a step that waits for the reply of a held worker.
+const useAs = "give the request a name (as: NAME), and this step does not wait; wait: {reply: NAME} does so later"
 
 // aim reads the path or URL of the request.
 func (s *Send) aim(p *scenario.Plan, at yaml.Text) {
@@ -139,23 +139,23 @@ func (s *Send) register(p *scenario.Plan) {
 	own := &namedRequest{Send: s, to: worker.WorkerID}
 	all.named = append(all.named, own)
 	if s.Times > 1 {
-		p.Problemf(s.At, "times waits for each answer, and as waits for none: leave one of them out")
+		p.Problemf(s.At, "times waits for each reply, and as waits for none: leave one of them out")
 	}
 	p.AtEnd(func() {
-		if !own.awaited && (s.Status != 0 || len(s.Answers) > 0) {
-			p.Problemf(s.At, "no step looks at the answer: add wait: {answer: %s}, or leave out status and answers",
+		if !own.awaited && (s.Status != 0 || len(s.Replies) > 0) {
+			p.Problemf(s.At, "no step looks at the reply: add wait: {reply: %s}, or leave out status and replies",
 				s.As.Value)
 		}
 	})
 }
 
-// awaitedRequest returns the step that sent the named request, and marks its answer as awaited.
+// awaitedRequest returns the step that sent the named request, and marks its reply as awaited.
 func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 	var names []string
 	for _, each := range scenario.Kept[requests](p).named {
 		if each.As.Value == name.Value {
 			if each.awaited {
-				p.Problemf(name.At, "a step before this one has waited for the answer to %s", name.Value)
+				p.Problemf(name.At, "a step before this one has waited for the reply to %s", name.Value)
 			}
 			each.awaited = true
 			return each.Send
@@ -166,7 +166,7 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 	return nil
 }
 
-// Do sends the request, and checks its answer unless the request has a name.
+// Do sends the request, and checks its reply unless the request has a name.
 func (s *Send) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := on.Worker(s.To.Value)
 	if err != nil {
@@ -186,7 +186,7 @@ func (s *Send) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 			on.KeepDelivery(s.As.Value, sent)
 			return []report.Entry{s.entry("%s to %s as %s", s.StoryText(), s.To.Value, s.As.Value)}, nil
 		}
-		answered, err := s.checkAnswer(ctx, sent)
+		answered, err := s.checkReply(ctx, sent)
 		entries = append(entries, answered...)
 		if err != nil {
 			return entries, err
@@ -232,26 +232,26 @@ func (s *Send) request() (*http.Request, error) {
 	return request, nil
 }
 
-// checkAnswer waits for the answer, and checks its status and body.
-func (s *Send) checkAnswer(ctx context.Context, sent *fixture.Delivery) ([]report.Entry, error) {
+// checkReply waits for the reply, and checks its status and body.
+func (s *Send) checkReply(ctx context.Context, sent *fixture.Delivery) ([]report.Entry, error) {
 	remedy := "act on that first"
 	if s.As.Value == "" {
 		remedy = useAs
 	}
-	answer, err := sent.Await(ctx, remedy)
+	reply, err := sent.Await(ctx, remedy)
 	if err != nil {
 		return nil, err
 	}
-	line := check.CompareStatus(s.To.Value, s.StoryText(), s.Status, answer.Status, answer.Body)
+	line := check.CompareStatus(s.To.Value, s.StoryText(), s.Status, reply.Status, reply.Body)
 	if line.Verdict != check.Pass {
-		return []report.Entry{checkEntry(line, at(s.At), append([]string{answer.Origin}, sent.LastLines()...))}, nil
+		return []report.Entry{checkEntry(line, at(s.At), append([]string{reply.Origin}, sent.LastLines()...))}, nil
 	}
-	entries := []report.Entry{s.entry("%s to %s: %d", s.StoryText(), s.To.Value, answer.Status)}
+	entries := []report.Entry{s.entry("%s to %s: %d", s.StoryText(), s.To.Value, reply.Status)}
 	if s.As.Value != "" {
-		entries[0] = s.entry("%s: %d", s.As.Value, answer.Status)
+		entries[0] = s.entry("%s: %d", s.As.Value, reply.Status)
 	}
-	for _, text := range s.Answers {
-		entries = append(entries, checkEntry(check.CompareAnswer(s.To.Value, text, answer.Body), at(s.At), nil))
+	for _, text := range s.Replies {
+		entries = append(entries, checkEntry(check.CompareReply(s.To.Value, text, reply.Body), at(s.At), nil))
 	}
 	return entries, nil
 }

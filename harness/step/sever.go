@@ -9,11 +9,11 @@ import (
 )
 
 // Sever closes the connection of an event. If the event is held at its request, the other side never gets it. If it is
-// held at its response, the other side has done it. The worker can't tell the two apart.
+// held at its reply, the other side has done it. The worker can't tell the two apart.
 type Sever struct{ Cut }
 
 // Doc is the step's line in the reference.
-func (*Sever) Doc() string { return "Close the connection of an event, without an answer." }
+func (*Sever) Doc() string { return "Close the connection of an event, without a reply." }
 
 // Do closes the connection.
 func (s *Sever) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {

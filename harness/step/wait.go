@@ -18,7 +18,7 @@ import (
 type Wait struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker" one:"what" doc:"The worker, or several."`
-	Answer yaml.Text      `key:"answer" one:"what" doc:"A request that send named: wait for its answer."`
+	Reply  yaml.Text      `key:"reply" one:"what" doc:"A request that send named: wait for its reply."`
 	Line   string         `key:"line" doc:"A part of a line to wait for. With an exit other than 0, the worker must have printed it when it ends."`
 	Exit   int            `key:"exit" min:"0" max:"255" doc:"The exit status that it must end with. Default: 0."`
 	Rest   bool           `key:"rest" doc:"Wait until it has nothing more to do: no open call or transaction, and no new work."`
@@ -38,7 +38,7 @@ type Wait struct {
 
 // Doc is the step's line in the reference.
 func (*Wait) Doc() string {
-	return "Wait until a worker ends, prints a line or is at rest, or for an answer."
+	return "Wait until a worker ends, prints a line or is at rest, or for a reply."
 }
 
 // Patience is the grace period of a terminated worker. The step must wait that long to see whether the worker ended by
@@ -52,11 +52,11 @@ func (s *Wait) waitsForEnd() bool {
 
 // Plan checks that what the step waits for can still come.
 func (s *Wait) Plan(p *scenario.Plan) {
-	if s.Answer.Value != "" {
+	if s.Reply.Value != "" {
 		if s.Line != "" || s.Rest || s.Exit != 0 {
 			p.Problemf(s.At, "line, rest and exit are for workers: leave them out")
 		}
-		s.send = awaitedRequest(p, s.Answer)
+		s.send = awaitedRequest(p, s.Reply)
 		return
 	}
 	if s.Rest && (s.Line != "" || s.Exit != 0) {
@@ -83,7 +83,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 // Do waits for the workers one after the other, unless it waits for their rest.
 func (s *Wait) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	if s.send != nil {
-		return s.send.checkAnswer(ctx, on.Delivery(s.Answer.Value))
+		return s.send.checkReply(ctx, on.Delivery(s.Reply.Value))
 	}
 	if s.Rest {
 		return s.rest(ctx, on)

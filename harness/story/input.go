@@ -54,9 +54,9 @@ type Call struct {
 	Replayed bool `json:"replayed,omitempty"`
 	// Refused is the status with which the service refused it, such as 503; empty if it did not.
 	Refused string `json:"refused,omitempty"`
-	// Unheard means that the worker never got the answer, because the scenario told the fake service to send none.
+	// Unheard means that the worker never got the reply, because the scenario told the fake service to send none.
 	Unheard bool `json:"unheard,omitempty"`
-	// Asked is what the request is about, and its body. Answer is the body of the response.
+	// Asked is what the request is about, and its body. Answer is the body of the reply.
 	Asked  string `json:"asked,omitempty"`
 	Answer string `json:"answer,omitempty"`
 }

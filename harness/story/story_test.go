@@ -42,8 +42,8 @@ const charge, look = "POST /v1/payment_intents", "GET /v1/customers"
 func TestHeldRead(t *testing.T) {
 	calls := []story.Call{record("a"), {Name: "crm.find", Worker: "w", Incarnation: 1, Service: "CRM", Accepted: true}}
 	history := []fault.Event{
-		call(fault.Request, charge, "stripe.pay", 1), call(fault.Response, charge, "stripe.pay", 1),
-		call(fault.Request, look, "crm.find", 1), call(fault.Response, look, "crm.find", 1),
+		call(fault.Request, charge, "stripe.pay", 1), call(fault.Reply, charge, "stripe.pay", 1),
+		call(fault.Request, look, "crm.find", 1), call(fault.Reply, look, "crm.find", 1),
 	}
 	expectStory(t, story.Run{
 		History: history[:3], Calls: calls, Steps: []story.Step{{Kind: "kill", Worker: "w", After: 3, Event: 3}},
@@ -67,7 +67,7 @@ func TestLostCallHasNoRecord(t *testing.T) {
 		expectStory(t, story.Run{
 			History: []fault.Event{
 				call(fault.Request, charge, "stripe.pay", 1),
-				call(fault.Request, charge, "stripe.pay", 2), call(fault.Response, charge, "stripe.pay", 2),
+				call(fault.Request, charge, "stripe.pay", 2), call(fault.Reply, charge, "stripe.pay", 2),
 			},
 			Calls: []story.Call{record("b")},
 			Steps: []story.Step{{Kind: kind, Worker: "w", After: 1, Event: 1}},
@@ -85,7 +85,7 @@ func TestLostCallHasNoRecord(t *testing.T) {
 func TestSlowCall(t *testing.T) {
 	expectStory(t, story.Run{
 		History: []fault.Event{
-			call(fault.Request, charge, "stripe.pay", 1), call(fault.Response, charge, "stripe.pay", 1),
+			call(fault.Request, charge, "stripe.pay", 1), call(fault.Reply, charge, "stripe.pay", 1),
 		},
 		Calls: []story.Call{record("a")},
 		Steps: []story.Step{{Kind: "release", Worker: "w", After: 1, Event: 1}},
@@ -101,7 +101,7 @@ func TestSeveralLostCalls(t *testing.T) {
 	expectStory(t, story.Run{
 		History: []fault.Event{
 			call(fault.Request, charge, "stripe.pay", 1), call(fault.Request, charge, "stripe.pay", 2),
-			call(fault.Request, charge, "stripe.pay", 3), call(fault.Response, charge, "stripe.pay", 3),
+			call(fault.Request, charge, "stripe.pay", 3), call(fault.Reply, charge, "stripe.pay", 3),
 		},
 		Calls: []story.Call{record("c")},
 		Steps: []story.Step{{Kind: "sever", Worker: "w", After: 1, Event: 1}},
@@ -120,7 +120,7 @@ func TestFaultWhereNothingIsTold(t *testing.T) {
 		"sends update jobs to PostgreSQL": {Kind: fault.Query, Label: "update jobs", Idle: true},
 		"sends blpop to Redis":            {Kind: fault.Query, Label: "blpop", Server: "Redis", Access: fault.Changes, Idle: true},
 	} {
-		e.Worker, e.Incarnation, e.Phase = "w", 1, fault.Response
+		e.Worker, e.Incarnation, e.Phase = "w", 1, fault.Reply
 		expectStory(t, story.Run{
 			History: []fault.Event{e}, Steps: []story.Step{{Kind: "kill", Worker: "w", After: 1, Event: 1}},
 		},
@@ -147,7 +147,7 @@ func TestHeldBegin(t *testing.T) {
 func TestRollback(t *testing.T) {
 	query := func(label, notSaved string, open bool) fault.Event {
 		return fault.Event{
-			Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, Label: label, Open: open, NotSaved: notSaved,
+			Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: label, Open: open, NotSaved: notSaved,
 		}
 	}
 	expectStory(t, story.Run{History: []fault.Event{
@@ -162,7 +162,7 @@ func TestRollback(t *testing.T) {
 // A click on a line of a report shows each of its events once.
 func TestFormatRawsideTransactionIsOneEvent(t *testing.T) {
 	insert := fault.Event{
-		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, Label: "insert jobs",
+		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "insert jobs",
 	}
 	lines := story.Tell(story.Run{History: []fault.Event{insert}})
 	if difference := cmp.Diff([]int{7}, lines[0].Events); difference != "" {
@@ -172,14 +172,14 @@ func TestFormatRawsideTransactionIsOneEvent(t *testing.T) {
 
 // A worker that ended without an error has a line only if it has no other, and got an error.
 func TestEndOfAWorkerThatSavedNothing(t *testing.T) {
-	exit := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Response}
-	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, NotSaved: "23505"}
+	exit := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply}
+	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, NotSaved: "23505"}
 	ends := []story.End{{Worker: "w", Incarnation: 1, How: story.Success, Why: "not ready: the schema exists"}}
 	expectStory(t, story.Run{History: []fault.Event{refused, exit}, Ends: ends},
 		"w  ends, and has saved nothing: not ready: the schema exists")
 	expectStory(t, story.Run{
 		History: []fault.Event{
-			refused, call(fault.Request, charge, "stripe.pay", 1), call(fault.Response, charge, "stripe.pay", 1), exit,
+			refused, call(fault.Request, charge, "stripe.pay", 1), call(fault.Reply, charge, "stripe.pay", 1), exit,
 		},
 		Calls: []story.Call{record("a")}, Ends: ends,
 	}, "w  charges at Stripe, key a   ✓ charged")

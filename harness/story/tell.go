@@ -19,7 +19,7 @@ func Tell(run Run) []Line {
 			t.stepAt[step.Event] = step
 		}
 	}
-	for _, e := range run.History { // at a call's request, addCall must know whether an answer comes
+	for _, e := range run.History { // at a call's request, addCall must know whether a reply comes
 		if e.Kind != fault.Call || len(e.Names) == 0 {
 			continue
 		}
@@ -87,9 +87,9 @@ func (t *teller) addEvent(e fault.Event) {
 		t.addCall(e)
 	case e.Kind == fault.Exit:
 		t.addExit(idOf(e))
-	case e.Phase == fault.Response && e.Server == "": // PostgreSQL
+	case e.Phase == fault.Reply && e.Server == "": // PostgreSQL
 		t.addSaved(e)
-	case e.Phase == fault.Response: // another server, such as Redis
+	case e.Phase == fault.Reply: // another server, such as Redis
 		t.addChange(e)
 	}
 	if step, held := t.stepAt[e.Sequence]; held {

@@ -21,10 +21,10 @@ func Reads(call string) bool {
 // progress is how far a call gets.
 type progress struct {
 	held     bool // a step held its request
-	answered bool // it has a response, so its request has arrived
+	answered bool // it has a reply, so its request has arrived
 }
 
-// callOf identifies a call: its request and its response have the same address, except for the phase. A call without a
+// callOf identifies a call: its request and its reply have the same address, except for the phase. A call without a
 // name has no address.
 func callOf(e fault.Event) fault.Address {
 	if len(e.Names) == 0 {
@@ -44,7 +44,7 @@ func (t *teller) addCall(e fault.Event) {
 	call := t.reach[callOf(e)]
 	outcomeAt := fault.Request
 	if call.held {
-		outcomeAt = fault.Response
+		outcomeAt = fault.Reply
 	}
 	at := -1 // the call's place in t.records
 	if call.answered {
@@ -98,7 +98,7 @@ func request(e fault.Event, record Call) Line {
 	return line
 }
 
-// addOutcome adds the line of a call with its outcome, and a line for an answer that the worker never got.
+// addOutcome adds the line of a call with its outcome, and a line for a reply that the worker never got.
 func (t *teller) addOutcome(e fault.Event, record Call) {
 	line, done := request(e, record), cmp.Or(record.Done, "accepted")
 	asked := record.Name + " " + record.Asked
@@ -130,7 +130,7 @@ func isRandom(key string) bool {
 	return len(key) > longestWithMeaning
 }
 
-// amount is the money in an answer, such as " 49.00 EUR". Services count it in the currency's smallest unit (ISO 4217).
+// amount is the money in a reply, such as " 49.00 EUR". Services count it in the currency's smallest unit (ISO 4217).
 func amount(answer string) string {
 	var money struct {
 		Amount   int64

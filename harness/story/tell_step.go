@@ -154,7 +154,7 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 	if !known {
 		return
 	}
-	lostRequest, lostReply := effect.loses && e.Phase == fault.Request, effect.loses && e.Phase == fault.Response
+	lostRequest, lostReply := effect.loses && e.Phase == fault.Request, effect.loses && e.Phase == fault.Reply
 	canLoseChanges := t.canLoseChanges(e)
 	request, told := t.heldRequest(e, canLoseChanges)
 	if !told {
@@ -178,7 +178,7 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 // heldRequest is the line of a held event's request. Told is true if addEvent adds a line for it anyway, now or at the
 // COMMIT. The caller then needs only this line's To and What.
 func (t *teller) heldRequest(e fault.Event, canLoseChanges bool) (line Line, told bool) {
-	own, isResponse := idOf(e), e.Phase == fault.Response
+	own, isReply := idOf(e), e.Phase == fault.Reply
 	switch {
 	case e.Kind == fault.Exit:
 		return Line{}, true
@@ -187,7 +187,7 @@ func (t *teller) heldRequest(e fault.Event, canLoseChanges bool) (line Line, tol
 	case e.Kind == fault.Call:
 		return request(e, t.wordsFor(e)), !Reads(e.Label)
 	case canLoseChanges:
-		return own.line(Database, "wants to save "+t.unsaved[own].with(e).String(), e.Sequence), isResponse
+		return own.line(Database, "wants to save "+t.unsaved[own].with(e).String(), e.Sequence), isReply
 	}
-	return own.line(cmp.Or(e.Server, Database), RequestText(e), e.Sequence), isResponse && changesServer(e) && !e.Idle
+	return own.line(cmp.Or(e.Server, Database), RequestText(e), e.Sequence), isReply && changesServer(e) && !e.Idle
 }

@@ -7,7 +7,7 @@ import (
 // act is one thing that can happen to a worker at a place.
 type act struct {
 	name string
-	// phase is Request before the other side has done anything, and Response when it is done but the worker has no reply.
+	// phase is Request before the other side has done anything, and Reply when it is done but the worker has no reply.
 	phase fault.Phase
 	// atCall and atWrite rank the act at a call and where something is saved. The lowest is tried first.
 	atCall, atWrite int
@@ -29,11 +29,11 @@ type writer func(format string, arguments ...any)
 // acts are all acts that are tried at a place. To add one, add it here.
 func acts() []act {
 	return []act{
-		{name: "killed", phase: fault.Response, atCall: 0, atWrite: 4, steps: killed, kills: true,
+		{name: "killed", phase: fault.Reply, atCall: 0, atWrite: 4, steps: killed, kills: true,
 			says: "is killed before the reply arrives", saysWrite: "is killed before it hears that this is saved"},
 		{name: "twins", phase: fault.Request, atCall: 2, atWrite: 5, steps: twins, twins: true,
 			says: "is slow here, and a second worker starts", saysWrite: "is slow here, and a second worker starts"},
-		{name: "lost-reply", phase: fault.Response, atCall: 1, atWrite: 3, steps: severed,
+		{name: "lost-reply", phase: fault.Reply, atCall: 1, atWrite: 3, steps: severed,
 			says: "never gets the reply", saysWrite: "loses its connection, and does not hear that this is saved"},
 		{name: "cut-off", phase: fault.Request, atCall: 6, atWrite: 7, steps: severed,
 			says: "loses its connection before this arrives", saysWrite: "loses its connection before this is saved"},

@@ -85,7 +85,7 @@ func (t *trial) findJob(quiet *run) error {
 func (r *run) polledCall() (call, service string) {
 	times, most := map[string]int{}, 1
 	for _, e := range r.result.History {
-		if e.Kind != fault.Call || e.Phase != fault.Response || !story.Reads(e.Label) || len(e.Names) == 0 {
+		if e.Kind != fault.Call || e.Phase != fault.Reply || !story.Reads(e.Label) || len(e.Names) == 0 {
 			continue
 		}
 		if times[e.Label]++; times[e.Label] > most {
@@ -106,7 +106,7 @@ func (r *run) worksBy(list string) bool {
 	for _, e := range r.result.History {
 		if _, isDone := since[e.Label]; isDone {
 			since[e.Label] = 0
-		} else if e.Label == list && e.Phase == fault.Response {
+		} else if e.Label == list && e.Phase == fault.Reply {
 			for label := range since {
 				since[label]++
 			}

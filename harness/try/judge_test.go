@@ -13,12 +13,12 @@ import (
 // ordered are the events of a worker that sends an order, up to the lost reply.
 var ordered = []fault.Event{
 	{Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: fault.Request, Label: "POST /orders"},
-	{Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: fault.Response, Label: "POST /orders"},
+	{Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: fault.Reply, Label: "POST /orders"},
 }
 
 func lostReply(kind kind, after ...fault.Event) *outcome {
 	o := &outcome{verdict: verdict{kind: kind}, normal: baseline{ended: []string{"w"}}, attack: attack{
-		place: place{worker: "w", event: "POST /orders", nth: 1}, act: act{phase: fault.Response, steps: severed},
+		place: place{worker: "w", event: "POST /orders", nth: 1}, act: act{phase: fault.Reply, steps: severed},
 	}}
 	o.run.result = report.Result{
 		History: append(ordered[:2:2], after...),
@@ -71,7 +71,7 @@ func TestCompare(t *testing.T) {
 func TestARepeatBeforeAnythingElseIsAtOnce(t *testing.T) {
 	t.Parallel()
 	looks := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Response, Label: "select jobs", Idle: true,
+		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "select jobs", Idle: true,
 	}
 	fails := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "update jobs"}
 	if !lostReply(twice, looks, ordered[0]).isRepeatedAtOnce() {
@@ -96,8 +96,8 @@ func TestAWorkerThatDoesNothingMoreAndDoesNotEndHangs(t *testing.T) {
 	}
 	wants := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "insert steps"}
 	refused := wants
-	refused.Phase, refused.NotSaved = fault.Response, "23505"
-	cleared := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Response, Label: "exit"}
+	refused.Phase, refused.NotSaved = fault.Reply, "23505"
+	cleared := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply, Label: "exit"}
 	if !lostReply(nothing, reads, wants, refused, cleared).doesHang() {
 		t.Error("it only reads, is refused, and does not end: want that it hangs")
 	}

@@ -312,7 +312,7 @@ func (t *trial) does() string {
 	for _, e := range t.busy.result.History {
 		table, writes := story.Writes(e.Label)
 		switch {
-		case e.Phase != fault.Response || e.Idle || told[e.Label] || always[e.Worker+" "+e.Label]:
+		case e.Phase != fault.Reply || e.Idle || told[e.Label] || always[e.Worker+" "+e.Label]:
 		case e.Kind == fault.Call && !story.Reads(e.Label) && len(e.Names) > 0:
 			saves()
 			told[e.Label] = true

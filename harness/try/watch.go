@@ -91,7 +91,7 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 		if e.Incarnation > latest { // it may make its tables when it runs for the first time
 			latest, r.commits = e.Incarnation, 0
 		}
-		if e.Phase == fault.Response && e.Has(fault.CommitName) && !e.Idle && e.NotSaved == "" {
+		if e.Phase == fault.Reply && e.Has(fault.CommitName) && !e.Idle && e.NotSaved == "" {
 			r.commits++
 		}
 	}
@@ -152,7 +152,7 @@ func isUnknown(call fakes.Record) bool {
 func (r *run) signs() map[string]bool {
 	signs := map[string]bool{}
 	for _, e := range r.result.History {
-		done := e.Phase == fault.Response && e.Kind != fault.Exit && !e.Idle
+		done := e.Phase == fault.Reply && e.Kind != fault.Exit && !e.Idle
 		if done && !e.Has(fault.CommitName) && !strings.HasPrefix(e.Label, "select") {
 			signs[e.Worker+" "+e.Label] = true
 		}
@@ -185,7 +185,7 @@ var none = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
 // lookedInVain is the table in which an event looked for work and found none; empty for any other event.
 func lookedInVain(e fault.Event) string {
 	found := polls.FindStringSubmatch(e.Label)
-	if e.Kind != fault.Query || e.Phase != fault.Response || found == nil || !e.Idle && !none.MatchString(e.Got) {
+	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !none.MatchString(e.Got) {
 		return ""
 	}
 	return found[1]

@@ -106,7 +106,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "the call failed, and the worker went on as if it had not",
 			"save the " + unit + " as done only if the call succeeds, and try it again later"
 	}
-	if o.kind == lost && o.server != "" && strings.Contains(o.event, "pop") && o.phase == fault.Response {
+	if o.kind == lost && o.server != "" && strings.Contains(o.event, "pop") && o.phase == fault.Reply {
 		return o.server + " removed the job when it handed it out, and the worker never got it",
 			"use a queue that keeps a job until it is done, as BLMOVE and streams do"
 	}

@@ -1,6 +1,10 @@
 package upgrade
 
-import "go.yaml.in/yaml/v3"
+import (
+	"cmp"
+
+	"go.yaml.in/yaml/v3"
+)
 
 // nextRenaming returns an edit for the first key that has another name now, or nil.
 func nextRenaming(root *yaml.Node) *edit {
@@ -15,6 +19,29 @@ func nextRenaming(root *yaml.Node) *edit {
 		}
 	}
 	return renaming(root, "defect", "mutation")
+}
+
+// nextReply returns an edit for the first place that calls a reply a response or an answer, or nil.
+func nextReply(root *yaml.Node) *edit {
+	steps := valueOf(root, "steps")
+	if steps == nil {
+		return nil
+	}
+	for _, step := range steps.Content {
+		if phase := valueOf(valueOf(step, "breakpoint"), "phase"); phase != nil {
+			for _, value := range append([]*yaml.Node{phase}, parameter(root, phase)...) {
+				if value.Kind == yaml.ScalarNode && value.Value == "response" {
+					return &edit{key: value, name: "reply"}
+				}
+			}
+		}
+		found := cmp.Or(renaming(valueOf(step, "wait"), "answer", "reply"),
+			renaming(valueOf(step, "send"), "answers", "replies"))
+		if found != nil {
+			return found
+		}
+	}
+	return nil
 }
 
 // renaming returns an edit that renames a key, or nil if the mapping does not have it.

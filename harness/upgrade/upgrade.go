@@ -30,6 +30,10 @@ var all = []rewriting{
 		"`channels` is now `services`, `hold` is `breakpoint`, and `defect` is `mutation`",
 		editor(nextRenaming).old, editor(nextRenaming).rewrite,
 	},
+	{
+		"the phase `response` is now `reply`; `wait` takes `reply`, and `send` takes `replies`",
+		editor(nextReply).old, editor(nextReply).rewrite,
+	},
 }
 
 // Needed returns the first node of a file that is in an old form, and what has changed. If the file is up to date,

@@ -7,7 +7,7 @@ steps:
   - run: {program: create, as: c2, args: {user: u1, event: ord-1002}}
   # The first claim has its row, and has not committed.
   - start: {program: work, as: w1}
-  - breakpoint: {worker: w1, event: look, phase: response}
+  - breakpoint: {worker: w1, event: look, phase: reply}
   - start: {program: work, as: w2}
   - check:
       title: attempts beside a claim that is under way

@@ -5,7 +5,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w1}
-  - breakpoint: {worker: w1, event: commit, nth: 2, phase: response}
+  - breakpoint: {worker: w1, event: commit, nth: 2, phase: reply}
   - check: {title: task before the worker hears, fact: task, row: {state: SENT}}
   - sever: {worker: w1}
   - wait: {worker: w1}

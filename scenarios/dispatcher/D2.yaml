@@ -5,7 +5,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w1}
-  - breakpoint: {worker: w1, event: commit, phase: response}
+  - breakpoint: {worker: w1, event: commit, phase: reply}
   - sever: {worker: w1}
   - wait: {worker: w1, exit: 1}
   - check:

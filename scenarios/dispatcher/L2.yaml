@@ -5,7 +5,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001, ttl: 2s}}
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - breakpoint: {worker: w1, event: sms.send, phase: response}
+  - breakpoint: {worker: w1, event: sms.send, phase: reply}
   # The lease is over and the notification is of no use any more. The claim that sees it makes no
   # call, and so the task keeps the token of the one that is still on its way.
   - advance: {by: 3001ms}

@@ -9,7 +9,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-nc3-a, args: {lease: 1s, timeout: 1500ms, allow-overlap: true}}
-  - breakpoint: {worker: w-nc3-a, event: push.send, phase: response}
+  - breakpoint: {worker: w-nc3-a, event: push.send, phase: reply}
   - stop: {worker: w-nc3-a}
   - check: {title: the stopped worker held a token, as: overtaken, fact: token, count: 1}
   - advance: {by: 1001ms}

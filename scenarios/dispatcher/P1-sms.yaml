@@ -8,7 +8,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-p1-a, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - breakpoint: {worker: w-p1-a, event: sms.send, phase: response}
+  - breakpoint: {worker: w-p1-a, event: sms.send, phase: reply}
   - check: {title: accepted before the kill, journal: sms, count: {acceptances: 1, effects: 1}}
   - check: {title: the killed worker held a token, as: killed, fact: token, count: 1}
   - kill: {worker: w-p1-a}

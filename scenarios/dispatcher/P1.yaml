@@ -8,7 +8,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-p1-a, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - breakpoint: {worker: w-p1-a, event: push.send, phase: response}
+  - breakpoint: {worker: w-p1-a, event: push.send, phase: reply}
   - check: {title: accepted before the kill, journal: push, count: {acceptances: 1, effects: 1}}
   - check: {title: the killed worker held a token, as: killed, fact: token, count: 1}
   - kill: {worker: w-p1-a}

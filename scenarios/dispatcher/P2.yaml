@@ -9,7 +9,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w-p2-a, args: {lease: 1s, timeout: 1500ms, allow-overlap: true}}
-  - breakpoint: {worker: w-p2-a, event: push.send, phase: response}
+  - breakpoint: {worker: w-p2-a, event: push.send, phase: reply}
   - stop: {worker: w-p2-a}
   - check: {title: accepted before the stop, journal: push, count: {acceptances: 1, effects: 1}}
   - check: {title: the stopped worker held a token, as: of-a, fact: token, count: 1}
@@ -19,12 +19,12 @@ steps:
   # the state is no protection, only the token is.
   - advance: {by: 1001ms}
   - start: {program: work, as: w-p2-c, args: {lease: 1s, timeout: 1500ms, allow-overlap: true}}
-  - breakpoint: {worker: w-p2-c, event: push.send, phase: response}
+  - breakpoint: {worker: w-p2-c, event: push.send, phase: reply}
   - stop: {worker: w-p2-c}
   - check: {title: the token was changed, as: of-c, fact: token, changed_since: of-a}
   - advance: {by: 1001ms}
   - start: {program: work, as: w-p2-b, args: {timeout: 30s}}
-  - breakpoint: {worker: w-p2-b, event: push.send, phase: response}
+  - breakpoint: {worker: w-p2-b, event: push.send, phase: reply}
   - check: {title: the token was changed again, as: of-b, fact: token, changed_since: of-c}
   - check:
       title: task while its holder is in the call

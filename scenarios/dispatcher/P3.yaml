@@ -9,11 +9,11 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
   - run: {program: create, args: {user: u1, event: ord-1001, attempts: 2}}
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - breakpoint: {worker: w1, event: push.send, phase: response}
+  - breakpoint: {worker: w1, event: push.send, phase: reply}
   - kill: {worker: w1}
   - advance: {by: 3001ms}
   - start: {program: work, as: w2, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - breakpoint: {worker: w2, event: push.send, phase: response}
+  - breakpoint: {worker: w2, event: push.send, phase: reply}
   - kill: {worker: w2}
   - advance: {by: 3001ms}
   - run:

@@ -7,12 +7,12 @@ steps:
   - run: {program: create, args: {user: u1, event: ord-1002}}
   - run: {program: create, args: {user: u1, event: ord-1003}}
   - start: {program: drain, as: old}
-  - breakpoint: {worker: old, event: push.send, phase: response}
+  - breakpoint: {worker: old, event: push.send, phase: reply}
   - terminate: {worker: old}
   # Both are at work: one that was told to end, and one that has just started.
   - breakpoint: {worker: old, event: finish, phase: request}
   - start: {program: drain, as: new}
-  - breakpoint: {worker: new, event: push.send, phase: response}
+  - breakpoint: {worker: new, event: push.send, phase: reply}
   - release: {worker: old}
   - wait: {worker: old}
   - check: {title: who had taken a task when the old one ended, fact: attempt_workers, column: [old, new]}

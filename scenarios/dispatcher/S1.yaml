@@ -9,7 +9,7 @@ steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
-  - breakpoint: {worker: w1, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: w1, event: commit, nth: 1, phase: reply}
   - stop: {worker: w1}
   - check: {title: task at the stop, fact: task, row: {state: SENDING, lease_owner: w1}}
   - check: {title: requests at the stop, journal: sms, count: {requests: 0}}

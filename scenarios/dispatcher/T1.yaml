@@ -1,5 +1,5 @@
 scenario: T1
-title: push accepts and the response is lost; the same key is replayed, and one message goes out
+title: push accepts and the reply is lost; the same key is replayed, and one message goes out
 system: dispatcher
 services:
   push.send:

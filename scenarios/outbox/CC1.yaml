@@ -4,7 +4,7 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
-  - breakpoint: {worker: first, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: first, event: commit, nth: 1, phase: reply}
   - kill: {worker: first}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - start: {program: consume, as: c1}

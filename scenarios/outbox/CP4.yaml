@@ -7,7 +7,7 @@ steps:
   - run: {program: accept}
   - run: {program: accept, as: accept-2, args: {contract: R2, amount: "7", msg: M2}}
   - start: {program: publish, as: p1}
-  - breakpoint: {worker: p1, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: p1, event: commit, nth: 1, phase: reply}
   - stop: {worker: p1}
   - run: {program: publish-all, as: p2, prints: ["LOCKED msg=M2", "RESULT NOTHING"]}
   - check: {title: unsent while p1 is frozen, fact: unsent, column: [M1]}

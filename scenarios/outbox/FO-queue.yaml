@@ -5,7 +5,7 @@ tags: [slow]
 steps:
   - run: {program: accept}
   - start: {program: publish}
-  - breakpoint: {worker: publish, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: publish, event: commit, nth: 1, phase: reply}
   - database: {name: queue, do: promote}
   - release: {worker: publish}
   - wait: {worker: publish}

@@ -4,7 +4,7 @@ system: outbox
 steps:
   - sql: {database: sender, run: "insert into contract (id, amount) values ('R0', 1)"}
   - start: {program: accept}
-  - breakpoint: {worker: accept, event: insert contract, phase: response}
+  - breakpoint: {worker: accept, event: insert contract, phase: reply}
   - kill: {worker: accept}
   - run: {program: verify, prints: ["SENDER contracts=1 unsent=0 sent=0", "BOOKS BALANCED"]}
   - check: {title: contracts after the kill, fact: later_contracts, of: earlier_contracts, rows: []}

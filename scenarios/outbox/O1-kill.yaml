@@ -3,7 +3,7 @@ title: the sender is killed after its commit, untold; a repeated acceptance chan
 system: outbox
 steps:
   - start: {program: accept}
-  - breakpoint: {worker: accept, event: commit, phase: response}
+  - breakpoint: {worker: accept, event: commit, phase: reply}
   - kill: {worker: accept}
   - run: {program: verify, prints: ["SENDER contracts=1 unsent=1 sent=0", "BOOKS UNDER WAY"]}
   - check: {title: contracts after the kill, fact: contracts, rows: [[R1, 25]]}

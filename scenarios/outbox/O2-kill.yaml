@@ -4,7 +4,7 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish}
-  - breakpoint: {worker: publish, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: publish, event: commit, nth: 1, phase: reply}
   - kill: {worker: publish}
   - check: {title: what the publisher was told by then, worker: publish, line: QUEUED, count: 0}
   - run:

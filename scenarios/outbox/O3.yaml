@@ -4,7 +4,7 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
-  - breakpoint: {worker: first, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: first, event: commit, nth: 1, phase: reply}
   - kill: {worker: first}
   - check: {title: unsent after the kill, fact: unsent, column: [M1]}
   - run: {program: publish, as: second, prints: ["LOCKED msg=M1", "QUEUED msg=M1", "RESULT SENT"]}

@@ -5,7 +5,7 @@ variant: crash-before-booking
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
-  - breakpoint: {worker: first, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: first, event: commit, nth: 1, phase: reply}
   - kill: {worker: first}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - run: {program: consume, exit: 73, prints: ["TAKEN delivery=1 msg=M1", "CRASH before-booking"]}

@@ -5,7 +5,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: remember, phase: response}
+  - breakpoint: {worker: consume, event: remember, phase: reply}
   - kill: {worker: consume}
   - check: {title: inbox after the kill, fact: inbox, of: deliveries, rows: []}
   - run: {program: consume-all, prints: "RECEIVED msg=M1 BOOKED"}

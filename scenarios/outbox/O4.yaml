@@ -5,7 +5,7 @@ variant: crash-after-booking
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
-  - breakpoint: {worker: first, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: first, event: commit, nth: 1, phase: reply}
   - kill: {worker: first}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - check: {title: deliveries before, fact: unacked, count: 2}

@@ -6,11 +6,11 @@ limits:
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
-  - breakpoint: {worker: first, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: first, event: commit, nth: 1, phase: reply}
   - kill: {worker: first}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - start: {program: consume, as: third}
-  - breakpoint: {worker: third, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: third, event: commit, nth: 1, phase: reply}
   - kill: {worker: third}
   - check: {title: inbox after the kill, as: booked, fact: inbox, count: 1}
   - check: {title: ledger after the kill, fact: ledger, row: {amount: 25}}

@@ -5,7 +5,7 @@ variant: mark-before-send
 steps:
   - run: {program: accept}
   - start: {program: publish}
-  - breakpoint: {worker: publish, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: publish, event: commit, nth: 1, phase: reply}
   - kill: {worker: publish}
   - check: {title: marked by then, fact: sent, column: [M1]}
   - run: {program: publish-all, prints: "RESULT NOTHING"}

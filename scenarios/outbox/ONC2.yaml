@@ -5,11 +5,11 @@ variant: inbox-in-memory
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
-  - breakpoint: {worker: first, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: first, event: commit, nth: 1, phase: reply}
   - kill: {worker: first}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: consume, event: commit, nth: 1, phase: reply}
   - kill: {worker: consume}
   - check: {title: ledger after the kill, fact: ledger, rows: [[contracts, 25]]}
   - run:

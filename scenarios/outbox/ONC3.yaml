@@ -6,7 +6,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish-all}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: consume, event: commit, nth: 1, phase: reply}
   - kill: {worker: consume}
   - check: {title: inbox after the kill, fact: inbox, count: 1}
   - run: {program: consume-all, prints: ["RECEIVED msg=M1 DUPLICATE", "RESULT NOTHING"]}

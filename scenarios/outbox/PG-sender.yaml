@@ -4,7 +4,7 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish}
-  - breakpoint: {worker: publish, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: publish, event: commit, nth: 1, phase: reply}
   - database: {name: sender, do: crash}
   - database: {name: sender, do: restart}
   - release: {worker: publish}

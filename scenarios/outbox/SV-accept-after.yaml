@@ -3,7 +3,7 @@ title: the acceptance's COMMIT is done and its answer lost; accepting again find
 system: outbox
 steps:
   - start: {program: accept}
-  - breakpoint: {worker: accept, event: commit, phase: response}
+  - breakpoint: {worker: accept, event: commit, phase: reply}
   - sever: {worker: accept}
   - wait: {worker: accept, exit: 1}
   - run: {program: verify, prints: ["SENDER contracts=1 unsent=1 sent=0", "BOOKS UNDER WAY"]}

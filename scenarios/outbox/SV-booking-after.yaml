@@ -5,7 +5,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish-all}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: consume, event: commit, nth: 1, phase: reply}
   - sever: {worker: consume}
   - wait: {worker: consume, exit: 1}
   - check: {title: ledger after the loss, as: booked, fact: ledger, rows: [[contracts, 25]]}

@@ -5,7 +5,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish-all}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: consume, event: commit, nth: 1, phase: reply}
   - blackhole: {worker: consume}
   - run: {program: consume-all, as: meanwhile, prints: "RESULT NOTHING"}
   - check: {title: ledger in the silence, fact: ledger, rows: [[contracts, 25]]}

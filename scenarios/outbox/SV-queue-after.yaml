@@ -4,7 +4,7 @@ system: outbox
 steps:
   - run: {program: accept}
   - start: {program: publish}
-  - breakpoint: {worker: publish, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: publish, event: commit, nth: 1, phase: reply}
   - sever: {worker: publish}
   - wait: {worker: publish, exit: 1}
   - check: {title: queue after the loss, fact: deliveries, rows: [[1, M1, 25, false, false]]}

@@ -4,7 +4,7 @@ system: relay
 steps:
   - run: {program: push, args: {events: three}}
   - start: {program: deliver, as: one}
-  - breakpoint: {worker: one, event: claim, phase: response}
+  - breakpoint: {worker: one, event: claim, phase: reply}
   - start: {program: deliver, as: other}
   - check: {title: acked beside a claim that is under way, fact: acked, column: [t1-2], within: 15s}
   - release: {worker: one}

@@ -4,7 +4,7 @@ system: relay
 matrix:
   event: [commit]
   nth: [1, 2, 3, 4, 5]
-  phase: [response]
+  phase: [reply]
 services:
   sink.send:
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}

@@ -4,7 +4,7 @@ system: relay
 steps:
   - run: {program: push, args: {events: one}}
   - start: {program: deliver, as: slow}
-  - breakpoint: {worker: slow, event: sink.send, phase: response}
+  - breakpoint: {worker: slow, event: sink.send, phase: reply}
   - advance: {by: 61s}
   - run: {program: deliver, as: quick, prints: "RESULT ACKED item=t1-1 acks=1"}
   - check: {title: acked by the quick one, fact: acked, column: [t1-1]}

@@ -4,7 +4,7 @@ system: relay
 steps:
   - run: {program: push, args: {events: three}}
   - start: {program: run, as: first}
-  - breakpoint: {worker: first, event: sink.send, nth: 2, phase: response}
+  - breakpoint: {worker: first, event: sink.send, nth: 2, phase: reply}
   - kill: {worker: first}
   - check: {title: unacked after the kill, as: killed, fact: unacked, column: [t1-2, t1-3]}
   - run: {program: push, as: push-again, args: {events: three}}

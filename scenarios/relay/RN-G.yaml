@@ -5,7 +5,7 @@ variant: count-without-lock
 steps:
   - run: {program: push, args: {events: seven}}
   - start: {program: push, as: one, args: {events: eighth}}
-  - breakpoint: {worker: one, event: write, phase: response}
+  - breakpoint: {worker: one, event: write, phase: reply}
   - start: {program: push, as: other, args: {events: ninth}}
   - await: {fact: waiting_for_locks, count: 1}
   - release: {worker: one}

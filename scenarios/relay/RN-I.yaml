@@ -5,7 +5,7 @@ variant: ack-counted-each-time
 steps:
   - run: {program: push, args: {events: one}}
   - start: {program: deliver, as: slow}
-  - breakpoint: {worker: slow, event: sink.send, phase: response}
+  - breakpoint: {worker: slow, event: sink.send, phase: reply}
   - advance: {by: 61s}
   - run: {program: deliver, as: quick, prints: "RESULT ACKED item=t1-1 acks=1"}
   - release: {worker: slow}

@@ -6,6 +6,6 @@ tags: [lost-reply]
 ends: now
 steps:
   - start: {program: start}
-  - breakpoint: {worker: start, event: checkpoint, phase: response}
+  - breakpoint: {worker: start, event: checkpoint, phase: reply}
   - sever: {worker: start}
 expect: [check: {fact: workflow, row: {status: SUCCESS}, within: 20s}]

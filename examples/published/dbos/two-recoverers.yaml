@@ -5,13 +5,13 @@ system: dbos
 tags: [orphaned-claim]
 steps:
   - start: {program: start}
-  - breakpoint: {worker: start, event: shop.order, nth: 2, phase: response}
+  - breakpoint: {worker: start, event: shop.order, nth: 2, phase: reply}
   - kill: {worker: start}
   - start: {program: sweep}
-  - breakpoint: {worker: sweep, event: recovery, phase: response} # it has found the workflow
+  - breakpoint: {worker: sweep, event: recovery, phase: reply} # it has found the workflow
   - stop: {worker: sweep}
   - start: {program: recover}
-  - breakpoint: {worker: recover, event: shop.order, phase: response}
+  - breakpoint: {worker: recover, event: shop.order, phase: reply}
   - continue: {worker: sweep}
   - wait: {worker: sweep}
   - release: {worker: recover}

@@ -5,7 +5,7 @@ system: go-mysql
 tags: [lost-reply]
 steps:
   - start: {program: order}
-  - breakpoint: {worker: order, event: insert orders, phase: response}
+  - breakpoint: {worker: order, event: insert orders, phase: reply}
   - sever: {worker: order}
   - wait: {worker: order}
   - run: {program: orders}

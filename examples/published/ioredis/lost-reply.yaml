@@ -6,6 +6,6 @@ tags: [lost-reply]
 ends: now
 steps:
   - start: {program: order}
-  - breakpoint: {worker: order, event: rpush, phase: response}
+  - breakpoint: {worker: order, event: rpush, phase: reply}
   - sever: {worker: order}
 expect: [check: {fact: orders, rows: [["1"], ["2"]], within: 10s}]

@@ -5,6 +5,6 @@ system: lib-pq
 tags: [lost-reply]
 steps:
   - start: {program: book}
-  - breakpoint: {worker: book, event: insert bookings, phase: response}
+  - breakpoint: {worker: book, event: insert bookings, phase: reply}
   - sever: {worker: book}
 expect: [check: {fact: bookings, rows: [[7]]}]

@@ -5,6 +5,6 @@ system: nodemailer
 tags: [lost-reply]
 steps:
   - start: {program: receipt}
-  - breakpoint: {worker: receipt, event: smtp.send, phase: response}
+  - breakpoint: {worker: receipt, event: smtp.send, phase: reply}
   - sever: {worker: receipt}
 expect: [check: {journal: smtp.send, field: ref, column: [ann@example.com]}]

@@ -5,11 +5,11 @@ system: pg-boss
 tags: [stale-holder]
 steps:
   - start: {program: work, as: late}
-  - breakpoint: {worker: late, event: shop.order, phase: response}
+  - breakpoint: {worker: late, event: shop.order, phase: reply}
   - advance: {by: 61s}
   - run: {program: supervise}
   - start: {program: work, as: next}
-  - breakpoint: {worker: next, event: shop.order, phase: response}
+  - breakpoint: {worker: next, event: shop.order, phase: reply}
   - release: {worker: late}
   - wait: {worker: late}
   - check: {fact: job, row: {state: active, retry_count: 1}} # the next one has it

@@ -5,7 +5,7 @@ system: postgres-js
 tags: [stale-holder]
 steps:
   - start: {program: order}
-  - breakpoint: {worker: order, event: shop.order, phase: response}
+  - breakpoint: {worker: order, event: shop.order, phase: reply}
   - sql:
       run: |
         select pg_terminate_backend(pid) from pg_stat_activity

@@ -3,7 +3,7 @@ title: the reply to a new task is lost; asynq adds it once, and says that it did
 system: asynq
 steps:
   - start: {program: add}
-  - breakpoint: {worker: add, event: enqueue, phase: response}
+  - breakpoint: {worker: add, event: enqueue, phase: reply}
   - sever: {worker: add}
   - wait: {worker: add, exit: 1, line: "told: task ID conflicts with another task"}
 expect:

@@ -4,7 +4,7 @@ system: asynq
 steps:
   - run: {program: add}
   - start: {program: work}
-  - breakpoint: {worker: work, event: done, phase: response}
+  - breakpoint: {worker: work, event: done, phase: reply}
   - sever: {worker: work}
 expect:
   - check: {fact: processed, rows: [["1"]]}

@@ -4,7 +4,7 @@ system: bullmq
 steps:
   - run: {program: add}
   - start: {program: work}
-  - breakpoint: {worker: work, event: moveToFinished, phase: response}
+  - breakpoint: {worker: work, event: moveToFinished, phase: reply}
   - sever: {worker: work}
   - wait: {worker: work, line: "told: Missing lock for job 1. moveToFinished"}
 expect:

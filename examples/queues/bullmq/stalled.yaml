@@ -4,7 +4,7 @@ system: bullmq
 steps:
   - run: {program: add}
   - start: {program: work}
-  - breakpoint: {worker: work, event: pay.charge, phase: response}
+  - breakpoint: {worker: work, event: pay.charge, phase: reply}
   - kill: {worker: work}
   - advance: {by: 31s} # its lock is over
   - start: {program: work, as: next}

@@ -4,7 +4,7 @@ system: rq
 steps:
   - run: {program: add}
   - start: {program: work}
-  - breakpoint: {worker: work, event: xadd, phase: response}
+  - breakpoint: {worker: work, event: xadd, phase: reply}
   - sever: {worker: work}
 expect:
   - check: {fact: finished, count: 1}

@@ -9,7 +9,7 @@ steps:
         insert into customers (email, stripe_customer_id) values ('ann@example.com', 'cus_1');
         insert into orders (customer_id, amount_cents) select id, 1999 from customers
   - start: {program: worker, as: first}
-  - breakpoint: {worker: first, event: stripe.pay, phase: response}
+  - breakpoint: {worker: first, event: stripe.pay, phase: reply}
   - kill: {worker: first}
   - start: {program: worker, as: second}
 expect:

@@ -11,7 +11,7 @@ import (
 )
 
 // rowAt is what the row of stopAtCommit is while the COMMIT is held at each phase.
-var rowAt = map[fault.Phase]int{fault.Request: 0, fault.Response: 1}
+var rowAt = map[fault.Phase]int{fault.Request: 0, fault.Reply: 1}
 
 // stopped is a worker that has changed a row and waits for its COMMIT, which is held.
 type stopped struct {
@@ -42,7 +42,7 @@ func stopAtCommit(t *testing.T, phase fault.Phase) stopped {
 
 func (s stopped) count(t *testing.T) int { return s.value(t, "select n from counter") }
 
-func TestTheRequestOfACommitIsBeforeItAndItsResponseAfter(t *testing.T) {
+func TestTheRequestOfACommitIsBeforeItAndItsReplyAfter(t *testing.T) {
 	for phase, expected := range rowAt {
 		s := stopAtCommit(t, phase)
 		if n := s.count(t); n != expected {
@@ -79,9 +79,9 @@ func TestSeverGivesTheSameErrorBeforeAndAfterCommit(t *testing.T) {
 		b := s.connect(t)
 		s.exec(t, b, "update counter set n = n")
 	}
-	if said[fault.Request] != said[fault.Response] {
+	if said[fault.Request] != said[fault.Reply] {
 		t.Errorf("the worker can tell the phases apart:\n%s\n%s", said[fault.Request],
-			said[fault.Response])
+			said[fault.Reply])
 	}
 }
 
@@ -121,7 +121,7 @@ func TestAFailedCommitEndsItsTransaction(t *testing.T) {
 }
 
 func TestACommitCanBeDoneAndReportedAsFailed(t *testing.T) {
-	s := stopAtCommit(t, fault.Response)
+	s := stopAtCommit(t, fault.Reply)
 	s.resolve(t, s.breakpoint, failing("08007"))
 	if err := result(t, s.bench, s.committed); sqlState(err) != "08007" {
 		t.Fatalf("expected 08007, got %v", err)

@@ -23,7 +23,7 @@ func TestAWorkerMakesItsDatabase(t *testing.T) {
 	}
 	b.sees(t, strings.Repeat(`
 request (create database shop)
-response (create database shop) UNLISTEN`, 3)+strings.Repeat(`
+reply (create database shop) UNLISTEN`, 3)+strings.Repeat(`
 request (drop database shop)
-response (drop database shop) UNLISTEN`, 3))
+reply (drop database shop) UNLISTEN`, 3))
 }

@@ -15,19 +15,19 @@ import (
 
 // When the gate says that a fault is done, the worker's socket has its effect already. Nobody needs to wait for it.
 func TestAFaultHasItsEffectWhenItIsDone(t *testing.T) {
-	const silence, end, failure, answer = "silence", "end", "an error", "an answer"
+	const silence, end, failure, reply = "silence", "end", "an error", "a reply"
 	for _, c := range []struct {
 		does     fault.Fault
 		phase    fault.Phase
 		expected string
 	}{
 		{closing, fault.Request, end},
-		{closing, fault.Response, end},
+		{closing, fault.Reply, end},
 		{silencing, fault.Request, silence},
-		{silencing, fault.Response, silence},
+		{silencing, fault.Reply, silence},
 		{failing("40001"), fault.Request, failure},
-		{failing("40001"), fault.Response, failure},
-		{fault.Release(), fault.Response, answer},
+		{failing("40001"), fault.Reply, failure},
+		{fault.Release(), fault.Reply, reply},
 	} {
 		breakpoint := fault.NewBreakpoint()
 		b := open(t, breakpoints{addressOf("commit", 1, c.phase): breakpoint})
@@ -41,7 +41,7 @@ func TestAFaultHasItsEffectWhenItIsDone(t *testing.T) {
 		case strings.Contains(bytes, "C40001\x00"):
 			got = failure
 		case strings.HasPrefix(bytes, "C"):
-			got = answer
+			got = reply
 		case bytes != "":
 			got = bytes
 		}

@@ -36,25 +36,25 @@ type connection struct {
 
 	mutex      sync.Mutex // guards what follows
 	roundTrips *roundTrips
-	// answersDone is signalled when the server has answered everything, or never will.
-	answersDone  *sync.Cond
-	answersEnded bool // nobody reads the server's answers any more
+	// repliesDone is signalled when the server has answered everything, or never will.
+	repliesDone  *sync.Cond
+	repliesEnded bool // nobody reads the server's replies any more
 	// unconfirmed are faults that take effect when the worker gets its error.
 	unconfirmed []fault.Decision
 
-	// request and answer are what the gate holds now. There is at most one of each.
+	// request and reply are what the gate holds now. There is at most one of each.
 	request request
-	answer  answer
-	// answerAtGate is locked while the gate holds an answer. If the worker gives up meanwhile, the proxy waits for the
+	reply   reply
+	// replyAtGate is locked while the gate holds a reply. If the worker gives up meanwhile, the proxy waits for the
 	// gate's decision: after Blackhole, the server must not notice.
-	answerAtGate sync.Mutex
+	replyAtGate sync.Mutex
 }
 
 func newConnection(l *Listener, client net.Conn) *connection {
 	counted := &network.Counted{Conn: client, Total: &l.traffic}
 	c := &connection{listener: l, client: counted, fromClient: counted, roundTrips: newRoundTrips(l.reader),
 		clientDone: make(chan struct{}), serverDone: make(chan struct{})}
-	c.answersDone = sync.NewCond(&c.mutex)
+	c.repliesDone = sync.NewCond(&c.mutex)
 	c.roundTrips.openLogin = l.config.Password == ""
 	c.ctx, c.stop = context.WithCancelCause(l.ctx)
 	return c

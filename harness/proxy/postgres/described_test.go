@@ -25,7 +25,7 @@ func TestColumnsAreKnownOfAStatementThatWasDescribedBefore(t *testing.T) {
 		for _, exchange := range [][2][]byte{first, {all("B_s______\x01_\x01", "E_____", "S"),
 			all("2", "D_\x01___\x04\x00\x00\x00\x2a", "CSELECT 1_", "ZI")}} {
 			_ = c.forwardRequests(&intake{Stream: network.Stream{From: bytes.NewReader(exchange[0]), To: c.server}})
-			_ = c.forwardAnswers(&intake{Stream: network.Stream{From: bytes.NewReader(exchange[1]), To: c.client}})
+			_ = c.forwardReplies(&intake{Stream: network.Stream{From: bytes.NewReader(exchange[1]), To: c.client}})
 		}
 		history := fault.FormatRaw(gate.History())
 		if got := history[len(history)-1].Got; got != "balance\n42\nSELECT 1" {

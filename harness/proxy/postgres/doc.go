@@ -5,7 +5,7 @@
 //	listener.go, connection.go, close.go   the proxy of one worker, and each of its connections
 //	login.go                               how a connection begins, and the proxy's own login to the server
 //	messages.go                            bytes -> messages, which are held back until a decision
-//	round_trips.go, group.go, answer.go    messages -> round trips, without any socket
+//	round_trips.go, group.go, reply.go    messages -> round trips, without any socket
 //	transaction.go                         whether a COMMIT has anything to commit
 //	statement.go, names.go, params.go      which named events a statement is; package sqltext reads its text
 //	pump.go                                reads both sides, and asks the gate about each round trip

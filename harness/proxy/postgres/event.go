@@ -19,12 +19,12 @@ func (t *roundTrips) requestEvent(wrote bool) fault.Event {
 	return e
 }
 
-// responseEvent is the event of the round trip that the server has just finished.
-func (t *roundTrips) responseEvent() fault.Event {
+// replyEvent is the event of the round trip that the server has just finished.
+func (t *roundTrips) replyEvent() fault.Event {
 	g := t.answered
 	e := fault.Event{
-		Phase: fault.Response, Names: g.names, Label: g.labels.String(), Nth: g.numbers, Idle: g.idle, Empty: g.missed,
-		NotSaved: g.outcome.undone, Open: g.after != 'I', Raw: (*responseText)(g.transcript),
+		Phase: fault.Reply, Names: g.names, Label: g.labels.String(), Nth: g.numbers, Idle: g.idle, Empty: g.missed,
+		NotSaved: g.outcome.undone, Open: g.after != 'I', Raw: (*replyText)(g.transcript),
 	}
 	detail := make([]byte, 0, len(g.outcome.text)+16)
 	detail = append(detail, g.outcome.text...)

@@ -13,10 +13,10 @@ func FuzzRoundTrips(f *testing.F) {
 	f.Add(append(message("Ps_copy t from stdin__\x00\x01\x00\x00\x00\x17"),
 		append(message("B_s_\x00\x01\x00\x01\x00\x01\x00\x00\x00\x04abcd__"), message("E_____")...)...),
 		append(message("t\x00\x01\x00\x00\x00\x17"), message("G")...), byte(3))
-	f.Fuzz(func(t *testing.T, requests, answers []byte, choice byte) {
+	f.Fuzz(func(t *testing.T, requests, replies []byte, choice byte) {
 		namer := Names{{Name: "change", Label: "UPDATE", Params: map[int]string{1: "7"}}}
 		roundTrips := newRoundTrips(newReader(namer, []string{"select 1"}))
-		asked, told := slices.Collect(frames(requests)), slices.Collect(frames(answers))
+		asked, told := slices.Collect(frames(requests)), slices.Collect(frames(replies))
 		for len(asked)+len(told) > 0 {
 			if len(told) == 0 || len(asked) > 0 && choice&1 == 0 {
 				if roundTrips.request(asked[0]) == ask {
@@ -29,8 +29,8 @@ func FuzzRoundTrips(f *testing.F) {
 				}
 				asked = asked[1:]
 			} else {
-				if roundTrips.answer(told[0]) == ask {
-					roundTrips.responseEvent()
+				if roundTrips.reply(told[0]) == ask {
+					roundTrips.replyEvent()
 				}
 				told = told[1:]
 			}

@@ -25,7 +25,7 @@ type part struct {
 	works           bool // it does more than begin and end transactions
 	mayWrite        bool // what it does may be more than to read
 	notifies        bool // it calls pg_notify
-	hidden          bool // its answer does not tell all that it changes
+	hidden          bool // its reply does not tell all that it changes
 
 	idle       bool          // it found nothing, or ends a transaction that wrote nothing
 	missed     bool          // it is idle, and a write of its transaction matched no row
@@ -84,9 +84,9 @@ type group struct {
 	complete  bool      // the server has been given its end
 	described *prepared // the server describes its columns next
 	// flushed are parts that end with a Flush, and that the server has not answered. Each is a round trip of its own: the
-	// worker may wait for the answer before it sends more.
+	// worker may wait for the reply before it sends more.
 	flushed []part
-	// streams: the answer is too large to withhold. The worker gets everything but the messages that end a statement.
+	// streams: the reply is too large to withhold. The worker gets everything but the messages that end a statement.
 	streams bool
 	// For COPY in the extended protocol, the worker sends two Syncs, and the server ignores the first. absorbsSync: this
 	// is the COPY, and its second Sync is still to come. endsCopy: this is a second Sync that came before the server
@@ -121,7 +121,7 @@ func (g *group) waits() bool {
 	return !g.complete && !g.executes && g.failsWith == "" && len(g.flushed) == 0
 }
 
-// withholds tells whether the worker gets the group's answer only after its ReadyForQuery.
+// withholds tells whether the worker gets the group's reply only after its ReadyForQuery.
 func (g *group) withholds() bool { return g.executes && g.complete && g.failsWith == "" }
 
 // outcome is what the server said about a round trip.

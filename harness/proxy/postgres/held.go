@@ -27,7 +27,7 @@ type request struct {
 func (r *request) Release() {
 	defer r.decision.ReportApplied()
 	r.mutex.Lock()
-	lost := r.answersEnded
+	lost := r.repliesEnded
 	numbers := r.roundTrips.part.numbers
 	r.roundTrips.forwarded()
 	r.mutex.Unlock()
@@ -39,7 +39,7 @@ func (r *request) Release() {
 }
 
 // Fail makes the round trip fail with an SQLSTATE. The server gets another round trip that fails, so that its
-// transaction is in the state that the worker expects. replaceAnswer then gives the worker its error, and confirms the
+// transaction is in the state that the worker expects. replaceReply then gives the worker its error, and confirms the
 // decision.
 func (r *request) Fail(sqlState string) {
 	r.unanswered(r.roundTrips.part.numbers)
@@ -74,17 +74,17 @@ func (c *connection) awaitServer() {
 	}
 }
 
-// answer is a held answer: the server has finished the round trip, and the worker does not know. It implements
+// reply is a held reply: the server has finished the round trip, and the worker does not know. It implements
 // fault.Target.
-type answer struct {
+type reply struct {
 	*connection
 	decision fault.Decision
 	intake   *intake
 	err      error // ends the server's direction
 }
 
-// Release sends the answer to the worker.
-func (a *answer) Release() {
+// Release sends the reply to the worker.
+func (a *reply) Release() {
 	defer a.decision.ReportApplied()
 	a.intake.pass()
 	a.err = a.intake.Flush()
@@ -92,7 +92,7 @@ func (a *answer) Release() {
 
 // Fail tells the worker that the round trip has failed with an SQLSTATE, although it has not. The transaction's state
 // that the worker is told is the real one.
-func (a *answer) Fail(sqlState string) {
+func (a *reply) Fail(sqlState string) {
 	defer a.decision.ReportApplied()
 	message := append(untilOutcome(a.intake.withheld()), encode(failure("ERROR", sqlState, failureText))...)
 	if done := a.roundTrips.answered; done.complete {
@@ -103,13 +103,13 @@ func (a *answer) Fail(sqlState string) {
 }
 
 // Blackhole does the same as that of a request. The server has finished the round trip.
-func (a *answer) Blackhole() {
+func (a *reply) Blackhole() {
 	defer a.decision.ReportApplied()
 	a.silence()
 }
 
 // Sever ends the connection. The server has finished the round trip.
-func (a *answer) Sever() {
+func (a *reply) Sever() {
 	defer a.decision.ReportApplied()
 	a.sever(func() { _, _ = io.Copy(io.Discard, a.server) })
 }
@@ -142,21 +142,21 @@ func (c *connection) atRest() bool {
 	return c.roundTrips.atRest()
 }
 
-// replaceAnswer gives the worker the error that the scenario wants. It takes the place of the server's own error. After
+// replaceReply gives the worker the error that the scenario wants. It takes the place of the server's own error. After
 // a ROLLBACK that the proxy sent, there is none: then the error comes before the server's ReadyForQuery.
-func (c *connection) replaceAnswer(answers *intake, answer frame) error {
+func (c *connection) replaceReply(replies *intake, reply frame) error {
 	message := encode(failure("ERROR", c.roundTrips.answered.failsWith, failureText))
-	if answer.kind == 'Z' {
-		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: answer.body[0]})...)
+	if reply.kind == 'Z' {
+		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: reply.body[0]})...)
 	}
-	answers.drop()
-	if err := answers.Flush(); err != nil {
+	replies.drop()
+	if err := replies.Flush(); err != nil {
 		return err
 	}
 	_, err := c.client.Write(message)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if len(c.unconfirmed) > 0 { // answers come in the order of their round trips
+	if len(c.unconfirmed) > 0 { // replies come in the order of their round trips
 		c.unconfirmed[0].ReportApplied()
 		c.unconfirmed = c.unconfirmed[1:]
 	}
@@ -176,17 +176,17 @@ func (c *connection) loseUnconfirmed() {
 	c.unconfirmed = nil
 }
 
-// untilOutcome is the beginning of an answer, up to the first message about rows or about how a statement ended.
+// untilOutcome is the beginning of a reply, up to the first message about rows or about how a statement ended.
 // Drivers need it: it tells them that their Parse has been done.
-func untilOutcome(answer []byte) []byte {
+func untilOutcome(reply []byte) []byte {
 	size := 0
-	for next := range frames(answer) {
+	for next := range frames(reply) {
 		if !strings.ContainsRune("123tTn", rune(next.kind)) {
 			break
 		}
 		size += next.size()
 	}
-	return bytes.Clone(answer[:size])
+	return bytes.Clone(reply[:size])
 }
 
 // Connection returns the connection of a backend, so that a fault can hit it between two round trips. It is nil if that

@@ -39,9 +39,9 @@ func TestBytesThatAreNotTheProtocol(t *testing.T) {
 		if _, err := socket.Write([]byte(bytes)); err != nil {
 			t.Fatal(err)
 		}
-		answer, _ := io.ReadAll(socket)
-		if !strings.HasPrefix(string(answer), "E") {
-			t.Errorf("%s is answered %q, expected an ErrorResponse", what, answer)
+		reply, _ := io.ReadAll(socket)
+		if !strings.HasPrefix(string(reply), "E") {
+			t.Errorf("%s is answered %q, expected an ErrorResponse", what, reply)
 		}
 		if troubles := b.Troubles(); len(troubles) != 1 {
 			t.Errorf("%s: troubles %v, expected one", what, troubles)
@@ -58,9 +58,9 @@ func TestAMessageWithAnImpossibleLength(t *testing.T) {
 	if _, err := hijacked.Conn.Write([]byte("Q\xff\xff\xff\xffselect")); err != nil {
 		t.Fatal(err)
 	}
-	answer, _ := io.ReadAll(hijacked.Conn)
-	if !strings.Contains(string(answer), "08006") {
-		t.Errorf("answered %q, expected 08006", answer)
+	reply, _ := io.ReadAll(hijacked.Conn)
+	if !strings.Contains(string(reply), "08006") {
+		t.Errorf("answered %q, expected 08006", reply)
 	}
 	if troubles := b.Troubles(); len(troubles) != 1 {
 		t.Errorf("troubles %v, expected one", troubles)
@@ -113,9 +113,9 @@ func TestAServerThatDiesOrBreaksTheProtocol(t *testing.T) {
 	}
 }
 
-func TestAnAnswerTooLargeToWithholdKeepsItsEnd(t *testing.T) {
+func TestAReplyTooLargeToWithholdKeepsItsEnd(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
-	b := open(t, breakpoints{addressOf("change", 1, fault.Response): breakpoint}, naming("select generate_series"),
+	b := open(t, breakpoints{addressOf("change", 1, fault.Reply): breakpoint}, naming("select generate_series"),
 		func(c *postgres.Config) { c.WithheldBound = 4 << 20 })
 	worker := b.raw(t)
 	const rows = 20
@@ -139,8 +139,8 @@ func TestAServerThatCannotBeReached(t *testing.T) {
 	if _, err := socket.Write(append(startup, password...)); err != nil {
 		t.Fatal(err)
 	}
-	answer, _ := io.ReadAll(socket)
-	if !strings.Contains(string(answer), "no such server") || len(b.Troubles()) != 1 {
-		t.Errorf("answered %q with troubles %v", answer, b.Troubles())
+	reply, _ := io.ReadAll(socket)
+	if !strings.Contains(string(reply), "no such server") || len(b.Troubles()) != 1 {
+		t.Errorf("answered %q with troubles %v", reply, b.Troubles())
 	}
 }

@@ -42,7 +42,7 @@ type Config struct {
 	Observe func(Statement)
 	// Bound is called with the parameters of a round trip, after WatchBound. It may be nil.
 	Bound func([]Bound)
-	// WithheldBound is the most bytes of an answer that are held back; 0 means 64 MiB. Of a larger one, the worker gets
+	// WithheldBound is the most bytes of a reply that are held back; 0 means 64 MiB. Of a larger one, the worker gets
 	// everything but the messages that say how it ended.
 	WithheldBound int
 	// Authority signs the certificates for clients that want TLS. If it is nil, they are told that there is no TLS.
@@ -51,7 +51,7 @@ type Config struct {
 	// its own. Close calls it until every backend has ended: a busy backend does not notice that its client has gone.
 	Terminate func(ctx context.Context, backendPID uint32, atWork bool) error
 	// Wrote tells whether the open transaction of a backend has written anything. It runs WroteSQL on a connection of
-	// its own. It is called before a COMMIT or ROLLBACK if the server's answers so far don't tell. If found is true, a
+	// its own. It is called before a COMMIT or ROLLBACK if the server's replies so far don't tell. If found is true, a
 	// row lock counts as a write. If Wrote is nil, such a transaction counts as one that has written.
 	Wrote func(ctx context.Context, backendPID uint32, found, missed bool) (bool, error)
 }

@@ -144,11 +144,11 @@ func (c *connection) admit(client *pgproto3.Backend, asked *pgproto3.StartupMess
 	if err := client.Flush(); err != nil {
 		return err
 	}
-	answer, err := client.Receive()
+	reply, err := client.Receive()
 	if err != nil {
 		return err
 	}
-	sent, is := answer.(*pgproto3.PasswordMessage)
+	sent, is := reply.(*pgproto3.PasswordMessage)
 	user, database := asked.Parameters["user"], databaseOf(asked)
 	switch {
 	case !is || subtle.ConstantTimeCompare([]byte(sent.Password), []byte(config.Password)) != 1:
@@ -179,7 +179,7 @@ func (c *connection) reportDatabase() {
 	}
 }
 
-// connectServer logs in to the server, with the settings that the worker has asked for, and passes on the answer.
+// connectServer logs in to the server, with the settings that the worker has asked for, and passes on the reply.
 func (c *connection) connectServer(client *pgproto3.Backend, asked *pgproto3.StartupMessage) error {
 	socket, err := c.listener.config.Dial(c.ctx)
 	if err != nil {
@@ -189,18 +189,18 @@ func (c *connection) connectServer(client *pgproto3.Backend, asked *pgproto3.Sta
 	server := pgproto3.NewFrontend(bytewise{socket}, socket)
 	server.Send(asked)
 	for err = server.Flush(); err == nil; {
-		var answer pgproto3.BackendMessage
-		if answer, err = server.Receive(); err != nil {
+		var reply pgproto3.BackendMessage
+		if reply, err = server.Receive(); err != nil {
 			break
 		}
-		switch answer := answer.(type) {
+		switch reply := reply.(type) {
 		case *pgproto3.ErrorResponse:
-			return errors.Join(pgconn.ErrorResponseToPgError(answer), socket.Close())
+			return errors.Join(pgconn.ErrorResponseToPgError(reply), socket.Close())
 		case *pgproto3.BackendKeyData:
-			c.backend.Store(answer.ProcessID)
+			c.backend.Store(reply.ProcessID)
 		}
-		client.Send(answer)
-		if _, ready := answer.(*pgproto3.ReadyForQuery); ready {
+		client.Send(reply)
+		if _, ready := reply.(*pgproto3.ReadyForQuery); ready {
 			c.server = &network.Counted{Conn: socket, Total: &c.listener.traffic}
 			c.toServer.Store(c.server)
 			_ = client.Flush() // if the worker has gone, the next read fails

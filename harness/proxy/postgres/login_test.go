@@ -93,7 +93,7 @@ func TestNobodyElseUsesAWorkersConnection(t *testing.T) {
 	}
 }
 
-// A client need not wait for the answer to its login before it asks something.
+// A client need not wait for the reply to its login before it asks something.
 func TestWhatAClientSendsWithItsLoginIsNotLost(t *testing.T) {
 	b := open(t, nil)
 	conn, err := net.Dial("tcp", b.address)
@@ -119,7 +119,7 @@ func TestWhatAClientSendsWithItsLoginIsNotLost(t *testing.T) {
 			return
 		}
 	}
-	t.Errorf("the query has no answer: %v", err)
+	t.Errorf("the query has no reply: %v", err)
 }
 
 // A client that never sends its password must not keep Close waiting.

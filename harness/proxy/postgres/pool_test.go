@@ -16,7 +16,7 @@ import (
 // on.
 func TestAPoolsRoundTripsAreCountedByName(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
-	b := open(t, breakpoints{addressOf("change", 7, fault.Response): breakpoint}, naming("update counter"))
+	b := open(t, breakpoints{addressOf("change", 7, fault.Reply): breakpoint}, naming("update counter"))
 	b.exec(t, b.harness, "create table counter (id int, n int)")
 	b.exec(t, b.harness, "insert into counter select n, 0 from generate_series(1, 20) n")
 	config, err := pgxpool.ParseConfig(b.url())
@@ -51,8 +51,8 @@ func TestAPoolsRoundTripsAreCountedByName(t *testing.T) {
 	if n := b.value(t, "select sum(n) from counter"); n != 20 {
 		t.Errorf("%d updates of 20", n)
 	}
-	if seen := strings.Count(b.events(), "response change#"); seen != 20 {
-		t.Errorf("%d named responses of 20:\n%s", seen, b.events())
+	if seen := strings.Count(b.events(), "reply change#"); seen != 20 {
+		t.Errorf("%d named replies of 20:\n%s", seen, b.events())
 	}
 	if b.Connections() > 3 {
 		t.Errorf("%d connections of a pool of 3", b.Connections())

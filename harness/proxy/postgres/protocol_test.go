@@ -72,9 +72,9 @@ func TestFlushPassesAtOnce(t *testing.T) {
 	worker.hears(t, "2 D C Z")
 	b.sees(t, `
 request (select) flushed
-response (select) SELECT 1 not committed yet
+reply (select) SELECT 1 not committed yet
 request (select)
-response (select) SELECT 1`)
+reply (select) SELECT 1`)
 }
 
 func TestCopyInByTheExtendedProtocolIsOneRoundTrip(t *testing.T) {
@@ -90,9 +90,9 @@ func TestCopyInByTheExtendedProtocolIsOneRoundTrip(t *testing.T) {
 	worker.hears(t, "T D C Z")
 	b.sees(t, `
 request (copy copied)
-response (copy copied) COPY 1
+reply (copy copied) COPY 1
 request (select copied)
-response (select copied) SELECT 1`)
+reply (select copied) SELECT 1`)
 }
 
 func TestWhatIsNoRoundTrip(t *testing.T) {
@@ -124,7 +124,7 @@ func TestABatchIsOneRoundTrip(t *testing.T) {
 	}
 	b.sees(t, `
 request commit#1 (begin; insert counter; commit)
-response commit#1 (begin; insert counter; commit) BEGIN, INSERT 0 1, INSERT 0 1, COMMIT`)
+reply commit#1 (begin; insert counter; commit) BEGIN, INSERT 0 1, INSERT 0 1, COMMIT`)
 }
 
 func TestAPipelineIsARoundTripForEachSync(t *testing.T) {
@@ -141,8 +141,8 @@ func TestAPipelineIsARoundTripForEachSync(t *testing.T) {
 		t.Fatal(err)
 	}
 	requests := strings.Count(b.events(), "request (select)")
-	responses := strings.Count(b.events(), "response (select) SELECT 1")
-	if requests != 2 || responses != 2 {
+	replies := strings.Count(b.events(), "reply (select) SELECT 1")
+	if requests != 2 || replies != 2 {
 		t.Errorf("expected two round trips, saw\n%s", b.events())
 	}
 }
@@ -164,7 +164,7 @@ func TestNotificationsComeWithoutARoundTrip(t *testing.T) {
 
 func TestAnEmptyPollIsIdleAndSoIsItsCommit(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
-	b := open(t, breakpoints{addressOf("commit", 1, fault.Response): breakpoint})
+	b := open(t, breakpoints{addressOf("commit", 1, fault.Reply): breakpoint})
 	b.exec(t, b.harness, "create table counter (n int)")
 	worker := b.connect(t)
 	poll := func() {
@@ -181,17 +181,17 @@ func TestAnEmptyPollIsIdleAndSoIsItsCommit(t *testing.T) {
 	<-done
 	b.sees(t, `
 request (begin)
-response (begin) BEGIN (I>T)
+reply (begin) BEGIN (I>T)
 request (select counter)
-response (select counter) SELECT 0 (T>T) idle
+reply (select counter) SELECT 0 (T>T) idle
 request (commit) idle
-response (commit) COMMIT (T>I) idle
+reply (commit) COMMIT (T>I) idle
 request (begin)
-response (begin) BEGIN (I>T)
+reply (begin) BEGIN (I>T)
 request (select counter)
-response (select counter) SELECT 1 (T>T)
+reply (select counter) SELECT 1 (T>T)
 request commit#1 (commit)
-response commit#1 (commit) COMMIT (T>I)`)
+reply commit#1 (commit) COMMIT (T>I)`)
 }
 
 func TestErrorsAreToldBySQLState(t *testing.T) {
@@ -206,11 +206,11 @@ func TestErrorsAreToldBySQLState(t *testing.T) {
 	b.exec(t, worker, "select 1")
 	b.sees(t, `
 request (select)
-response (select) 22012
+reply (select) 22012
 request (select)
-response (select) 22012
+reply (select) 22012
 request (select)
-response (select) SELECT 1`)
+reply (select) SELECT 1`)
 }
 
 // sees compares the history with the expected lines. They leave out the worker's name.

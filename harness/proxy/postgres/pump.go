@@ -20,7 +20,7 @@ func (c *connection) pump() {
 		}
 	})()
 	go c.pumpRequests()
-	c.pumpAnswers()
+	c.pumpReplies()
 	if trouble := c.trouble.Load(); trouble != nil {
 		c.sayFatal(refuse(connectionFailure, (*trouble).Error()))
 	}
@@ -50,9 +50,9 @@ var errSilent = errors.New("the connection has been silenced")
 func (c *connection) pumpRequests() {
 	defer close(c.clientDone)
 	c.reportTrouble("from the worker", c.forwardRequests(&intake{Stream: network.Stream{From: c.client, To: c.server}}))
-	c.answerAtGate.Lock()
+	c.replyAtGate.Lock()
 	silent := c.silent.Load()
-	c.answerAtGate.Unlock()
+	c.replyAtGate.Unlock()
 	if !silent {
 		_ = c.server.CloseWrite()
 	}
@@ -74,17 +74,17 @@ func (c *connection) forwardRequests(requests *intake) error {
 	})
 }
 
-// pumpAnswers carries what the server sends, until the backend has ended.
-func (c *connection) pumpAnswers() {
+// pumpReplies carries what the server sends, until the backend has ended.
+func (c *connection) pumpReplies() {
 	defer close(c.serverDone)
-	answers := &intake{Stream: network.Stream{From: c.server, To: c.client}}
-	err := c.forwardAnswers(answers)
-	c.endAnswers()
+	replies := &intake{Stream: network.Stream{From: c.server, To: c.client}}
+	err := c.forwardReplies(replies)
+	c.endReplies()
 	switch {
 	case c.silent.Load():
 	case err == io.EOF:
-		answers.pass() // the worker may read what a server said before it died
-		_ = answers.Flush()
+		replies.pass() // the worker may read what a server said before it died
+		_ = replies.Flush()
 		return
 	case isTrouble(err):
 		c.reportTrouble("from the server", err)
@@ -95,27 +95,27 @@ func (c *connection) pumpAnswers() {
 	_, _ = io.Copy(io.Discard, c.server)
 }
 
-func (c *connection) forwardAnswers(answers *intake) error {
-	return c.forward(answers, func(answer frame) error {
+func (c *connection) forwardReplies(replies *intake) error {
+	return c.forward(replies, func(reply frame) error {
 		c.mutex.Lock()
-		judged := c.roundTrips.answer(answer)
-		if judged == withhold && len(answers.withheld()) > c.listener.config.WithheldBound {
+		judged := c.roundTrips.reply(reply)
+		if judged == withhold && len(replies.withheld()) > c.listener.config.WithheldBound {
 			c.roundTrips.stream()
 			judged = pass
 		}
 		if c.roundTrips.atRest() {
-			c.answersDone.Broadcast()
+			c.repliesDone.Broadcast()
 		}
 		c.mutex.Unlock()
 		switch judged {
 		case pass:
-			answers.pass()
+			replies.pass()
 		case ask:
-			return c.askAnswer(answers)
+			return c.askReply(replies)
 		case drop:
-			answers.drop()
+			replies.drop()
 		case replace:
-			return c.replaceAnswer(answers, answer)
+			return c.replaceReply(replies, reply)
 		}
 		return nil
 	})
@@ -183,25 +183,25 @@ func (c *connection) askRequest(requests *intake) error {
 	return c.request.err
 }
 
-// askAnswer asks the gate about a round trip that the server has finished. The worker has no answer yet.
-func (c *connection) askAnswer(answers *intake) error {
-	if err := answers.Flush(); err != nil {
+// askReply asks the gate about a round trip that the server has finished. The worker has no reply yet.
+func (c *connection) askReply(replies *intake) error {
+	if err := replies.Flush(); err != nil {
 		return err
 	}
 	c.mutex.Lock()
 	done := c.roundTrips.answered
-	done.transcript.answers, done.transcript.outcome = beginning(answers.withheld()), done.outcome.text
-	event := c.roundTrips.responseEvent()
+	done.transcript.replies, done.transcript.outcome = beginning(replies.withheld()), done.outcome.text
+	event := c.roundTrips.replyEvent()
 	c.mutex.Unlock()
-	c.answerAtGate.Lock()
-	defer c.answerAtGate.Unlock()
+	c.replyAtGate.Lock()
+	defer c.replyAtGate.Unlock()
 	_, decision, err := c.arrive(event)
 	if err != nil && c.ctx.Err() == nil {
 		return err
 	}
-	c.answer = answer{connection: c, decision: decision, intake: answers, err: errSilent}
-	decision.ApplyTo(&c.answer)
-	return c.answer.err
+	c.reply = reply{connection: c, decision: decision, intake: replies, err: errSilent}
+	decision.ApplyTo(&c.reply)
+	return c.reply.err
 }
 
 // arrive asks the gate about a round trip, and waits while the gate holds it. It returns the numbers that the gate gave
@@ -216,12 +216,12 @@ func (c *connection) arrive(e fault.Event) (fault.Numbers, fault.Decision, error
 	return e.Nth, decision, err
 }
 
-// endAnswers tells the gate which round trips will have no response. It is called when the proxy has stopped reading
-// answers, and before the worker notices: the worker's next query must not come first.
-func (c *connection) endAnswers() {
+// endReplies tells the gate which round trips will have no reply. It is called when the proxy has stopped reading
+// replies, and before the worker notices: the worker's next query must not come first.
+func (c *connection) endReplies() {
 	c.mutex.Lock()
-	c.answersEnded = true
-	c.answersDone.Broadcast()
+	c.repliesEnded = true
+	c.repliesDone.Broadcast()
 	var numbers fault.Numbers
 	for _, g := range c.roundTrips.queue {
 		for _, flushed := range g.flushed {
@@ -235,10 +235,10 @@ func (c *connection) endAnswers() {
 	c.unanswered(numbers)
 }
 
-// unanswered tells the gate that the round trips with these numbers will have no response.
+// unanswered tells the gate that the round trips with these numbers will have no reply.
 func (c *connection) unanswered(numbers fault.Numbers) {
 	config := &c.listener.config
-	config.Gate.CountMissingResponse(config.Worker, config.Incarnation, numbers)
+	config.Gate.CountMissingReply(config.Worker, config.Incarnation, numbers)
 }
 
 // past is a deadline that makes a waiting read return at once.

@@ -30,7 +30,7 @@ type roundTrips struct {
 	portals  map[string]execution
 	part     part
 	queue    []*group // what the server has been given and has not answered, the oldest first
-	answered *group   // the round trip whose response waits for the gate, or was the last to do so
+	answered *group   // the round trip whose reply waits for the gate, or was the last to do so
 
 	status      byte // the transaction's, after the last round trip: I, T or E
 	transaction transaction

@@ -26,7 +26,7 @@ func (t *roundTrips) sequence(lines string) string {
 		line = strings.TrimSpace(line)
 		judge := t.request
 		if line[0] == '<' {
-			judge = t.answer
+			judge = t.reply
 		}
 		for f := range frames(message(line[1:])) {
 			judged := judge(f)
@@ -108,7 +108,7 @@ func TestWhatIsUndone(t *testing.T) {
 	} {
 		roundTrips := newRoundTrips(newReader(nil, nil))
 		roundTrips.sequence(c.lines)
-		if got := roundTrips.responseEvent().NotSaved; got != c.undone {
+		if got := roundTrips.replyEvent().NotSaved; got != c.undone {
 			t.Errorf("%s: undone is %q, not %q", c.what, got, c.undone)
 		}
 	}

@@ -32,13 +32,13 @@ func TestOnlyTheGivenDatabaseIsReached(t *testing.T) {
 		if _, err := frontend.Receive(); err != nil { // the request for a password
 			t.Fatal(err)
 		}
-		answer, err := frontend.Receive()
+		reply, err := frontend.Receive()
 		if err != nil {
 			t.Fatal(err)
 		}
-		refused, is := answer.(*pgproto3.ErrorResponse)
+		refused, is := reply.(*pgproto3.ErrorResponse)
 		if is != (each.asked != "") || is && refused.Code != "3D000" {
-			t.Errorf("%s is answered %#v", each.parameters, answer)
+			t.Errorf("%s is answered %#v", each.parameters, reply)
 		}
 		if is && !slices.Contains(b.Strays(), each.asked) || !is && len(b.Strays()) > len(before) {
 			t.Errorf("%s: strays %v, expected %q among them", each.parameters, b.Strays(), each.asked)

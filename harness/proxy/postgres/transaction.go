@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// transaction is what the server's answers have told about the open transaction.
+// transaction is what the server's replies have told about the open transaction.
 type transaction struct {
 	wrote  bool // it changed rows, or notified others
 	missed bool // a write matched no row
@@ -27,7 +27,7 @@ const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
 	WHERE pid = $1 AND locktype = 'relation'), false) FROM pg_stat_get_activity($1)`
 
 // wrote tells whether the round trip before the gate ends a transaction that has written something. If nobody knows,
-// the answer is yes: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
+// the reply is yes: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
 func (c *connection) wrote() bool {
 	wrote, known := c.wroteSoFar()
 	if known || c.listener.config.Wrote == nil {
@@ -40,7 +40,7 @@ func (c *connection) wrote() bool {
 	return wrote || err != nil
 }
 
-// wroteSoFar is wrote, as far as the server's answers tell. It first waits for the answers to all earlier round trips.
+// wroteSoFar is wrote, as far as the server's replies tell. It first waits for the replies to all earlier round trips.
 func (c *connection) wroteSoFar() (wrote, known bool) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -51,13 +51,13 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 	defer context.AfterFunc(c.ctx, func() {
 		c.mutex.Lock()
 		defer c.mutex.Unlock()
-		c.answersDone.Broadcast()
+		c.repliesDone.Broadcast()
 	})()
-	for !t.atRest() && !c.answersEnded && c.ctx.Err() == nil {
-		c.answersDone.Wait()
+	for !t.atRest() && !c.repliesEnded && c.ctx.Err() == nil {
+		c.repliesDone.Wait()
 	}
 	switch {
-	case t.transaction.wrote || t.status == 'E': // how a failed one ends is seen at the response
+	case t.transaction.wrote || t.status == 'E': // how a failed one ends is seen at the reply
 		return true, true
 	case t.status == 'I':
 		return false, true

@@ -19,14 +19,14 @@ import (
 // read them.
 type transcript struct {
 	executed          []*prepared // one for each Execute, or one for a Query
-	requests, answers []byte      // their beginnings
+	requests, replies []byte      // their beginnings
 	outcome           []byte      // command tags and SQLSTATEs
 }
 
-// requestText and responseText make a transcript readable, for the event of each phase.
+// requestText and replyText make a transcript readable, for the event of each phase.
 type (
-	requestText  transcript
-	responseText transcript
+	requestText transcript
+	replyText   transcript
 )
 
 const (
@@ -84,13 +84,13 @@ func (t *transcript) binds() []pgproto3.Bind {
 }
 
 // String is the rows and errors that came back, and how each statement ended.
-func (r *responseText) String() string {
+func (r *replyText) String() string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	binds, at, rows := (*transcript)(r).binds(), 0, 0
 	executed := append(r.executed, &prepared{}) // of a Query with several statements, only the first one is known
 	binds = append(binds, pgproto3.Bind{})
-	for f := range frames(r.answers) {
+	for f := range frames(r.replies) {
 		statement := executed[min(at, len(r.executed))]
 		switch f.kind {
 		case 'T':

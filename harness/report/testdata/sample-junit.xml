@@ -11,7 +11,7 @@ ok   push effects (expected=1, actual=1)]]></system-out>
   scenarios/mail/S2.yaml:12
   at 2: expected SENT, actual ]]]]><![CDATA[>�
   events before it, by worker:
-    w1.1: push#1 request, push#1 response, exit (exit 0)
+    w1.1: push#1 request, push#1 reply, exit (exit 0)
   last lines of worker w1:
     50% done: a, b
     ::error::mine
@@ -26,15 +26,15 @@ ok   push effects (expected=1, actual=1)]]></system-out>
 	</testsuite>
 	<testsuite name="other" tests="2" failures="0" errors="1" id="1" skipped="1" time="1.000">
 		<testcase name="S3" classname="other" time="1.000">
-			<error message="INCONCLUSIVE w1.1 push#2 response was not reached" type="inconclusive"><![CDATA[INCONCLUSIVE w1.1 push#2 response was not reached
+			<error message="INCONCLUSIVE w1.1 push#2 reply was not reached" type="inconclusive"><![CDATA[INCONCLUSIVE w1.1 push#2 reply was not reached
   scenarios/other/S 3.yaml:5
   it came to:
-    w1.1 push#1 response
+    w1.1 push#1 reply
   run it again: lostreply 'scenarios/other/S 3.yaml'
 ]]></error>
 			<system-out><![CDATA[a breakpoint that nobody reaches
 took 1s, attempts=1
-INCONCLUSIVE w1.1 push#2 response was not reached]]></system-out>
+INCONCLUSIVE w1.1 push#2 reply was not reached]]></system-out>
 		</testcase>
 		<testcase name="S4" classname="other" time="0.000">
 			<skipped message="no node on this machine # not even one"></skipped>

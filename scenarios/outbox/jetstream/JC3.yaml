@@ -9,7 +9,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: consume, event: commit, nth: 1, phase: reply}
   - run: {program: status, as: status-before}
   - check: {title: leaders before, fact: leaders, row: {stream: n1, consumer: n1}}
   - check: {title: broker before, fact: broker, row: {messages: 1, pending: 0, ack_pending: 1}}

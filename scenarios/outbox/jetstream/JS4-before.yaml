@@ -7,7 +7,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: insert inbox, phase: response}
+  - breakpoint: {worker: consume, event: insert inbox, phase: reply}
   - kill: {worker: consume}
   - run: {program: status, as: status-killed}
   - check: {title: broker after the kill, fact: broker, row: {messages: 1, pending: 0, ack_pending: 1}}

@@ -7,7 +7,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish}
   - start: {program: consume}
-  - breakpoint: {worker: consume, event: commit, nth: 1, phase: response}
+  - breakpoint: {worker: consume, event: commit, nth: 1, phase: reply}
   - kill: {worker: broker}
   - release: {worker: consume}
   - wait: {worker: consume, exit: 1}

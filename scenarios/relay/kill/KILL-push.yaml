@@ -5,7 +5,7 @@ tags: [slow]
 matrix:
   event: [gate, count, capacity, look-up, write, tally, commit]
   nth: [1, 2, 3]
-  phase: [request, response]
+  phase: [request, reply]
 steps:
   - start: {program: push, as: first, args: {events: three}}
   - breakpoint: {worker: first, event: "${matrix.event}", nth: "${matrix.nth}", phase: "${matrix.phase}"}

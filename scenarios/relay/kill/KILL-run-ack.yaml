@@ -5,7 +5,7 @@ tags: [slow]
 matrix:
   event: [lock-acked, read-acked, ack, last-acked, tally]
   nth: [1, 2]
-  phase: [request, response]
+  phase: [request, reply]
 services:
   sink.send:
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}

@@ -5,7 +5,7 @@ tags: [slow]
 matrix:
   event: [claim, sink.send]
   nth: [1, 2, 3]
-  phase: [request, response]
+  phase: [request, reply]
 services:
   sink.send:
     - {ref: t1-2, answer: {body: '{"acks":[]}'}}

@@ -13,12 +13,12 @@ type Statement struct {
 	Text string
 	// Label is the verb and the table, such as "update delivery_task", "with-update river_job" or "commit".
 	Label string
-	// Command is how the server's answer begins, such as "UPDATE" or "COMMIT".
+	// Command is how the server's reply begins, such as "UPDATE" or "COMMIT".
 	Command string
 	// Access is what the statement can do at most.
 	Access fault.Access
-	// Hidden says that the statement can change something although its answer says "0". A WITH query in it changes data,
-	// and the answer counts only the rows of the SELECT or INSERT around that.
+	// Hidden says that the statement can change something although its reply says "0". A WITH query in it changes data,
+	// and the reply counts only the rows of the SELECT or INSERT around that.
 	Hidden bool
 	// Notifies says that it calls pg_notify.
 	Notifies bool

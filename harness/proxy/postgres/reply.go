@@ -8,8 +8,8 @@ import (
 	"lostreply/harness/fault"
 )
 
-// answer judges a message of the server.
-func (t *roundTrips) answer(f frame) verdict {
+// reply judges a message of the server.
+func (t *roundTrips) reply(f frame) verdict {
 	if len(t.queue) == 0 {
 		return pass // a notification, a notice, a setting, or why the connection ends
 	}
@@ -19,7 +19,7 @@ func (t *roundTrips) answer(f frame) verdict {
 	}
 	if g.failsWith != "" && len(g.flushed) == 0 {
 		t.answered = g
-		return g.answerFailing(f)
+		return g.replyFailing(f)
 	}
 	switch f.kind {
 	case 'C': // CommandComplete
@@ -50,7 +50,7 @@ func (t *roundTrips) answer(f frame) verdict {
 		return pass
 	}
 	if len(g.flushed) > 0 {
-		return t.answerFlushed(g, f.kind)
+		return t.replyFlushed(g, f.kind)
 	}
 	if !g.withholds() || g.streams && !endsStatement(f.kind) {
 		return pass
@@ -58,9 +58,9 @@ func (t *roundTrips) answer(f frame) verdict {
 	return withhold
 }
 
-// answerFlushed withholds the answer to a part that ended with a Flush. No ReadyForQuery follows, so the answer ends
+// replyFlushed withholds the reply to a part that ended with a Flush. No ReadyForQuery follows, so the reply ends
 // with the part's last statement.
-func (t *roundTrips) answerFlushed(g *group, kind byte) verdict {
+func (t *roundTrips) replyFlushed(g *group, kind byte) verdict {
 	p := &g.flushed[0]
 	switch {
 	case !endsStatement(kind) && g.streams:
@@ -92,7 +92,7 @@ func (t *roundTrips) answerFlushed(g *group, kind byte) verdict {
 	return ask
 }
 
-// endsStatement tells whether a message says how a statement ended. If an answer is too large to withhold, only these
+// endsStatement tells whether a message says how a statement ended. If a reply is too large to withhold, only these
 // messages are withheld.
 func endsStatement(kind byte) bool {
 	switch kind {
@@ -102,7 +102,7 @@ func endsStatement(kind byte) bool {
 	return false
 }
 
-// stream stops withholding the answer that the server sends now, because it is too large.
+// stream stops withholding the reply that the server sends now, because it is too large.
 func (t *roundTrips) stream() {
 	if len(t.queue) > 0 {
 		t.queue[0].streams = true
@@ -156,8 +156,8 @@ func (t *roundTrips) copyIn(g *group) {
 	g.absorbsSync = true
 }
 
-// answerFailing judges the answer to what the server got in the place of a round trip that fails.
-func (g *group) answerFailing(f frame) verdict {
+// replyFailing judges the reply to what the server got in the place of a round trip that fails.
+func (g *group) replyFailing(f frame) verdict {
 	switch {
 	case f.kind == 'A' || f.kind == 'N' || f.kind == 'S': // NotificationResponse, NoticeResponse, ParameterStatus
 		return pass

@@ -6,14 +6,14 @@ import (
 )
 
 // CompareStatus checks the HTTP status with which a worker answered a request, such as POST /webhooks. The expected
-// status 0 stands for any 2xx. The actual status 0 means that no answer came.
+// status 0 stands for any 2xx. The actual status 0 means that no reply came.
 func CompareStatus(worker, request string, expected, actual int, body string) Line {
 	wanted, came := fmt.Sprint(expected), fmt.Sprint(actual)
 	if expected == 0 {
 		wanted = "2xx"
 	}
 	if actual == 0 {
-		came = "no answer"
+		came = "no reply"
 	}
 	passed := actual != 0 && actual == expected || expected == 0 && actual/100 == 2
 	line := judged(named(worker, request), passed, wanted, came)
@@ -23,12 +23,12 @@ func CompareStatus(worker, request string, expected, actual int, body string) Li
 	return line
 }
 
-// CompareAnswer checks whether the body of a worker's answer contains a text as whole words. The result is marked as a
+// CompareReply checks whether the body of a worker's reply contains a text as whole words. The result is marked as a
 // claim, because the worker may be wrong.
-func CompareAnswer(worker, text, body string) Line {
-	name := named(worker, "answers")
+func CompareReply(worker, text, body string) Line {
+	name := named(worker, "replies")
 	if strings.TrimSpace(text) == "" {
-		return undecided(name, Text(text), "", "an empty text is in every answer")
+		return undecided(name, Text(text), "", "an empty text is in every reply")
 	}
 	line := judged(name, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
 	line.Claim, line.Difference = true, nil
