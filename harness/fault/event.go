@@ -34,14 +34,20 @@ const (
 
 // The built-in names of events.
 const (
-	ExitName   = "exit"   // a worker's end
-	CommitName = "commit" // the COMMIT of a transaction that ran a write statement, even one that changed no row
+	// ExitName is the name of a worker's end.
+	ExitName = "exit"
+	// CommitName is the name of a COMMIT statement, unless its transaction only read. A write in autocommit mode sends no
+	// COMMIT, so it does not get this name.
+	CommitName = "commit"
 )
 
 // Values of Event.NotSaved for queries that got no error.
 const (
-	RolledBack = "ROLLBACK"    // the transaction had failed before, so the server answered COMMIT with ROLLBACK
-	AwaitsSync = "UNCOMMITTED" // the statement ran without BEGIN, and PostgreSQL saves it only when the driver ends the batch (Sync)
+	// RolledBack: never saved. The transaction had failed before, so the server answered COMMIT with ROLLBACK.
+	RolledBack = "ROLLBACK"
+	// AwaitsSync: not saved yet. In autocommit mode, PostgreSQL commits when the driver sends Sync. This driver asked for
+	// the reply earlier, with Flush. Most drivers don't.
+	AwaitsSync = "UNCOMMITTED"
 )
 
 // Event is one phase of a query or call, or a worker's exit. So each query and each call gives two events, and an exit
@@ -58,9 +64,9 @@ type Event struct {
 	Phase       Phase  `json:"phase"`
 	// Server is the name of the server, such as "Redis". It is empty for PostgreSQL, and for a service.
 	Server string `json:"server,omitempty"`
-	// Names are what a scenario can call the event: "stripe.pay", "update orders", "commit", "exit". A query can have
-	// several, because it can contain several statements. A statement is named by its verb and table, but Names lists only
-	// "commit" and the names that the scenario or system.yaml uses.
+	// Names are what a breakpoint can call the event: "stripe.pay", "update orders", "commit", "exit". A query with
+	// several statements can have several names. A name like "update orders" is listed only if the scenario or
+	// system.yaml mentions it.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. The gate sets
 	// it. Idle queries are not counted, so the numbers don't depend on how often a worker polls.
@@ -79,10 +85,12 @@ type Event struct {
 	// Idle is true at the reply of a query that found no row and changed none, such as a poll that finds no job. It is
 	// true at both phases of a COMMIT if the transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
-	// Empty is a special case of Idle: a write that matched no row, or the COMMIT of a transaction with only such writes.
-	// Breakpoints skip events with Idle set, but one with `empty: true` holds these.
+	// Empty marks the idle events that tried to write: a write that matched no row, or the COMMIT of a transaction in
+	// which every write matched no row. A breakpoint normally skips idle events. With `empty: true`, it holds the first
+	// Empty one.
 	Empty bool `json:"empty,omitempty"`
-	// Access says whether the request reads or writes. Read it from the request's event, not from the reply's.
+	// Access says whether the request reads or writes. Not every protocol sets it again at the reply, where it may be
+	// Unknown.
 	Access Access `json:"-"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
@@ -90,11 +98,8 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved says why a query failed, or why its commit did not happen. At a reply, it is one of:
-	//
-	//   - "" if the query succeeded. Its transaction may still be open: see Open.
-	//   - the server's error code, such as "23505".
-	//   - one of the constants RolledBack and AwaitsSync.
+	// NotSaved is set at a reply if the query was not saved as usual. It is the server's error code, such as "23505", or
+	// RolledBack, or AwaitsSync. It is empty for a successful query in an open transaction: see Open.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the reply. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.

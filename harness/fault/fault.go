@@ -136,8 +136,9 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// Names are swapped in two places. Here it happens as soon as the race is won, so later breakpoints match the right
-	// worker. In Gate it happens at the race's step, so earlier steps still see the old names.
+	// Workers can run ahead of the scenario's steps, so there are two tables of swaps. This one changes when the winning
+	// event arrives, so that later breakpoints match. The gate's table changes only when the scenario reaches that
+	// `breakpoint` step, so that earlier steps see the old names.
 	swaps swaps
 }
 
@@ -150,8 +151,8 @@ func NewBreakpoints() *Breakpoints {
 // has a breakpoint already.
 //
 // For a race (`worker: [a, b]`), pass the first worker's event as address, and the others' events as rivals. The
-// winner is held, and takes the name address.Worker. No event of these workers is held before one of them wins: a
-// breakpoint on such an event is never reached, and the scenario is inconclusive.
+// winner is held, and takes the name address.Worker. Until then, all other breakpoints of these workers are ignored. If
+// the event of such a breakpoint passes in that time, the scenario is inconclusive.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

@@ -124,8 +124,7 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request arrives without numbers. A reply arrives with those of its request. The reply
-// of a call or a COMMIT keeps them, an idle reply gives them back, and any other gets its own.
+// number sets Event.Nth. A request arrives without numbers. A reply arrives with the numbers of its request.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil
@@ -146,9 +145,14 @@ func (g *Gate) number(e *Event) {
 			e.Nth = append(e.Nth, Number{Name: name, Nth: nth})
 			continue
 		}
-		// Requests and replies have separate counters, so that replies are numbered without gaps. Say two queries
-		// overlap, and the first turns out idle. Then the second has request number 2, and reply number 1. A third request
-		// gets number 2 again; a breakpoint holds the first event with its number.
+		// Requests and replies have separate counters, so that reply numbers have no gaps. The two numbers of a query
+		// differ only if queries overlap:
+		//
+		//	A request  #1
+		//	B request  #2
+		//	A reply    idle: the request counter drops to 1
+		//	B reply    #1
+		//	C request  #2 again; a breakpoint at request #2 holds B, which came first
 		key := countKey{e.id(), name, e.Phase}
 		g.counts[key]++
 		e.Nth = append(e.Nth, Number{Name: name, Nth: g.counts[key]})

@@ -22,7 +22,7 @@ func (p Picture) SVG() string { return p.draw("<style>" + Style + "</style>\n") 
 func (p Picture) Inline() string { return p.draw("") }
 
 func (p Picture) draw(style string) string {
-	d := drawing{layout: layOut(p), isMissing: missingFrom(p.Other)}
+	d := drawing{layout: layOut(p), isOnlyHere: missingFrom(p.Other)}
 	fmt.Fprintf(&d.out, `<svg xmlns="http://www.w3.org/2000/svg" class="lostreply" width="%d" height="%d" `+
 		`viewBox="0 0 %[1]d %[2]d" style="min-width:%[3]dpx" role="img">`, d.width, d.height, d.width*minScalePercent/100)
 	fmt.Fprintf(&d.out, "\n<title>%s</title>\n<desc>%s</desc>\n%s", html.EscapeString(p.Title),
@@ -47,8 +47,8 @@ func (p Picture) draw(style string) string {
 // drawing is the SVG while it is written.
 type drawing struct {
 	layout
-	out       strings.Builder
-	isMissing func(story.Line) bool
+	out        strings.Builder
+	isOnlyHere func(story.Line) bool
 }
 
 // missingFrom gives a function that tells whether a line is missing from another run. Each match is used up, so ask
@@ -143,7 +143,7 @@ func (d *drawing) bar(class string, x, first, last int) {
 // row draws one row.
 func (d *drawing) row(i int, each row) {
 	y, from, class := d.y(i), d.x[ofWorker(each.Line)], "row"
-	if d.isMissing(each.Line) {
+	if d.isOnlyHere(each.Line) {
 		class = "row new"
 	}
 	fmt.Fprintf(&d.out, `<g class="%s" data-events="%s"`, class, strings.Trim(fmt.Sprint(each.Events), "[]"))
