@@ -109,12 +109,13 @@ type Event struct {
 	Raw fmt.Stringer `json:"-"`
 }
 
-// Access says whether a request reads or writes, judged by its SQL, its command or its HTTP method. lostreply uses it
-// to tell polling from work.
+// Access is what a request may do, judged by its SQL, its command or its HTTP method. `try` uses it to choose where a
+// fault can do harm. Event.Idle says what really happened: an UPDATE always has the access Changes, but it is idle if
+// it matched no row.
 type Access uint8
 
-// The kinds of access. If any statement of a query is Unknown, so is the query. Otherwise, a query with statements of
-// different kinds, such as "BEGIN; SELECT 1", counts as Changes, so that work is never mistaken for polling.
+// The kinds of access. If any statement of a query is Unknown, so is the query. Otherwise, the greatest value counts:
+// "BEGIN; SELECT 1" is Reads.
 const (
 	Unknown Access = iota // it may change anything, such as a call of a stored function, or ALTER TABLE
 	Begins                // only begins a transaction

@@ -7,23 +7,23 @@ import (
 )
 
 // A part can do as much as the statement that does most.
-func TestEffectOfAPart(t *testing.T) {
+func TestAccessOfAPart(t *testing.T) {
 	t.Parallel()
 	reader := newReader(nil, nil)
 	for text, want := range map[string]fault.Access{
 		"select 1; select 2":       fault.Reads,
-		"begin; select 1":          fault.Changes,
+		"begin; select 1":          fault.Reads,
 		"select 1; update a set b": fault.Changes,
 		"select 1; lock a":         fault.Unknown,
 		"lock a; select 1":         fault.Unknown,
 	} {
 		own := part{scripts: []*script{reader.read(text)}}
 		if got := own.access(); got != want {
-			t.Errorf("%s: effect %d, want %d", text, got, want)
+			t.Errorf("%s: access %d, want %d", text, got, want)
 		}
 	}
 	unseen := part{scripts: []*script{{unseen: true}}}
 	if got := unseen.access(); got != fault.Unknown {
-		t.Errorf("a text that nobody knows: effect %d, want Anything", got)
+		t.Errorf("a text that nobody knows: access %d, want Unknown", got)
 	}
 }

@@ -43,20 +43,16 @@ func (t *roundTrips) replyEvent() fault.Event {
 
 // access is the access of all statements of a part together.
 func (p *part) access() fault.Access {
-	joined, first := fault.Unknown, true
+	joined := fault.Unknown
 	for _, script := range p.scripts {
 		if script.unseen {
 			return fault.Unknown
 		}
 		for _, own := range script.statements {
-			switch {
-			case first || own.Access == joined:
-				joined, first = own.Access, false
-			case own.Access == fault.Unknown || joined == fault.Unknown:
+			if own.Access == fault.Unknown {
 				return fault.Unknown
-			default:
-				joined = fault.Changes
 			}
+			joined = max(joined, own.Access)
 		}
 	}
 	return joined
