@@ -36,8 +36,11 @@ const (
 const (
 	// ExitName is the name of a worker's end.
 	ExitName = "exit"
-	// CommitName is the name of a COMMIT statement, unless its transaction only read. A write in autocommit mode sends no
-	// COMMIT, so it does not get this name.
+	// CommitName is the name of a COMMIT statement. A write in autocommit mode sends none. There are three cases:
+	//
+	//   - The transaction changed a row: the COMMIT has this name and a number.
+	//   - All its writes matched no row: the COMMIT has this name, and is Idle and Empty.
+	//   - It only read: the COMMIT does not have this name, and is Idle.
 	CommitName = "commit"
 )
 
@@ -82,12 +85,11 @@ type Event struct {
 	// Detail is extra text for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
-	// Idle is true at the reply of a query that found no row and changed none, such as a poll that finds no job. It is
-	// true at both phases of a COMMIT if the transaction changed no row.
+	// Idle is true at the reply to a query that found no row and changed none, such as a poll that finds no job. For a
+	// COMMIT, it is also set at the request: see CommitName.
 	Idle bool `json:"idle,omitempty"`
-	// Empty marks the idle events that tried to write: a write that matched no row, or the COMMIT of a transaction in
-	// which every write matched no row. A breakpoint normally skips idle events. With `empty: true`, it holds the first
-	// Empty one.
+	// Empty marks the idle events that tried to write, such as an UPDATE that matched no row. A breakpoint normally skips
+	// idle events. With `empty: true`, it holds the first Empty one.
 	Empty bool `json:"empty,omitempty"`
 	// Access says whether the request reads or writes. Not every protocol sets it again at the reply, where it may be
 	// Unknown.
@@ -98,8 +100,8 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved is set at a reply if the query was not saved as usual. It is the server's error code, such as "23505", or
-	// RolledBack, or AwaitsSync. It is empty for a successful query in an open transaction: see Open.
+	// NotSaved says, at a reply, why the query's changes are not committed. It is the server's error code, such as
+	// "23505", or RolledBack, or AwaitsSync. It stays empty if the only reason is an open transaction: see Open.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the reply. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.

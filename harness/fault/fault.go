@@ -136,9 +136,9 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// Workers can run ahead of the scenario's steps, so there are two tables of swaps. This one changes when the winning
-	// event arrives, so that later breakpoints match. The gate's table changes only when the scenario reaches that
-	// `breakpoint` step, so that earlier steps see the old names.
+	// swaps records which workers exchanged names after a race: see names.go. It changes as soon as a worker wins, so
+	// that later breakpoints match. The gate has its own copy, which changes only when the scenario reaches the race's
+	// step. Until then, steps see the old names.
 	swaps swaps
 }
 
@@ -150,9 +150,9 @@ func NewBreakpoints() *Breakpoints {
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
 // has a breakpoint already.
 //
-// For a race (`worker: [a, b]`), pass the first worker's event as address, and the others' events as rivals. The
-// winner is held, and takes the name address.Worker. Until then, all other breakpoints of these workers are ignored. If
-// the event of such a breakpoint passes in that time, the scenario is inconclusive.
+// For a race (`worker: [a, b]`), pass a's event as address, and b's as a rival. The winner is held, and is called a
+// from then on. A race must be the first breakpoint of its workers: scenario.Plan checks that. Their later
+// breakpoints can only hold events that come after the race is won.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

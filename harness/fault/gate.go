@@ -145,14 +145,14 @@ func (g *Gate) number(e *Event) {
 			e.Nth = append(e.Nth, Number{Name: name, Nth: nth})
 			continue
 		}
-		// Requests and replies have separate counters, so that reply numbers have no gaps. The two numbers of a query
-		// differ only if queries overlap:
+		// Requests and replies have separate counters, so that reply numbers have no gaps. A query's request and reply
+		// get different numbers only if one worker runs several queries of the same name at once, here Q1 to Q3:
 		//
-		//	A request  #1
-		//	B request  #2
-		//	A reply    idle: the request counter drops to 1
-		//	B reply    #1
-		//	C request  #2 again; a breakpoint at request #2 holds B, which came first
+		//	Q1 request  #1
+		//	Q2 request  #2
+		//	Q1 reply    idle: the request counter drops to 1
+		//	Q2 reply    #1
+		//	Q3 request  #2 again; a breakpoint at request #2 holds Q2, which came first
 		key := countKey{e.id(), name, e.Phase}
 		g.counts[key]++
 		e.Nth = append(e.Nth, Number{Name: name, Nth: g.counts[key]})

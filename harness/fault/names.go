@@ -21,9 +21,9 @@ func (s swaps) current(e Event) Event {
 	return e
 }
 
-// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. History then uses
-// the new names, also for earlier events. So do Watch, Repeat and PendingRepeat. All other methods use the original
-// names.
+// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. Gate.History then
+// returns the new names, also for earlier events. So do Watch, Repeat and PendingRepeat. All other methods use the
+// original names.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

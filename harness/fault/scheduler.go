@@ -8,9 +8,9 @@ import (
 
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
-// Scheduler holds every event of these workers. The step releases requests in the given order. Replies and exits wait
-// until no worker can move: each is held, waits for a database lock, or has exited. The step then releases them, sorted
-// by worker name, so that each run has the same history.
+// Scheduler holds every event of these workers. The step releases requests in the given order. After each one, it
+// waits until every worker is held, waits for a database lock, or has exited. Then it releases the held replies and
+// exits, sorted by worker name, so that each run has the same history.
 //
 // It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
 type Scheduler struct {
