@@ -36,11 +36,13 @@ const (
 const (
 	// ExitName is the name of a worker's end.
 	ExitName = "exit"
-	// CommitName is the name of a COMMIT statement. A write in autocommit mode sends none. There are three cases:
+	// CommitName is the name of an explicit COMMIT. What its two events get depends on the transaction:
 	//
 	//   - The transaction changed a row: the COMMIT has this name and a number.
 	//   - All its writes matched no row: the COMMIT has this name, and is Idle and Empty.
 	//   - It only read: the COMMIT does not have this name, and is Idle.
+	//
+	// A write in autocommit mode sends no COMMIT, so it never has this name.
 	CommitName = "commit"
 )
 
@@ -67,9 +69,9 @@ type Event struct {
 	Phase       Phase  `json:"phase"`
 	// Server is the name of the server, such as "Redis". It is empty for PostgreSQL, and for a service.
 	Server string `json:"server,omitempty"`
-	// Names are what a breakpoint can call the event: "stripe.pay", "update orders", "commit", "exit". A query with
-	// several statements can have several names. A name like "update orders" is listed only if the scenario or
-	// system.yaml mentions it.
+	// Names are what a breakpoint can call the event: see "Names and numbers" in docs/DESIGN.md. A query with several
+	// statements can have several. To keep the list short, a name that consists of verb and table, such as "update
+	// orders", is listed only if a step uses it.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit" since its start. The gate sets
 	// it. Idle queries are not counted, so the numbers don't depend on how often a worker polls.
@@ -85,8 +87,8 @@ type Event struct {
 	// Detail is extra text for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
-	// Idle is true at the reply to a query that found no row and changed none, such as a poll that finds no job. For a
-	// COMMIT, it is also set at the request: see CommitName.
+	// Idle is true at the reply to a query with a row count of 0, such as a poll that finds no job. BEGIN, SET and a
+	// query that failed have no row count, so they are not idle. A COMMIT has its own rule: see CommitName.
 	Idle bool `json:"idle,omitempty"`
 	// Empty marks the idle events that tried to write, such as an UPDATE that matched no row. A breakpoint normally skips
 	// idle events. With `empty: true`, it holds the first Empty one.

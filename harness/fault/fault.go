@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// Target is a request or reply that a Decision is applied to. Each protocol has its own type for it. A fault calls
-// exactly one of its methods.
+// Target is a protocol's handle on one request or reply. A step chooses a Fault, the gate hands it to the protocol in
+// a Decision, and Decision.ApplyTo calls exactly one method of the Target.
 type Target interface {
 	// Release lets it go on as if nothing had happened.
 	Release()
@@ -136,9 +136,9 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// swaps records which workers exchanged names after a race: see names.go. It changes as soon as a worker wins, so
-	// that later breakpoints match. The gate has its own copy, which changes only when the scenario reaches the race's
-	// step. Until then, steps see the old names.
+	// swaps records which workers exchanged names after a race: see names.go. A worker can win while earlier steps still
+	// run. This map changes at once, so that later breakpoints match. Gate.swaps changes only at the race's step, so that
+	// the earlier steps keep the old names.
 	swaps swaps
 }
 
@@ -150,9 +150,9 @@ func NewBreakpoints() *Breakpoints {
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
 // has a breakpoint already.
 //
-// For a race (`worker: [a, b]`), pass a's event as address, and b's as a rival. The winner is held, and is called a
-// from then on. A race must be the first breakpoint of its workers: scenario.Plan checks that. Their later
-// breakpoints can only hold events that come after the race is won.
+// For a race (`worker: [w1, w2]`), address is the event of w1, and rivals has that of w2. The first worker to arrive
+// is held, and gets the name w1. A race must be the first breakpoint of its workers: scenario.Plan checks that. Their
+// later breakpoints can only hold events that come after the race is won.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

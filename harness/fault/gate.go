@@ -124,7 +124,11 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request arrives without numbers. A reply arrives with the numbers of its request.
+// number sets Event.Nth. A request arrives without numbers. A reply arrives with the numbers of its request:
+//
+//   - The reply to a call or a COMMIT keeps them.
+//   - An idle reply gets no number, and its request no longer counts.
+//   - Any other reply to a query gets a new number, from a counter for replies.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil

@@ -1,7 +1,7 @@
 package fault
 
-// `breakpoint: {worker: [a, b]}` holds whichever worker comes first. Later steps need one name for that worker, so it
-// is always called a. If b came first, the two swap names.
+// `breakpoint: {worker: [w1, w2]}` holds whichever worker comes first. Later steps need one name for that worker, so it
+// is always called w1. If w2 came first, the two swap names.
 
 // swaps maps a worker's original name to its current one.
 type swaps map[workerID]workerID
@@ -21,9 +21,9 @@ func (s swaps) current(e Event) Event {
 	return e
 }
 
-// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. Gate.History then
-// returns the new names, also for earlier events. So do Watch, Repeat and PendingRepeat. All other methods use the
-// original names.
+// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. Afterwards,
+// History returns the new names, also for earlier events. Watch, Repeat and PendingRepeat use the new names, too. All
+// other methods use the original ones.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -9,8 +9,8 @@ import (
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
 // Scheduler holds every event of these workers. The step releases requests in the given order. After each one, it
-// waits until every worker is held, waits for a database lock, or has exited. Then it releases the held replies and
-// exits, sorted by worker name, so that each run has the same history.
+// waits until no worker can go on: each is held, is blocked by a database lock, or has exited. Then it releases the
+// held replies and exits, sorted by worker name, so that each run has the same history.
 //
 // It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
 type Scheduler struct {
@@ -20,13 +20,13 @@ type Scheduler struct {
 	changed      chan struct{}
 }
 
-// progress has the events of one worker that the Scheduler must remember.
+// progress has a worker's held events, and the last one that was released.
 type progress struct {
-	waiting []waitingEvent // in the order of their arrival
-	latest  Event          // the last event that was released; its zero value before the first
+	held   []heldEvent // in the order of their arrival
+	latest Event       // the last event that was released; its zero value before the first
 }
 
-type waitingEvent struct {
+type heldEvent struct {
 	event      Event
 	breakpoint *Breakpoint
 }
@@ -52,11 +52,11 @@ func (s *Scheduler) Decide(e Event) *Breakpoint {
 		return s.fallback.Decide(e)
 	}
 	if e.Kind == Exit {
-		own.waiting = nil // the worker has ended: nothing can release these events any more
+		own.held = nil // the worker has ended: nothing can release these events any more
 	}
 	breakpoint := NewBreakpoint()
 	breakpoint.recordOnResolve = true
-	own.waiting = append(own.waiting, waitingEvent{e, breakpoint})
+	own.held = append(own.held, heldEvent{e, breakpoint})
 	close(s.changed)
 	s.changed = make(chan struct{})
 	return breakpoint
@@ -111,14 +111,14 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 
 // status reports the reply if both a reply and a request are held.
 func (p *progress) status() WorkerStatus {
-	for _, each := range p.waiting {
+	for _, each := range p.held {
 		if each.event.Phase == Reply {
 			return WorkerStatus{State: ReplyHeld, Event: each.event, Breakpoint: each.breakpoint}
 		}
 	}
 	switch {
-	case len(p.waiting) > 0:
-		return WorkerStatus{State: Waiting, Event: p.waiting[0].event, Breakpoint: p.waiting[0].breakpoint}
+	case len(p.held) > 0:
+		return WorkerStatus{State: Waiting, Event: p.held[0].event, Breakpoint: p.held[0].breakpoint}
 	case p.latest.Kind == Exit:
 		return WorkerStatus{State: Ended, Event: p.latest}
 	default:
@@ -132,7 +132,7 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	defer s.mutex.Unlock()
 	own := s.incarnations[workerID{status.Worker, status.Incarnation}]
 	own.latest = status.Event
-	own.waiting = slices.DeleteFunc(own.waiting, func(each waitingEvent) bool { return each.breakpoint == status.Breakpoint })
+	own.held = slices.DeleteFunc(own.held, func(each heldEvent) bool { return each.breakpoint == status.Breakpoint })
 }
 
 // Blocked returns the workers that wait, directly or through others, for a database lock whose owner is held at the

@@ -16,9 +16,11 @@ type Picture struct {
 	Starts []Start
 	// Other is a run to compare with, or nil. Lines of this run that are not in Other are highlighted.
 	Other []story.Line
-	// Failed are the checks that failed, in words. Exposed is the damage that a negative control expected and found, such
-	// as "two jobs for one order". Both are drawn in red.
-	Failed, Exposed []string
+	// Failed are the checks that failed, in words. They are drawn in red.
+	Failed []string
+	// Exposed is for a negative control, which passes if it detects a known bug. It lists the damage that was
+	// detected, such as "two jobs for one order". It is drawn in red, too.
+	Exposed []string
 	// Passed is how many checks passed.
 	Passed int
 }
