@@ -34,9 +34,12 @@ const (
 
 // The built-in names of events.
 const (
-	// ExitName is the name of a worker's end.
+	// ExitName is the name of a worker's end. Holding it delays no process, since they are all gone. It only delays the
+	// moment at which steps such as `wait` see the end. No fault applies to it: only a `release` or `schedule` step lets
+	// it go.
 	ExitName = "exit"
-	// CommitName is the name of an explicit COMMIT. What its two events get depends on the transaction:
+	// CommitName is the name of an explicit COMMIT. Whether a COMMIT gets it depends on the transaction (see also
+	// Event.Idle and Event.Empty):
 	//
 	//   - The transaction changed a row: the COMMIT has this name and a number.
 	//   - All its writes matched no row: the COMMIT has this name, and is Idle and Empty.
@@ -46,7 +49,8 @@ const (
 	CommitName = "commit"
 )
 
-// Values of Event.NotSaved for queries that got no error.
+// A query can return without an error although its changes are not committed. Event.NotSaved then has one of these
+// values.
 const (
 	// RolledBack: never saved. The transaction had failed before, so the server answered COMMIT with ROLLBACK.
 	RolledBack = "ROLLBACK"
@@ -87,11 +91,13 @@ type Event struct {
 	// Detail is extra text for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
-	// Idle is true at the reply to a query with a row count of 0, such as a poll that finds no job. BEGIN, SET and a
-	// query that failed have no row count, so they are not idle. A COMMIT has its own rule: see CommitName.
+	// Idle is true at the reply to a query that found nothing, such as a poll of an empty queue. In PostgreSQL, that is a
+	// row count of 0. BEGIN, SET and a query that failed have no row count, so they are not idle. A COMMIT has its own
+	// rule: see CommitName. In Redis, only a command that takes work, such as LPOP or BLPOP, can be idle: if it returns
+	// nothing.
 	Idle bool `json:"idle,omitempty"`
-	// Empty marks the idle events that tried to write, such as an UPDATE that matched no row. A breakpoint normally skips
-	// idle events. With `empty: true`, it holds the first Empty one.
+	// Empty is true for a write that matched no row. Such an event is also Idle. A SELECT that finds nothing is Idle, but
+	// not Empty. A breakpoint normally skips idle events. With `empty: true`, it holds the first Empty one.
 	Empty bool `json:"empty,omitempty"`
 	// Access says whether the request reads or writes. Not every protocol sets it again at the reply, where it may be
 	// Unknown.

@@ -136,9 +136,9 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// swaps records which workers exchanged names after a race: see names.go. A worker can win while earlier steps still
-	// run. This map changes at once, so that later breakpoints match. Gate.swaps changes only at the race's step, so that
-	// the earlier steps keep the old names.
+	// swaps records which workers exchanged names after a race: see names.go. A swap is recorded twice, because a worker
+	// can win before the scenario reaches that `breakpoint` step. This map changes at the win, so that later breakpoints
+	// match. Gate.swaps changes when the step runs, so that earlier steps see the old names.
 	swaps swaps
 }
 

@@ -124,11 +124,12 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request arrives without numbers. A reply arrives with the numbers of its request:
+// number sets Event.Nth. A request gets the next number for each of its names. Its reply arrives with these numbers,
+// and normally ends up with the same:
 //
-//   - The reply to a call or a COMMIT keeps them.
-//   - An idle reply gets no number, and its request no longer counts.
-//   - Any other reply to a query gets a new number, from a counter for replies.
+//   - An idle reply gets none, and its request no longer counts.
+//   - Otherwise, the reply to a call or a COMMIT keeps them.
+//   - Other replies are counted separately. Their numbers differ only if queries overlap: see below.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil

@@ -95,7 +95,7 @@ func layOut(p Picture) layout {
 	}
 	l.width = max(x+rightMargin, minWidth)
 	title := p.Title
-	if title != "" && len(p.Failed) > 0 { // the title describes a passing run, but this run failed
+	if title != "" && len(p.Failed) > 0 { // the title says what should happen, and here it didn't
 		title = "Expected: " + title
 	}
 	l.title = wrapped(title, l.width-2*textMargin, "title")
