@@ -49,7 +49,7 @@ func rawMessage(firstLine string, header http.Header, body []byte) fault.Text {
 // raw is the whole answer as the history shows it, even if the script sends only a part.
 func (a answer) raw() fault.Text {
 	if a.silence != "" {
-		return fault.Text("(no answer: " + a.silence + ")")
+		return fault.Text("(no reply: " + a.silence + ")")
 	}
 	header := http.Header{"Content-Type": {"application/json"}}
 	for name, value := range a.headers {

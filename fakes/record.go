@@ -19,11 +19,11 @@ const (
 // The outcomes of calls: what the service did. It can't know what the worker got. Each outcome is recorded before it
 // happens.
 const (
-	OutcomePending    = "pending"     // the call arrived, and has no answer yet
+	OutcomePending    = "pending"     // the call arrived, and has no reply yet
 	OutcomeAnswered   = "answered"    // a whole answer was sent
 	OutcomeTruncated  = "truncated"   // part of an answer was sent, then the connection was closed
 	OutcomeStalled    = "stalled"     // part of an answer was sent, then nothing
-	OutcomeHung       = "hung"        // the script said to send no answer
+	OutcomeHung       = "hung"        // the script said to send no reply
 	OutcomeReset      = "reset"       // the script said to reset the connection
 	OutcomeSevered    = "severed"     // a fault closed the connection
 	OutcomeBlackHoled = "black-holed" // a fault left the call without an answer
@@ -55,7 +55,7 @@ type Record struct {
 	// ID is the id of what the call did. A replay has the id of the first call.
 	ID string
 
-	Status int // of the answer, by HTTP or gRPC; 0 for no answer
+	Status int // of the reply, by HTTP or gRPC; 0 for no reply
 	// Answer is the body that the service answered. It is there even if a fault or the script kept it from the worker. It
 	// is empty if nothing was answered.
 	Answer  string

@@ -10,7 +10,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
+	"lostreply/harness/fault"
 	"lostreply/harness/picture"
 )
 
@@ -93,6 +95,9 @@ func saved(path string) ([]Result, error) {
 		var one Result
 		if err := json.Unmarshal(text, &one); err != nil || one.Scenario == "" {
 			return errors.Join(fmt.Errorf("%s is no saved result", file), err)
+		}
+		if slices.ContainsFunc(one.History, func(e fault.Event) bool { return !slices.Contains(fault.Phases(), e.Phase) }) {
+			return fmt.Errorf("%s was saved by another version of lostreply: run its scenario again", file)
 		}
 		results = append(results, one)
 		return nil

@@ -142,7 +142,7 @@ func (t *trial) compareNumber(r *run, e expectation) (kind, string) {
 	}
 	sum := fmt.Sprintf("%s in %s, and not %d", counted(is, entry), v.table, want)
 	switch {
-	case is < want && t.job.asks && !t.calledAny(r): // the client got an error or no answer: it can ask again
+	case is < want && t.job.asks && !t.calledAny(r): // the client got an error or no reply: it can ask again
 		return nothing, ""
 	case is < want && v.table == "":
 		return lost, fmt.Sprintf("%s, and not %d", counted(is, "table"), want)

@@ -27,18 +27,26 @@ func nextReply(root *yaml.Node) *edit {
 	if steps == nil {
 		return nil
 	}
+	phases := &yaml.Node{}
 	for _, step := range steps.Content {
-		if phase := valueOf(valueOf(step, "breakpoint"), "phase"); phase != nil {
-			for _, value := range append([]*yaml.Node{phase}, parameter(root, phase)...) {
-				if value.Kind == yaml.ScalarNode && value.Value == "response" {
-					return &edit{key: value, name: "reply"}
-				}
-			}
-		}
 		found := cmp.Or(renaming(valueOf(step, "wait"), "answer", "reply"),
 			renaming(valueOf(step, "send"), "answers", "replies"))
 		if found != nil {
 			return found
+		}
+		if phase := valueOf(valueOf(step, "breakpoint"), "phase"); phase != nil {
+			phases.Content = append(phases.Content, phase)
+		}
+	}
+	for _, phase := range phases.Content {
+		values := []*yaml.Node{phase}
+		if uses(steps, phase.Value) == uses(phases, phase.Value) { // else another step needs the matrix's value as it is
+			values = append(values, parameter(root, phase)...)
+		}
+		for _, value := range values {
+			if value.Kind == yaml.ScalarNode && value.Value == "response" {
+				return &edit{key: value, name: "reply"}
+			}
 		}
 	}
 	return nil

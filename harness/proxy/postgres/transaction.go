@@ -27,7 +27,7 @@ const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
 	WHERE pid = $1 AND locktype = 'relation'), false) FROM pg_stat_get_activity($1)`
 
 // wrote tells whether the round trip before the gate ends a transaction that has written something. If nobody knows,
-// the reply is yes: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
+// it says yes: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
 func (c *connection) wrote() bool {
 	wrote, known := c.wroteSoFar()
 	if known || c.listener.config.Wrote == nil {
