@@ -34,9 +34,9 @@ const (
 
 // The built-in names of events.
 const (
-	// ExitName is the name of a worker's end. Holding it delays no process, since they are all gone. It only delays the
-	// moment at which steps such as `wait` see the end. No fault applies to it: only a `release` or `schedule` step lets
-	// it go.
+	// ExitName names the event of a worker's exit. The worker's processes have ended by then, so holding the event only
+	// delays when steps such as `wait` see the exit. No fault applies to it: only a `release` or `schedule` step lets it
+	// go.
 	ExitName = "exit"
 	// CommitName is the name of an explicit COMMIT. Whether a COMMIT gets it depends on the transaction (see also
 	// Event.Idle and Event.Empty):
@@ -91,10 +91,12 @@ type Event struct {
 	// Detail is extra text for the history: "key=ntf-task-1", "SELECT 1", "23505". It is never part of evidence, the
 	// committed output with which later runs are compared.
 	Detail string `json:"detail,omitempty"`
-	// Idle is true at the reply to a query that found nothing, such as a poll of an empty queue. In PostgreSQL, that is a
-	// row count of 0. BEGIN, SET and a query that failed have no row count, so they are not idle. A COMMIT has its own
-	// rule: see CommitName. In Redis, only a command that takes work, such as LPOP or BLPOP, can be idle: if it returns
-	// nothing.
+	// Idle is true at the reply to a query that found nothing, such as a poll of an empty queue.
+	//
+	//   - A PostgreSQL query is idle if one of its statements reports 0 rows, and none of the others finds or changes
+	//     anything, or fails. BEGIN alone reports no row count, so it is not idle.
+	//   - A COMMIT has its own rule: see CommitName. Idle is then set at the request, too, which takes no number.
+	//   - A Redis command is idle if it tries to take work, as LPOP does, and gets none.
 	Idle bool `json:"idle,omitempty"`
 	// Empty is true for a write that matched no row. Such an event is also Idle. A SELECT that finds nothing is Idle, but
 	// not Empty. A breakpoint normally skips idle events. With `empty: true`, it holds the first Empty one.

@@ -12,8 +12,8 @@ import (
 type Target interface {
 	// Release lets it go on as if nothing had happened.
 	Release()
-	// Fail sends the worker an error in place of the real reply. The code is the protocol's own: an SQLSTATE, or an
-	// HTTP status.
+	// Fail drops a request, and sends the worker an error. An open transaction fails, as after a real error. The code is
+	// the protocol's own: an SQLSTATE, or an HTTP status. No step calls Fail on a reply.
 	Fail(code string)
 	Connection
 }
@@ -136,9 +136,9 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// swaps records which workers exchanged names after a race: see names.go. A swap is recorded twice, because a worker
-	// can win before the scenario reaches that `breakpoint` step. This map changes at the win, so that later breakpoints
-	// match. Gate.swaps changes when the step runs, so that earlier steps see the old names.
+	// swaps records which workers exchanged names after a race: see names.go. The Gate has its own copy, which changes
+	// later. This one changes as soon as a worker wins, so that its next events match breakpoints under its new name.
+	// Gate.swaps changes only when the scenario reaches the race's step, because the steps before it use the old names.
 	swaps swaps
 }
 

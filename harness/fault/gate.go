@@ -124,12 +124,13 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request gets the next number for each of its names. Its reply arrives with these numbers,
-// and normally ends up with the same:
+// number sets Event.Nth. A request gets the next number for each of its names. A reply comes in with its request's
+// numbers:
 //
-//   - An idle reply gets none, and its request no longer counts.
-//   - Otherwise, the reply to a call or a COMMIT keeps them.
-//   - Other replies are counted separately. Their numbers differ only if queries overlap: see below.
+//   - If it is idle, it gets none, and its request no longer counts.
+//   - If it belongs to a call or a COMMIT, it keeps them.
+//   - If it belongs to any other query, it is numbered from a counter for replies. That gives the same numbers, unless
+//     queries overlap.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil

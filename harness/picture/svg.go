@@ -178,7 +178,7 @@ func (d *drawing) across(y int, text string) {
 	d.line("time", d.width/2+half, y, d.width-textMargin, y)
 }
 
-// arrow draws a call or a transaction, or a reply that is lost.
+// arrow draws one line of the story: a call, a lost reply, or a whole transaction, whose queries share one arrow.
 func (d *drawing) arrow(from, to, y int, line story.Line) {
 	direction, anchor := 1, "start"
 	if to < from {
