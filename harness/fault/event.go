@@ -95,11 +95,12 @@ type Event struct {
 	//
 	//   - A PostgreSQL query is idle if one of its statements reports 0 rows, and none of the others finds or changes
 	//     anything, or fails. BEGIN alone reports no row count, so it is not idle.
-	//   - A COMMIT has its own rule: see CommitName. Idle is then set at the request, too, which takes no number.
+	//   - A COMMIT is idle if its transaction changed no row. That is known in advance, so its request is Idle, too.
 	//   - A Redis command is idle if it tries to take work, as LPOP does, and gets none.
 	Idle bool `json:"idle,omitempty"`
-	// Empty is true for a write that matched no row. Such an event is also Idle. A SELECT that finds nothing is Idle, but
-	// not Empty. A breakpoint normally skips idle events. With `empty: true`, it holds the first Empty one.
+	// Empty is true for an Idle query that tried to write, such as an UPDATE that matched no row. A SELECT that finds
+	// nothing is Idle, but not Empty. A breakpoint normally skips idle events. With `empty: true`, it holds the first
+	// Empty one.
 	Empty bool `json:"empty,omitempty"`
 	// Access says whether the request reads or writes. Not every protocol sets it again at the reply, where it may be
 	// Unknown.
@@ -110,8 +111,8 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved says, at a reply, why the query's changes are not committed. It is the server's error code, such as
-	// "23505", or RolledBack, or AwaitsSync. It stays empty if the only reason is an open transaction: see Open.
+	// NotSaved is set at the reply to a query that failed: it is the server's error code, such as "23505". It can also be
+	// RolledBack or AwaitsSync. For every other query it is empty, even if its transaction is still Open.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the reply. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.

@@ -136,8 +136,8 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// swaps records which workers exchanged names after a race: see names.go. The Gate has its own copy, which changes
-	// later. This one changes as soon as a worker wins, so that its next events match breakpoints under its new name.
+	// swaps records which workers exchanged names after a race: see names.go. There are two such maps.
+	// Breakpoints.swaps changes as soon as a worker wins, so that its next events match breakpoints under its new name.
 	// Gate.swaps changes only when the scenario reaches the race's step, because the steps before it use the old names.
 	swaps swaps
 }

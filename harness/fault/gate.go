@@ -69,9 +69,9 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 	return g.Await(ctx, breakpoint)
 }
 
-// Admit is the first half of Arrive, and never waits. The split lets a protocol flush earlier messages before it
-// blocks. If Admit returns a breakpoint, the protocol must call either Await or, if the connection has broken,
-// ReportTooLate on the returned Decision.
+// Admit is the first half of Arrive, and never waits. Between Admit and Await, a protocol can forward the messages
+// that it has buffered, so that they are not held along with this event. If Admit returns a breakpoint, the protocol
+// must call either Await or, if the connection has broken, ReportTooLate on the returned Decision.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Incarnation == 0 { // a sidecar's events are neither recorded nor held
 		return e, nil, Decision{}
@@ -129,8 +129,8 @@ func (g *Gate) record(e *Event) {
 //
 //   - If it is idle, it gets none, and its request no longer counts.
 //   - If it belongs to a call or a COMMIT, it keeps them.
-//   - If it belongs to any other query, it is numbered from a counter for replies. That gives the same numbers, unless
-//     queries overlap.
+//   - If it belongs to any other query, it is numbered from a counter for replies. Keeping the request's number
+//     would leave a gap if an earlier, overlapping query turns out to be idle.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil
@@ -151,8 +151,8 @@ func (g *Gate) number(e *Event) {
 			e.Nth = append(e.Nth, Number{Name: name, Nth: nth})
 			continue
 		}
-		// Requests and replies have separate counters, so that reply numbers have no gaps. A query's request and reply
-		// get different numbers only if one worker runs several queries of the same name at once, here Q1 to Q3:
+		// A query's request and reply get different numbers only if one worker runs several queries of the same name at
+		// once, here Q1 to Q3:
 		//
 		//	Q1 request  #1
 		//	Q2 request  #2
