@@ -72,10 +72,12 @@ const (
 	mostRestarts = 2
 )
 
-// attempt repeats an attack until two runs go wrong in the same way, or one goes well. What a run shows decides what
-// the next one does besides. It returns nil if it was interrupted.
+// attempt repeats an attack until two runs go wrong in the same way, or one goes well. If a good run follows a bad
+// one, the outcome is inconclusive. What a run shows decides what the next one does besides. It returns nil if it was
+// interrupted.
 func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome, error) {
 	causes := map[string]bool{} // of the runs so far
+	seenOnce := ""              // the problem that this run must confirm
 	for {
 		o, err := t.once(ctx, a, then)
 		if o == nil || err != nil {
@@ -86,6 +88,10 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 			return o, nil
 		case o.mustRestart():
 			then.restarts++
+		case o.kind == nothing && seenOnce != "":
+			o.verdict = verdict{kind: inconclusive, doubt: "one run ended with " + seenOnce + ", and the next did not. " +
+				"It may depend on timing"}
+			return o, nil
 		case o.kind == nothing || o.kind == inconclusive || causes[o.cause()]:
 			return o, nil
 		case o.isUndone() && !then.later: // giveTime goes on from here
@@ -103,6 +109,7 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 			return o, nil
 		default: // the next run has the check by which its scenario fails
 			causes[o.cause()] = true
+			seenOnce = t.headline(o) + " (" + o.sum + ")"
 			then.later = then.later || o.kind == twice // once the worker is fixed, it may need time to finish the work
 			then.mustEnd = then.mustEnd || o.kind == hangs
 			then.mustRun = then.mustRun || o.kind == wontStart
