@@ -111,8 +111,9 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved is set at the reply to a query that failed: it is the server's error code, such as "23505". It can also be
-	// RolledBack or AwaitsSync. For every other query it is empty, even if its transaction is still Open.
+	// NotSaved says, at a reply, why the query's changes are not saved. If the query failed, it is the error code, such
+	// as "23505". Without an error, it can be RolledBack or AwaitsSync. Otherwise it is empty, even in an open
+	// transaction.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the reply. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.
@@ -127,10 +128,10 @@ type Event struct {
 // it matched no row.
 type Access uint8
 
-// The kinds of access. If any statement of a query is Unknown, so is the query. Otherwise, the greatest value counts:
-// "BEGIN; SELECT 1" is Reads.
+// The kinds of access. Unknown is treated as a possible write. If any statement of a query is Unknown, so is the query.
+// Otherwise, the greatest value counts: "BEGIN; SELECT 1" is Reads.
 const (
-	Unknown Access = iota // it may change anything, such as a call of a stored function, or ALTER TABLE
+	Unknown Access = iota // all other statements: COMMIT, ROLLBACK, ALTER TABLE, a call of a stored function
 	Begins                // only begins a transaction
 	Reads                 // only reads, such as a plain SELECT or an HTTP GET
 	Changes               // changes or locks data, such as UPDATE or an HTTP POST

@@ -124,13 +124,13 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request gets the next number for each of its names. A reply comes in with its request's
-// numbers:
+// number sets Event.Nth. A request gets the next number for each of its names. For a reply, e.Nth has the
+// request's numbers on entry:
 //
-//   - If it is idle, it gets none, and its request no longer counts.
+//   - If it is idle, it loses them, and its request no longer counts.
 //   - If it belongs to a call or a COMMIT, it keeps them.
-//   - If it belongs to any other query, it is numbered from a counter for replies. Keeping the request's number
-//     would leave a gap if an earlier, overlapping query turns out to be idle.
+//   - If it belongs to any other query, it is numbered from a counter for replies. Otherwise, if requests #1 and #2
+//     overlap and #1 is idle, there would be no reply #1.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil

@@ -22,8 +22,8 @@ func (s swaps) current(e Event) Event {
 }
 
 // SwapNames swaps the names of the worker that won a race and the worker that the step lists first. Afterwards,
-// History returns the new names, also for earlier events. Watch, Repeat and PendingRepeat use the new names, too. All
-// other methods use the original ones.
+// History (also for earlier events), Watch and WithCurrentName give the new names. Pass new names to Repeat and
+// PendingRepeat, and original names to all other methods.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -51,9 +51,9 @@ type drawing struct {
 	isOnlyHere func(story.Line) bool
 }
 
-// missingFrom gives a function that tells whether a line is missing from another run. If this run has a line twice
-// and the other has it once, the second is missing. So call the function once for each line. If there is no other
-// run, no line is missing.
+// missingFrom gives a function that tells whether a line is missing from another run. The function keeps count: if
+// this run has a line twice and the other has it once, the second is missing. So call it exactly once for each line.
+// If there is no other run, no line is missing.
 func missingFrom(other []story.Line) func(story.Line) bool {
 	had := map[string]int{}
 	signature := func(l story.Line) string {
