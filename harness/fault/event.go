@@ -41,7 +41,7 @@ const (
 	// CommitName is the name of an explicit COMMIT. Whether a COMMIT gets it depends on the transaction (see also
 	// Event.Idle and Event.Empty):
 	//
-	//   - The transaction changed a row: the COMMIT has this name and a number.
+	//   - The transaction changed a row, also by a stored function: the COMMIT has this name and a number.
 	//   - All its writes matched no row: the COMMIT has this name, and is Idle and Empty.
 	//   - It only read: the COMMIT does not have this name, and is Idle.
 	//
@@ -54,8 +54,8 @@ const (
 const (
 	// RolledBack: never saved. The transaction had failed before, so the server answered COMMIT with ROLLBACK.
 	RolledBack = "ROLLBACK"
-	// AwaitsSync: not saved yet. In autocommit mode, PostgreSQL commits when the driver sends Sync. This driver asked for
-	// the reply earlier, with Flush. Most drivers don't.
+	// AwaitsSync: not saved yet. In autocommit mode, PostgreSQL commits when the driver sends Sync. A few drivers ask for
+	// the reply before that, with Flush.
 	AwaitsSync = "UNCOMMITTED"
 )
 
@@ -111,9 +111,8 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved says, at a reply, why the query's changes are not saved. If the query failed, it is the error code, such
-	// as "23505". Without an error, it can be RolledBack or AwaitsSync. Otherwise it is empty, even in an open
-	// transaction.
+	// NotSaved is set at a reply in two cases. If the query failed, it is the error code, such as "23505". If the query
+	// looks committed but isn't, it is RolledBack or AwaitsSync. For changes that just wait for their COMMIT, see Open.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the reply. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.
@@ -131,9 +130,9 @@ type Access uint8
 // The kinds of access. Unknown is treated as a possible write. If any statement of a query is Unknown, so is the query.
 // Otherwise, the greatest value counts: "BEGIN; SELECT 1" is Reads.
 const (
-	Unknown Access = iota // all other statements: COMMIT, ROLLBACK, ALTER TABLE, a call of a stored function
+	Unknown Access = iota // all other statements: COMMIT, ROLLBACK, ALTER TABLE, SELECT add_job()
 	Begins                // only begins a transaction
-	Reads                 // only reads, such as a plain SELECT or an HTTP GET
+	Reads                 // only reads: an HTTP GET, or a SELECT with only well-known functions, such as count
 	Changes               // changes or locks data, such as UPDATE or an HTTP POST
 )
 

@@ -152,7 +152,7 @@ func NewBreakpoints() *Breakpoints {
 //
 // For a race (`worker: [w1, w2]`), address is the event of w1, and rivals has that of w2. The first worker to arrive
 // is held, and gets the name w1. A race must be the first breakpoint of its workers: scenario.Plan checks that. Until
-// one worker wins, all their other events pass, even those that match a later breakpoint.
+// the race is decided, nobody knows which worker will be w1. So their later breakpoints apply only from then on.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

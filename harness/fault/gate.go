@@ -124,13 +124,11 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request gets the next number for each of its names. For a reply, e.Nth has the
-// request's numbers on entry:
+// number sets Event.Nth. A request gets the next number for each of its names.
 //
-//   - If it is idle, it loses them, and its request no longer counts.
-//   - If it belongs to a call or a COMMIT, it keeps them.
-//   - If it belongs to any other query, it is numbered from a counter for replies. Otherwise, if requests #1 and #2
-//     overlap and #1 is idle, there would be no reply #1.
+// A reply arrives with its request's numbers in e.Nth. An idle reply gets no number, and its request no longer
+// counts. The reply to a call or a COMMIT keeps the numbers. Other replies have their own counter, so that reply
+// numbers have no gaps when queries overlap.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil

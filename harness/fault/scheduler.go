@@ -138,8 +138,8 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 // Blocked returns the workers that wait, directly or through others, for a database lock whose owner is held at the
 // gate. It leaves out deadlocks, which PostgreSQL ends.
 //
-// blockers maps each waiting worker to the owners of the lock. running is asked only about owners that wait for no
-// lock themselves. It returns false if the owner is held at the gate.
+// blockers maps each waiting worker to the owners of the lock. The callback running must return false if the gate
+// holds that owner. Blocked calls it only for owners that wait for no lock.
 func Blocked(blockers map[string][]string, running func(worker string) bool) map[string]bool {
 	blocked := map[string]bool{}
 	for changed := true; changed; {
