@@ -6,6 +6,6 @@ edit:
   function: (*Inbox).lookUp
   code:
     old: payload = $2::jsonb
-    new: payload::text = $2::jsonb::text
+    new: payload::text = $2::text
 fails:
   - {scenario: ID-same, check: dead_letters}
