@@ -96,16 +96,16 @@ func (s *System) KeepsConnection(event string) bool {
 	return event != fault.ExitName && !strings.HasPrefix(event, MailName+".")
 }
 
-// isStatementLabel returns true if an event's name is the label of a statement, such as "update orders" or "do".
+// IsStatementLabel returns true if an event's name is the label of a statement, such as "update orders" or "do".
 // Other names have no space.
-func isStatementLabel(event string) bool {
+func IsStatementLabel(event string) bool {
 	return event != fault.CommitName && (strings.Contains(event, " ") || slices.Contains(commands, event))
 }
 
 // isLabel returns true if an event's name is the label of a statement, such as "update orders", or of what workers ask
 // other servers, such as "lpush".
 func (s *System) isLabel(event string) bool {
-	return isStatementLabel(event) ||
+	return IsStatementLabel(event) ||
 		s.hasOtherServers() && !strings.Contains(event, ".") && !slices.Contains(s.eventNames(), event)
 }
 
@@ -122,7 +122,7 @@ func (s *System) checkEvent(name string) error {
 	switch {
 	case slices.Contains(s.eventNames(), name):
 		return nil
-	case isStatementLabel(name) && !s.hasOtherServers():
+	case IsStatementLabel(name) && !s.hasOtherServers():
 		return CheckLabel(name)
 	case s.isLabel(name):
 		return nil

@@ -85,7 +85,7 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 	case s.Nth > 0:
 		p.Problemf(s.At, "empty is the first that matches no row: leave nth out")
 	case s.Event.Value == fault.CommitName:
-	case !named:
+	case !named && !scenario.IsStatementLabel(s.Event.Value):
 		p.Problemf(s.At, "empty is for statements and commit, and %s is neither", s.Event.Value)
 	case s.Phase == string(fault.Request):
 		p.Problemf(s.At, "whether a statement matches a row shows at its reply: hold it there")
