@@ -100,7 +100,7 @@ type Event struct {
 	Idle bool `json:"idle,omitempty"`
 	// Empty is true for an Idle query that tried to write, such as an UPDATE that matched no row. A SELECT that finds
 	// nothing is Idle, but not Empty. A breakpoint normally skips idle events. With `empty: true`, it holds the first
-	// Empty one.
+	// Empty one. Like Idle, Empty is set only at a reply, except for a COMMIT, which has it at both phases.
 	Empty bool `json:"empty,omitempty"`
 	// Access says whether the request reads or writes. Not every protocol sets it again at the reply, where it may be
 	// Unknown.
@@ -111,8 +111,8 @@ type Event struct {
 	Open bool `json:"open,omitempty"`
 	// Waits is true for a blocking read, such as BLPOP in Redis. A worker that uses one does not poll.
 	Waits bool `json:"-"`
-	// NotSaved is set at a reply in two cases. If the query failed, it is the error code, such as "23505". If the query
-	// looks committed but isn't, it is RolledBack or AwaitsSync. For changes that just wait for their COMMIT, see Open.
+	// NotSaved is set at a reply in two cases. A query that failed has its error code here, such as "23505". A query that
+	// looks committed but isn't has RolledBack or AwaitsSync. For changes that just wait for their COMMIT, see Open.
 	NotSaved string `json:"undone,omitempty"`
 	// Asked is the text of the request, such as SQL with its parameters. Got is the text of the reply. FormatRaw fills
 	// in both from Raw. Only the HTML and JSON reports show them.

@@ -136,9 +136,10 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// swaps records which workers exchanged names after a race: see names.go. There are two such maps.
-	// Breakpoints.swaps changes as soon as a worker wins, so that its next events match breakpoints under its new name.
-	// Gate.swaps changes only when the scenario reaches the race's step, because the steps before it use the old names.
+	// swaps records which workers exchanged names after a race: see names.go. A worker can win while the scenario is still
+	// at an earlier step, so there are two such maps. Breakpoints.swaps changes as soon as a worker wins, so that its next
+	// events match breakpoints under its new name. Gate.swaps changes only when the scenario reaches the race's step,
+	// because the steps before it use the old names.
 	swaps swaps
 }
 
@@ -151,8 +152,8 @@ func NewBreakpoints() *Breakpoints {
 // has a breakpoint already.
 //
 // For a race (`worker: [w1, w2]`), address is the event of w1, and rivals has that of w2. The first worker to arrive
-// is held, and gets the name w1. A race must be the first breakpoint of its workers: scenario.Plan checks that. Until
-// the race is decided, nobody knows which worker will be w1. So their later breakpoints apply only from then on.
+// is held, and gets the name w1. A race must be the first breakpoint of its workers: scenario.Plan checks that. All
+// other breakpoints of w1 and w2 are ignored until one of them wins, because only then is it known which worker is w1.
 func (a *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if a.breakpoints[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

@@ -124,11 +124,12 @@ func (g *Gate) record(e *Event) {
 	}
 }
 
-// number sets Event.Nth. A request gets the next number for each of its names.
+// number sets Event.Nth. A request gets the next number for each of its names. A reply arrives with its request's
+// numbers in e.Nth.
 //
-// A reply arrives with its request's numbers in e.Nth. An idle reply gets no number, and its request no longer
-// counts. The reply to a call or a COMMIT keeps the numbers. Other replies have their own counter, so that reply
-// numbers have no gaps when queries overlap.
+// The replies to queries have their own counter, so that their numbers have no gaps when queries overlap. An idle
+// reply gets no number, and its request no longer counts. The reply to a call or a COMMIT keeps its request's
+// numbers.
 func (g *Gate) number(e *Event) {
 	requestNumbers := e.Nth
 	isCallReply := e.Kind != Query && requestNumbers != nil

@@ -12,7 +12,8 @@ import (
 // waits until no worker can go on: each is held, is blocked by a database lock, or has exited. Then it releases the
 // held replies and exits, sorted by worker name, so that each run has the same history.
 //
-// It only suits programs that end by themselves: it can't tell a worker that sleeps from one that works.
+// Use it only for programs that exit when they are done. A worker that sleeps until there is new work looks busy, so
+// the step would keep waiting for it.
 type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
@@ -138,9 +139,9 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 // Blocked returns the workers that wait, directly or through others, for a database lock whose owner is held at the
 // gate. It leaves out deadlocks, which PostgreSQL ends.
 //
-// blockers maps each waiting worker to the owners of the lock. The callback running must return false if the gate
-// holds that owner. Blocked calls it only for owners that wait for no lock.
-func Blocked(blockers map[string][]string, running func(worker string) bool) map[string]bool {
+// blockers maps each waiting worker to the owners of the lock. canGoOn(owner) must be false while the gate holds an
+// event of that owner. Blocked calls it only for owners that wait for no lock.
+func Blocked(blockers map[string][]string, canGoOn func(worker string) bool) map[string]bool {
 	blocked := map[string]bool{}
 	for changed := true; changed; {
 		changed = false
@@ -150,7 +151,7 @@ func Blocked(blockers map[string][]string, running func(worker string) bool) map
 			}
 			for _, owner := range owners {
 				_, waits := blockers[owner]
-				if blocked[owner] || !waits && !running(owner) {
+				if blocked[owner] || !waits && !canGoOn(owner) {
 					blocked[worker], changed = true, true
 				}
 			}

@@ -9,8 +9,8 @@ import (
 // Sizes, in pixels.
 const (
 	minWidth     = 760
-	textMargin   = 12  // from the edge to a text
-	laneMargin   = 70  // between an edge and the next lane, unless the lane's name needs more
+	textMargin   = 12  // from the picture's border to a text
+	laneMargin   = 70  // from the picture's border to the outermost lane; more if that lane's name is long
 	minLaneGap   = 105 // between two lanes
 	textGap      = 10  // between a lane and a text beside it
 	maxName      = 240 // the width of a lane's name
