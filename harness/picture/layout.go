@@ -83,7 +83,7 @@ type layout struct {
 func (l *layout) y(row int) int { return l.top + row*rowHeight }
 
 func layOut(p Picture) layout {
-	l := layout{lanes: lanes(p), rows: rows(p.Lines), x: map[lane]int{}}
+	l := layout{lanes: lanes(p), rows: rows(p), x: map[lane]int{}}
 	x, rightMargin := laneMargin, laneMargin
 	if count := len(l.lanes); count > 0 {
 		x = max(laneMargin, textMargin+halfName(l.lanes[0]))

@@ -26,7 +26,7 @@ func (p Picture) Mermaid() string {
 		return out.String()
 	}
 	allLanes := names[all[0]] + "," + names[all[len(all)-1]]
-	for _, each := range rows(p.Lines) {
+	for _, each := range rows(p) {
 		from, to := names[ofWorker(each.Line)], names[lane{peer: each.To}]
 		switch {
 		case len(each.folded) > 0:

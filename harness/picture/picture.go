@@ -4,6 +4,7 @@ package picture
 
 import (
 	"slices"
+	"strings"
 
 	"lostreply/harness/story"
 )
@@ -28,8 +29,33 @@ type Picture struct {
 // IsLike tells whether two runs had the same lines and the same failed checks. The order of the lines doesn't matter:
 // it varies if several workers run at once.
 func (p Picture) IsLike(other Picture) bool {
-	return len(p.Lines) == len(other.Lines) && !slices.ContainsFunc(p.Lines, missingFrom(other.Lines)) &&
+	return len(p.Lines) == len(other.Lines) && !slices.Contains(newLines(p.Lines, other.Lines), true) &&
 		slices.Equal(p.Failed, other.Failed)
+}
+
+// newLines tells for each line whether the other run lacks it. If this run has a line twice and the other has it once,
+// the second is new. Without another run, no line is new.
+func newLines(lines, other []story.Line) []bool {
+	unmatched := map[string]int{}
+	for _, line := range other {
+		unmatched[signature(line)]++
+	}
+	isNew := make([]bool, len(lines))
+	for i, line := range lines {
+		unmatched[signature(line)]--
+		isNew[i] = other != nil && unmatched[signature(line)] < 0
+	}
+	return isNew
+}
+
+// signature is the text by which lines of two runs are compared.
+func signature(l story.Line) string {
+	// l.Request() includes the idempotency key. Long keys, shown as "…2fde", are usually UUIDs that differ between runs,
+	// so they are not compared.
+	if strings.HasPrefix(l.Key, "…") {
+		l.Key = "…"
+	}
+	return l.Who() + " " + l.To + " " + l.Request() + " " + l.Outcome()
 }
 
 // Start is one start of a worker. Incarnation is 1 for the first.
@@ -80,8 +106,8 @@ func lanes(p Picture) []lane {
 }
 
 const (
-	// contextLines is how many lines stay unfolded on each side of an important line: a fault, a move of the clock, or
-	// the story's first or last line.
+	// contextLines is how many lines stay unfolded on each side of an important line: a fault, a move of the clock, a
+	// line that Picture.Other lacks, or the story's first or last line.
 	contextLines = 3
 	// minFolded is the fewest consecutive lines that are folded.
 	minFolded = 20
@@ -91,6 +117,7 @@ const (
 type row struct {
 	story.Line
 	folded []story.Line
+	isNew  bool // Picture.Other lacks the line
 }
 
 // has tells whether a worker did something in the row.
@@ -100,10 +127,11 @@ func (r row) has(l lane) bool {
 }
 
 // rows folds long sequences of lines in which nothing went wrong.
-func rows(lines []story.Line) []row {
+func rows(p Picture) []row {
+	lines, isNew := p.Lines, newLines(p.Lines, p.Other)
 	keep := make([]bool, len(lines))
 	for i, line := range lines {
-		if line.Fault || line.TimePasses || i == 0 || i == len(lines)-1 {
+		if line.Fault || line.TimePasses || isNew[i] || i == 0 || i == len(lines)-1 {
 			for j := max(0, i-contextLines); j < min(len(lines), i+contextLines+1); j++ {
 				keep[j] = true
 			}
@@ -120,7 +148,7 @@ func rows(lines []story.Line) []row {
 			i = end - 1
 			continue
 		}
-		all = append(all, row{Line: lines[i]})
+		all = append(all, row{Line: lines[i], isNew: isNew[i]})
 	}
 	return all
 }

@@ -2,6 +2,7 @@ package picture_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -84,5 +85,15 @@ func TestSameRunTwice(t *testing.T) {
 	again.Key = "order-1"
 	if once.IsLike(picture.Picture{Lines: []story.Line{again, mail}}) {
 		t.Error("a key that is no longer random is no change")
+	}
+}
+
+func TestAChangedLineIsNotFolded(t *testing.T) {
+	quiet := slices.Repeat([]story.Line{{Worker: "a", Incarnation: 1, To: story.Database, What: "saves orders"}}, 40)
+	charge := []story.Line{{Worker: "a", Incarnation: 1, To: "Stripe", What: "charges"}}
+	drawn := picture.Picture{Lines: slices.Concat(quiet, charge, quiet), Other: slices.Concat(quiet, quiet)}.SVG()
+	coloured := regexp.MustCompile(`class="row new".*`).FindAllString(drawn, -1)
+	if len(coloured) != 1 || !strings.Contains(coloured[0], "charges at Stripe") {
+		t.Errorf("only the charge is new, but these rows are coloured: %q", coloured)
 	}
 }

@@ -22,7 +22,7 @@ func (p Picture) SVG() string { return p.draw("<style>" + Style + "</style>\n") 
 func (p Picture) Inline() string { return p.draw("") }
 
 func (p Picture) draw(style string) string {
-	d := drawing{layout: layOut(p), isOnlyHere: missingFrom(p.Other)}
+	d := drawing{layout: layOut(p)}
 	fmt.Fprintf(&d.out, `<svg xmlns="http://www.w3.org/2000/svg" class="lostreply" width="%d" height="%d" `+
 		`viewBox="0 0 %[1]d %[2]d" style="min-width:%[3]dpx" role="img">`, d.width, d.height, d.width*minScalePercent/100)
 	fmt.Fprintf(&d.out, "\n<title>%s</title>\n<desc>%s</desc>\n%s", html.EscapeString(p.Title),
@@ -47,30 +47,7 @@ func (p Picture) draw(style string) string {
 // drawing is the SVG while it is written.
 type drawing struct {
 	layout
-	out        strings.Builder
-	isOnlyHere func(story.Line) bool
-}
-
-// missingFrom gives a function that tells whether a line is missing from another run. The function keeps count: if
-// this run has a line twice and the other has it once, the second is missing. So call it exactly once for each line.
-// If there is no other run, no line is missing.
-func missingFrom(other []story.Line) func(story.Line) bool {
-	had := map[string]int{}
-	signature := func(l story.Line) string {
-		// l.Request() includes the idempotency key. Long keys, shown as "…2fde", are usually UUIDs that differ
-		// between runs, so they are not compared.
-		if strings.HasPrefix(l.Key, "…") {
-			l.Key = "…"
-		}
-		return l.Who() + " " + l.To + " " + l.Request() + " " + l.Outcome()
-	}
-	for _, each := range other {
-		had[signature(each)]++
-	}
-	return func(l story.Line) bool {
-		had[signature(l)]--
-		return other != nil && had[signature(l)] < 0
-	}
+	out strings.Builder
 }
 
 // piece is a text with its CSS class.
@@ -144,7 +121,7 @@ func (d *drawing) bar(class string, x, first, last int) {
 // row draws one row.
 func (d *drawing) row(i int, each row) {
 	y, from, class := d.y(i), d.x[ofWorker(each.Line)], "row"
-	if d.isOnlyHere(each.Line) {
+	if each.isNew {
 		class = "row new"
 	}
 	fmt.Fprintf(&d.out, `<g class="%s" data-events="%s"`, class, strings.Trim(fmt.Sprint(each.Events), "[]"))
@@ -191,7 +168,7 @@ func (d *drawing) arrow(from, to, y int, line story.Line) {
 	case line.Fault: // the reply is lost
 		d.line("lost", to-2*direction, y, from+3*textGap*direction, y)
 		d.cross(from+3*textGap*direction, y)
-	case line.RequestLost:
+	case line.RequestLost: // the fault that lost it has a line of its own, without an arrow
 		d.line("lost", from+5*direction, y, to-3*textGap*direction, y)
 		d.cross(to-3*textGap*direction, y)
 	default:
