@@ -41,7 +41,7 @@ const (
 	// CommitName is the name of an explicit COMMIT. Whether a COMMIT gets it depends on the transaction (see also
 	// Event.Idle and Event.Empty):
 	//
-	//   - The transaction changed a row, also by a stored function: the COMMIT has this name and a number.
+	//   - The transaction changed a row, directly or through a stored function: the COMMIT has this name and a number.
 	//   - All its writes matched no row: the COMMIT has this name, and is Idle and Empty.
 	//   - It only read: the COMMIT does not have this name, and is Idle.
 	//

@@ -8,7 +8,8 @@ import (
 
 // Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
 //
-// Scheduler holds every event of these workers. The step releases requests in the given order. After each one, it
+// Scheduler holds every event of these workers. The step has a list of turns: see step.Schedule. It releases one
+// request at a time, of the worker whose turn it is. After each one, it
 // waits until no worker can go on: each is held, is blocked by a database lock, or has exited. Then it releases the
 // held replies and exits, sorted by worker name, so that each run has the same history.
 //
