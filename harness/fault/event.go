@@ -49,8 +49,7 @@ const (
 	CommitName = "commit"
 )
 
-// A query can return without an error although its changes are not committed. Event.NotSaved then has one of these
-// values.
+// Values of Event.NotSaved for a query that looks committed to the worker, but isn't.
 const (
 	// RolledBack: never saved. The transaction had failed before, so the server answered COMMIT with ROLLBACK.
 	RolledBack = "ROLLBACK"
@@ -95,7 +94,8 @@ type Event struct {
 	//
 	//   - A PostgreSQL query is idle if one of its statements reports 0 rows, and none of the others finds or changes
 	//     anything, or fails. BEGIN alone reports no row count, so it is not idle.
-	//   - A COMMIT is idle if its transaction changed no row. That is known in advance, so its request is Idle, too.
+	//   - A COMMIT is idle if its transaction changed no row. The proxy finds that out before the COMMIT, if need be by
+	//     asking the server. So the request is Idle, too.
 	//   - A Redis command is idle if it tries to take work, as LPOP does, and gets none.
 	Idle bool `json:"idle,omitempty"`
 	// Empty is true for an Idle query that tried to write, such as an UPDATE that matched no row. A SELECT that finds
@@ -127,8 +127,8 @@ type Event struct {
 // it matched no row.
 type Access uint8
 
-// The kinds of access. Unknown is treated as a possible write. If any statement of a query is Unknown, so is the query.
-// Otherwise, the greatest value counts: "BEGIN; SELECT 1" is Reads.
+// The kinds of access. Unknown ranks highest, because it may do anything, while Changes may just lock rows. If any
+// statement of a query is Unknown, so is the query. Otherwise, the greatest value counts: "BEGIN; SELECT 1" is Reads.
 const (
 	Unknown Access = iota // all other statements: COMMIT, ROLLBACK, ALTER TABLE, SELECT add_job()
 	Begins                // only begins a transaction

@@ -103,7 +103,8 @@ func NewBreakpoint() *Breakpoint {
 // Reached is closed when the breakpoint has held an event.
 func (b *Breakpoint) Reached() <-chan struct{} { return b.reached }
 
-// Missed is closed if another breakpoint holds this one's event. That can happen when an event has several names.
+// Missed is closed if this breakpoint will never be reached: its event has several names, and a breakpoint at another
+// name took it.
 func (b *Breakpoint) Missed() <-chan struct{} { return b.missed }
 
 // Event is the event that was held. It is valid once Reached is closed.
@@ -136,10 +137,9 @@ var ErrTooLate = errors.New("nothing was left to act on")
 type Breakpoints struct {
 	breakpoints map[Address]*Breakpoint
 	races       map[workerID][]Address // maps each racing worker to all addresses in its race: see Set
-	// swaps records which workers exchanged names after a race: see names.go. A worker can win while the scenario is still
-	// at an earlier step, so there are two such maps. Breakpoints.swaps changes as soon as a worker wins, so that its next
-	// events match breakpoints under its new name. Gate.swaps changes only when the scenario reaches the race's step,
-	// because the steps before it use the old names.
+	// swaps renames the workers of a race (see names.go) as soon as one of them reaches the breakpoint, so that later
+	// breakpoints match the new names. The Gate has its own copy, which changes only when the scenario reaches the race's
+	// step: earlier steps may still be running, and they use the old names.
 	swaps swaps
 }
 

@@ -140,8 +140,9 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 // Blocked returns the workers that wait, directly or through others, for a database lock whose owner is held at the
 // gate. It leaves out deadlocks, which PostgreSQL ends.
 //
-// blockers maps each waiting worker to the owners of the lock. canGoOn(owner) must be false while the gate holds an
-// event of that owner. Blocked calls it only for owners that wait for no lock.
+// blockers maps each waiting worker to the owners of the lock. canGoOn reports whether an owner can make progress,
+// which it can't while the gate holds its event. Blocked asks this only about the last owner in a chain of waiting
+// workers.
 func Blocked(blockers map[string][]string, canGoOn func(worker string) bool) map[string]bool {
 	blocked := map[string]bool{}
 	for changed := true; changed; {

@@ -168,7 +168,7 @@ func (d *drawing) arrow(from, to, y int, line story.Line) {
 	case line.Fault: // the reply is lost
 		d.line("lost", to-2*direction, y, from+3*textGap*direction, y)
 		d.cross(from+3*textGap*direction, y)
-	case line.RequestLost: // the fault that lost it has a line of its own, without an arrow
+	case line.RequestLost: // a separate row names the fault
 		d.line("lost", from+5*direction, y, to-3*textGap*direction, y)
 		d.cross(to-3*textGap*direction, y)
 	default:
