@@ -1,8 +1,6 @@
 package fault
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -127,14 +125,23 @@ type Event struct {
 // it matched no row.
 type Access uint8
 
-// The kinds of access. Unknown ranks highest, because it may do anything, while Changes may just lock rows. If any
-// statement of a query is Unknown, so is the query. Otherwise, the greatest value counts: "BEGIN; SELECT 1" is Reads.
+// The kinds of access.
 const (
 	Unknown Access = iota // all other statements: COMMIT, ROLLBACK, ALTER TABLE, SELECT add_job()
 	Begins                // only begins a transaction
 	Reads                 // only reads: an HTTP GET, or a SELECT with only well-known functions, such as count
 	Changes               // changes or locks data, such as UPDATE or an HTTP POST
 )
+
+// JoinAccess returns the access of a request with several statements: that of the statement that may do the most.
+func JoinAccess(statements ...Access) Access {
+	for _, access := range []Access{Unknown, Changes, Reads, Begins} {
+		if slices.Contains(statements, access) {
+			return access
+		}
+	}
+	return Unknown
+}
 
 // Address identifies one event of a run, as a `breakpoint` step does. If Empty is set, Nth is 0, and the address
 // means the first event of that name for which Event.Empty is true.
@@ -192,84 +199,4 @@ func (e Event) String() string {
 		fmt.Fprintf(&line, " %s", e.Detail)
 	}
 	return line.String()
-}
-
-// LastRequest returns the last request of one incarnation of a worker, without its Detail. It returns false if there is
-// none.
-func LastRequest(history []Event, worker string, incarnation int) (Event, bool) {
-	for _, e := range slices.Backward(history) {
-		if e.Worker == worker && e.Incarnation == incarnation && e.Phase == Request {
-			e.Detail = ""
-			return e, true
-		}
-	}
-	return Event{}, false
-}
-
-// Number is the number of an event among the events with the same name.
-type Number struct {
-	Name string
-	Nth  int // from 1
-}
-
-// Numbers has a number for each name of an event. In JSON it is an object. In memory it is a list, because every event
-// has one, and a map costs ten times as much.
-type Numbers []Number
-
-// Of returns the event's number for a name. It returns 0 if the event has no such name, or was not counted.
-func (n Numbers) Of(name string) int {
-	for _, number := range n {
-		if number.Name == name {
-			return number.Nth
-		}
-	}
-	return 0
-}
-
-// MarshalJSON writes the numbers as an object, by name.
-func (n Numbers) MarshalJSON() ([]byte, error) {
-	byName := make(map[string]int, len(n))
-	for _, number := range n {
-		byName[number.Name] = number.Nth
-	}
-	return json.Marshal(byName)
-}
-
-// UnmarshalJSON reads what MarshalJSON wrote. Its errors are those of encoding/json.
-func (n *Numbers) UnmarshalJSON(text []byte) error {
-	var byName map[string]int
-	if err := json.Unmarshal(text, &byName); err != nil {
-		return err
-	}
-	*n = nil
-	for name, nth := range byName {
-		*n = append(*n, Number{Name: name, Nth: nth})
-	}
-	slices.SortFunc(*n, func(a, b Number) int { return cmp.Compare(a.Name, b.Name) })
-	return nil
-}
-
-// Nearest returns the index of the address that is most like the wanted one. Error messages use it as a hint. The name
-// of the event counts most, then the phase, then the number. It returns -1 if there are no addresses.
-func Nearest(wanted Address, seen []Address) int {
-	best, bestDistance := -1, 0
-	for i, address := range seen {
-		distance := distanceOf(wanted, address)
-		if best < 0 || distance < bestDistance {
-			best, bestDistance = i, distance
-		}
-	}
-	return best
-}
-
-func distanceOf(wanted, other Address) int {
-	distance := max(wanted.Nth-other.Nth, other.Nth-wanted.Nth)
-	const otherPhase, otherEvent = 1_000, 1_000_000
-	if wanted.Phase != other.Phase {
-		distance += otherPhase
-	}
-	if wanted.Event != other.Event {
-		distance += otherEvent
-	}
-	return distance
 }

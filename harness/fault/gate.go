@@ -19,17 +19,17 @@ type Policy interface {
 
 // Gate puts the events of a run in one order, and keeps held events waiting.
 type Gate struct {
-	mutex   sync.Mutex
-	policy  Policy
-	history history
-	swaps   swaps // from original to current names. history, counts, dead and holding use the original ones
-	counts  map[countKey]int
-	dead    map[workerID]bool
-	holding []*Breakpoint // those that hold an event now, the oldest first
-	changed chan struct{} // nil while nobody waits for the next event
-	watches []watch
-	repeats map[Address]repeat // by the address of the next event that gets the fault
-	closed  bool
+	mutex    sync.Mutex
+	policy   Policy
+	history  history
+	swaps    swaps // see race.go
+	counters counters
+	dead     map[workerID]bool
+	holding  []*Breakpoint // those that hold an event now, the oldest first
+	changed  chan struct{} // nil while nobody waits for the next event
+	watches  []watch
+	repeats  map[Address]repeat // by the address of the next event that gets the fault
+	closed   bool
 }
 
 // workerID names one incarnation of a worker.
@@ -42,17 +42,10 @@ func (e Event) id() workerID { return workerID{e.Worker, e.Incarnation} }
 
 func (a Address) id() workerID { return workerID{a.Worker, a.Incarnation} }
 
-// countKey counts requests and replies separately: see Gate.number.
-type countKey struct {
-	workerID
-	name  string
-	phase Phase
-}
-
 // New makes a gate that asks policy about each event.
 func New(policy Policy) *Gate {
 	return &Gate{
-		policy: policy, swaps: swaps{}, counts: map[countKey]int{}, dead: map[workerID]bool{}, repeats: map[Address]repeat{},
+		policy: policy, swaps: swaps{}, counters: counters{}, dead: map[workerID]bool{}, repeats: map[Address]repeat{},
 	}
 }
 
@@ -81,7 +74,7 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Kind != Exit && (g.closed || g.dead[e.id()]) {
 		return e, nil, Decision{Abandoned: true}
 	}
-	g.number(&e)
+	e.Nth = g.counters.number(e)
 	var breakpoint *Breakpoint
 	if !g.closed {
 		breakpoint = g.policy.Decide(e)
@@ -90,7 +83,7 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 		g.record(&e)
 	}
 	if breakpoint == nil {
-		return e, nil, Decision{fault: g.repeated(g.swaps.current(e))}
+		return e, nil, Decision{fault: g.repeatedFault(e)}
 	}
 	breakpoint.event = e
 	g.holding = append(g.holding, breakpoint)
@@ -113,68 +106,6 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 // so they are left out, unless they are Empty.
 func (e Event) isAddressable() bool { return !e.Idle || e.Empty }
 
-// record adds an event to the history.
-func (g *Gate) record(e *Event) {
-	e.Sequence = g.history.count + 1
-	g.history.add(*e)
-	g.notify(g.swaps.current(*e))
-	if g.changed != nil {
-		close(g.changed)
-		g.changed = nil
-	}
-}
-
-// number sets Event.Nth. A request gets the next number for each of its names. A reply arrives with its request's
-// numbers in e.Nth.
-//
-// The replies to queries have their own counter, so that their numbers have no gaps when queries overlap. An idle
-// reply gets no number, and its request no longer counts. The reply to a call or a COMMIT keeps its request's
-// numbers.
-func (g *Gate) number(e *Event) {
-	requestNumbers := e.Nth
-	isCallReply := e.Kind != Query && requestNumbers != nil
-	if len(e.Names) == 0 || isCallReply { // a call is never idle, so its request's number is final
-		return
-	}
-	e.Nth = nil
-	if e.Idle { // if its request was counted, take that back
-		for _, number := range requestNumbers {
-			g.counts[countKey{e.id(), number.Name, Request}]--
-		}
-		return
-	}
-	e.Nth = make(Numbers, 0, len(e.Names))
-	for _, name := range e.Names {
-		if nth := requestNumbers.Of(name); name == CommitName && nth != 0 {
-			// Whether a COMMIT is idle is known at its request, so that number is final, too.
-			e.Nth = append(e.Nth, Number{Name: name, Nth: nth})
-			continue
-		}
-		// A query's request and reply get different numbers only if one worker runs several queries of the same name at
-		// once, here Q1 to Q3:
-		//
-		//	Q1 request  #1
-		//	Q2 request  #2
-		//	Q1 reply    idle: the request counter drops to 1
-		//	Q2 reply    #1
-		//	Q3 request  #2 again; a breakpoint at request #2 holds Q2, which came first
-		key := countKey{e.id(), name, e.Phase}
-		g.counts[key]++
-		e.Nth = append(e.Nth, Number{Name: name, Nth: g.counts[key]})
-	}
-}
-
-// CountMissingReply is for a request that gets no reply event, such as one that never reached the server. It
-// skips one reply number, so that the next request and its reply have the same number. Call it before the worker
-// can send its next request.
-func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	for _, number := range requestNumbers {
-		g.counts[countKey{workerID{worker, incarnation}, number.Name, Reply}]++
-	}
-}
-
 // Resolve ends a breakpoint and applies a fault to its event. Wait for breakpoint.Done to know that the fault has taken
 // effect. The error is ErrNotReached or ErrResolved.
 func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
@@ -183,10 +114,13 @@ func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
 	if !slices.Contains(g.holding, breakpoint) {
 		select {
 		case <-breakpoint.reached:
-			return fmt.Errorf("%w: %s", ErrResolved, g.swaps.current(breakpoint.event))
+			return fmt.Errorf("%w: %s", ErrResolved, g.swaps.apply(breakpoint.event))
 		default:
 			return ErrNotReached
 		}
+	}
+	if fault.Times > 1 {
+		g.repeats[breakpoint.address.next()] = repeat{fault: fault, breakpoint: breakpoint, left: fault.Times - 1}
 	}
 	g.resolve(breakpoint, Decision{fault: fault})
 	return nil
@@ -252,96 +186,3 @@ func (g *Gate) Close() {
 		g.resolve(breakpoint, Decision{Abandoned: true})
 	}
 }
-
-// Recorded returns the number of events in the history.
-func (g *Gate) Recorded() int {
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	return g.history.count
-}
-
-// History returns a copy of all events so far, in order.
-func (g *Gate) History() []Event {
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	all := g.history.all()
-	if len(g.swaps) > 0 {
-		for i := range all {
-			all[i] = g.swaps.current(all[i])
-		}
-	}
-	return all
-}
-
-// Changed returns a channel that is closed when the next event is recorded. Call it before History, or an event between
-// the two calls is missed.
-func (g *Gate) Changed() <-chan struct{} {
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	if g.changed == nil {
-		g.changed = make(chan struct{})
-	}
-	return g.changed
-}
-
-// watch waits for an event.
-type watch struct {
-	match func(Event) bool
-	came  chan struct{}
-}
-
-// Watch returns a channel that is closed when the next event that matches is recorded. Match is called under the gate's
-// lock, and must not block. The channel is closed before Arrive returns. So it is closed before anything that the event
-// causes.
-func (g *Gate) Watch(match func(Event) bool) <-chan struct{} {
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	came := make(chan struct{})
-	g.watches = append(g.watches, watch{match: match, came: came})
-	return came
-}
-
-// notify closes the channels of the watches that the event matches, and forgets these watches.
-func (g *Gate) notify(e Event) {
-	waiting := g.watches[:0]
-	for _, each := range g.watches {
-		if each.match(e) {
-			close(each.came)
-		} else {
-			waiting = append(waiting, each)
-		}
-	}
-	g.watches = waiting
-}
-
-// history is a list of events, in pages. A single list would be copied again and again as it grows, while every worker
-// waits.
-type history struct {
-	pages [][]Event
-	count int
-}
-
-// pageSize is how many events fit on a page.
-const pageSize = 1024
-
-// pagesWithRaw is how many of the latest pages keep Event.Raw. Older pages drop it to save memory.
-const pagesWithRaw = 16
-
-func (h *history) add(e Event) {
-	last := len(h.pages) - 1
-	if last < 0 || len(h.pages[last]) == pageSize {
-		h.pages = append(h.pages, make([]Event, 0, pageSize))
-		last++
-		if last >= pagesWithRaw {
-			old := h.pages[last-pagesWithRaw]
-			for i := range old {
-				old[i].Raw = nil
-			}
-		}
-	}
-	h.pages[last] = append(h.pages[last], e)
-	h.count++
-}
-
-// all returns a copy, which the caller can change.
-func (h *history) all() []Event { return slices.Concat(h.pages...) }

@@ -49,10 +49,10 @@ func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Breakpoi
 // target notes which methods were called.
 type target struct{ called string }
 
-func (t *target) Release()         { t.called += "forward " }
-func (t *target) Fail(code string) { t.called += "answer " + code + " " }
-func (t *target) Blackhole()       { t.called += "silence " }
-func (t *target) Sever()           { t.called += "close " }
+func (t *target) Release()         { t.called += "release " }
+func (t *target) Fail(code string) { t.called += "fail " + code + " " }
+func (t *target) Blackhole()       { t.called += "blackhole " }
+func (t *target) Sever()           { t.called += "sever " }
 
 // does returns the method that a decision calls.
 func does(decision fault.Decision) string {
@@ -76,7 +76,7 @@ func TestABreakpointIsDoneWhenTheProtocolSaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := <-arrivals
-	if got.err != nil || does(got.decision) != "close" {
+	if got.err != nil || does(got.decision) != "sever" {
 		t.Fatalf("the protocol got %s, %v", does(got.decision), got.err)
 	}
 	if isDone(breakpoint) {
@@ -94,7 +94,7 @@ func TestAFaultIsLostIfTheConnectionHasEnded(t *testing.T) {
 	ctx, leave := context.WithCancel(t.Context())
 	g, breakpoint, arrivals := heldCommit(t, ctx)
 	leave()
-	if got := <-arrivals; !got.decision.Abandoned || does(got.decision) != "silence" {
+	if got := <-arrivals; !got.decision.Abandoned || does(got.decision) != "blackhole" {
 		t.Errorf("the protocol got %s", does(got.decision))
 	}
 	if err := g.Resolve(breakpoint, fault.Release()); err != nil {
@@ -120,16 +120,14 @@ func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
 // Two tries get no reply. The third does.
 func TestAFaultIsRepeated(t *testing.T) {
 	g, breakpoint, arrivals := heldCommit(t, t.Context())
-	address := breakpoint.Event().Addresses()[0]
 	twice := fault.Fault{Name: "blackhole", Do: fault.Target.Blackhole, Times: 2}
-	g.Repeat(address, twice)
 	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
 	}
-	if got := does((<-arrivals).decision); got != "silence" {
+	if got := does((<-arrivals).decision); got != "blackhole" {
 		t.Errorf("the held event: %s", got)
 	}
-	for _, want := range []string{"silence", "forward"} {
+	for _, want := range []string{"blackhole", "release"} {
 		_, decision, _ := g.Arrive(t.Context(), commit)
 		if got := does(decision); got != want {
 			t.Errorf("the next event: %s, want %s", got, want)
@@ -149,18 +147,17 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 		done <- does(decision)
 	}
 	arrive(finish)
-	if got := <-done; got != "forward" {
+	if got := <-done; got != "release" {
 		t.Errorf("a query that found nothing: %s", got)
 	}
 	finish.Empty = true
 	go arrive(finish)
 	<-breakpoint.Reached()
 	twice := fault.Fault{Name: "sever", Do: fault.Target.Sever, Times: 2}
-	g.Repeat(address, twice)
 	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
 	}
-	for i, want := range []string{"close", "close", "forward"} {
+	for i, want := range []string{"sever", "sever", "release"} {
 		if i > 0 {
 			arrive(finish)
 		}
@@ -189,5 +186,38 @@ func TestALongHistoryKeepsTheLatestRawTexts(t *testing.T) {
 	}
 	if kept < 10000 || kept > 17000 {
 		t.Errorf("%d events of %d have their text", kept, events)
+	}
+}
+
+// Worker b wins the race. So it gets the breakpoints of a, and later the name a.
+func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
+	commitOf := func(worker string, nth int) fault.Address {
+		return fault.Address{Worker: worker, Incarnation: 1, Event: fault.CommitName, Nth: nth, Phase: fault.Request}
+	}
+	breakpoints := fault.NewBreakpoints()
+	ofWinner, _ := breakpoints.Set(commitOf("a", 1), commitOf("b", 1))
+	ofLoser, _ := breakpoints.Set(commitOf("b", 1))
+	g := fault.New(breakpoints)
+	commitOfB := commit
+	commitOfB.Worker = "b"
+	if _, held, _ := g.Admit(commitOfB); held != ofWinner {
+		t.Fatal("the winner is not held at the breakpoint of the race")
+	}
+	if _, held, _ := g.Admit(commit); held != ofLoser {
+		t.Fatal("the loser is not held at the breakpoint for b")
+	}
+	g.SwapNames(ofWinner.Event(), commitOf("a", 1))
+	if first := g.History()[0]; first.Worker != "a" {
+		t.Errorf("the history calls the winner %s", first.Worker)
+	}
+
+	if err := g.Resolve(ofWinner, fault.Fault{Do: fault.Target.Sever, Times: 2}); err != nil {
+		t.Fatal(err)
+	}
+	if next, _ := g.PendingRepeat(ofWinner); next != commitOf("a", 2) {
+		t.Errorf("the repeated fault waits for %s", next)
+	}
+	if _, _, decision := g.Admit(commitOfB); does(decision) != "sever" {
+		t.Errorf("the winner's next COMMIT: %s, want sever", does(decision))
 	}
 }

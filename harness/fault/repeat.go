@@ -2,20 +2,9 @@ package fault
 
 // repeat is a fault that also hits the next events with the same name, without holding them.
 type repeat struct {
-	fault Fault
-	first Address // of the held event
-	left  int     // how many events are still to get the fault
-}
-
-// Repeat sets the fault up for the next fault.Times-1 events of the same name. Call it before Resolve, or the
-// next event may pass without the fault.
-func (g *Gate) Repeat(held Address, fault Fault) {
-	if fault.Times < 2 {
-		return
-	}
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	g.repeats[held.next()] = repeat{fault: fault, first: held, left: fault.Times - 1}
+	fault      Fault
+	breakpoint *Breakpoint // where the fault was applied first
+	left       int         // how many events are still to get the fault
 }
 
 // next is the address of the next event of the same name.
@@ -26,22 +15,22 @@ func (a Address) next() Address {
 	return a
 }
 
-// PendingRepeat returns the address of the next event that a repeated fault is to hit, if any. Pass the same address
-// as to Repeat.
-func (g *Gate) PendingRepeat(held Address) (next Address, pending bool) {
+// PendingRepeat reports whether the fault at a breakpoint has hit fewer events than its Times. If so, next is the
+// event that it still waits for.
+func (g *Gate) PendingRepeat(breakpoint *Breakpoint) (next Address, pending bool) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for next, again := range g.repeats {
-		if again.first == held {
-			return next, true
+		if again.breakpoint == breakpoint {
+			return g.swaps.applyToAddress(next), true
 		}
 	}
 	return Address{}, false
 }
 
-// repeated returns the repeated fault that an event gets. If there is none, it returns the zero Fault, which ApplyTo
+// repeatedFault returns the repeated fault that an event gets. If there is none, it returns the zero Fault, which ApplyTo
 // treats as Release.
-func (g *Gate) repeated(e Event) Fault {
+func (g *Gate) repeatedFault(e Event) Fault {
 	if !e.isAddressable() || len(g.repeats) == 0 {
 		return Fault{}
 	}

@@ -136,28 +136,3 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	own.latest = status.Event
 	own.held = slices.DeleteFunc(own.held, func(each heldEvent) bool { return each.breakpoint == status.Breakpoint })
 }
-
-// Blocked returns the workers that wait, directly or through others, for a database lock whose owner is held at the
-// gate. It leaves out deadlocks, which PostgreSQL ends.
-//
-// blockers maps each waiting worker to the owners of the lock. canGoOn reports whether an owner can make progress,
-// which it can't while the gate holds its event. Blocked asks this only about the last owner in a chain of waiting
-// workers.
-func Blocked(blockers map[string][]string, canGoOn func(worker string) bool) map[string]bool {
-	blocked := map[string]bool{}
-	for changed := true; changed; {
-		changed = false
-		for worker, owners := range blockers {
-			if blocked[worker] {
-				continue
-			}
-			for _, owner := range owners {
-				_, waits := blockers[owner]
-				if blocked[owner] || !waits && !canGoOn(owner) {
-					blocked[worker], changed = true, true
-				}
-			}
-		}
-	}
-	return blocked
-}

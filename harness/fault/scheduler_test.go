@@ -1,8 +1,6 @@
 package fault_test
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 
@@ -16,25 +14,25 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 	go func() {
 		_, decision, _ := g.Arrive(t.Context(), fault.Event{
 			Worker: worker, Incarnation: 1, Kind: fault.Query, Phase: phase, Label: "select 1",
-			Names: []string{"look"}, Idle: phase == fault.Reply,
+			Names: []string{"poll"}, Idle: phase == fault.Reply,
 		})
 		decision.ReportApplied()
 	}()
 	<-changed
 }
 
-// letAllGo releases all held events, in the order of the standings.
-func letAllGo(t *testing.T, g *fault.Gate, s *fault.Scheduler) {
+// releaseAll releases all held events, sorted by worker.
+func releaseAll(t *testing.T, g *fault.Gate, s *fault.Scheduler) {
 	t.Helper()
-	for _, standing := range s.Statuses() {
-		if standing.Breakpoint == nil {
+	for _, status := range s.Statuses() {
+		if status.Breakpoint == nil {
 			continue
 		}
-		s.MarkReleased(standing)
-		if err := g.Resolve(standing.Breakpoint, fault.Release()); err != nil {
+		s.MarkReleased(status)
+		if err := g.Resolve(status.Breakpoint, fault.Release()); err != nil {
 			t.Fatal(err)
 		}
-		<-standing.Breakpoint.Done()
+		<-status.Breakpoint.Done()
 	}
 }
 
@@ -49,7 +47,7 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 			for _, worker := range order { // the order of arrival, which is chance
 				arrive(t, g, s, worker, phase)
 			}
-			letAllGo(t, g, s)
+			releaseAll(t, g, s)
 		}
 		var lines []string
 		for _, e := range g.History() {
@@ -73,30 +71,5 @@ func TestAnAbandonedEventIsInTheHistory(t *testing.T) {
 	g.MarkDead("a", 1)
 	if history := g.History(); len(history) != 1 || history[0].Sequence != 1 {
 		t.Errorf("history %v", history)
-	}
-}
-
-func TestStuck(t *testing.T) {
-	for _, c := range []struct {
-		what     string
-		blockers map[string][]string
-		running  string
-		blocked  string
-	}{
-		{"behind a worker that waits to be picked", map[string][]string{"b": {"a"}}, "b", "b"},
-		{"behind a worker that runs", map[string][]string{"b": {"a"}}, "a b", ""},
-		{"in a queue behind a worker that waits", map[string][]string{"b": {"a"}, "c": {"b"}}, "b c", "b c"},
-		{"in a queue behind a worker that runs", map[string][]string{"b": {"a"}, "c": {"b"}}, "a b c", ""},
-		{"behind somebody else's session", map[string][]string{"a": {""}}, "a", "a"},
-		{"in a deadlock", map[string][]string{"a": {"b"}, "b": {"a"}}, "a b", ""},
-		{"no worker waits for a lock", nil, "a", ""},
-	} {
-		running := strings.Fields(c.running)
-		got := fault.Blocked(c.blockers, func(worker string) bool {
-			return slices.Contains(running, worker)
-		})
-		if names := strings.Join(slices.Sorted(maps.Keys(got)), " "); names != c.blocked {
-			t.Errorf("%s: blocked are %q, expected %q", c.what, names, c.blocked)
-		}
 	}
 }

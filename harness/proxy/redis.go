@@ -113,7 +113,7 @@ func (r *redis) read(name string, arguments words) Request {
 	}
 	if r.transaction != nil && known != noEvent {
 		r.transaction.Aliases = append(r.transaction.Aliases, asked.Label)
-		r.transaction.Access = max(r.transaction.Access, asked.Access)
+		r.transaction.Access = fault.JoinAccess(r.transaction.Access, asked.Access)
 		asked.NoEvent, asked.Waits = true, false
 	}
 	return asked

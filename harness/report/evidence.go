@@ -14,7 +14,7 @@ const versionWord = "version"
 // Evidence is the text of a result without anything that varies from run to run. It has the scenario, the checks, the
 // held events, and the named events of each worker. Equal runs give equal bytes, on any machine.
 func Evidence(r Result) []byte {
-	normaliser := fault.NewNormaliser()
+	normaliser := newNormaliser()
 	var text strings.Builder
 	line := func(format string, arguments ...any) {
 		text.WriteString(normaliser.Text(fmt.Sprintf(format, arguments...)))

@@ -43,17 +43,14 @@ func (t *roundTrips) replyEvent() fault.Event {
 
 // access is the access of all statements of a part together.
 func (p *part) access() fault.Access {
-	joined := fault.Unknown
+	var all []fault.Access
 	for _, script := range p.scripts {
 		if script.unseen {
 			return fault.Unknown
 		}
 		for _, own := range script.statements {
-			if own.Access == fault.Unknown {
-				return fault.Unknown
-			}
-			joined = max(joined, own.Access)
+			all = append(all, own.Access)
 		}
 	}
-	return joined
+	return fault.JoinAccess(all...)
 }

@@ -1,0 +1,119 @@
+package fault
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+)
+
+// Breakpoint holds one event until a fault is applied to it.
+type Breakpoint struct {
+	reached  chan struct{}
+	missed   chan struct{}
+	resolved chan struct{}
+	done     chan struct{}
+	once     sync.Once // guards failure, and the closing of done
+	failure  error
+	event    Event
+	address  Address // the one of the event's addresses that matched
+	decision Decision
+	// recordOnResolve delays the entry in the history. A Scheduler sets it, so that the history has the order that the
+	// scenario chose, not the order of arrival.
+	recordOnResolve bool
+}
+
+// NewBreakpoint makes a breakpoint that no event has reached.
+func NewBreakpoint() *Breakpoint {
+	return &Breakpoint{
+		reached: make(chan struct{}), missed: make(chan struct{}), resolved: make(chan struct{}),
+		done: make(chan struct{}),
+	}
+}
+
+// Reached is closed when the breakpoint has held an event.
+func (b *Breakpoint) Reached() <-chan struct{} { return b.reached }
+
+// Missed is closed if this breakpoint will never be reached: its event has several names, and a breakpoint at another
+// name took it.
+func (b *Breakpoint) Missed() <-chan struct{} { return b.missed }
+
+// Event is the event that was held. It is valid once Reached is closed.
+func (b *Breakpoint) Event() Event { return b.event }
+
+// Errors of Gate.Resolve.
+var (
+	ErrNotReached = errors.New("the breakpoint has not been reached")
+	ErrResolved   = errors.New("the breakpoint has already been acted on")
+)
+
+func (b *Breakpoint) finish(failure error) {
+	b.once.Do(func() {
+		b.failure = failure
+		close(b.done)
+	})
+}
+
+// Done is closed when the fault has taken effect, or can't any more.
+func (b *Breakpoint) Done() <-chan struct{} { return b.done }
+
+// Failure is why the fault has not taken effect: an ErrTooLate, or the protocol's reason to refuse it. It is nil if the
+// fault has taken effect. It is valid once Done is closed.
+func (b *Breakpoint) Failure() error { return b.failure }
+
+// ErrTooLate means that the connection or the worker ended before the fault could be applied.
+var ErrTooLate = errors.New("nothing was left to act on")
+
+// Breakpoints is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
+type Breakpoints struct {
+	byAddress map[Address]*Breakpoint // those that are not reached yet
+	races     map[workerID]race       // the undecided race that a worker takes part in
+}
+
+// NewBreakpoints makes a policy without breakpoints.
+func NewBreakpoints() *Breakpoints {
+	return &Breakpoints{byAddress: map[Address]*Breakpoint{}, races: map[workerID]race{}}
+}
+
+// Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
+// has a breakpoint already. Rivals make it a race (see race.go): they name the same event in other workers.
+func (b *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
+	if b.byAddress[address] != nil {
+		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
+	}
+	b.byAddress[address] = NewBreakpoint()
+	if len(rivals) > 0 {
+		all := append(race{address}, rivals...)
+		for _, each := range all {
+			b.races[each.id()] = all
+		}
+	}
+	return b.byAddress[address], nil
+}
+
+// Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds
+// the event, and the other breakpoints have missed it.
+func (b *Breakpoints) Decide(e Event) *Breakpoint {
+	if !e.isAddressable() || len(b.byAddress) == 0 {
+		return nil
+	}
+	if undecided := b.races[e.id()]; undecided != nil {
+		if !undecided.isWonBy(e) {
+			return nil // until somebody wins, we don't know which breakpoints are meant for this worker
+		}
+		b.endRace(undecided, e.id())
+	}
+	var first *Breakpoint
+	for _, address := range e.Addresses() {
+		breakpoint := b.byAddress[address]
+		if breakpoint == nil {
+			continue
+		}
+		delete(b.byAddress, address)
+		if first == nil {
+			first, breakpoint.address = breakpoint, address
+		} else {
+			close(breakpoint.missed)
+		}
+	}
+	return first
+}
