@@ -3,36 +3,36 @@ module lostreply
 go 1.26.8
 
 require (
-	github.com/agnivade/levenshtein v1.2.2
-	github.com/alecthomas/kong v1.17.0
-	github.com/aymanbagabas/go-udiff v0.4.2
-	github.com/bufbuild/protocompile v0.14.1
-	github.com/compose-spec/compose-go/v2 v2.9.1
-	github.com/emersion/go-sasl v0.0.0-20241020182733-b788ff22d5a6
-	github.com/emersion/go-smtp v0.26.0
-	github.com/fatih/color v1.19.0
-	github.com/fergusstrange/embedded-postgres v1.34.0
-	github.com/gofrs/flock v0.13.2
-	github.com/google/go-cmp v0.7.0
-	github.com/google/nftables v0.3.0
-	github.com/jackc/pgx/v5 v5.13.0
-	github.com/jsimonetti/rtnetlink/v2 v2.3.0
-	github.com/jstemmer/go-junit-report/v2 v2.1.0
-	github.com/nats-io/nats-server/v2 v2.15.3
-	github.com/nats-io/nats.go v1.55.0
-	github.com/redis/go-redis/v9 v9.24.1
-	github.com/rogpeppe/go-internal v1.16.0
-	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3
-	go.yaml.in/yaml/v3 v3.0.6
-	golang.org/x/net v0.65.0
-	golang.org/x/sync v0.25.0
-	golang.org/x/sys v0.51.0
-	golang.org/x/term v0.49.0
-	golang.org/x/text v0.45.0
-	google.golang.org/grpc v1.86.0
-	google.golang.org/protobuf v1.36.12
-	pgregory.net/rapid v1.3.0
-	software.sslmate.com/src/go-pkcs12 v0.8.0
+	github.com/agnivade/levenshtein v1.2.2 // the nearest valid word in an error
+	github.com/alecthomas/kong v1.17.0 // the command line and its help
+	github.com/aymanbagabas/go-udiff v0.4.2 // differences, line by line
+	github.com/bufbuild/protocompile v0.14.1 // reads .proto files
+	github.com/compose-spec/compose-go/v2 v2.9.1 // reads Compose files. Later versions need a newer parser than actionlint
+	github.com/emersion/go-sasl v0.0.0-20241020182733-b788ff22d5a6 // logins at the fake mail server
+	github.com/emersion/go-smtp v0.26.0 // the fake mail server
+	github.com/fatih/color v1.19.0 // colours on a terminal
+	github.com/fergusstrange/embedded-postgres v1.34.0 // downloads PostgreSQL, and checks its digest
+	github.com/gofrs/flock v0.13.2 // file locks that end with their process
+	github.com/google/go-cmp v0.7.0 // readable differences in tests
+	github.com/google/nftables v0.3.0 // the rules of private networks
+	github.com/jackc/pgx/v5 v5.13.0 // PostgreSQL's driver and protocol
+	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
+	github.com/jstemmer/go-junit-report/v2 v2.1.0 // JUnit XML
+	github.com/nats-io/nats-server/v2 v2.15.3 // a real broker, for scenarios of the outbox
+	github.com/nats-io/nats.go v1.55.0 // its client
+	github.com/redis/go-redis/v9 v9.24.1 // Redis's client
+	github.com/rogpeppe/go-internal v1.16.0 // tests that are scripts
+	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // checks the published JSON Schema, in tests
+	go.yaml.in/yaml/v3 v3.0.6 // YAML with positions; continues the archived gopkg.in/yaml.v3
+	golang.org/x/net v0.65.0 // DNS and HTTP/2
+	golang.org/x/sync v0.25.0 // groups of goroutines with one error
+	golang.org/x/sys v0.51.0 // Linux calls for processes and namespaces
+	golang.org/x/term v0.49.0 // whether output goes to a terminal, and how wide it is
+	golang.org/x/text v0.45.0 // how many digits a currency has
+	google.golang.org/grpc v1.86.0 // a gRPC client, in tests
+	google.golang.org/protobuf v1.36.12 // gRPC messages as JSON
+	pgregory.net/rapid v1.3.0 // property tests
+	software.sslmate.com/src/go-pkcs12 v0.8.0 // certificates for Java; continues the frozen golang.org/x/crypto/pkcs12
 )
 
 require (
@@ -74,4 +74,4 @@ require (
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20261123191846-1e707ab9fbc2 // indirect
 )
 
-tool github.com/rhysd/actionlint/cmd/actionlint
+tool github.com/rhysd/actionlint/cmd/actionlint // checks GitHub workflows, in tests

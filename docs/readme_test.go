@@ -119,27 +119,10 @@ func pages(t *testing.T) []string {
 	return found
 }
 
-var (
-	module    = regexp.MustCompile(`(?m)^\t(\S+) v\S+( // indirect)?$`)
-	explained = regexp.MustCompile("(?m)^- `(\\S+)`: ")
-)
-
-// TestDependencies demands a line for each module that go.mod requires directly, and for no others.
-func TestDependencies(t *testing.T) {
-	missing, known := map[string]bool{}, map[string]bool{}
-	for _, match := range module.FindAllStringSubmatch(read(t, "go.mod"), -1) {
-		known[match[1]], missing[match[1]] = true, match[2] == ""
-	}
-	for _, line := range explained.FindAllStringSubmatch(read(t, "docs/DEPENDENCIES.md"), -1) {
-		if !known[line[1]] {
-			t.Errorf("docs/DEPENDENCIES.md: go.mod does not require %s: remove its line", line[1])
-		}
-		missing[line[1]] = false
-	}
-	for name, is := range missing {
-		if is {
-			t.Errorf("docs/DEPENDENCIES.md does not say what %s is for", name)
-		}
+func TestGoModSaysWhatEachModuleIsFor(t *testing.T) {
+	withoutComment := regexp.MustCompile(`(?m)^(?:\t|require )(\S+) v\S+$`)
+	for _, match := range withoutComment.FindAllStringSubmatch(read(t, "go.mod"), -1) {
+		t.Errorf("go.mod: add a comment that says what %s is for", match[1])
 	}
 }
 
