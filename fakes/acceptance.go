@@ -21,8 +21,8 @@ type acceptance struct {
 // accept does what a call asks for. If its key is known, the call gets the first acceptance again, and nothing new is
 // done. If the key is known from a different call, accept returns the status of a refusal instead.
 //
-// With Web Push, a message with a known Topic takes the place of the message before. That is `reused` below 300: the
-// different call is accepted, but it counts as a replay, because the user still sees one message.
+// With Web Push, a message with a known Topic replaces the previous one. That is `reused` below 300: the different call
+// is accepted, but it counts as a replay, because the user still sees one message.
 func (c *Service) accept(number int, call call) (accepted acceptance, refused int) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

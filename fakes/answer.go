@@ -25,7 +25,7 @@ type answer struct {
 }
 
 // refusal makes the answer to a call that is refused: JSON with an explanation. The explanation is inside an object
-// because some SDKs fail if `error` is a text.
+// because some SDKs fail if `error` is a string.
 func refusal(status int, explanation string) answer {
 	if scenario.Status(status).OfGRPC() {
 		return answer{status: status, body: []byte(explanation)}
@@ -43,7 +43,7 @@ func encoded(value any) []byte {
 }
 
 // answer makes the answer to a call. The script's answer changes the usual answer of system.yaml. If the script refuses
-// the call, it replaces the usual answer, which may tell of things that were not done.
+// the call, it replaces the usual answer, which may report things that were not done.
 func (c *Service) answer(call call, entry *scenario.Entry, accepted acceptance) answer {
 	usual, scripted := &scenario.Answer{}, &scenario.Answer{}
 	if call.defined.Answer != nil {
@@ -115,7 +115,7 @@ func (c *Service) fieldsFor(call call, accepted acceptance) map[string]any {
 	return fields
 }
 
-// idOf returns the id in the fields of a call, or an empty text.
+// idOf returns the id in the fields of a call, or an empty string.
 func idOf(call call) string {
 	if id := call.fields["id"]; id != nil {
 		return fmt.Sprint(id)

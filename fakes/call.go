@@ -36,8 +36,8 @@ type call struct {
 	fields    map[string]any                // from the URL and the body
 	violation string                        // what is wrong with the call; empty if nothing is
 	status    int                           // of the answer to a violation
-	// incomplete is true if the connection ended in the middle of the call. That is no violation: the worker may have been
-	// killed while it was writing. The service ignores the call, but has a record of it.
+	// incomplete is true if the connection ended in the middle of the call. That is not a violation: the worker may have
+	// been killed while it was writing. The service ignores the call, but has a record of it.
 	incomplete bool
 }
 
@@ -154,7 +154,7 @@ func proposal(r *http.Request) string {
 	return fmt.Sprintf("%s: {%s: %s%s}", CallNameFor(r.URL.Path), strings.ToLower(r.Method), r.URL.Path, key)
 }
 
-// CallNameFor proposes a name for the calls to a path: the last part of the path, or "NAME" if that is no word.
+// CallNameFor proposes a name for the calls to a path: the last part of the path, or "NAME" if that is not a word.
 func CallNameFor(called string) string {
 	name := strings.ToLower(path.Base(called))
 	if strings.Trim(name, "abcdefghijklmnopqrstuvwxyz_") != "" {

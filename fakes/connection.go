@@ -13,22 +13,22 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// connection is one connection of a worker. If the worker sends something that is not HTTP, net/http answers by itself.
-// The connection notices that answer, and writes the worker's mistake into the journal.
+// connection is one connection of a worker. If the worker sends something that is not HTTP, net/http replies by itself.
+// The connection notices that reply, and writes the worker's mistake into the journal.
 type connection struct {
 	net.Conn
-	// ahead reads all that has arrived, even if net/http wants only a few bytes. Otherwise, if net/http closed the
-	// connection after these bytes, the kernel would reset it because of the rest, and the worker would lose the answer.
+	// ahead reads everything that has arrived, even if net/http wants only a few bytes. Otherwise, if net/http closed the
+	// connection after these bytes, the kernel would reset it because of the rest, and the worker would lose the reply.
 	ahead   *bufio.Reader
 	started bool     // a read has begun
 	streams *streams // nil for HTTP/1.1
 	server  *Server
 	program *program // at the other end; nil for a service
-	// answering is true from the beginning of a call until net/http has flushed its answer.
+	// answering is true from the beginning of a call until net/http has flushed its reply.
 	answering atomic.Bool
 	ended     atomic.Bool // the worker's side has ended, or was reset
-	refused   atomic.Bool // the journal has an answer of net/http's own
-	silent    atomic.Bool // a fault has silenced it: whatever comes is thrown away
+	refused   atomic.Bool // the journal records that net/http refused a request
+	silent    atomic.Bool // a fault has silenced it: all input is discarded
 }
 
 // connectionKey finds the connection in a request's context.
@@ -146,7 +146,7 @@ func (s *Server) connState(conn net.Conn, state http.ConnState) {
 func (c *connection) Read(data []byte) (int, error) {
 	if !c.started {
 		c.started = true
-		if first, _ := c.ahead.Peek(3); string(first) == "PRI" { // as only HTTP/2 begins
+		if first, _ := c.ahead.Peek(3); string(first) == "PRI" { // the HTTP/2 preface
 			c.streams = newStreams()
 		}
 	}
@@ -167,7 +167,7 @@ func (c *connection) Read(data []byte) (int, error) {
 // server of net/http needs one.
 func (c *connection) RemoteAddr() net.Addr { return &net.TCPAddr{} }
 
-// Write sends what net/http writes. If no call is being answered, an HTTP/1 answer is net/http's own: it could not read
+// Write sends what net/http writes. If no call is being answered, an HTTP/1 reply is net/http's own: it could not read
 // what the worker sent.
 func (c *connection) Write(data []byte) (int, error) {
 	refuses := bytes.HasPrefix(data, []byte("HTTP/1.")) && !c.answering.Load() && c.program == nil

@@ -1,8 +1,8 @@
-// Package fakes plays the services that a system's programs call: over HTTP, gRPC or SMTP, within lostreply's own
+// Package fakes simulates the services that a system's programs call: over HTTP, gRPC or SMTP, within lostreply's own
 // process. A fake is a Service. system.yaml says what it answers, and a scenario's Script can change that for single
 // calls.
 //
-// A call goes this way, and a scenario can stop it at the two gates:
+// A call takes this path, and a scenario can hold it at either gate:
 //
 //	read -> gate (request) -> journal -> acceptance -> gate (reply) -> reply
 //
@@ -15,6 +15,6 @@
 // If the worker hangs up, its held request still counts: it is accepted when the breakpoint ends, and the reply goes
 // nowhere. The request is dropped only if a fault stops it, or if the worker is killed.
 //
-// Calls to other programs of the system pass the same two gates. These programs answer themselves, and no journal has
-// their calls.
+// Calls to other programs of the system pass the same two gates. These programs send their own replies, and no journal
+// has their calls.
 package fakes

@@ -8,14 +8,14 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// exchange is one call to a service, and its answer.
+// exchange is one call to a service, and its reply.
 type exchange struct {
 	passage
 	call  call
 	entry *scenario.Entry // of the script; nil if the script has none for this call
 }
 
-// serve handles one request: a call, or a look at the service's log.
+// serve handles one request: a call, or a read of the service's log.
 func (c *Service) serve(p passage, r *http.Request) ending {
 	if c.log != "" && r.Method == http.MethodGet && r.URL.Path == c.log {
 		c.writeLog(p.writer)
@@ -25,7 +25,7 @@ func (c *Service) serve(p passage, r *http.Request) ending {
 	return x.run()
 }
 
-// run handles one call, from its request to its answer. The package comment explains the order. An incomplete call is
+// run handles one call, from its request to its reply. The package comment explains the order. An incomplete call is
 // only recorded: it has no event.
 func (x *exchange) run() ending {
 	service, e := x.server.service, x.event()

@@ -71,7 +71,7 @@ func anyList(values []string) []any {
 	return list
 }
 
-// put sets a field within objects, which it makes if they are missing. Parts are their names, and the field's.
+// put sets a nested field, and creates missing objects on the way. Parts is the field's path.
 func put(into map[string]any, parts []string, value any) {
 	for _, part := range parts[:len(parts)-1] {
 		inner, is := into[part].(map[string]any)

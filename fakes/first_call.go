@@ -12,7 +12,7 @@ import (
 )
 
 // ReadFirstCall reads the method, path and headers of the first call on a connection to an unknown host, which gets no
-// answer. It returns nil if the worker does not speak HTTP.
+// reply. It returns nil if the worker does not speak HTTP.
 func ReadFirstCall(conn *network.Connection) *http.Request {
 	if Begins(conn.Peek) {
 		request, _ := http.ReadRequest(bufio.NewReader(conn))

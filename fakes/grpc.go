@@ -21,7 +21,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// prefixBytes is the length of what comes before each gRPC message: whether it is compressed, and its length
+// prefixBytes is the length of the header of each gRPC message: whether it is compressed, and its length
 // (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md, "Length-Prefixed-Message").
 const prefixBytes = 5
 
@@ -84,7 +84,7 @@ func (c *call) dropUnknownFields(fields map[string]any) {
 }
 
 // pack makes the gRPC message from the answer's body, which is JSON. Without a .proto file, only an empty message is
-// possible, which is valid for every type.
+// possible, which is valid forevery type.
 func (a *answer) pack(of *call) error {
 	var message []byte
 	switch {
@@ -99,7 +99,7 @@ func (a *answer) pack(of *call) error {
 			message, err = proto.MarshalOptions{Deterministic: true}.Marshal(written)
 		}
 		if err != nil {
-			_, why, _ := strings.Cut(err.Error(), "): ") // before that are a position, and spaces at random
+			_, why, _ := strings.Cut(err.Error(), "): ") // skip the position and the random spaces
 			return fmt.Errorf("the answer is no %s: %s", of.procedure.Output().FullName(), why)
 		}
 	case string(a.body) != "{}":

@@ -33,7 +33,7 @@ func (c *Service) Table(call string) check.Table {
 	return TableOf(records)
 }
 
-// Unused returns the entries of the script that were for none of the calls so far.
+// Unused returns the entries of the script that have matched no call so far.
 func (c *Service) Unused() []scenario.Entry {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -48,8 +48,8 @@ func (c *Service) Unused() []scenario.Entry {
 	return unused
 }
 
-// record writes a call into the journal. It returns the number of the new record, and the entry of the script that is
-// for the call, or nil. One lock covers both, so that the journal and the script count calls in the same order.
+// record writes a call into the journal. It returns the number of the new record, and the entry of the script that
+// matches the call, or nil. One lock covers both, so that the journal and the script count calls in the same order.
 func (c *Service) record(by workerID, call call) (int, *scenario.Entry) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -77,7 +77,8 @@ func (c *Service) record(by workerID, call call) (int, *scenario.Entry) {
 }
 
 // noteRefusal records that net/http could not read what the worker sent, and is about to answer with the given status
-// line. If the connection ended in the middle of the headers, the worker may have been killed, so that is no violation.
+// line. If the connection ended in the middle of the headers, the worker may have been killed, so that is not a
+// violation.
 func (c *Service) noteRefusal(by workerID, line string, incomplete bool) {
 	if incomplete {
 		c.record(by, call{kind: StrayRecord, incomplete: true})

@@ -54,7 +54,7 @@ func (s *mailSession) Mail(from string, _ *smtp.MailOptions) error {
 	return s.handleCommand("MAIL", from, nil)
 }
 
-// Rcpt handles the command that names a receiver.
+// Rcpt handles the command that names a recipient.
 func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 	err := s.handleCommand("RCPT", to, nil)
 	if err == nil {
@@ -89,8 +89,8 @@ func (s *mailSession) Auth(string) (sasl.Server, error) {
 	return sasl.NewPlainServer(func(_, user, _ string) error { return s.handleCommand("AUTH", user, nil) }), nil
 }
 
-// handleCommand handles one command like an HTTP call, from its request to its answer. The call's ref is the address in
-// the command. Only DATA has fields. The error is what the SMTP server then answers.
+// handleCommand handles one command like an HTTP call, from its request to its reply. The call's ref is the address in
+// the command. Only DATA has fields. The error is the SMTP server's reply.
 func (s *mailSession) handleCommand(command, ref string, fields map[string]any) error {
 	// The service's definition lists the commands as paths: see services/smtp.yaml.
 	call := call{kind: StrayRecord, method: http.MethodGet, path: "/" + command, ref: ref, fields: fields}

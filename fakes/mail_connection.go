@@ -11,17 +11,17 @@ import (
 )
 
 // mailConnection reads all the time, even while the SMTP server handles a command. So it notices a worker that hangs up
-// while it waits for an answer.
+// while it waits for a reply.
 type mailConnection struct {
 	net.Conn
 	ctx context.Context // ends when the worker hangs up
 
-	mutex  sync.Mutex // guards what follows
+	mutex  sync.Mutex // guards the fields below
 	more   *sync.Cond // there is more to read, or the end
 	unread bytes.Buffer
 	ended  error
 	writes chan struct{} // closed, and replaced, by each write
-	lines  []byte        // the first lines of an answer that is not complete
+	lines  []byte        // the first lines of an incomplete reply
 }
 
 func newMailConnection(conn net.Conn) *mailConnection {
@@ -59,11 +59,11 @@ func (c *mailConnection) Read(into []byte) (int, error) {
 	return c.unread.Read(into)
 }
 
-// continues matches a line of an answer that is not its last one: see RFC 5321, section 4.2.1.
+// continues matches a line of a reply that is not its last one: see RFC 5321, section 4.2.1.
 var continues = regexp.MustCompile(`^\d{3}-`)
 
-// Write sends an answer of several lines in one piece, as mail servers do. The SMTP server writes each line by itself,
-// and some clients then lose lines.
+// Write sends a multi-line reply in one piece, as mail servers do. The SMTP server writes each line by itself, and some
+// clients then lose lines.
 func (c *mailConnection) Write(text []byte) (int, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

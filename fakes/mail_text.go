@@ -43,6 +43,6 @@ func textOf(header func(string) string, body io.Reader) string {
 	case "base64":
 		body = base64.NewDecoder(base64.StdEncoding, body)
 	}
-	text, _ := io.ReadAll(body) // without what is after an error
+	text, _ := io.ReadAll(body) // on an error, keep the part that was read
 	return strings.TrimSpace(strings.ReplaceAll(string(text), "\r\n", "\n"))
 }

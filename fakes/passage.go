@@ -90,7 +90,7 @@ func (p *passage) Fail(code string) {
 }
 
 // Blackhole keeps the connection open until the caller goes away, or the server is closed. A worker that is about to be
-// killed gets silence too. If it saw its connection end, it could still do something about that.
+// killed gets silence too. If it saw its connection end, it could still react.
 func (p *passage) Blackhole() {
 	if p.decision.Abandoned {
 		p.noteOutcome(OutcomeAbandoned, 0)

@@ -100,7 +100,7 @@ func (to *program) serve(p passage, r *http.Request) ending {
 	sent := p.decision
 	reply, err := to.forward(ctx, r, func() {
 		sent.ReportApplied()
-		// Only now: the program gets the whole request, even if the caller hangs up before.
+		// Not earlier: the program must get the whole request, even if the caller hangs up first.
 		context.AfterFunc(p.caller, cancel)
 	})
 	sent.ReportApplied()

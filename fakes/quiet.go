@@ -5,8 +5,8 @@ import (
 	"lostreply/harness/network"
 )
 
-// Connection returns the connection over which the last call of this name came, so that a fault can hit it between two
-// calls. It is nil if that connection has ended or was cut. Quiet is false while a call is being answered there.
+// Connection returns the connection of the last call with this name, so that a fault can hit it between two calls. It
+// is nil if that connection has ended or was cut. Quiet is false while a call is being answered there.
 func (s *Server) Connection(event string) (of fault.Connection, quiet bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -20,13 +20,13 @@ func (s *Server) Connection(event string) (of fault.Connection, quiet bool) {
 // kept is a connection that the worker keeps for its next call.
 type kept struct{ *connection }
 
-// Blackhole throws away whatever comes from now on.
+// Blackhole discards all further input.
 func (k kept) Blackhole() { k.silent.Store(true) }
 
 // Sever closes the connection, as a server does when the next call takes too long.
 func (k kept) Sever() { _ = network.Beneath(k.Conn).Close() }
 
-// noteConnection remembers over which connection a call came, before the gate knows of the call.
+// noteConnection records a call's connection before the gate sees the call.
 func (s *Server) noteConnection(over *connection, names []string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()

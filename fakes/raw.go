@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// secretHeaders are the headers with logins. Their values are never shown.
+// secretHeaders are the headers with credentials. Their values are never shown.
 var secretHeaders = map[string]bool{
 	"Authorization": true, "Proxy-Authorization": true, "Cookie": true, "Set-Cookie": true,
 }
@@ -22,7 +22,7 @@ func rawRequest(r *http.Request, body []byte) fault.Text {
 	return rawMessage(r.Method+" "+r.URL.RequestURI(), r.Header, body)
 }
 
-// rawReply is an answer as the history shows it.
+// rawReply is a reply as the history shows it.
 func rawReply(status int, header http.Header, body []byte) fault.Text {
 	line := strings.TrimSpace(fmt.Sprint(scenario.Status(status).Value(), " ", http.StatusText(status)))
 	return rawMessage(line, header, body)

@@ -20,14 +20,14 @@ const (
 // happens.
 const (
 	OutcomePending    = "pending"     // the call arrived, and has no reply yet
-	OutcomeAnswered   = "answered"    // a whole answer was sent
-	OutcomeTruncated  = "truncated"   // part of an answer was sent, then the connection was closed
-	OutcomeStalled    = "stalled"     // part of an answer was sent, then nothing
+	OutcomeAnswered   = "answered"    // a whole reply was sent
+	OutcomeTruncated  = "truncated"   // part of a reply was sent, then the connection was closed
+	OutcomeStalled    = "stalled"     // part of a reply was sent, then nothing
 	OutcomeHung       = "hung"        // the script said to send no reply
 	OutcomeReset      = "reset"       // the script said to reset the connection
 	OutcomeSevered    = "severed"     // a fault closed the connection
-	OutcomeBlackHoled = "black-holed" // a fault left the call without an answer
-	OutcomeAbandoned  = "abandoned"   // the worker was killed before its answer was sent
+	OutcomeBlackHoled = "black-holed" // a fault left the call without a reply
+	OutcomeAbandoned  = "abandoned"   // the worker was killed before its reply was sent
 	OutcomeIncomplete = "incomplete"  // the connection ended in the middle of the call
 )
 

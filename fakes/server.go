@@ -15,7 +15,7 @@ import (
 // maxHeaderBytes bounds a request line and its headers; net/http refuses more with 431.
 const maxHeaderBytes = 64 << 10
 
-// workerID names one incarnation of a worker: a worker that is started again has another.
+// workerID identifies one incarnation of a worker.
 type workerID struct {
 	worker      string
 	incarnation int
@@ -36,11 +36,11 @@ type Server struct {
 	ctx      context.Context  // ends when the server is closed
 	cancel   context.CancelCauseFunc
 
-	mutex  sync.Mutex // guards what follows
+	mutex  sync.Mutex // guards the fields below
 	closed bool
 	open   map[*connection]bool
-	last   map[string]*connection // over which the last call of each name came
-	calls  int                    // that are being answered. Over HTTP/2, they can outlive their connection.
+	last   map[string]*connection // the connection of the last call, by name
+	calls  int                    // in progress. Over HTTP/2, they can outlive their connection.
 	// changed is closed, and replaced, when a connection or a call ends. Over HTTP/2, also when a call begins.
 	changed chan struct{}
 }

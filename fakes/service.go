@@ -17,7 +17,7 @@ import (
 var ErrClosed = errors.New("the service is closed")
 
 // Script says what happens to a service's calls in one scenario. Its keys are the names of the calls in system.yaml. A
-// call that no entry is for is accepted, and gets its usual answer.
+// call that matches no entry is accepted, and gets its usual answer.
 type Script map[string][]scenario.Entry
 
 // Service is the fake of one service in one run. All its methods are safe for concurrent use.
@@ -29,11 +29,11 @@ type Service struct {
 	script     Script
 	gate       *fault.Gate
 
-	mutex       sync.Mutex // guards what follows
+	mutex       sync.Mutex // guards the fields below
 	journal     []Record
 	kinds       map[RecordKind]int
 	counts      map[selection]int
-	used        map[*scenario.Entry]bool // entries of the script that were for a call
+	used        map[*scenario.Entry]bool // entries of the script that matched a call
 	lastIDs     map[string]int           // the number in the last new id, by the text before it
 	acceptances map[string]acceptance    // by idempotency key
 	idsByRef    map[string][]string

@@ -10,9 +10,9 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// ShowsItsBug checks the result of a scenario against the variant that brings its bug back. The scenario must
-// fail, and at each check that the variant names for it. Otherwise the run is no evidence of the bug, and the error
-// says which check held.
+// ShowsItsBug checks the result of a scenario against the variant that brings its bug back. The scenario must fail, and
+// at each check that the variant names for it. Otherwise the run is no evidence of the bug, and the error says which
+// check passed.
 func ShowsItsBug(r report.Result, s *scenario.Scenario) error {
 	if r.Verdict != check.Fail {
 		return fmt.Errorf("%s against %s does not fail (%s): its evidence from before the fix would "+
@@ -38,8 +38,8 @@ func ShowsItsBug(r report.Result, s *scenario.Scenario) error {
 	return nil
 }
 
-// expectedFailures are the checks that must fail against the scenario's variant, by what the system or the mutation
-// of that name says.
+// expectedFailures returns the checks that must fail against the scenario's variant, according to system.yaml or the
+// mutation.
 func expectedFailures(s *scenario.Scenario) ([]scenario.Failure, error) {
 	if variant, is := s.Under.Variants.Get(s.Variant.Value); is {
 		return variant.Fails, nil

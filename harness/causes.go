@@ -17,7 +17,7 @@ func causesFirst(entries, calls []report.Entry) []report.Entry {
 	return slices.Insert(entries, first, calls...)
 }
 
-// isBad tells whether an entry keeps its scenario from passing.
+// isBad reports whether an entry keeps its scenario from passing.
 func isBad(e report.Entry) bool {
 	return e.Kind == report.Trouble || e.Kind == report.Check && e.Line.Verdict != check.Pass
 }

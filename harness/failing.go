@@ -9,9 +9,9 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// expectFailures turns over the verdicts of the checks that must fail against the scenario's variant: such a
-// check passes if it fails. All other checks must pass as usual. If a check that must fail was not judged, and
-// nothing else explains that, the result gets an entry that says so.
+// expectFailures inverts the verdicts of the checks that must fail against the scenario's variant: such a check passes
+// if it fails. All other checks must pass as usual. If a check that must fail was not judged, and nothing else explains
+// that, the result gets an entry that says so.
 func expectFailures(r *report.Result, s *scenario.Scenario) {
 	seen := map[string]bool{}
 	for i, entry := range r.Entries {

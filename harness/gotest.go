@@ -76,7 +76,7 @@ func Run(t *testing.T, paths ...string) {
 	}
 }
 
-// sharedNames are the names that scenarios of more than one system have.
+// sharedNames returns the names that scenarios of more than one system have.
 func sharedNames(scenarios []*scenario.Scenario) map[string]bool {
 	systems, shared := map[string]*scenario.System{}, map[string]bool{}
 	for _, each := range scenarios {

@@ -83,8 +83,8 @@ func performWithSidecars(
 	}
 }
 
-// perform runs the steps, waits until the workers are idle, and judges the expectations. It also adds what is
-// judged in every scenario (see Aftermath), and reasons why the run may prove nothing (see Doubts).
+// perform runs the steps, waits until the workers are at rest, and judges the expectations. It also adds what is judged
+// in every scenario (see Aftermath), and reasons why the run may prove nothing (see Doubts).
 func perform(
 	ctx context.Context, on *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
 ) {
@@ -135,9 +135,9 @@ func perform(
 	}
 }
 
-// lastChecks is the index of the first of the checks at the end of the steps. Like expectations, these checks
-// wait until the workers are idle: before that, one could hold for a moment only. A check with a name (`as`)
-// doesn't count, because later checks compare with what it saw.
+// lastChecks is the index of the first of the checks at the end of the steps. Like expectations, these checks wait
+// until the workers are at rest: before that, one could hold for a moment only. A check with a name (`as`) doesn't
+// count, because later checks compare with what it saw.
 func lastChecks(steps []scenario.Step) int {
 	for i, each := range slices.Backward(steps) {
 		if check, is := each.Action.(*step.Check); !is || check.As != "" {
@@ -196,7 +196,7 @@ func storyOf(on *fixture.Fixture, each scenario.Step, r *report.Result) story.St
 		told.By = action.By
 	case *step.Database:
 		if action.Act == "restart" {
-			told.Kind = action.Act // no fault, unlike what else is done to a server
+			told.Kind = action.Act // unlike other actions on a server, this is not a fault
 		}
 	case step.Acting:
 		told.Event = eventOf(action.Held(), r)
@@ -206,7 +206,7 @@ func storyOf(on *fixture.Fixture, each scenario.Step, r *report.Result) story.St
 	return told
 }
 
-// eventOf is the sequence number of the event that a breakpoint has stopped; 0 if there is no breakpoint.
+// eventOf is the sequence number of the event that a breakpoint has held; 0 if there is no breakpoint.
 func eventOf(breakpoint *scenario.Breakpoint, r *report.Result) int {
 	for _, entry := range slices.Backward(r.Entries) {
 		if breakpoint != nil && entry.Kind == report.Held && entry.Text == breakpoint.Address.String() {

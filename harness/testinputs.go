@@ -10,7 +10,7 @@ import (
 )
 
 // openProgramFiles opens the files that the systems' programs may use, so that Go's test cache notices when they
-// change. It needs no list of the sources of Go programs: the harness reads these when it builds the programs.
+// change. It needs no list of the sources of Go programs: lostreply reads these when it builds the programs.
 func openProgramFiles(systems []*scenario.System) error {
 	module, err := scenario.ModuleRoot(".")
 	if err != nil {
@@ -28,7 +28,7 @@ func openProgramFiles(systems []*scenario.System) error {
 	return nil
 }
 
-// programFolders are the absolute paths of the folders in which the programs run, and of those that hold a file
+// programFolders returns the absolute paths of the folders in which the programs run, and of those that hold a file
 // which a program's command names.
 func programFolders(systems []*scenario.System) []string {
 	var folders []string

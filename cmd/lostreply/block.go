@@ -11,15 +11,15 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// suggestion is a label, and the different statements that have it.
+// suggestion is a label with its distinct statements.
 type suggestion struct {
 	database   string
 	label      string
 	statements []constant
 }
 
-// constant is the part of a statement that is always the same: the texts between the values that a driver has written
-// into the statement. If the values are parameters, it is the whole statement.
+// constant is the fixed text of a statement: the pieces between the values that a driver has inlined. If the values are
+// parameters, it is the whole statement.
 type constant []string
 
 func constantOf(statement postgres.Statement) constant {
@@ -79,7 +79,7 @@ func gather(sent []sentStatement) []*suggestion {
 	return suggestions
 }
 
-// control tells whether a statement only controls a session or transaction. COMMIT is an event already, and nobody
+// control reports whether a statement only controls a session or transaction. COMMIT is an event already, and nobody
 // needs a name for the others.
 func control(statement postgres.Statement) bool {
 	switch strings.ToUpper(strings.Fields(statement.Label + " ?")[0]) {
@@ -93,7 +93,7 @@ func control(statement postgres.Statement) bool {
 
 var notIdentifier = regexp.MustCompile(`[^a-z0-9]+`)
 
-// identifier makes a name for a file of YAML: "update job" becomes "update_job".
+// identifier makes a YAML key: "update job" becomes "update_job".
 func identifier(label string) string {
 	return strings.Trim(notIdentifier.ReplaceAllString(strings.ToLower(label), "_"), "_")
 }
@@ -112,8 +112,8 @@ const longestPiece = 60
 
 func (c constant) equals(other constant) bool { return slices.EqualFunc(c, other, strings.EqualFold) }
 
-// distinctive is a part of the statement that none of the others contains, as short as possible at its beginning. If
-// there is none, it is the text before the first value.
+// distinctive returns the first piece of the statement that no other statement contains. If there is none, it returns
+// the text before the first value.
 func (c constant) distinctive(all []constant) string {
 	for _, text := range c {
 		for from := 0; from < len(text); {
@@ -132,7 +132,7 @@ func (c constant) distinctive(all []constant) string {
 	return strings.TrimSpace(c[0])
 }
 
-// shares tells whether another statement contains the piece too.
+// shares reports whether another statement contains the piece too.
 func (c constant) shares(piece string, all []constant) bool {
 	piece = strings.ToLower(piece)
 	return slices.ContainsFunc(all, func(other constant) bool {

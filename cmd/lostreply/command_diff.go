@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/report"
 )
 
-// diffCommand shows what changed between two evidences.
+// diffCommand shows what changed between two evidence files or folders.
 type diffCommand struct {
 	Old string `arg:"" help:"Evidence file, or folder of evidence. With html: a folder of saved results."`
 	New string `arg:"" help:"The same, for the other side."`

@@ -77,7 +77,7 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 }
 
 // folders gives the evidence folder of each scenario, by the scenario's file. Two systems may have the same name, so
-// that can't be the key.
+// the name can't be the key.
 func (c *evidenceCommand) folders(scenarios []*scenario.Scenario) map[string]string {
 	folders := map[string]string{}
 	for _, each := range scenarios {

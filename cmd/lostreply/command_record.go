@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/step"
 )
 
-// recordCommand runs programs once and prints the events that came.
+// recordCommand runs programs once and prints their events.
 type recordCommand struct {
 	System   string   `arg:"" help:"A system by name, its folder or system.yaml, or a scenario file."`
 	Programs []string `name:"run" help:"A program and its arguments, in this order: 'create user=u1 event=e1'. Default: every program that needs no argument." placeholder:"'PROGRAM NAME=VALUE…'" sep:"none"`

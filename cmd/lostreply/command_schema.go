@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/step"
 )
 
-// schemaCommand prints the JSON Schema of the files.
+// schemaCommand prints the JSON Schema of the YAML files.
 type schemaCommand struct {
 	Kind string `arg:"" optional:"" enum:"all,system,scenario,mutation,unfailed,report" default:"all" help:"Which kind of file: system, scenario, mutation, unfailed, or all of these; or report, what --format json writes."`
 }

@@ -16,7 +16,7 @@ type showCommand struct {
 	Mermaid      bool   `help:"Print the picture as Mermaid instead. GitHub and GitLab draw it."`
 }
 
-// Run is called by the command line. A scenario that fails has a picture like any other, so the status is 0.
+// Run is called by the command line. The exit status is 0 even if the scenario fails.
 func (c *showCommand) Run(ctx context.Context) error {
 	chosen, err := c.load()
 	if err == nil {

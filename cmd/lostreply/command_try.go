@@ -100,7 +100,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 type narrator struct {
 	out      io.Writer
 	started  time.Time
-	quarters int // of the tries that were done when the progress was last printed on a line of its own
+	quarters int // the last quarter of the tries for which a line was printed
 }
 
 func newNarrator(forProgram bool) *narrator {
@@ -116,8 +116,8 @@ func (n *narrator) say(text string) {
 	fmt.Fprintf(n.out, "%3.0f s  %s\n", clock.Since(n.started).Seconds(), text)
 }
 
-// progress shows how many tries are done. Where no line can change in place, it prints one for each quarter of them,
-// and for all that comes after the last.
+// progress shows how many tries are done. Without a terminal, it prints a line after each quarter of them, and for each
+// update after the last try.
 func (n *narrator) progress(done, planned int, now string) {
 	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, now)
 	if progress.width() > 0 {

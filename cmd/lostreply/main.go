@@ -1,4 +1,4 @@
-// Command lostreply loses replies and kills workers at exact places, and checks what is left.
+// Command lostreply loses replies and kills workers at exact points, and checks the result.
 package main
 
 import (
@@ -38,7 +38,7 @@ type commands struct {
 	Version kong.VersionFlag `help:"Print the version."`
 }
 
-// version is what a package has; cmd/packages sets it.
+// version is set by cmd/packages for a release.
 var version = "(built from a checkout)"
 
 // commandName is the command with which the user started lostreply, for a shell.

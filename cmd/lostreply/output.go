@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/report"
 )
 
-// githubFormat is text with annotations, and a page for the step.
+// githubFormat is text with annotations, and a step summary.
 const githubFormat = "github"
 
 // textFormat is the default format.
@@ -168,7 +168,7 @@ func (r *reports) take(one report.Result) {
 	}
 }
 
-// close ends every format. It returns the errors of all that could not be written.
+// close closes every reporter, and returns their write errors.
 func (r *reports) close(end report.End) error {
 	failures := []error{r.failure}
 	for _, reporter := range r.reporters {

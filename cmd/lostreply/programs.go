@@ -20,7 +20,7 @@ import (
 	"lostreply/harness/try"
 )
 
-// programs are the programs to try. An argument can be a command, a script in package.json, or a Procfile
+// programs returns the programs to try. An argument can be a command, a script in package.json, or a Procfile
 // (https://devcenter.heroku.com/articles/procfile). A Procfile's release command is the setup, unless --setup is given.
 // --compose adds services of a Compose file.
 func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
@@ -86,7 +86,7 @@ func nameOf(command string) string {
 	return "worker"
 }
 
-// scripts are the scripts in package.json, if there is one.
+// scripts returns the scripts in package.json, if there is one.
 func scripts() map[string]string {
 	var described struct{ Scripts map[string]string }
 	text, err := os.ReadFile("package.json")

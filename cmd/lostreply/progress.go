@@ -23,7 +23,7 @@ type progressLine struct {
 	text  string
 }
 
-// show replaces the text of the line. An empty text removes the line.
+// show replaces the text of the line. An empty string removes the line.
 func (p *progressLine) show(text string) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -85,7 +85,7 @@ func (o *overview) take(s *scenario.Scenario, result *report.Result) {
 	progress.show(o.String())
 }
 
-// String is the overview on one line. The names of what runs come last: a narrow terminal cuts them off.
+// String is the overview on one line. The running scenarios come last: a narrow terminal cuts them off.
 func (o *overview) String() string {
 	line := fmt.Sprintf("%d of %d done", o.ended, o.all)
 	if o.failure != "" {

@@ -101,7 +101,7 @@ func typed(kind, text string) yaml.Value {
 }
 
 // recordSystem runs programs one after the other, and records their events. Without invocations, it runs every program
-// that needs no argument. It leaves a program that does not end when the program has nothing more to do.
+// that needs no argument. If a program does not exit, it moves on once that program is at rest.
 func recordSystem(
 	ctx context.Context, in *fixture.Shared, system *scenario.System, invocations []invocation, sql []string,
 ) recording {

@@ -14,7 +14,7 @@ import (
 )
 
 // repeats compares the runs of a scenario that runs several times. All must have the same verdict for each check, and
-// the same named events. If a value differs that a check accepts, that is only a note.
+// the same named events. If a check accepts different values, that is only a note.
 type repeats struct {
 	times int
 	show  func(report.Result)
@@ -123,7 +123,7 @@ func (r *repeats) noteValues(judged []string) {
 	}
 }
 
-// verdicts are the verdict of each check, and the verdict of the run.
+// verdicts returns the verdict of each check, and the verdict of the run.
 func verdicts(of report.Result) string {
 	var text strings.Builder
 	for _, entry := range of.Entries {
@@ -138,7 +138,7 @@ func verdicts(of report.Result) string {
 	return text.String()
 }
 
-// split separates the events in an evidence from everything else.
+// split separates the events in an evidence file from everything else.
 func split(evidence []byte) (judged []string, history string) {
 	var events strings.Builder
 	for _, line := range strings.SplitAfter(string(evidence), "\n") {

@@ -47,7 +47,7 @@ type selected struct {
 	tags      []string // all tags of the loaded scenarios
 }
 
-// places are the given paths, or the default folders.
+// places returns the given paths, or the default folders.
 func (s selection) places() []string {
 	if len(s.Paths) == 0 {
 		return defaultFolders()
@@ -237,7 +237,7 @@ func (s selection) narrow(chosen *selected) error {
 	return nil
 }
 
-// knowsTags refuses a tag that no scenario has. Otherwise, nobody would notice a misspelt tag among others.
+// knowsTags refuses a tag that no scenario has. Otherwise, a misspelt tag among valid ones would go unnoticed.
 func (s selection) knowsTags(tags []string) error {
 	for _, tag := range s.Tag {
 		if !slices.Contains(tags, tag) && tag != scenario.SlowTag {
@@ -247,7 +247,7 @@ func (s selection) knowsTags(tags []string) error {
 	return nil
 }
 
-// tagsOf are the tags of the scenarios, sorted.
+// tagsOf returns the tags of the scenarios, sorted.
 func tagsOf(scenarios []*scenario.Scenario) []string {
 	var tags []string
 	for _, each := range scenarios {
@@ -300,7 +300,7 @@ func (s selection) shard(chosen *selected) error {
 	return nil
 }
 
-// part reads I/N. An empty text gives 0 and 0.
+// part reads I/N. An empty string gives 0 and 0.
 func part(shard string) (i, n int, err error) {
 	if shard == "" {
 		return 0, 0, nil

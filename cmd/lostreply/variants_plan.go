@@ -116,8 +116,8 @@ func (p *variantsPlan) fill(picked []*scenario.Scenario, full bool) {
 	}
 }
 
-// chosen are the scenarios in the named files, or with one of the tags. Without files and tags, they are all scenarios
-// that are not tagged slow. If all scenarios of a system are slow, all of them are chosen.
+// chosen returns the scenarios in the named files, or with one of the tags. Without files and tags, they are all
+// scenarios that are not tagged slow. If all scenarios of a system are slow, all of them are chosen.
 func (c *variantsCommand) chosen(all []*scenario.Scenario, named map[string]bool) []*scenario.Scenario {
 	hasQuick := map[*scenario.System]bool{}
 	for _, s := range all {
@@ -243,7 +243,7 @@ func placeOf(target string) (path, name string, err error) {
 		yaml.Unknown("system", target, names))}
 }
 
-// variantsOf are the variants that say which checks they break: a system's mutations, and some variants of its
+// variantsOf returns the variants that say which checks they break: a system's mutations, and some variants of its
 // system.yaml. It also returns the mutations by name.
 func variantsOf(
 	system *scenario.System,

@@ -1,5 +1,5 @@
-// Command packages builds lostreply for each platform, and the packages for npm and Python that
-// carry it. It publishes nothing:
+// Command packages builds lostreply for each platform, and the packages for npm and Python that contain it. It
+// publishes nothing:
 //
 //	go run ./cmd/packages 0.1.0
 package main
@@ -15,7 +15,7 @@ import (
 	"regexp"
 )
 
-// platform is one that lostreply is built for, under the names that Go, npm and Python have for it.
+// platform is a build target, with its names in Go, npm and Python.
 type platform struct {
 	system, goarch, cpu string
 	wheel               []string // a static binary runs with any C library
@@ -31,7 +31,7 @@ const summary = "Tests whether a job worker loses or repeats work when it crashe
 //go:embed lostreply.sh
 var launcher []byte
 
-// plainVersion is one that npm and Python write alike.
+// plainVersion matches versions that npm and Python write the same way.
 var plainVersion = regexp.MustCompile(`^\d+\.\d+\.\d+$`)
 
 func main() {
@@ -40,7 +40,7 @@ func main() {
 		os.Exit(2)
 	}
 	folder := filepath.Join("out", "packages")
-	err := os.RemoveAll(folder) // what is published is what is there
+	err := os.RemoveAll(folder) // so that no stale package gets published
 	if err == nil {
 		err = write(".", folder, os.Args[1], platforms)
 	}
@@ -50,7 +50,7 @@ func main() {
 	}
 }
 
-// write builds the packages of some platforms: a folder for each of npm's, and Python's wheels.
+// write builds the packages for the platforms: a folder for each npm package, and the Python wheels.
 func write(checkout, folder, version string, platforms []platform) error {
 	readme, err := os.ReadFile(filepath.Join(checkout, "README.md"))
 	license, unread := os.ReadFile(filepath.Join(checkout, "LICENSE"))
@@ -83,7 +83,7 @@ func write(checkout, folder, version string, platforms []platform) error {
 	return errors.Join(err, os.WriteFile(filepath.Join(main, "README.md"), readme, 0o644))
 }
 
-// build gives a static binary, which needs nothing of the machine that it runs on.
+// build returns a static binary, which runs without shared libraries.
 func build(checkout, version string, p platform) ([]byte, error) {
 	folder, err := os.MkdirTemp("", "lostreply-packages-")
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// wheel writes a package for Python: an archive whose script is the binary itself, so that no Python
-// runs. packaging.python.org, "Binary distribution format", says what is in it.
+// wheel writes a Python package whose script is the binary itself, so no Python runs. See "Binary distribution format"
+// at packaging.python.org.
 func wheel(folder, version string, tags []string, binary, readme, license []byte) error {
 	var archive, record bytes.Buffer
 	files := zip.NewWriter(&archive)
@@ -22,7 +22,7 @@ func wheel(folder, version string, tags []string, binary, readme, license []byte
 	add := func(name string, mode os.FileMode, content []byte) {
 		header := &zip.FileHeader{
 			Name: "lostreply-" + version + "." + name, Method: zip.Deflate,
-			Modified: time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC), // the first that an archive can say
+			Modified: time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC), // the earliest date that zip supports
 		}
 		header.SetMode(mode)
 		file, err := files.CreateHeader(header)

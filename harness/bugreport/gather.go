@@ -75,7 +75,7 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 	return files, nil
 }
 
-// Built are the commands of a scenario's system that are binary files in its folders. A page can't contain them, so
+// Built returns the commands of a scenario's system that are binary files in its folders. A page can't contain them, so
 // somebody has to build them.
 func Built(s *scenario.Scenario) []string {
 	var built []string

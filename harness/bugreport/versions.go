@@ -74,7 +74,7 @@ import importlib.metadata as known, platform, sys
 packages = {p for m in sys.argv[1].split() for p in known.packages_distributions().get(m, [])}
 print(*[p + " " + known.version(p) for p in sorted(packages)], "Python " + platform.python_version(), sep=", ")`
 
-// required are the versions of the direct dependencies in a go.mod, by module.
+// required returns the versions of the direct dependencies in a go.mod, by module.
 func required(text string) map[string]string {
 	modules := map[string]string{}
 	for line := range strings.Lines(text) {

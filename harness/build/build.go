@@ -91,7 +91,7 @@ func onlyFile(folder string) (string, error) {
 	return filepath.Join(folder, files[0].Name()), nil
 }
 
-// sourcesOf is a hash of all that a program without a mutation is built from.
+// sourcesOf is a hash of everything that a program without a mutation is built from.
 func (b *Builder) sourcesOf(ctx context.Context, program Program) (string, error) {
 	if known, found := b.sources.Load(program); found {
 		return known.(string), nil

@@ -101,7 +101,7 @@ var (
 	versionSuffix = regexp.MustCompile(`\.v[0-9]+$`)
 )
 
-// importNames are the names that an import may have in the file. It is the name before the path, if there is one.
+// importNames returns the names that an import may have in the file. It is the name before the path, if there is one.
 // Otherwise the path suggests some: fixImports does not read the imported package.
 func importNames(spec *ast.ImportSpec) []string {
 	if spec.Name != nil {

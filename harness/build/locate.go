@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// source is a Go file, with the edits that were made until now.
+// source is a Go file, with the edits that were made so far.
 type source struct {
 	path    string // absolute
 	name    string // relative to the module's root, for messages

@@ -1,6 +1,6 @@
-// Package cache manages the folder that keeps things between runs that take long to make: PostgreSQL, prepared data
-// directories, built programs and installed packages. Each is an entry in a folder of the cache, such as bin/…. Other
-// packages make and use the entries. This one keeps the cache private and small.
+// Package cache manages the folder that keeps expensive files between runs: PostgreSQL, prepared data directories,
+// built programs and installed packages. Each is an entry in a folder of the cache, such as bin/…. Other packages make
+// and use the entries. This one keeps the cache private and small.
 package cache
 
 import (
@@ -83,9 +83,9 @@ func Touch(entry string) bool {
 	return os.Chtimes(entry, now, now) == nil
 }
 
-// shrink removes the entries that were used longest ago, until the others fit into the limit.
+// shrink removes the least recently used entries, until the others fit into the limit.
 func shrink(folder string, limit int64) error {
-	// Each entry is moved here before it is deleted, so that nobody ever finds half of one.
+	// Each entry is moved here before it is deleted, so that no process sees a partial entry.
 	removed := filepath.Join(folder, "removed")
 	if err := os.RemoveAll(removed); err != nil {
 		return err

@@ -70,7 +70,7 @@ func differences(expected, actual []string, equal func(i, j int) bool) (patch []
 	return patch, same
 }
 
-// anotherOrder is said of rows that differ only in their order.
+// anotherOrder is the message for rows that differ only in their order.
 const anotherOrder = "the same rows in another order; does the query say `order by`?"
 
 // atMost shortens a long list, and says how many lines are left out.

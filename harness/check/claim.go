@@ -58,7 +58,7 @@ func CompareClaimCount(workers, text string, lines []string, expected Amount) Li
 	return line
 }
 
-// containsWords tells whether the line contains the text as whole words.
+// containsWords reports whether the line contains the text as whole words.
 func containsWords(line, text string) bool {
 	for from := 0; ; {
 		at := strings.Index(line[from:], text)

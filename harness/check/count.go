@@ -31,7 +31,7 @@ func CompareAmount(name string, expected Amount, actual int64) Line {
 	return judged(name, holds, expected.String(), fmt.Sprint(actual))
 }
 
-// Size expects so many rows.
+// Size expects this many rows.
 type Size Amount
 
 // Keyword is the comparison's word in a scenario.

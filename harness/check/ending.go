@@ -13,7 +13,7 @@ type Ending struct {
 	Exit int
 }
 
-// String is the ending as reports have it: "signal KILL" or "exit 73".
+// String is the ending as written in reports: "signal KILL" or "exit 73".
 func (e Ending) String() string {
 	if signal := e.signal(); signal != "" {
 		return "signal " + signal

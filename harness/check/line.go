@@ -8,8 +8,8 @@ import (
 // Line is the result of one check. It contains only text, so a saved result can be printed again.
 type Line struct {
 	Verdict Verdict `json:"verdict"`
-	// Name is what was checked: "attempts", "task state", "push effects". A variant names the checks that must fail by it,
-	// so it never depends on the values.
+	// Name is what was checked: "attempts", "task state", "push effects". Variants refer to checks by this name, so it
+	// never depends on the values.
 	Name     string `json:"name"`
 	Expected string `json:"expected,omitempty"`
 	Actual   string `json:"actual,omitempty"`
@@ -57,7 +57,7 @@ func (l Line) Statement() string {
 	return fmt.Sprintf("%s (expected=%s, actual=%s)", l.Subject(), l.Expected, l.Actual)
 }
 
-// String is the line as evidence has it, without indentation.
+// String is the line as written in evidence, without indentation.
 func (l Line) String() string { return fmt.Sprintf("%-4s %s", l.Word(), l.Statement()) }
 
 // Explain is what is printed below a line that did not pass: Why, and the differences.

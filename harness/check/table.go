@@ -42,7 +42,7 @@ func (t Table) column(name string) (int, string) {
 	return found, ""
 }
 
-// values are the values of one column: of the only one, if field is empty.
+// values returns the values of one column: of the only one, if field is empty.
 func (t Table) values(field string) ([]any, string) {
 	index := 0
 	if field != "" {
@@ -61,7 +61,7 @@ func (t Table) values(field string) ([]any, string) {
 	return values, ""
 }
 
-// empty tells whether there are no rows, and all counts are 0.
+// empty reports whether there are no rows, and all counts are 0.
 func (t Table) empty() bool {
 	for _, total := range t.Totals {
 		if total.Number != 0 {
@@ -71,7 +71,7 @@ func (t Table) empty() bool {
 	return len(t.Rows) == 0
 }
 
-// named are the rows, with the names of their columns.
+// named returns the rows, with the names of their columns.
 func (t Table) named() []any {
 	rows := make([]any, len(t.Rows))
 	for i, row := range t.Rows {

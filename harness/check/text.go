@@ -58,7 +58,7 @@ func mapText(pairs Map) string {
 	return "{" + strings.Join(texts, ", ") + "}"
 }
 
-// isWord tells whether a string is clear without quotes.
+// isWord reports whether a string is clear without quotes.
 func isWord(text string) bool {
 	if !utf8.ValidString(text) {
 		return false

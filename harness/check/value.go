@@ -35,7 +35,7 @@ type Pair struct {
 // Map is an object. Its entries keep the order that they have in the scenario, but Equal ignores the order.
 type Map []Pair
 
-// unreadable is in the place of a value of any other type.
+// unreadable stands in for a value of any other type.
 type unreadable struct{ goType string }
 
 // plain converts a value to one of the types that equalPlain compares.
@@ -173,7 +173,7 @@ func decimal(value any) (*big.Rat, bool) {
 	case int64:
 		return new(big.Rat).SetInt64(v), true
 	case Number:
-		// Only big.Rat takes a fraction such as 1/2 for a number.
+		// big.Rat would accept a fraction such as 1/2.
 		if strings.Contains(string(v), "/") {
 			return nil, false
 		}

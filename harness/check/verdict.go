@@ -38,8 +38,8 @@ func (v *Verdict) UnmarshalText(text []byte) error {
 	return fmt.Errorf("read verdict %q: it is pass, fail or inconclusive", text)
 }
 
-// Worst is the verdict of a whole that has these parts. One failed part makes it fail. Otherwise, one inconclusive part
-// makes it inconclusive, and so does the lack of any part.
+// Worst combines verdicts. It is Fail if any is Fail, and otherwise Inconclusive if any is Inconclusive or there are
+// none.
 func Worst(verdicts ...Verdict) Verdict {
 	if len(verdicts) == 0 {
 		return Inconclusive

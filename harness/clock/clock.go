@@ -33,10 +33,10 @@ func WithDeadline(ctx context.Context, limit time.Duration) (context.Context, co
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w after %s", ErrDeadline, limit))
 }
 
-// Until checks a condition again and again. It returns nil when the condition is true. If the condition fails, Until
-// returns its error. If the context ends, it returns the context's cause. The longer Until has waited, the longer it
-// pauses. So a condition that never becomes true costs little, and a wait takes at most 2 % longer than necessary, or 2
-// ms if that is more.
+// Until checks a condition repeatedly. It returns nil when the condition is true. If the condition fails, Until returns
+// its error. If the context ends, it returns the context's cause. The longer Until has waited, the longer it pauses. So
+// a condition that never becomes true costs little, and a wait takes at most 2 % longer than necessary, or 2 ms if that
+// is more.
 func Until(ctx context.Context, condition func(context.Context) (bool, error)) error {
 	started := time.Now()
 	for {

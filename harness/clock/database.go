@@ -72,8 +72,8 @@ func Advance(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
 	return nil
 }
 
-// Age makes all times in the rows of conn's database older, as if the duration had passed. It is for programs that
-// compare rows with their own clock, which Advance can't move. It runs no triggers, and needs a superuser.
+// Age moves all timestamps in conn's database back, as if the duration had passed. It is for programs that compare rows
+// with their own clock, which Advance can't move. It runs no triggers, and needs a superuser.
 func Age(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
 	err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 		// age.sql is a DO block, which takes no parameters. So it reads the duration from a setting.

@@ -71,7 +71,7 @@ func (c *child) signal(signal syscall.Signal) error {
 	return syscall.Kill(c.pid, signal)
 }
 
-// lastLines are the last lines of the server's log, for an error message.
+// lastLines returns the last lines of the server's log, for an error message.
 func (c *child) lastLines() string {
 	const wanted = 20
 	content, err := os.ReadFile(c.log)

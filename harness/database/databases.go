@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/clock"
 )
 
-// maintenance is the database to which the connections lead that make and drop others.
+// maintenance is the database to connect to for CREATE DATABASE and DROP DATABASE.
 const maintenance = "postgres"
 
 // idleConnections is how many unused connections to that database stay open.

@@ -13,12 +13,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// identity is the user that PostgreSQL's programs run as: this one. They refuse to run as root, and initdb refuses a user
-// without an account, as in `docker run --user 1234`. Then the identity is an ordinary account.
+// identity is the user that PostgreSQL's programs run as, normally the current one. They refuse to run as root, and
+// initdb refuses a user without an account, as in `docker run --user 1234`. Then the identity is an ordinary account.
 type identity struct {
 	account *syscall.Credential // nil for this user
-	// shown means that the programs run as this user, in a user namespace that shows it as the account. Else they really
-	// run as the account, which takes root. They may still open all files, as they can be in root's home folder.
+	// shown means that the programs run as this user, in a user namespace that shows it as the account. Otherwise they
+	// really run as the account, which takes root. They may still open all files, as they can be in root's home folder.
 	shown bool
 }
 
@@ -41,7 +41,7 @@ func chooseIdentity() (identity, error) {
 	return identity{}, errors.New("PostgreSQL runs only as an ordinary account, and this machine has none: add one (useradd)")
 }
 
-// isAlone tells whether this user namespace has no other user, as in some containers of ordinary users.
+// isAlone reports whether this user namespace has no other user, as in some containers of ordinary users.
 func isAlone() bool {
 	users, _ := os.ReadFile("/proc/self/uid_map") // lines of three numbers; the last is how many users there are
 	fields := strings.Fields(string(users))

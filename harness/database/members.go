@@ -13,9 +13,9 @@ import (
 	"lostreply/harness/process"
 )
 
-// members are the pids of the server on a data directory. A process belongs to the server if isMember finds it,
-// or if it is the postmaster or one of its children. The latter matters for dying backends, which have no
-// working directory any more, and for processes of another user. A postmaster of 0 means that it is unknown.
+// members returns the pids of the server on a data directory. A process belongs to the server if isMember finds it, or
+// if it is the postmaster or one of its children. The latter matters for dying backends, which have no working
+// directory any more, and for processes of another user. A postmaster of 0 means that it is unknown.
 func members(data string, postmaster int) ([]int, error) {
 	pids, err := process.All()
 	return slices.DeleteFunc(pids, func(pid int) bool {
@@ -27,7 +27,7 @@ func members(data string, postmaster int) ([]int, error) {
 	}), err
 }
 
-// isMember tells whether a process runs postgres in this data directory, as the postmaster and all backends do.
+// isMember reports whether a process runs postgres in this data directory, as the postmaster and all backends do.
 func isMember(pid int, data string) bool {
 	return process.Directory(pid) == data && filepath.Base(process.Program(pid)) == "postgres"
 }

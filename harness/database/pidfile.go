@@ -39,7 +39,7 @@ func readPidFile(data string) (pidFile, error) {
 	return read, nil
 }
 
-// isReady tells whether the postmaster accepts connections. It costs less than a try to connect, for which the
+// isReady reports whether the postmaster accepts connections. It costs less than a connection attempt, for which the
 // server would start a backend.
 func isReady(data string, postmaster int) bool {
 	read, err := readPidFile(data)

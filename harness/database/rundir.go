@@ -156,7 +156,7 @@ func sweepRun(ctx context.Context, path string) (string, error) {
 // runRoom is how many bytes must be free in memory for a run. A server takes 30 MB, and each database 8 MB.
 const runRoom = 1 << 30
 
-// memoryWithRoom tells whether a path is in a memory file system that has enough room for a run.
+// memoryWithRoom reports whether a path is in a memory file system that has enough room for a run.
 func memoryWithRoom(path string) bool {
 	var stat unix.Statfs_t
 	if err := unix.Statfs(path, &stat); err != nil {

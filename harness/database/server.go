@@ -125,7 +125,7 @@ func (s *Server) launch(ctx context.Context) error {
 		s.mutex.Unlock()
 		err = s.awaitReady(ctx, process)
 		if err != nil && process.hasExited() && stillInUse(process.lastLines()) {
-			return false, nil // by a server that was killed a moment ago: try again
+			return false, nil // in use by a server that was just killed: retry
 		}
 		return err == nil, err
 	})
@@ -154,7 +154,7 @@ func (s *Server) awaitReady(ctx context.Context, process *child) error {
 	return err
 }
 
-// stillInUse tells whether the server did not start because its data directory seems to be in use.
+// stillInUse reports whether the server did not start because its data directory seems to be in use.
 func stillInUse(log string) bool {
 	return strings.Contains(log, "pre-existing shared memory block") ||
 		strings.Contains(log, "lock file \"postmaster.pid\" already exists")

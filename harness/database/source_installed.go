@@ -26,7 +26,7 @@ func installedSource(options Options) source {
 	}
 }
 
-// installedDirectories are the folders in which packages install PostgreSQL's programs.
+// installedDirectories returns the folders in which packages install PostgreSQL's programs.
 func installedDirectories(ctx context.Context) []string {
 	var dirs []string
 	if out, err := exec.CommandContext(ctx, "pg_config", "--bindir").Output(); err == nil {

@@ -29,8 +29,7 @@ func librarySource(options Options) source {
 			case err := <-ended:
 				return filepath.Join(dir, "native", "bin"), err
 			case <-ctx.Done():
-				// The library can't be interrupted. It may write on into dir, a partial folder that lockCache
-				// removes later.
+				// The library can't be interrupted. It may keep writing to dir, a partial folder that lockCache removes later.
 				return "", context.Cause(ctx)
 			}
 		},

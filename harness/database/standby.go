@@ -83,7 +83,7 @@ func (s *Standby) CatchUp(ctx context.Context) error {
 	return nil
 }
 
-// CutOff ends the replication. The standby has all data that the primary has committed until now, and gets no more.
+// CutOff ends the replication. The standby has all data that the primary has committed so far, and gets no more.
 func (s *Standby) CutOff(ctx context.Context) error {
 	if err := s.CatchUp(ctx); err != nil {
 		return err

@@ -24,8 +24,8 @@ func (c Check) String() string {
 // must fail in each of its combinations. The zero value is ready to use.
 type Coverage struct{ checks map[Check]*outcomes }
 
-// outcomes are how one check ended in the runs. A cell is a combination of the scenario's matrix. Without a
-// matrix, the only cell is "".
+// outcomes records how one check ended in the runs. A cell is a combination of the scenario's matrix. Without a matrix,
+// the only cell is "".
 type outcomes struct {
 	cells  []string // that have the check; none if only variants cause it
 	failed []string // the cells in which it has failed
@@ -71,17 +71,17 @@ func with(list []string, text string) []string {
 	return append(list, text)
 }
 
-// neverFailed are the cells in which the check has not failed.
+// neverFailed returns the cells in which the check has not failed.
 func (o *outcomes) neverFailed() []string {
 	return slices.DeleteFunc(slices.Clone(o.cells), func(cell string) bool {
 		return slices.Contains(o.failed, cell)
 	})
 }
 
-// hasFailed tells whether a check has failed in each of its cells.
+// hasFailed reports whether a check has failed in each of its cells.
 func (c *Coverage) hasFailed(key Check) bool { return len(c.checks[key].neverFailed()) == 0 }
 
-// checksOf are the names of a scenario's checks, sorted.
+// checksOf returns the names of a scenario's checks, sorted.
 func (c *Coverage) checksOf(s *scenario.Scenario) []string {
 	var names []string
 	for _, key := range c.sorted() {
@@ -128,7 +128,7 @@ type Account struct {
 // Checks is the number of all checks.
 func (a Account) Checks() int { return len(a.Failed) + a.ExcusedChecks() + len(a.Unexplained) }
 
-// Lacks tells whether a check needs an excuse or a variant, or whether an excuse is not needed.
+// Lacks reports whether a check needs an excuse or a variant, or whether an excuse is not needed.
 func (a Account) Lacks() bool { return len(a.Stale) > 0 || len(a.Unexplained) > 0 }
 
 // ExcusedChecks is the number of excused checks.
@@ -173,7 +173,7 @@ func (c *Coverage) Account(
 	return account
 }
 
-// sorted are the checks of the scenarios, without those that only variants cause.
+// sorted returns the checks of the scenarios, without those that only variants cause.
 func (c *Coverage) sorted() []Check {
 	var keys []Check
 	for key, seen := range c.checks {

@@ -27,14 +27,14 @@ func (c *Coverage) apply(system string, excuse scenario.Excuse) Excused {
 	return entry
 }
 
-// names tells whether the excuse names one of these scenarios.
+// names reports whether the excuse names one of these scenarios.
 func (e Excused) names(scenarios []*scenario.Scenario) bool {
 	return slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool {
 		return s.Under.Name.Value == e.System && named(e.Excuse.Scenario, s.ID.Value)
 	})
 }
 
-// named tells whether a pattern matches the name.
+// named reports whether a pattern matches the name.
 func named(patterns scenario.Names, name string) bool {
 	return slices.ContainsFunc(patterns.Values(), func(pattern string) bool { return matches(pattern, name) })
 }

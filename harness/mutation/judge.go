@@ -106,8 +106,8 @@ func (r *Row) judge(f scenario.Failure, run Run, clean *Coverage) {
 	}
 }
 
-// showsDamage tells whether a check has noticed the variant: it has failed. The witness of a negative control
-// passes instead.
+// showsDamage reports whether a check has noticed the variant: it has failed. The witness of a negative control passes
+// instead.
 func showsDamage(line check.Line, own bool) bool {
 	if own && line.Exposes != "" {
 		return line.Verdict == check.Pass

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Table prints the result of each variant, with the columns in line.
+// Table prints the result of each variant, with aligned columns.
 type Table struct {
 	out   io.Writer
 	width int // of the longest label
@@ -52,7 +52,7 @@ func indented(reasons []string) string {
 	return text.String()
 }
 
-// scenarios are the names of the scenarios whose checks must fail.
+// scenarios returns the names of the scenarios whose checks must fail.
 func (v Variant) scenarios() []string {
 	var named []string
 	for _, f := range v.Fails {

@@ -19,7 +19,7 @@ type Variant struct {
 // Label is the variant's name with its system.
 func (v Variant) Label() string { return v.System.Name.Value + "/" + v.Name }
 
-// names tells whether the variant names the scenario, or the scenario the variant, as a negative control does.
+// names reports whether the variant names the scenario, or the scenario the variant, as a negative control does.
 func (v Variant) names(s *scenario.Scenario) bool {
 	fails := slices.ContainsFunc(v.Fails, func(f scenario.Failure) bool {
 		return isNamed(f.Scenario, s)
@@ -40,7 +40,7 @@ func (v Variant) Of(scenarios []*scenario.Scenario) Variant {
 	return v
 }
 
-// isNamed tells whether a name means the scenario, or one combination of its matrix.
+// isNamed reports whether a name means the scenario, or one combination of its matrix.
 func isNamed(name yaml.Text, s *scenario.Scenario) bool {
 	return name.Value == s.ID.Value || name.Value == s.Name()
 }
@@ -80,8 +80,8 @@ type Run struct {
 	Result report.Result
 }
 
-// Runs are the runs against the variant. They are for the scenarios that name it or that it names. With full,
-// they are for all scenarios of its system, except those for another variant.
+// Runs returns the runs against the variant. They are for the scenarios that name it or that it names. With full, they
+// are for all scenarios of its system, except those for another variant.
 func (v Variant) Runs(all []*scenario.Scenario, full bool) []Run {
 	var runs []Run
 	for _, s := range all {

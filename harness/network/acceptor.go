@@ -68,7 +68,7 @@ func (a *acceptor) takeAll(descriptor int) bool {
 		case errors.Is(err, unix.EINTR), errors.Is(err, unix.ECONNABORTED):
 		case errors.Is(err, unix.EAGAIN):
 			return true
-		default: // such as no free descriptor: with the next connection, it may work
+		default: // such as running out of descriptors: the next accept may work
 			a.trouble = fmt.Errorf("accept a connection: %w", err)
 			return true
 		}
@@ -101,7 +101,7 @@ func (a *acceptor) close() {
 	<-a.served
 }
 
-// listenLocally listens at a free port of 127.0.0.1.
+// listenLocally listens on a free port of 127.0.0.1.
 func listenLocally() (socket *os.File, address string, err error) {
 	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {

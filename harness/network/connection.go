@@ -18,12 +18,12 @@ type Connection struct {
 	tls   *tls.Config
 }
 
-// Protocol tells whether a connection is its own. If so, it serves the connection to its end. It may return earlier,
+// Protocol reports whether a connection is its own. If so, it serves the connection to its end. It may return earlier,
 // and must return when the worker has closed the connection.
 type Protocol func(*Connection) bool
 
 // Peek returns the first bytes that the worker sends, without reading them. They are fewer than count if the worker
-// sends no more. Peek waits for them: for ever, if the server must speak first.
+// sends no more. Peek waits for them: forever, if the server must speak first.
 func (c *Connection) Peek(count int) []byte {
 	first, _ := c.early.Peek(count)
 	return first
@@ -99,7 +99,7 @@ func CloseWrite(conn net.Conn) error {
 // tlsHandshake is the first byte of a TLS connection (RFC 8446, section 5.1).
 const tlsHandshake = 0x16
 
-// Decrypt takes TLS off, if the worker uses it. After an error, the connection is of no use.
+// Decrypt terminates TLS, if the worker uses it. After an error, the connection is unusable.
 func (c *Connection) Decrypt() error {
 	if first := c.Peek(1); len(first) == 0 || first[0] != tlsHandshake {
 		return nil

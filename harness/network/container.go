@@ -42,7 +42,7 @@ func OpenContainer(as *tls.Config) (*Container, error) {
 	if err != nil || slices.ContainsFunc(links, leaves) {
 		return nil, err
 	}
-	// In a container, the file is a mount. If it is none, it is the machine's own, and must not be changed.
+	// In a container, the file is a mount. Otherwise it is the machine's own, and must not be changed.
 	mounts, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil || !bytes.Contains(mounts, []byte(" "+resolverFile+" ")) {
 		return nil, err
@@ -94,7 +94,7 @@ type Guest struct {
 	number    uint16 // the second and third byte of its addresses, 127.x.y.z
 }
 
-// Network makes a guest. lostreply listens at the ports, so no program can. Neighbours are the host names of the other
+// Network makes a guest. lostreply listens on the ports, so no program can. Neighbours are the host names of the other
 // guests.
 func (c *Container) Network(ports []uint16, neighbours []string, protocols ...Protocol) (*Guest, error) {
 	c.acceptorsMutex.Lock()

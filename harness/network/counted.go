@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 )
 
-// Counted is a connection that counts what is read from it. Its reader must handle all that it has read before it reads
-// again. So the connection knows whether everything has been handled.
+// Counted is a connection that counts what is read from it. Its reader must handle everything that it has read before
+// it reads again. So the connection knows whether everything has been handled.
 type Counted struct {
 	net.Conn
 	Total         *atomic.Uint64 // counts the bytes of several connections
@@ -29,8 +29,8 @@ func (c *Counted) NetConn() net.Conn { return c.Conn }
 // CloseWrite tells the other side that nothing more will come.
 func (c *Counted) CloseWrite() error { return CloseWrite(c.Conn) }
 
-// AllHandled tells whether the reader has handled all that has arrived. With TLS, nobody knows how much has arrived:
-// then only what was read counts.
+// AllHandled reports whether the reader has handled everything that has arrived. With TLS, the amount that has arrived
+// is unknown, so only the bytes read count.
 func (c *Counted) AllHandled() bool {
 	if c.read.Load() != c.handled.Load() {
 		return false

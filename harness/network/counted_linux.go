@@ -7,8 +7,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hasMore tells whether more has arrived on a socket than read bytes. For TCP, it asks the kernel how many bytes ever
-// arrived: the socket's buffer is already empty when a reader has just taken the last ones and not counted them yet.
+// hasMore reports whether a socket has received more bytes than were read. For TCP, it asks the kernel how many bytes
+// ever arrived: the socket's buffer is already empty when a reader has just taken the last ones and not counted them
+// yet.
 func hasMore(conn net.Conn, read uint64) (more bool) {
 	socket, is := conn.(syscall.Conn)
 	if !is {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Covers are what must be hidden so that programs can't leave their private network: the machine's host names, its name
-// server, and every unix socket at which somebody listens. Some are replaced by files, which Covers writes into folder.
+// Covers returns the files that must be hidden so that programs can't leave their private network: the machine's host
+// names, its name server, and every listening unix socket. Some are replaced by files, which Covers writes into folder.
 func Covers(folder string) ([]Cover, error) {
 	local := "127.0.0.1 localhost"
 	if name, err := os.Hostname(); err == nil {

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// isAdministrator tells whether this process may make networks and mounts. Other processes need a user namespace for
+// isAdministrator reports whether this process may make networks and mounts. Other processes need a user namespace for
 // that.
 func isAdministrator() bool {
 	const needed = 1<<unix.CAP_SYS_ADMIN | 1<<unix.CAP_NET_ADMIN | 1<<unix.CAP_SYS_CHROOT
@@ -29,7 +29,7 @@ var settings = []struct{ name, forbids, allows string }{
 // explain says in one line why private networks are impossible here, and how to allow them. Failure is the error of the
 // attempt.
 func explain(failure error) error {
-	// Only a container's filter of system calls forbids unshare(0). And only its AppArmor or SELinux forbids mounts to an
+	// Only a container's seccomp filter forbids unshare(0). And only its AppArmor or SELinux forbids mounts to an
 	// administrator.
 	if unix.Unshare(0) != nil || isAdministrator() && errors.Is(failure, unix.EACCES) {
 		return errors.New("this container allows no private networks: start it by `docker run --privileged`, " +

@@ -94,7 +94,7 @@ func (l *line) takeFiles(rights []byte) error {
 	return err
 }
 
-// descriptorOf is a file's descriptor. File.Fd would make the file block, for every process that shares it.
+// descriptorOf is a file's descriptor. File.Fd would make the file block, forevery process that shares it.
 func descriptorOf(file *os.File) int {
 	descriptor := -1
 	if raw, err := file.SyscallConn(); err == nil {

@@ -152,7 +152,7 @@ func listenFor(asked uintptr, request *listenRequest) (port uint16, err error) {
 	return 0, err
 }
 
-// socketOf opens a socket of another thread a second time.
+// socketOf duplicates another thread's socket.
 func socketOf(thread, descriptor int) (int, error) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread))
 	if err != nil {

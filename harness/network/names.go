@@ -55,9 +55,9 @@ func (n *names) nameOf(address netip.Addr) string {
 	return address.String()
 }
 
-// answer answers the questions that arrive at a socket, until the socket is closed.
+// answer answers the DNS queries that arrive at a socket, until the socket is closed.
 func (n *names) answer(conn *net.UDPConn) {
-	question, asked := make([]byte, 4096), make([]byte, 128) // asked: the address to which the question was sent
+	question, asked := make([]byte, 4096), make([]byte, 128) // asked: the address to which the query was sent
 	for {
 		count, size, _, from, err := conn.ReadMsgUDP(question, asked)
 		if err != nil {
@@ -69,7 +69,7 @@ func (n *names) answer(conn *net.UDPConn) {
 	}
 }
 
-// reply answers a question. Every name has an IPv4 address, and nothing else.
+// reply answers a DNS query. Every name has an IPv4 address, and nothing else.
 func (n *names) reply(packet []byte) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(packet)

@@ -1,4 +1,4 @@
-// Package network leads the connections of workers to lostreply's databases and fake services.
+// Package network routes the connections of workers to lostreply's databases and fake services.
 package network
 
 import (

@@ -14,17 +14,17 @@ type order struct {
 // What the spawner can do, with the files that it gets -> the files that it returns.
 const (
 	doView    = "view"    // mounts -> a mount namespace
-	doNetwork = "network" // ports of localhost -> a network namespace, a socket for TCP, one for names
+	doNetwork = "network" // localhost ports -> a network namespace, a socket for TCP, one for names
 	doPorts   = "ports"   // a network namespace, ports -> nothing
 	doRefused = "refused" // a network namespace -> ports
 	doDial    = "dial"    // a network namespace, an address -> a connection
 	doStart   = "start"   // network, mounts, three streams -> a process, and where it asks to listen
 )
 
-// result is the spawner's answer to an order.
+// result is the spawner's reply to an order.
 type result struct {
 	PID       int
-	SingleUse bool // the network can't be used again for another program
+	SingleUse bool // the network can't be reused for another program
 	Ports     []uint16
 	Errno     syscall.Errno // 0 if the problem is not a failed system call
 	Problem   string
@@ -36,7 +36,7 @@ type program struct {
 	Args []string
 	Dir  string
 	Env  []string
-	// Listens asks to be told at which ports the program listens: see announceListen.
+	// Listens asks for the ports on which the program listens: see announceListen.
 	Listens bool
 	// Contained makes the program the first process of a PID namespace: see pid_namespaces(7).
 	Contained bool

@@ -76,13 +76,13 @@ func (m *Maker) viewWith(covers []Cover) (*os.File, error) {
 	return made[0], nil
 }
 
-// space is a network namespace with its sockets. It is used again when its worker has ended.
+// space is a network namespace with its sockets. It is reused when its worker has ended.
 type space struct {
 	namespace *os.File
 	acceptor  *acceptor
 	questions net.PacketConn // to the name server
-	ledPorts  []uint16       // the ports of localhost that lead to lostreply
-	singleUse bool           // it can't be used again
+	ledPorts  []uint16       // the localhost ports that lead to lostreply
+	singleUse bool           // it can't be reused
 	owner     atomic.Pointer[Private]
 }
 
@@ -128,7 +128,7 @@ func (m *Maker) makeSpace(localhost []uint16) (*space, error) {
 	return s, nil
 }
 
-// lead sets which ports of localhost lead to lostreply.
+// lead sets which localhost ports lead to lostreply.
 func (m *Maker) lead(in *space, ports []uint16) error {
 	if slices.Equal(in.ledPorts, ports) {
 		return nil
@@ -157,9 +157,9 @@ type Private struct {
 	contained bool // see Contain
 }
 
-// Network makes a network. Localhost are ports of localhost that lead to lostreply too, unless the program listens
-// there itself. A connection that is not to a service goes to the first protocol that takes it. The last protocol must
-// take every connection.
+// Network makes a network. Localhost are localhost ports that lead to lostreply too, unless the program listens there
+// itself. A connection that is not to a service goes to the first protocol that takes it. The last protocol must take
+// every connection.
 func (m *Maker) Network(localhost []uint16, protocols ...Protocol) (*Private, error) {
 	space, err := m.takeSpace(localhost)
 	if err != nil {
@@ -187,8 +187,8 @@ func (p *Private) CatchUp() error {
 	return err
 }
 
-// Has tells whether a process is in this network. So it finds every process that the worker has started, even a daemon.
-// After Close, there is none.
+// Has reports whether a process is in this network. So it finds every process that the worker has started, even a
+// daemon. After Close, there is none.
 func (p *Private) Has(pid int) bool {
 	if p.space.owner.Load() != p {
 		return false // the space is another worker's by now
@@ -217,7 +217,7 @@ func (p *Private) Close() {
 	p.maker.free = append(p.maker.free, p.space)
 }
 
-// OnListen calls heard with each port at which a program listens, before the program goes on. The port is 0 if it can't
+// OnListen calls heard with each port on which a program listens, before the program goes on. The port is 0 if it can't
 // be known: see seccomp(2) and pidfd_getfd(2). It is for programs that start from now on.
 func (p *Private) OnListen(heard func(port uint16)) { p.onListen = heard }
 
@@ -225,7 +225,7 @@ func (p *Private) OnListen(heard func(port uint16)) { p.onListen = heard }
 // kernel ends its child processes too. The program gets no signal for which it has no handler.
 func (p *Private) Contain() { p.contained = true }
 
-// Lead sets which ports of localhost lead to lostreply, unless the program listens there itself.
+// Lead sets which localhost ports lead to lostreply, unless the program listens there itself.
 func (p *Private) Lead(ports []uint16) error { return p.maker.lead(p.space, ports) }
 
 // Dial connects to a server of the worker. Every host name in the address means localhost.
@@ -239,7 +239,7 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	hosts := []string{host}
 	if !net.ParseIP(host).IsLoopback() {
-		hosts = []string{"127.0.0.1", "::1"} // it may listen at only one of them
+		hosts = []string{"127.0.0.1", "::1"} // it may listen on only one of them
 	}
 	var made []*os.File
 	for _, host := range hosts {
@@ -288,7 +288,7 @@ func (p *Private) ForkExec(path string, args []string, attributes *syscall.ProcA
 	return given.PID, err
 }
 
-// Refused are the ports of localhost to which the worker tried to connect, and at which nobody has listened so far.
+// Refused returns the localhost ports to which the worker tried to connect, and at which nobody has listened so far.
 func (p *Private) Refused() []uint16 {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

@@ -15,19 +15,19 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// caughtPort is the port at which all connections arrive. Programs can't listen there. None is known to want to, and
-// the kernel gives it to none (ip_local_port_range).
+// caughtPort is the port on which all connections arrive. Programs can't listen there. No known program uses it, and
+// the kernel never assigns it (ip_local_port_range).
 const caughtPort = 65535
 
 // makeNetwork moves the thread to a new network namespace. There, every address is the machine's own, and every
 // connection arrives at one socket, which still knows the address that the program wanted. It returns the namespace,
-// that socket, and the name server's socket. If once is true, the network can't be used again for another program.
+// that socket, and the name server's socket. If once is true, the network can't be reused for another program.
 func makeNetwork(localhost []uint16) (made []*os.File, once bool, err error) {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return nil, false, os.NewSyscallError("unshare", err)
 	}
 	// The next program in this network must find every port free. So no port waits for late packets (TIME-WAIT, RFC 9293,
-	// section 3.6.1): a loopback has none. And programs may listen at every port, such as 80, as in Docker. In a
+	// section 3.6.1): a loopback has none. And programs may listen on every port, such as 80, as in Docker. In a
 	// container, these settings can be read-only.
 	for _, setting := range []string{"tcp_max_tw_buckets", "ip_unprivileged_port_start"} {
 		err := os.WriteFile("/proc/sys/net/ipv4/"+setting, []byte("0"), 0)
@@ -134,8 +134,8 @@ func withOption(level, name, value int) func(network, address string, raw syscal
 	}
 }
 
-// listenForNames opens the name server's socket. It gets every question, whichever name server the program asks. With
-// each comes that server's address, from which the answer must be sent.
+// listenForNames opens the name server's socket. It gets every DNS query, whichever name server the program asks. Each
+// carries that server's address, from which the reply must be sent.
 func listenForNames() (*os.File, error) {
 	told := net.ListenConfig{Control: withOption(unix.SOL_IPV6, unix.IPV6_RECVPKTINFO, 1)}
 	conn, err := told.ListenPacket(context.Background(), "udp", ":53")
@@ -157,21 +157,21 @@ func rulesTable() *nftables.Table {
 	return &nftables.Table{Family: nftables.TableFamilyINet, Name: "lostreply"}
 }
 
-// ledSet has the ports of localhost that lead to lostreply. It has a fixed ID, as the library would take one from a
+// ledSet has the localhost ports that lead to lostreply. It has a fixed ID, as the library would take one from a
 // variable that is not safe for several threads.
 func ledSet() *nftables.Set {
 	return &nftables.Set{Table: rulesTable(), Name: "led", ID: 1, KeyType: nftables.TypeInetService}
 }
 
-// refusedSet has the ports of localhost at which nobody listened when the program tried to connect.
+// refusedSet has the localhost ports on which nobody listened when the program tried to connect.
 func refusedSet() *nftables.Set {
 	return &nftables.Set{Table: rulesTable(), Name: "refused", ID: 2, KeyType: nftables.TypeInetService,
 		Dynamic: true, Size: 1 << 16}
 }
 
 // makeRules redirects every new connection to caughtPort. On localhost, it does so only for the ports of ledSet, and
-// only if the program does not listen there itself. Other ports of localhost are refused, and added to refusedSet. As
-// nft writes it:
+// only if the program does not listen there itself. Other localhost ports are refused, and added to refusedSet. As nft
+// writes it:
 //
 //	chain arriving {
 //	    type filter hook prerouting priority mangle
@@ -263,7 +263,7 @@ func elements(ports []uint16) []nftables.SetElement {
 	return all
 }
 
-// leadPorts sets which ports of localhost lead to lostreply, in the thread's network.
+// leadPorts sets which localhost ports lead to lostreply, in the thread's network.
 func leadPorts(ports []uint16) error {
 	conn, err := nftables.New()
 	if err != nil {

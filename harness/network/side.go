@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 )
 
-// Side is one end of a conversation. Nobody knows yet which side will speak first.
+// Side is one end of a conversation. Either side may speak first.
 type Side struct {
 	net.Conn
 	early *bufio.Reader
@@ -63,8 +63,8 @@ func (s *Side) NetConn() net.Conn { return s.Conn }
 // CloseWrite tells the side that nothing more will come.
 func (s *Side) CloseWrite() error { return CloseWrite(s.Conn) }
 
-// Join copies what each side sends to the other, and ends both in the same way. It returns when near has ended and all
-// that it sent has been copied.
+// Join copies what each side sends to the other, and ends both in the same way. It returns when near has ended and
+// everything that it sent has been copied.
 func Join(near, far net.Conn) {
 	var ended atomic.Int32
 	pass := func(to, from net.Conn) {

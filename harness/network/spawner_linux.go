@@ -19,7 +19,7 @@ import (
 // spawnerGuard is the environment variable that makes SpawnerMain run the spawner.
 const spawnerGuard = "LOSTREPLY_SPAWNER"
 
-// spawnerLines is the spawner's descriptor of the line on which it gets further lines.
+// spawnerLines is the descriptor on which the spawner receives new lines.
 const spawnerLines = 3
 
 // spawner controls the spawner's process, which makes networks and mounts, and starts programs in them. An ordinary
@@ -65,7 +65,7 @@ func startSpawner() (*spawner, error) {
 	return s, nil
 }
 
-// isSpawner tells whether a process is the spawner. Its threads enter the networks of programs, so it seems to be in
+// isSpawner reports whether a process is the spawner. Its threads enter the networks of programs, so it seems to be in
 // one.
 func (s *spawner) isSpawner(pid int) bool { return s.command.Process.Pid == pid }
 
@@ -126,7 +126,7 @@ func (s *spawner) line() (*line, error) {
 }
 
 // SpawnerMain must be called at the beginning of main and TestMain, as process.KeeperMain. If this process was started
-// as the spawner, or by it, SpawnerMain does that work and never returns. Else it does nothing.
+// as the spawner, or by it, SpawnerMain does that work and never returns. Otherwise it does nothing.
 func SpawnerMain() {
 	if path, first := os.LookupEnv(firstGuard); first {
 		runContained(path)
@@ -257,7 +257,7 @@ func start(p program, view *os.File, streams []*os.File) (pid int, made []*os.Fi
 	return pid, made, os.NewSyscallError("start", err)
 }
 
-// dropRights takes the spawner's own rights from what this thread starts from now on.
+// dropRights keeps programs that this thread starts from inheriting the spawner's privileges.
 func dropRights() error {
 	return unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0)
 }

@@ -19,7 +19,7 @@ func makeView(covers []Cover) ([]*os.File, error) {
 	}
 	for _, each := range covers {
 		err := each.mount()
-		// What does not exist, or can't be read, needs no cover.
+		// A missing or unreadable file needs no cover.
 		if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, unix.EACCES) {
 			return nil, fmt.Errorf("cover %s: %w", each.Target, err)
 		}

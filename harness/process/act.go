@@ -41,7 +41,7 @@ func (g *Group) KillIfAlive(ctx context.Context) error {
 			g.mutex.Unlock()
 		}
 		first = false
-		// Members that have left the group are killed again and again, because they may be forking.
+		// Members that have left the group are killed repeatedly, because they may be forking.
 		g.signal(left, unix.SIGKILL)
 		return false, err
 	})
@@ -51,7 +51,7 @@ func (g *Group) KillIfAlive(ctx context.Context) error {
 	return nil
 }
 
-// LeaderHasEnded tells whether the leader has ended. It asks the kernel, because LeaderEnded is closed a moment
+// LeaderHasEnded reports whether the leader has ended. It asks the kernel, because LeaderEnded is closed a moment
 // later.
 func (g *Group) LeaderHasEnded() bool {
 	g.mutex.Lock()
@@ -107,7 +107,7 @@ func (g *Group) Stop(ctx context.Context) error {
 	return nil
 }
 
-// isStopped tells whether any thread of a process is stopped.
+// isStopped reports whether any thread of a process is stopped.
 func isStopped(pid int) bool { return slices.Contains(threadStates(pid), 'T') }
 
 // Continue sends SIGCONT to the whole worker, and returns when every member has continued. It returns

@@ -123,7 +123,7 @@ func (g *Group) Ending() Ending {
 	return g.ending
 }
 
-// belongs tells whether a process is a member of the worker: see the package's comment.
+// belongs reports whether a process is a member of the worker: see the package's comment.
 func (g *Group) belongs(pid int) bool {
 	switch group, err := unix.Getpgid(pid); {
 	case err != nil:
@@ -136,7 +136,7 @@ func (g *Group) belongs(pid int) bool {
 	return isMarked(pid, g.spec.Marker+"\x00")
 }
 
-// isKnownOutsider tells whether a process was seen as a member outside of the group. A dying process loses its
+// isKnownOutsider reports whether a process was seen as a member outside of the group. A dying process loses its
 // environment and its network before it can be reaped, so these no longer show whose it is.
 func (g *Group) isKnownOutsider(pid int) bool {
 	g.mutex.Lock()
@@ -180,7 +180,7 @@ func (g *Group) signal(members []int, signal unix.Signal) {
 	}
 }
 
-// Leftovers are the command lines of the members that are alive after the leader has ended, sorted by pid. There
+// Leftovers returns the command lines of the members that are alive after the leader has ended, sorted by pid. There
 // are none while the leader runs. Each call looks at all processes.
 func (g *Group) Leftovers() []string {
 	if !isClosed(g.leaderEnded) || isClosed(g.ended) {

@@ -72,7 +72,7 @@ func StartKeeper(run string) (*Keeper, error) {
 // WatchDirectory makes the keeper remove a directory at Close, or if this process is killed.
 func (k *Keeper) WatchDirectory(directory string) error { return k.order("+" + directory) }
 
-// ForgetDirectory takes WatchDirectory back.
+// ForgetDirectory undoes WatchDirectory.
 func (k *Keeper) ForgetDirectory(directory string) error { return k.order("-" + directory) }
 
 // order sends a line to the keeper. A short write to a pipe is never split.
@@ -149,7 +149,7 @@ func sweep(ctx context.Context, run string) error {
 			}
 			_ = unix.Kill(pid, unix.SIGKILL)
 		}
-		// One look may miss a process that is just being forked.
+		// One scan may miss a process that is just being forked.
 		return emptyLooks == 2, err
 	})
 }

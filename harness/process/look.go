@@ -19,7 +19,7 @@ type Seen struct {
 	started string
 }
 
-// isDead tells whether a process or thread in this state can't run any more: it is a zombie, or is being removed.
+// isDead reports whether a process or thread in this state can't run any more: it is a zombie, or is being removed.
 func isDead(state byte) bool { return state == 'Z' || state == 'X' || state == 'x' }
 
 // Look describes a process. It returns false if there is no such process.
@@ -31,7 +31,7 @@ func readStat(path string) (read Seen, found bool) {
 	if err != nil {
 		return Seen{}, false
 	}
-	// The program's name stands before them in parentheses, and may have parentheses itself.
+	// The program's name comes before them in parentheses, and may have parentheses itself.
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
 	parent, err := strconv.Atoi(fields[1])
 	return Seen{Parent: parent, State: fields[0][0], started: fields[19]}, err == nil
@@ -67,8 +67,8 @@ func numbersIn(directory string) ([]int, error) {
 	return numbers, nil
 }
 
-// threadStates are the states of all threads of a process. There are none if the process is gone. Look shows
-// only the state of the first thread, which may end or stop before the others.
+// threadStates returns the states of all threads of a process. There are none if the process is gone. Look shows only
+// the state of the first thread, which may end or stop before the others.
 func threadStates(pid int) []byte {
 	tasks := fmt.Sprintf("/proc/%d/task", pid)
 	threads, _ := numbersIn(tasks)
@@ -81,19 +81,19 @@ func threadStates(pid int) []byte {
 	return states
 }
 
-// isAlive tells whether any thread of a process can still run.
+// isAlive reports whether any thread of a process can still run.
 func isAlive(pid int) bool {
 	return slices.ContainsFunc(threadStates(pid), func(state byte) bool { return !isDead(state) })
 }
 
-// hasStopped tells whether every thread of a process has stopped or ended.
+// hasStopped reports whether every thread of a process has stopped or ended.
 func hasStopped(pid int) bool {
 	return !slices.ContainsFunc(threadStates(pid), func(state byte) bool {
 		return state != 'T' && state != 't' && !isDead(state)
 	})
 }
 
-// sleeping tells whether all threads of a process sleep, and how many times they have gone to sleep until now.
+// sleeping reports whether all threads of a process sleep, and how many times they have gone to sleep so far.
 func sleeping(pid int) (asleep bool, sleeps int) {
 	asleep = !bytes.ContainsAny(threadStates(pid), "RD")
 	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))
@@ -110,14 +110,14 @@ func sleeping(pid int) (asleep bool, sleeps int) {
 	return asleep, sleeps
 }
 
-// isMarked tells whether a process has a marker that begins with prefix in its environment. To look for one marker
+// isMarked reports whether a process has a marker that begins with prefix in its environment. To look for one marker
 // exactly, end it with a NUL.
 func isMarked(pid int, prefix string) bool {
 	environment, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid))
 	return strings.Contains("\x00"+string(environment), "\x00"+MarkerName+"="+prefix)
 }
 
-// commandLines are the command lines of those processes that still exist. Long ones are shortened.
+// commandLines returns the command lines of those processes that still exist. Long ones are shortened.
 func commandLines(pids []int) []string {
 	var lines []string
 	for _, pid := range pids {

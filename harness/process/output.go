@@ -20,7 +20,7 @@ import (
 
 const (
 	keptBytes = 16 << 20 // how much of a worker's output is kept
-	lineBytes = 64       // what a line takes besides its text
+	lineBytes = 64       // the memory overhead of a line
 	lineLimit = 1 << 20  // a longer line becomes several
 	readSize  = 32 << 10
 )
@@ -56,8 +56,8 @@ type output struct {
 	dropped int
 }
 
-// source is the read end of one stream of a worker. A goroutine reads it (read). A caller that needs all lines
-// until now reads it, too (catchUp).
+// source is the read end of one stream of a worker. A goroutine reads it (read). A caller that needs all lines so far
+// reads it, too (catchUp).
 type source struct {
 	stream Stream
 	file   *os.File // non-blocking
@@ -105,7 +105,7 @@ func (o *output) read(from *source) {
 	}
 }
 
-// catchUp returns when all lines that the worker has written until now have been kept.
+// catchUp returns when all lines that the worker has written so far have been kept.
 func (o *output) catchUp() {
 	for _, from := range o.sources {
 		raw, err := from.file.SyscallConn()
@@ -160,7 +160,7 @@ func (o *output) keep(stream Stream, text []byte) {
 	}
 }
 
-// Lines is the output until now. Of a very long output, the first lines are dropped. A line of the stream Note then says
+// Lines is the output so far. Of a very long output, the first lines are dropped. A line of the stream Note then says
 // how many.
 func (g *Group) Lines() []Line {
 	g.output.catchUp()
@@ -172,7 +172,7 @@ func (g *Group) Lines() []Line {
 	return append([]Line{{Note, fmt.Sprintf("[%d lines dropped here]", g.output.dropped)}}, g.output.lines...)
 }
 
-// LastLines are the last lines of the output, at most count, without most of a stack trace.
+// LastLines returns the last lines of the output, at most count, without most of a stack trace.
 func (g *Group) LastLines(count int) []Line {
 	lines := g.Lines()
 	lines = withoutTraces(lines[max(0, len(lines)-longestTrace):])

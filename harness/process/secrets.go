@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Secrets are texts that no report may show, and what it shows instead. Nil has no secrets.
+// Secrets are texts that no report may show, with their replacements. Nil has no secrets.
 type Secrets struct {
 	forms []form // the longest first, because one may be the beginning of another
 	all   string // all texts in one, for a quick search
@@ -30,15 +30,15 @@ var password = regexp.MustCompile(`(?i)://[^:@/?#]*:([^@/]+)@|(?:^|[?&;\s])passw
 // ordinary matches words, names and numbers, which may be in any text: postgres, customer_id, 31536000.
 var ordinary = regexp.MustCompile(`^([A-Za-z]?[a-z]*([-_. ][a-z]+)*|[0-9.]+)$`)
 
-// The least length of a secret in bytes. GitLab has the same limit for variables that it masks.
+// The minimum length of a secret in bytes. GitLab has the same limit for variables that it masks.
 const (
 	secretLeast = 8
 	wordLeast   = 16 // if it matches ordinary
 )
 
-// SecretsOf finds the secrets in an environment. A report shows the variable instead: $STRIPE_KEY. If only the
-// password in a URL or connection string is secret, it shows $DATABASE_URL.password. Short values and ordinary
-// words are no secrets, because a report without them would be hard to read.
+// SecretsOf finds the secrets in an environment. A report shows the variable instead: $STRIPE_KEY. If only the password
+// in a URL or connection string is secret, it shows $DATABASE_URL.password. Short values and ordinary words are not
+// secrets, because a report without them would be hard to read.
 func SecretsOf(environment []string) *Secrets {
 	var forms []form
 	for _, entry := range slices.Sorted(slices.Values(environment)) {
@@ -80,7 +80,7 @@ func newSecrets(forms []form) *Secrets {
 	return &Secrets{forms, all.String()}
 }
 
-// formsOf are the ways to write a secret: as it is, in quotes, in a URL, and as bytes in PostgreSQL.
+// formsOf returns the ways to write a secret: as it is, in quotes, in a URL, and as bytes in PostgreSQL.
 func formsOf(secret, shown string) []form {
 	if len(secret) < secretLeast || len(secret) < wordLeast && ordinary.MatchString(secret) {
 		return nil
@@ -98,7 +98,7 @@ func formsOf(secret, shown string) []form {
 	return forms
 }
 
-// cut stands where a long text was shortened. The cut may have split a secret.
+// cut marks where a long text was shortened. The cut may have split a secret.
 const cut = "…"
 
 // Conceal replaces the secrets in a text, and the parts of secrets beside a cut.

@@ -46,7 +46,7 @@ func (g *Group) noteParents(pids []int) {
 	}
 }
 
-// hasOrphans tells whether a member is alive, but its parent has ended since the last signal.
+// hasOrphans reports whether a member is alive, but its parent has ended since the last signal.
 func (g *Group) hasOrphans() bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
@@ -72,7 +72,7 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 			})
 			return sleeps
 		}
-		// If one thread has woken another during the first look, one of them has gone to sleep again since.
+		// If one thread has woken another during the first scan, one of them has gone to sleep again since.
 		before := look()
 		if look() != before || len(running) > 0 || err != nil {
 			return false, err

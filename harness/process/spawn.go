@@ -140,7 +140,7 @@ type Spec struct {
 	// Contained means that Fork makes the program the first process of a container. Signal then signals only
 	// this process.
 	Contained bool
-	// Owns tells whether a process outside of the group is a member. Default: it has the marker.
+	// Owns reports whether a process outside of the group is a member. Default: it has the marker.
 	Owns func(pid int) bool
 }
 
@@ -204,8 +204,8 @@ var proxy = regexp.MustCompile(`(?i)(^|_)(https?|ftp|socks5?|grpc|all|no|npm_con
 // libpq matches the variables of PostgreSQL's client library. It must not match a program's own, such as PG_URL.
 var libpq = regexp.MustCompile(`^PG[A-Z]+$`)
 
-// quiet keeps tools from looking for updates and from reporting their use. Such calls are not the worker's own.
-// Each variable is in the documentation of its tool.
+// quiet keeps tools from looking for updates and from sending telemetry. Such calls are not the worker's own. Each
+// variable is in the documentation of its tool.
 var quiet = map[string]string{
 	"CHECKPOINT_DISABLE":                        "1", // Prisma
 	"COREPACK_DEFAULT_TO_LATEST":                "0",

@@ -29,7 +29,7 @@ type connection struct {
 	reply   reply
 
 	mutex       sync.Mutex // guards protocol and what follows
-	queue       []pending  // what the server has not answered, the oldest first
+	queue       []pending  // unanswered requests, the oldest first
 	room        []pending  // the memory of an empty queue, to use again
 	undelivered int        // the number of requests whose reply the worker does not have yet
 	pushes      bool       // the worker has subscribed: the server sends messages without a request
@@ -87,7 +87,7 @@ func (c *connection) serve() {
 		_ = c.client.Close()
 	}
 	<-c.clientDone
-	for _, late := range c.queue { // what the gate held until after the server's end
+	for _, late := range c.queue { // requests that the gate held until after the server closed
 		late.decision.ReportTooLate(errEnded)
 	}
 	_, _ = c.client.Close(), c.server.Close()

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// general reads a protocol that has no file of its own. It takes all that the worker sends until the server answers as
-// one request. What the server sends before a request, such as a greeting, is no reply.
+// general reads a protocol that has no file of its own. It takes everything that the worker sends until the server
+// answers as one request. What the server sends before a request, such as a greeting, is not a reply.
 type general struct {
 	label   func(text string) string // finds a label for a request's text
 	waiting bool                     // for a reply
@@ -34,7 +34,7 @@ func (g *general) Request(sent []byte) (Request, int, error) {
 	return Request{Label: g.label(text), Detail: detailOf(text), Replies: 1}, len(sent), nil
 }
 
-// Reply is whatever the server sends first. If more follows, that is no reply.
+// Reply is whatever the server sends first. If more follows, that is not a reply.
 func (g *general) Reply(said []byte, to *Request) (Reply, int, error) {
 	if to != nil && len(said) > 0 {
 		g.waiting = false
@@ -42,7 +42,7 @@ func (g *general) Reply(said []byte, to *Request) (Reply, int, error) {
 	return Reply{}, len(said), nil
 }
 
-// Failure returns nothing: nobody knows how an error looks.
+// Failure returns nothing: the protocol's error format is unknown.
 func (*general) Failure(string, *Request) (told, instead []byte) { return nil, nil }
 
 // word finds a word among bytes. Numbers and keys hardly ever look like one.

@@ -15,7 +15,7 @@ type request struct {
 	pending
 	*connection
 	size int
-	held bool  // the gate has stopped it
+	held bool  // the gate has held it
 	err  error // ends the worker's direction
 }
 
@@ -65,7 +65,7 @@ func (r *request) Sever() {
 	r.sever()
 }
 
-// sever ends the connection. The worker hears of it once the server has finished.
+// sever ends the connection. The worker notices once the server has finished.
 func (c *connection) sever() {
 	c.silent.Store(true)
 	_ = c.server.CloseWrite()
@@ -76,7 +76,7 @@ func (c *connection) sever() {
 	_ = c.client.CloseWrite()
 }
 
-// awaitReplies waits until the worker has the replies to all earlier requests. So it knows the same in each run.
+// awaitReplies waits until the worker has the replies to all earlier requests. This keeps runs deterministic.
 func (r *request) awaitReplies() {
 	r.err = r.fromWorker.Flush()
 	r.unanswered(r.numbers)
@@ -93,7 +93,7 @@ type reply struct {
 	of       pending
 	decision fault.Decision
 	size     int
-	held     bool  // the gate has stopped it
+	held     bool  // the gate has held it
 	err      error // ends the server's direction
 }
 
@@ -130,7 +130,7 @@ func (r *reply) Blackhole() {
 	r.silent.Store(true)
 }
 
-// Sever ends the connection. It first waits until the server has done all that it was asked for.
+// Sever ends the connection. It first waits until the server has handled all requests.
 func (r *reply) Sever() {
 	defer r.decision.ReportApplied()
 	r.err = r.fromServer.Flush()

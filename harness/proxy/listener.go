@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// Config says for whom a Listener is.
+// Config configures a Listener.
 type Config struct {
 	// Worker and Incarnation are the worker and its incarnation, as in fault.Event.
 	Worker      string
@@ -32,7 +32,7 @@ type Listener struct {
 	stop    context.CancelCauseFunc
 	traffic atomic.Uint64 // bytes read from all sides
 
-	mutex    sync.Mutex // guards what follows
+	mutex    sync.Mutex // guards the fields below
 	closing  bool
 	serving  sync.WaitGroup
 	open     map[*connection]bool
@@ -76,8 +76,8 @@ func (l *Listener) Serve(client, server net.Conn, protocol Protocol) {
 	})
 }
 
-// Close ends the listener. Call it after the worker has ended. It waits until the servers have done all that the worker
-// asked for. If ctx ends first, it closes the connections and returns an error.
+// Close ends the listener. Call it after the worker has ended. It waits until the servers have handled all of the
+// worker's requests. If ctx ends first, it closes the connections and returns an error.
 func (l *Listener) Close(ctx context.Context) error {
 	l.mutex.Lock()
 	l.closing = true
@@ -126,7 +126,7 @@ func (l *Listener) Open() (what string, waits bool) {
 	return what, waits
 }
 
-// Troubles are the errors of connections that could not be read. The oldest comes first.
+// Troubles returns the errors of connections that could not be read. The oldest comes first.
 func (l *Listener) Troubles() []error {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -139,7 +139,7 @@ func (l *Listener) addTrouble(err error) {
 	l.troubles = append(l.troubles, err)
 }
 
-// namesOf are the named events that a request is.
+// namesOf returns the named events that a request matches.
 func (l *Listener) namesOf(asked *Request, server string) []string {
 	var names []string
 	if asked.Peer {

@@ -171,7 +171,7 @@ func (m *mysql) definitions(columns int) int {
 	return columns
 }
 
-// numberSize is how many bytes a number takes. Its first byte tells.
+// numberSize returns the size of a length-encoded integer, from its first byte.
 func numberSize(at []byte) int { return max(1, map[byte]int{0xfc: 3, 0xfd: 4, 0xfe: 9}[at[0]]) }
 
 // Failure is an error with an SQLSTATE. The server gets a ping instead of the request.

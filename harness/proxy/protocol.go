@@ -1,13 +1,13 @@
-// Package proxy is the proxy between workers and servers other than PostgreSQL. It splits what they say into
-// requests and replies, which are events: so every fault can be applied to them. Each protocol is one file, which says
-// where a request and a reply end.
+// Package proxy is the proxy between workers and servers other than PostgreSQL. It splits their traffic into requests
+// and replies, which are events: so every fault can be applied to them. Each protocol is one file, which says where a
+// request and a reply end.
 package proxy
 
 import "lostreply/harness/fault"
 
 // Protocol reads one connection. Its methods are called one at a time.
 type Protocol interface {
-	// Server is the server's name for a reader, such as Redis.
+	// Server is the server's display name, such as Redis.
 	Server() string
 	// Request reads the next request in what the worker has sent, and returns its size. The size is 0 if a part is
 	// missing: then Request is called again, with the same bytes and more. After an error, the connection goes on
@@ -15,8 +15,8 @@ type Protocol interface {
 	Request(sent []byte) (Request, int, error)
 	// Reply does the same with what the server has sent. To is the request that the server must answer next, or nil.
 	Reply(said []byte, to *Request) (Reply, int, error)
-	// Failure is for a request that must fail. Code is the `code` or `sqlstate` of the step `fail`. The worker is told
-	// that error. The server gets another request instead, which it must answer with one message. If both are nil, the
+	// Failure is for a request that must fail. Code is the `code` or `sqlstate` of the step `fail`. The worker gets that
+	// error. The server gets another request instead, which it must answer with one message. If both are nil, the
 	// protocol's errors are not known, and the scenario ends as inconclusive.
 	Failure(code string, of *Request) (told, instead []byte)
 }
@@ -25,13 +25,13 @@ type Protocol interface {
 type Request struct {
 	// Label is its name in scenarios and reports, such as "lpush".
 	Label string
-	// Says is what a story says about it, such as "adds a job to Redis". It is empty if the label is enough.
+	// Says is its text in a story, such as "adds a job to Redis". It is empty if the label is enough.
 	Says string
 	// Aliases are further names, such as the commands of a transaction.
 	Aliases []string
 	// Peer says that it goes to another program of the system, which may never answer.
 	Peer bool
-	// Detail is more for a reader, such as the key.
+	// Detail is extra text for reports, such as the key.
 	Detail string
 	// Access is fault.Reads if it changes nothing. By default, it may change anything.
 	Access fault.Access
@@ -53,10 +53,10 @@ type Request struct {
 type Reply struct {
 	// Pushed says that it answers no request, such as a message to a subscriber.
 	Pushed bool
-	// Empty says that the worker has looked for work, and found none.
+	// Empty marks a poll that found no work.
 	Empty bool
 	// Error is why the request was not done. It is empty if it was.
 	Error string
-	// Detail is more for a reader.
+	// Detail is extra text for reports.
 	Detail string
 }

@@ -3,8 +3,8 @@ package proxy
 import "lostreply/harness/fault"
 
 // Connection returns the connection of a session, so that a fault can hit it between two requests. It is nil if that
-// connection has ended or was cut. Quiet is false while something is on its way there. A request that waits for new
-// work does not count.
+// connection has ended or was cut. Quiet is false while something is in flight on it. A request that waits for new work
+// does not count.
 func (l *Listener) Connection(session uint32) (of fault.Connection, quiet bool) {
 	for _, c := range l.connections() {
 		if c.session == session && !c.silent.Load() {

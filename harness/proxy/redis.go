@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// RedisPort is the port at which Redis listens by default.
+// RedisPort is the port on which Redis listens by default.
 const RedisPort = 6379
 
 // RedisServer is the fault.Event.Server of events with Redis.
@@ -20,7 +20,7 @@ const RedisServer = "Redis"
 // Redis knows the scripts of one Redis server. All connections to the server share it.
 type Redis struct{ scripts scripts }
 
-// RedisBegins tells whether a client's first bytes are Redis's protocol.
+// RedisBegins reports whether a client's first bytes are Redis's protocol.
 func RedisBegins(first []byte) bool {
 	return len(first) > 1 && first[0] == '*' && '1' <= first[1] && first[1] <= '9'
 }
@@ -123,7 +123,7 @@ func (r *redis) read(name string, arguments words) Request {
 // server, which has users and passwords.
 const anybody = "default"
 
-// greeting is a HELLO with the same arguments, but for the user's name.
+// greeting is a HELLO with the same arguments, except for the user's name.
 func greeting(arguments words) []byte {
 	all := []string{"HELLO"}
 	for word := arguments.next(); word != nil; word = arguments.next() {
@@ -147,17 +147,17 @@ func commandOf(words ...string) []byte {
 // longestDetail is the longest Request.Detail, in bytes.
 const longestDetail = 100
 
-// longWait is for how long a worker must wait for a reply to be taken for one that has no other work. Celery waits
-// for a second here and there while it starts.
+// longWait is the timeout from which a blocking command means that the worker has no other work. Celery blocks for a
+// second now and then while it starts.
 const longWait = 3 * time.Second
 
-// isLong tells whether a command's timeout is long. 0 means that there is none.
+// isLong reports whether a command's timeout is long. 0 means that there is none.
 func isLong(timeout []byte, unit time.Duration) bool {
 	count, err := strconv.ParseFloat(string(timeout), 64)
 	return err != nil || count == 0 || count*float64(unit) >= float64(longWait)
 }
 
-// streams tells whether an XREAD or XREADGROUP waits for long, and returns its first stream. Word is its first
+// streams reports whether an XREAD or XREADGROUP waits for long, and returns its first stream. Word is its first
 // argument.
 func (w *words) streams(word []byte) (waits bool, first []byte) {
 	for ; word != nil && !strings.EqualFold(string(word), "streams"); word = w.next() {
@@ -193,7 +193,7 @@ func (r *redis) subscribe(name string, channels words) Request {
 	return asked
 }
 
-// isSubscribed tells whether the server may send messages without a request.
+// isSubscribed reports whether the server may send messages without a request.
 func (r *redis) isSubscribed() bool {
 	for _, channels := range r.subscribed {
 		if len(channels) > 0 {
@@ -238,12 +238,12 @@ func (r *redis) Reply(said []byte, to *Request) (Reply, int, error) {
 	return reply, size, nil
 }
 
-// isNothing tells whether a value is null or an empty list.
+// isNothing reports whether a value is null or an empty list.
 func isNothing(said []byte) bool {
 	return slices.Contains([]string{"$-1\r\n", "*-1\r\n", "_\r\n", "*0\r\n"}, string(said[:min(len(said), 6)]))
 }
 
-// beginsWithNothing tells whether a value is a list whose first value is 0, null or an empty list.
+// beginsWithNothing reports whether a value is a list whose first value is 0, null or an empty list.
 func beginsWithNothing(said []byte) bool {
 	_, first, _ := bytes.Cut(said, crlf)
 	return said[0] == '*' && (bytes.HasPrefix(first, []byte(":0\r\n")) || isNothing(first))

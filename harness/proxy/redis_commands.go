@@ -8,7 +8,7 @@ type kind int
 const (
 	_       kind = iota
 	noEvent      // it is about the connection or the server
-	reads        // it changes no data. PUBLISH only tells those who listen now: Celery's workers say so that they live.
+	reads        // it changes no data. PUBLISH only reaches current subscribers: Celery uses it for heartbeats.
 	writes       // it changes something
 	pops         // it takes work if there is any
 	blocks       // it waits for work, and takes it
@@ -45,5 +45,5 @@ func kindsOf(lists map[kind]string) map[string]kind {
 	return all
 }
 
-// IsRedisRead tells whether a command reads data, and changes nothing.
+// IsRedisRead reports whether a command reads data, and changes nothing.
 func IsRedisRead(command string) bool { return commands[strings.ToLower(command)] == reads }

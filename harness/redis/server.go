@@ -39,7 +39,7 @@ type Options struct {
 	Marker string
 	// Keeper removes the server's folder if lostreply itself is killed.
 	Keeper *process.Keeper
-	// Lasting says that a crash loses nothing that the server has acknowledged. Else a crash loses everything.
+	// Lasting says that a crash loses nothing that the server has acknowledged. Otherwise a crash loses everything.
 	Lasting bool
 }
 
@@ -144,7 +144,7 @@ func (s *Server) Do(ctx context.Context, command ...any) (any, error) {
 	return value, err
 }
 
-// IsUp tells whether the server runs.
+// IsUp reports whether the server runs.
 func (s *Server) IsUp() bool { return !s.group.LeaderHasEnded() }
 
 // CatchUp waits until the server has answered all earlier commands, also those of other clients. Only then can
@@ -174,7 +174,7 @@ func (s *Server) Advance(ctx context.Context, by time.Duration) error {
 	return err
 }
 
-// Crash kills the server with SIGKILL, so it can't shut down cleanly. It is no error if the server had ended already.
+// Crash kills the server with SIGKILL, so it can't shut down cleanly. It succeeds if the server is already down.
 func (s *Server) Crash(ctx context.Context) error {
 	return s.group.KillIfAlive(ctx)
 }

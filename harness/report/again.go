@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Again is what the command that runs a scenario again must contain.
+// Again holds the parts of the command that reruns a scenario.
 type Again struct {
 	// Command starts lostreply in a shell, such as "./run.sh". Empty means "lostreply".
 	Command string

@@ -19,14 +19,14 @@ func FileName(scenario string) string {
 	return strings.NewReplacer("[", "_", "]", "", "=", "-", ",", "_", "/", "_").Replace(scenario)
 }
 
-// Difference lists the lines that changed from one evidence to another. It is empty if nothing changed.
+// Difference lists the lines that differ between two evidence files; empty if none do.
 func Difference(old, new []byte) []string {
 	return slices.DeleteFunc(check.Changes(separated(old), separated(new)), func(line string) bool {
 		return strings.HasPrefix(line, "  ")
 	})
 }
 
-// separated are the lines of an evidence, with a line for each event.
+// separated splits evidence into lines, with one line for each event.
 func separated(evidence []byte) []string {
 	var lines []string
 	for line := range strings.Lines(string(evidence)) {
@@ -83,8 +83,8 @@ func diffSets(before, after map[string][]byte) ([]string, error) {
 	return lines, errors.Join(problems...)
 }
 
-// notComparable is the error if two evidences are of different scenarios, or of different versions of one: a
-// difference then says nothing about the program.
+// notComparable returns an error if two evidence files are for different scenarios, or different versions of one: a
+// diff then says nothing about the program.
 func notComparable(old, new []byte) error {
 	if len(old) == 0 || len(new) == 0 {
 		return nil
@@ -144,7 +144,7 @@ func evidenceFiles(path string) (map[string][]byte, error) {
 
 // readEvidence fails if the file is not evidence: two empty files would be equal, and prove nothing.
 func readEvidence(file string) ([]byte, error) {
-	text, err := os.ReadFile(file) // also of a pipe: diff <(git show …) FILE
+	text, err := os.ReadFile(file) // may be a pipe: diff <(git show …) FILE
 	if err == nil && (!bytes.HasPrefix(text, []byte("CASE ")) || valueOf(text, "VERDICT") == "") {
 		err = fmt.Errorf("%s is no evidence, which begins with CASE and ends with VERDICT: "+
 			"lostreply evidence --write --into DIR writes it", file)

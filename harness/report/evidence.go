@@ -52,7 +52,7 @@ func Evidence(r Result) []byte {
 
 // namedEvents lists a worker's events that have a name, without those that depend on time:
 //   - all events of a worker that ran beside another one without a breakpoint
-//   - looks for work that found nothing, and a request that had no reply at the end
+//   - empty polls, and a request that had no reply at the end
 //   - events after the last breakpoint, if the worker still ran at the last check
 //   - requests to another program of the system, in a protocol that lostreply does not know
 func namedEvents(r Result, worker Worker) string {
@@ -61,7 +61,7 @@ func namedEvents(r Result, worker Worker) string {
 	}
 	var kept []fault.Event
 	idleRequests := map[string]int{} // left out, by label: their replies are left out too
-	looks := map[string]bool{}       // the names of the events that look for work
+	looks := map[string]bool{}       // the names of the events that are polls
 	for _, e := range r.History {
 		switch {
 		case e.Worker != worker.Name, e.Incarnation != worker.Incarnation, len(e.Names) == 0:
@@ -105,7 +105,7 @@ func heldLast(r Result, events []fault.Event) int {
 	return -1
 }
 
-// withoutLastLook removes the last look for work if the worker ended before the reply.
+// withoutLastLook removes the last poll if the worker ended before the reply.
 func withoutLastLook(kept []fault.Event, looks map[string]bool) []fault.Event {
 	open := -1
 	for i, e := range kept {

@@ -75,8 +75,8 @@ func previousFailure(r Result, entry Entry) *Entry {
 	return nil
 }
 
-// eventsSince lists the first events after an entry, by worker. It leaves out looks for work that found nothing, and
-// workers whose last events vary from run to run.
+// eventsSince lists the first events after an entry, by worker. It leaves out empty polls, and workers whose last
+// events vary from run to run.
 func eventsSince(r Result, after int) []string {
 	varies := map[string]bool{}
 	for _, worker := range r.Workers {
@@ -95,7 +95,7 @@ func eventsSince(r Result, after int) []string {
 	return listed("events after it, by worker:", byWorker)
 }
 
-// idOf names one run of a worker's program: "a.2" is worker a after its first restart.
+// idOf names an incarnation: "a.2" is worker a after its first restart.
 func idOf(worker string, incarnation int) string {
 	return fmt.Sprintf("%s.%d", worker, incarnation)
 }
@@ -112,7 +112,7 @@ func listed(heading string, byWorker map[string][]string) []string {
 	return lines
 }
 
-// lastLines are the last lines of each worker that had an event before the entry.
+// lastLines returns the last lines of each worker that had an event before the entry.
 func lastLines(r Result, after int) []string {
 	var lines []string
 	for _, worker := range r.Workers {
@@ -153,8 +153,8 @@ func eventsByWorker(history []fault.Event, after int) []string {
 	return listed("events before it, by worker:", byWorker)
 }
 
-// withoutRepeatedLooks removes looks for work that find nothing, except for the first in a row. A poller has so many
-// that they would hide what it did.
+// withoutRepeatedLooks keeps only the first of consecutive empty polls. A poller has so many that they would hide its
+// work.
 func withoutRepeatedLooks(history []fault.Event) []fault.Event {
 	type look struct{ id, label string }
 	requests, foundNothing, repeated := map[look]int{}, map[look]bool{}, map[int]bool{}

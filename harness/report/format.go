@@ -20,7 +20,7 @@ type Reporter interface {
 	Close(end End) error
 }
 
-// End is what is known when a run is over.
+// End describes how a run ended.
 type End struct {
 	// Notes say what did not run, and why.
 	Notes []string
@@ -40,13 +40,13 @@ func (e End) verdict(summary check.Summary) check.Verdict {
 	return check.Inconclusive
 }
 
-// Options are for all formats.
+// Options apply to all formats.
 type Options struct {
 	// Verbose prints every event, and what each worker printed. Only the text format uses it.
 	Verbose bool
 	// Again makes the command that runs a scenario again.
 	Again Again
-	// Within is the working folder, relative to the repository. GitHub needs file names that begin at the repository.
+	// Within is the working folder, relative to the repository. GitHub needs file names relative to the repository.
 	Within string
 }
 
@@ -60,7 +60,7 @@ type Format struct {
 	New func(out io.Writer, options Options) Reporter
 }
 
-// Formats are all formats, by name.
+// Formats returns all formats, by name.
 func Formats() []Format {
 	return []Format{
 		{"github", "summary.md", newStepSummary},
@@ -107,7 +107,7 @@ type point struct {
 	verdict check.Verdict
 }
 
-// points are the points of a result, in order.
+// points returns the points of a result, in order.
 func points(r Result) []point {
 	var all []point
 	for _, entry := range r.Entries {
@@ -125,7 +125,7 @@ func pointOf(entry Entry) point {
 	return point{entry, entry.Text, check.Inconclusive}
 }
 
-// statement is the point as evidence has it: "FAIL task state (expected=UNKNOWN, actual=FAILED)".
+// statement is the point as written in evidence: "FAIL task state (expected=UNKNOWN, actual=FAILED)".
 func (p point) statement() string {
 	if p.entry.Kind == Check {
 		return p.entry.Line.String()
@@ -133,7 +133,7 @@ func (p point) statement() string {
 	return "INCONCLUSIVE " + p.entry.Text
 }
 
-// inWords is the point for people: "push effects: expected 1, was 2".
+// inWords is the point in plain words: "push effects: expected 1, was 2".
 func (p point) inWords() string {
 	line := p.entry.Line
 	if p.entry.Kind != Check || line.Expected == "" && line.Actual == "" {
@@ -148,7 +148,7 @@ func (p point) inWords() string {
 	return fmt.Sprintf("%s: expected %s, was %s", line.Subject(), line.Expected, line.Actual)
 }
 
-// longestValues is how many characters two values may have together to be shown if their difference is shown below.
+// longestValues is the greatest combined length at which two values are still shown above their diff.
 const longestValues = 100
 
 // mostReasons is how many lines of a difference, or of what a worker printed, are shown in a short report.
@@ -178,7 +178,7 @@ func (p point) why() []string {
 	return seen
 }
 
-// unpassed are the points that did not pass.
+// unpassed returns the points that did not pass.
 func unpassed(r Result) []point {
 	var left []point
 	for _, p := range points(r) {

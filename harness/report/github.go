@@ -10,8 +10,8 @@ import (
 	"lostreply/harness/story"
 )
 
-// annotations writes text that also contains GitHub's workflow commands. GitHub shows each command as a remark at a
-// line of the scenario.
+// annotations writes text that also contains GitHub's workflow commands. GitHub shows each command as an annotation on
+// a line of the scenario.
 type annotations struct {
 	*Text
 	runner io.Writer
@@ -26,8 +26,8 @@ func NewAnnotated(out io.Writer, options Options) Reporter {
 	return &annotations{Text: text, runner: out, within: options.Within}
 }
 
-// withoutCommands breaks up everything that GitHub's runner would execute as a command, because the text also has what
-// workers printed. A command begins with "::", after any spaces. The old form "##[" may be anywhere in a line.
+// withoutCommands breaks up everything that GitHub's runner would execute as a command, because the text includes the
+// workers' output. A command begins with "::", after any spaces. The old form "##[" may be anywhere in a line.
 type withoutCommands struct{ out io.Writer }
 
 // Write writes one line.
@@ -58,7 +58,7 @@ func (a *annotations) Close(end End) error {
 	return a.Text.Close(end)
 }
 
-// commands are the workflow commands for one result.
+// commands returns the workflow commands for one result.
 func (a *annotations) commands(r Result) []string {
 	if r.Skipped != "" {
 		title := fmt.Sprintf("%s %s skipped", r.System, r.Scenario)

@@ -124,7 +124,7 @@ func htmlPointOf(r Result, entry Entry) htmlPoint {
 	return point
 }
 
-// exchanges are the requests and replies in full, by the sequence number of each event. They are compressed JSON in
+// exchanges returns the requests and replies in full, by the sequence number of each event. They are compressed JSON in
 // Base64, which the page unpacks when somebody clicks on a line of the picture.
 func exchanges(r Result) string {
 	texts, asked := map[int]string{}, map[string]fault.Event{}
@@ -145,7 +145,7 @@ func exchanges(r Result) string {
 		err = errors.Join(err, writer.Close())
 	}
 	if err != nil {
-		panic(err) // a map of strings is always valid JSON, and a buffer takes it
+		panic(err) // encoding strings into a buffer can't fail
 	}
 	return base64.StdEncoding.EncodeToString(packed.Bytes())
 }

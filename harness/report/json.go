@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/check"
 )
 
-// jsonVersion names the form of the document. It changes if programs that read the document would break.
+// jsonVersion is the version of the format. It changes if programs that read the document would break.
 const jsonVersion = "lostreply-report/2"
 
 //go:embed report.schema.json

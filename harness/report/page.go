@@ -43,7 +43,7 @@ func outcome(r Result) string {
 	return markOf(r)
 }
 
-// limits lists what scenarios say that they do not prove.
+// limits lists the limits that scenarios declare: what they do not prove.
 func limits(text *strings.Builder, results []Result) {
 	heading := "\n## Stated limits\n\n"
 	for _, r := range results {

@@ -42,7 +42,7 @@ type Entry struct {
 	Context []string `json:"context,omitempty"`
 }
 
-// Worker is a worker from one start to its end.
+// Worker is one incarnation of a worker.
 type Worker struct {
 	Name        string `json:"name"`
 	Incarnation int    `json:"incarnation"`
@@ -104,7 +104,7 @@ func (r *Result) Judge() {
 	r.Verdict = check.Worst(verdicts...)
 }
 
-// Lines are the results of the checks, in order.
+// Lines returns the results of the checks, in order.
 func (r *Result) Lines() []check.Line {
 	var lines []check.Line
 	for _, entry := range r.Entries {

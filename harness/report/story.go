@@ -24,7 +24,7 @@ func (r Result) Story() []story.Line {
 	return story.Tell(run)
 }
 
-// silent is in the place of the last lines of a worker that printed nothing.
+// silent stands in for the last lines of a worker that printed nothing.
 const silent = "(it printed nothing)"
 
 // errorLine matches a line that names an error.
@@ -43,7 +43,7 @@ func (w Worker) Why() string {
 	return strings.TrimSpace(said[len(said)-1])
 }
 
-// storyLines are the story as text, indented.
+// storyLines returns the story as text, indented.
 func storyLines(r Result) []string {
 	lines := story.Text(r.Story())
 	for i := range lines {

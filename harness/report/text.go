@@ -15,7 +15,7 @@ import (
 	"lostreply/harness/story"
 )
 
-// Text is the Reporter for people.
+// Text is the human-readable Reporter.
 type Text struct {
 	// Verbose prints every event, every worker and all notes.
 	Verbose bool
@@ -39,7 +39,7 @@ func NewText(out io.Writer) *Text {
 		red: color.New(color.FgRed, color.Bold), yellow: color.New(color.FgYellow, color.Bold),
 		faint: color.New(color.Faint),
 	}
-	if out != os.Stdout { // color.NoColor only tells about standard output
+	if out != os.Stdout { // color.NoColor only applies to standard output
 		for _, each := range []*color.Color{text.green, text.red, text.yellow, text.faint} {
 			each.DisableColor()
 		}

@@ -9,7 +9,7 @@ import (
 
 // The silent answers of a service.
 const (
-	Hang  = "hang"  // never an answer, until the caller goes away
+	Hang  = "hang"  // no reply, until the caller hangs up
 	Reset = "reset" // the connection is reset
 )
 
@@ -63,7 +63,7 @@ func (k *Key) Repeats() bool { return k != nil && (k.Replays == nil || *k.Replay
 // IsSuccess returns true for the HTTP statuses of success, 2xx (RFC 9110, section 15.3).
 func IsSuccess(status int) bool { return status >= 200 && status <= 299 }
 
-// HasNoBody returns true for the HTTP statuses whose answers never have a body (RFC 9110, section 6.4.1).
+// HasNoBody returns true for the HTTP statuses whose replies never have a body (RFC 9110, section 6.4.1).
 func HasNoBody(status int) bool {
 	return status == http.StatusNoContent || status == http.StatusNotModified
 }

@@ -12,7 +12,7 @@ type needs struct {
 	programs     map[string]bool
 	events       map[string]bool // that a step names
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
-	toldEnd      bool            // the last step waited for a fact that tells that the work is done
+	toldEnd      bool            // the last step waited for a fact that shows the work is done
 
 	exposes, expectsError bool
 }
@@ -83,8 +83,7 @@ func (s *Scenario) MustRest(id WorkerID) bool {
 	return s.GoesOn(id) && !s.needs.toldEnd && (!worker.Awaited || worker.Serves)
 }
 
-// IsToldEnd returns true if the last step waited for a fact that tells that the work is done: nobody sees the workers
-// rest.
+// IsToldEnd returns true if the last step waited for a fact that shows the work is done, instead of for rest.
 func (s *Scenario) IsToldEnd() bool { return s.needs.toldEnd }
 
 // GoesOn returns true if this incarnation of a worker can do more after the last step.
@@ -93,8 +92,7 @@ func (s *Scenario) GoesOn(id WorkerID) bool {
 	return s.Ends == "" && worker.RunsFreely()
 }
 
-// Upsets returns true if something may go wrong for every running worker, and not only for one whose event gets a
-// fault.
+// Upsets returns true if something may go wrong forevery running worker, and not only for one whose event gets a fault.
 func (s *Scenario) Upsets() bool {
 	upsetting := []string{"continue", "database", "refuse"}
 	return len(s.Services.Entries) > 0 ||

@@ -12,7 +12,7 @@ import (
 type Plan struct {
 	Scenario *Scenario
 	System   *System
-	// Kind is the kind of the present step, such as "kill".
+	// Kind is the kind of the current step, such as "kill".
 	Kind string
 	// Whole is true if the whole file could be decoded. Otherwise, a missing value may only be misspelt.
 	Whole bool
@@ -87,7 +87,7 @@ func (p *Plan) steps() {
 	}
 }
 
-// waits are the steps that only wait or look.
+// waits are the steps that only wait or check.
 var waits = map[string]bool{"wait": true, "check": true, "await": true, "note": true}
 
 func (p *Plan) step(step Step) {

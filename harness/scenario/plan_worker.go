@@ -143,10 +143,10 @@ func (p *Plan) MustBeAbleToRun(name yaml.Text) *Worker {
 	return worker
 }
 
-// TellsTheEnd notes that a step waits for a fact that tells that the work is done.
+// TellsTheEnd notes that a step waits for a fact that shows the work is done.
 func (p *Plan) TellsTheEnd() { p.needs.toldEnd = true }
 
-// MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the present step can't.
+// MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the current step can't.
 func (p *Plan) MustNotBeScheduled(name yaml.Text) {
 	if worker := p.workers[name.Value]; worker != nil && worker.Scheduled && worker.Alive {
 		p.Problemf(name.At, "worker %s is scheduled, so %s is not for it: its order says how far "+

@@ -4,7 +4,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Service describes all that the fake of a service does.
+// Service describes everything that the fake of a service does.
 type Service struct {
 	At    yaml.Position  `key:"-"`
 	Host  Places         `key:"host" doc:"Where programs call it."`
@@ -60,8 +60,8 @@ type Answer struct {
 	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Send nothing more after this many bytes of the body."`
 }
 
-// Entry is one entry of a call's script: for which requests it is, and what happens to them. The first entry that
-// fits a request counts. If none fits, the request is accepted and gets the usual answer.
+// Entry is one entry of a call's script: which requests it matches, and what happens to them. The first entry that fits
+// a request counts. If none fits, the request is accepted and gets the usual answer.
 type Entry struct {
 	At      yaml.Position `key:"-"`
 	Request int           `key:"request" min:"1" doc:"The nth such call, from 1. Default: all."`

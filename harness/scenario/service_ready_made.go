@@ -45,7 +45,7 @@ func ReadyMade(name string) Service {
 	return service
 }
 
-// ReadyMadeAt returns the name of the ready-made service at a host and port, or an empty text.
+// ReadyMadeAt returns the name of the ready-made service at a host and port, or an empty string.
 func ReadyMadeAt(host string, port uint16) string {
 	for _, name := range ReadyMadeNames() {
 		if ReadyMade(name).Host.Match(host, port) {

@@ -55,7 +55,7 @@ func (s Status) Value() any {
 	return int(s)
 }
 
-// Refusal returns the status as users write it, or an empty text if the status does not refuse the call.
+// Refusal returns the status as users write it, or an empty string if the status does not refuse the call.
 func (s Status) Refusal() string {
 	if s.OfGRPC() || s >= http.StatusBadRequest {
 		return fmt.Sprint(s.Value())

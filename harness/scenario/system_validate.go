@@ -16,7 +16,7 @@ import (
 )
 
 // CallsOf returns the name of the events for calls from other programs to this one. That is the program's name. It
-// returns an empty text if a named event already has that name.
+// returns an empty string if a named event already has that name.
 func (s *System) CallsOf(program string) string {
 	if slices.Contains(s.Events.Names(), program) {
 		return ""
@@ -24,7 +24,7 @@ func (s *System) CallsOf(program string) string {
 	return program
 }
 
-// OnlyDatabase returns the name of the only database, or an empty text if there are several or none.
+// OnlyDatabase returns the name of the only database, or an empty string if there are several or none.
 func (s *System) OnlyDatabase() string {
 	if names := s.Databases.Names(); len(names) == 1 {
 		return names[0]

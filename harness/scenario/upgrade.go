@@ -69,7 +69,7 @@ func (f *fix) mutations(folder string, system *yaml.Node) {
 	}
 }
 
-// hasOldFolder reports mutations in the old folder. Otherwise, `variants` would leave them out without a word.
+// hasOldFolder reports mutations in the old folder. Otherwise, `variants` would silently skip them.
 func (p *problemList) hasOldFolder(systemFile string) bool {
 	folder := filepath.Dir(systemFile)
 	if _, err := os.Stat(filepath.Join(folder, oldMutationsFolder)); err != nil {
@@ -80,7 +80,7 @@ func (p *problemList) hasOldFolder(systemFile string) bool {
 	return true
 }
 
-// replace writes a file at once: if it fails, the old content stays. The file keeps its permissions.
+// replace writes a file atomically: if it fails, the old content stays. The file keeps its permissions.
 func replace(path string, content []byte) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {

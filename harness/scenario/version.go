@@ -59,7 +59,7 @@ func noteNames(named map[string]bool, node *yaml.Node) {
 
 // digest writes a node to the hash.
 func digest(sum io.Writer, node *yaml.Node) {
-	fmt.Fprintf(sum, "%d %s %q [", node.Kind, node.ShortTag(), node.Value) // a hash takes everything
+	fmt.Fprintf(sum, "%d %s %q [", node.Kind, node.ShortTag(), node.Value) // writing to a hash can't fail
 	for _, inner := range node.Content {
 		digest(sum, inner)
 	}

@@ -39,7 +39,7 @@ func (s *Await) Plan(p *scenario.Plan) {
 // Patience is how long the step itself may wait.
 func (s *Await) Patience() time.Duration { return s.Within }
 
-// Do compares again and again until the comparison holds.
+// Do compares repeatedly until the comparison holds.
 func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	step := &Check{
 		At: s.At, Within: on.Scenario().Limit(), Subject: s.Subject, Comparison: s.Comparison,
@@ -51,7 +51,7 @@ func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, er
 	}
 	var lines []check.Line
 	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		// Ask this before evaluate: what a worker does just before it ends must still be seen.
+		// Ask this before evaluate: otherwise a worker's last actions could be missed.
 		hopeless := nothingCanChange(on, s.Subject.Worker)
 		latest, err := evaluate(ctx, on, step)
 		if err != nil {
@@ -105,8 +105,7 @@ func nothingCanChange(on *fixture.Fixture, subjects scenario.Names) error {
 	return errAllEnded
 }
 
-// haveEnded returns true if all these workers have ended, and false if there are none. What ended workers have printed
-// can't change.
+// haveEnded returns true if all these workers have ended, and false if there are none. Their output is then final.
 func haveEnded(on *fixture.Fixture, names scenario.Names) bool {
 	for _, name := range names {
 		if worker, err := on.Worker(name.Value); err != nil || !worker.HasEnded() {

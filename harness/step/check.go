@@ -59,7 +59,7 @@ func (s *Check) Plan(p *scenario.Plan) {
 	}
 }
 
-// Do compares once, or again and again until the comparison holds or Within has passed.
+// Do compares once, or repeatedly until the comparison holds or Within has passed.
 func (s *Check) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	compare := evaluate
 	if s.Within > 0 {
@@ -91,7 +91,7 @@ func evaluateAgain(
 	bounded, cancel := clock.WithDeadline(ctx, step.Within)
 	defer cancel()
 	_ = clock.Until(bounded, func(ctx context.Context) (bool, error) {
-		// Ask this before evaluate: what a worker does just before it ends must still be seen.
+		// Ask this before evaluate: otherwise a worker's last actions could be missed.
 		finalLook := haveEnded(on, step.Subject.Worker)
 		lines, failed := evaluate(ctx, on, step)
 		if failed != nil && ctx.Err() != nil && latest != nil {

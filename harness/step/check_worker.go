@@ -93,7 +93,7 @@ func claimed(worker *fixture.Worker, text string) check.Line {
 	return inconclusiveIfCut(printed, line)
 }
 
-// inconclusiveIfCut makes the line inconclusive if lostreply did not keep all that the worker printed.
+// inconclusiveIfCut makes the line inconclusive if lostreply did not keep everything that the worker printed.
 func inconclusiveIfCut(printed []process.Line, line check.Line) check.Line {
 	if slices.ContainsFunc(printed, func(each process.Line) bool { return each.Stream == process.Note }) {
 		line.Verdict = check.Inconclusive

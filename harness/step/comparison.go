@@ -10,8 +10,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// comparisonOf converts a comparison of a scenario file. Plan has already checked its form. The error is that of a
-// check whose value should be there to compare with.
+// comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an
+// earlier check is missing.
 func comparisonOf(
 	on *fixture.Fixture, field string, comparison *scenario.Comparison,
 ) (check.Comparison, error) {

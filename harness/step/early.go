@@ -5,13 +5,13 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Early is the key that steps share which need no breakpoint.
+// Early is a key of the steps that need no breakpoint.
 type Early struct {
 	Early bool `key:"early" doc:"Go on even if the worker has done nothing yet."`
 }
 
-// begun returns the worker. Unless Early is set, a worker that has done nothing yet is an error: what a step does
-// to it would prove nothing.
+// begun returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would prove
+// nothing.
 func (e Early) begun(on *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
 	worker, err := on.Worker(name.Value)
 	if err == nil && !e.Early {

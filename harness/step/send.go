@@ -199,7 +199,7 @@ func (s *Send) entry(format string, arguments ...any) report.Entry {
 	return report.Entry{Kind: report.Sent, Text: fmt.Sprintf(format, arguments...), At: at(s.At)}
 }
 
-// request creates the request. Each one is signed again, with the present time, as real senders do.
+// request creates the request. Each one is signed again, with the current time, as real senders do.
 func (s *Send) request() (*http.Request, error) {
 	body, contentType := s.Body, ""
 	switch {

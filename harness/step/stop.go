@@ -9,7 +9,7 @@ import (
 )
 
 // Stop stops all processes of a worker (SIGSTOP). A held event then goes on at the other side, but the worker sees its
-// answer only after `continue`.
+// reply only after `continue`.
 type Stop struct {
 	Target
 	Early

@@ -27,7 +27,7 @@ type Wait struct {
 	// StopAtUnknownCall also stops at a call for which there is no fake yet. lostreply refuses it, and what the worker
 	// does next is only a reaction to that.
 	StopAtUnknownCall bool `key:"-"`
-	// Restless is asked whether to give up workers that never rest; nil for never.
+	// Restless decides whether to give up on workers that never rest; nil for never.
 	Restless *fixture.Restless `key:"-"`
 	// Until is what to wait for instead of rest; nil for nothing else.
 	Until *Await `key:"-"`

@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// Run is what is known of a run.
+// Run is the input of a story.
 type Run struct {
 	History []fault.Event
 	// Steps are the scenario's steps, without its checks, in their order.
@@ -20,7 +20,7 @@ type Run struct {
 
 // Step is something that the scenario did.
 type Step struct {
-	// Kind is its word in the scenario, such as "kill".
+	// Kind is its key in the scenario, such as "kill".
 	Kind string `json:"kind"`
 	// Worker is the worker that it acted on; empty for none.
 	Worker string `json:"worker,omitempty"`
@@ -49,14 +49,15 @@ type Call struct {
 	Done string `json:"done,omitempty"`
 	// Key is its idempotency key.
 	Key string `json:"key,omitempty"`
-	// Accepted means that the service did it. Replayed means that the service had done it before, and did nothing new.
+	// Accepted means that the service carried out the call. Replayed means that the service had done it before, and did
+	// nothing new.
 	Accepted bool `json:"accepted,omitempty"`
 	Replayed bool `json:"replayed,omitempty"`
 	// Refused is the status with which the service refused it, such as 503; empty if it did not.
 	Refused string `json:"refused,omitempty"`
 	// Unheard means that the worker never got the reply, because the scenario told the fake service to send none.
 	Unheard bool `json:"unheard,omitempty"`
-	// Asked is what the request is about, and its body. Answer is the body of the reply.
+	// Asked is the request's subject and body. Answer is the body of the reply.
 	Asked  string `json:"asked,omitempty"`
 	Answer string `json:"answer,omitempty"`
 }

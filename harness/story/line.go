@@ -6,8 +6,8 @@ type Line struct {
 	Worker string
 	// Incarnation counts the worker's starts, from 1.
 	Incarnation int
-	// To is what the worker talked to: a service, Database, or a server such as Redis. It is empty for none. On the
-	// line of a fault, it is the side whose reply was lost.
+	// To is the other side: a service, Database, or a server such as Redis. It is empty for none. On the line of a fault,
+	// it is the side whose reply was lost.
 	To string
 	// What is the text without the outcome: "charges 49.00 EUR".
 	What string
@@ -21,11 +21,11 @@ type Line struct {
 	Refused string
 	// RequestLost marks a request that never arrived.
 	RequestLost bool
-	// Fault marks what went wrong.
+	// Fault marks the line of a fault.
 	Fault bool
 	// TimePasses marks that a clock was moved.
 	TimePasses bool
-	// Main marks what the story is about, such as the call that was made twice. Text leaves out other lines first.
+	// Main marks the key lines, such as the call that was made twice. Text leaves out other lines first.
 	Main bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
 	Step string
@@ -36,7 +36,7 @@ type Line struct {
 // Database is the value of Line.To for PostgreSQL.
 const Database = "PostgreSQL"
 
-// Mark stands before a fault, and before the status of a refused call.
+// Mark comes before a fault, and before the status of a refused call.
 const Mark = "✗ "
 
 // Restarted is the name of each worker that was started again.
@@ -71,5 +71,5 @@ func (l Line) Outcome() string {
 	return ""
 }
 
-// saved tells whether the line is about a transaction in PostgreSQL that was committed.
+// saved reports whether the line is about a transaction in PostgreSQL that was committed.
 func (l Line) saved() bool { return l.To == Database && l.Done != "" }

@@ -47,13 +47,13 @@ type teller struct {
 	Run
 	lines []Line
 
-	steps  []Step        // the steps that addSteps has not come to yet
+	steps  []Step        // the steps that addSteps has not reached yet
 	stepAt map[int]Step  // the step that acted on a held event, by the event's sequence number
 	moved  time.Duration // how far the clock was moved, if the last line is about that
 
 	reach    map[fault.Address]progress // how far each call gets in the whole run, by callOf
-	records  []Call                     // those of Calls whose outcome has no line yet
-	accepted map[string]bool            // what was asked of services, and done: to find repeats
+	records  []Call                     // the Calls whose outcome has no line yet
+	accepted map[string]bool            // the requests that services carried out, to detect repeats
 
 	unsaved     map[workerID]changes // what each worker has written since its last COMMIT
 	saved       changes              // the changes in the last line, if Line.saved() is true for it
@@ -61,7 +61,7 @@ type teller struct {
 	lostReplies map[string]bool      // the texts of requests whose reply was lost
 }
 
-// workerID names the time from one start of a worker to its end.
+// workerID identifies one incarnation of a worker.
 type workerID struct {
 	worker      string
 	incarnation int
@@ -81,7 +81,7 @@ func (t *teller) add(line Line) { t.lines = append(t.lines, line) }
 // addEvent adds the lines of one event, and of the step that acted on it.
 func (t *teller) addEvent(e fault.Event) {
 	switch {
-	case e.Idle: // the worker looked for work, and found none
+	case e.Idle: // an empty poll
 	case e.Kind == fault.PeerCall: // a call to another tested program, whose own events tell what it did
 	case e.Kind == fault.Call:
 		t.addCall(e)
@@ -97,9 +97,9 @@ func (t *teller) addEvent(e fault.Event) {
 	}
 }
 
-// addExit adds the line of a worker that ended with an error by itself. It is marked as a fault only if no fault came
-// before: otherwise, it is a result of that fault. A worker that ended without an error gets a line only if the
-// story does not mention it yet, and PostgreSQL refused something that it asked for.
+// addExit adds the line of a worker that crashed by itself. It is marked as a fault only if no fault came before:
+// otherwise, it is a result of that fault. A worker that ended without an error gets a line only if the story does not
+// mention it yet, and PostgreSQL refused one of its queries.
 func (t *teller) addExit(own workerID) {
 	at := slices.IndexFunc(t.Ends, func(e End) bool { return own == workerID{e.Worker, e.Incarnation} })
 	isKnown := slices.ContainsFunc(t.lines, func(l Line) bool { return l.id() == own })

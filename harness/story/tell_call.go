@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// Reads tells by a call's label whether the call only reads. In SMTP, everything before a mail's DATA counts as that.
+// Reads reports whether the call with this label only reads. In SMTP, every command before DATA counts as a read.
 func Reads(call string) bool {
 	method, _, _ := strings.Cut(call, " ")
 	return slices.Contains([]string{"GET", "HEAD", "EHLO", "AUTH", "MAIL", "RCPT"}, method)
@@ -69,8 +69,8 @@ func (t *teller) addCall(e fault.Event) {
 	}
 }
 
-// wordsFor is a Call with only the service and the verb. They are the same for all calls of a name,
-// so a call that never arrived, and has no record, takes them from another.
+// wordsFor returns a Call with only the service and the verb. A call that never arrived has no record, so it borrows
+// them from another call with the same name.
 func (t *teller) wordsFor(e fault.Event) Call {
 	at := slices.IndexFunc(t.Calls, func(record Call) bool { return e.Has(record.Name) })
 	if at < 0 {

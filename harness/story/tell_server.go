@@ -12,7 +12,7 @@ import (
 // if the INSERT is in a WITH clause.
 func Writes(label string) (table string, writes bool) {
 	verb, table, _ := strings.Cut(label, " ")
-	table = strings.TrimPrefix(table, "public.") // ORMs write it always
+	table = strings.TrimPrefix(table, "public.") // ORMs always add it
 	return table, slices.Contains([]string{"insert", "update", "delete", "merge"}, strings.TrimPrefix(verb, "with-"))
 }
 
@@ -80,8 +80,8 @@ func (t *teller) addSaved(e fault.Event) {
 	t.add(line)
 }
 
-// canLoseChanges tells whether a fault at this event can lose changes in PostgreSQL. The event is a write, a COMMIT, or
-// another statement of a transaction that has already written.
+// canLoseChanges reports whether a fault at this event can lose changes in PostgreSQL. The event is a write, a COMMIT,
+// or another statement of a transaction that has already written.
 func (t *teller) canLoseChanges(e fault.Event) bool {
 	isSQL := e.Kind == fault.Query && e.Server == ""
 	return isSQL && len(t.unsaved[idOf(e)].with(e).tables) > 0
@@ -93,7 +93,7 @@ func RequestText(e fault.Event) string {
 	return cmp.Or(e.Story, "sends "+e.Label+" to "+cmp.Or(e.Server, Database))
 }
 
-// changesServer tells whether an event may change something in a server other than PostgreSQL.
+// changesServer reports whether an event may change something in a server other than PostgreSQL.
 func changesServer(e fault.Event) bool { return e.Server != "" && e.Access != fault.Reads }
 
 // addChange adds the line of a request that changed something in a server other than PostgreSQL. Workers may repeat a

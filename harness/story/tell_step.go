@@ -18,7 +18,7 @@ func (t *teller) addSteps(events int) {
 		line := Line{Worker: step.Worker, Step: step.Kind}
 		switch step.Kind {
 		case "advance":
-			if t.endsWithTime() { // moves in a row share a line
+			if t.endsWithTime() { // consecutive clock moves share a line
 				t.lines = t.lines[:len(t.lines)-1]
 			} else {
 				t.moved = 0
@@ -79,7 +79,7 @@ func (t *teller) incarnationAt(step Step) int {
 	return incarnation
 }
 
-// effect is what a step does to a worker, in words. They depend on the event that the step acted on.
+// effect holds the texts for what a step does to a worker. The event that the step acted on selects one.
 type effect struct {
 	plain string // used if the step acted on no event or on an exit, or if the fitting text below is empty
 	save  texts  // for an event at which changes in PostgreSQL can be lost
@@ -92,7 +92,7 @@ type texts struct {
 	reply   string // if the reply was held: the other side has done it, but the worker does not know
 }
 
-// effects are by the step's kind.
+// effects are keyed by the step's kind.
 var effects = map[string]effect{
 	"kill": {
 		plain: "killed", loses: true,
@@ -147,8 +147,8 @@ func faultLine(own workerID, kind, text string, events ...int) Line {
 	return line
 }
 
-// addStepAt adds the line of a step that acted on a held event. Its text speaks of "this" and "the reply", so the line
-// of the request must stand before it.
+// addStepAt adds the line of a step that acted on a held event. Its text refers to "this" and "the reply", so the line
+// of the request must come first.
 func (t *teller) addStepAt(e fault.Event, step Step) {
 	effect, known := effects[step.Kind]
 	if !known {

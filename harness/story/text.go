@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// mostLines is how many lines of a story a text has at most.
+// mostLines is the most story lines that Text prints.
 const mostLines = 9
 
 // widest is the greatest width of the column before the outcomes, in characters.
@@ -112,7 +112,7 @@ func farthest(lines []Line) int {
 	return at
 }
 
-// alike tells whether two lines have the same text.
+// alike reports whether two lines have the same text.
 func alike(a, b Line) bool {
 	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
 		a.TimePasses == b.TimePasses

@@ -1,6 +1,5 @@
-// Package testinput tells Go's test cache what a test depends on that runs programs: the cache
-// notes the files that the test's own process opens, and knows nothing of those of its children.
-// It also tells how much a test is to try.
+// Package testinput tells Go's test cache about the files that a test's child processes read: the cache tracks only
+// files that the test process opens. It also says how many rounds a test should run.
 package testinput
 
 import (
@@ -12,15 +11,14 @@ import (
 	"strings"
 )
 
-// Look opens every file below a folder, but for those of hidden folders and of installed packages,
-// so that a change of one is a reason to run the test again. The cache takes note from
-// testing.M.Run on, and of files in the test's own module: others would be looked at in vain.
+// Look opens every file below a folder, except in hidden folders and installed packages, so that a change reruns the
+// test. The cache tracks only files in the test's own module, and only after testing.M.Run has begun.
 func Look(folder string) error {
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
 		switch {
-		case errors.Is(err, fs.ErrNotExist) && path != folder: // a worker's, and gone by now
+		case errors.Is(err, fs.ErrNotExist) && path != folder: // a worker's file that is already gone
 			return nil
-		case errors.Is(err, fs.ErrPermission) && path != folder: // nor can its programs read it
+		case errors.Is(err, fs.ErrPermission) && path != folder: // the test's programs can't read it either
 			return fs.SkipDir
 		case err != nil:
 			return err
@@ -29,14 +27,14 @@ func Look(folder string) error {
 				return fs.SkipDir
 			}
 			return nil
-		case !entry.Type().IsRegular(): // opening a pipe would wait for who writes to it
-			_, _ = os.Stat(path) // that it was looked at is all that matters
+		case !entry.Type().IsRegular(): // opening a pipe would block
+			_, _ = os.Stat(path) // the cache only needs to see the access
 			return nil
 		}
 		if file, err := os.Open(path); err == nil {
 			return file.Close()
 		}
-		return nil // that it can't be opened is noted too
+		return nil // the cache records a failed open too
 	})
 	if err != nil {
 		return fmt.Errorf("look at the files of %s: %w", folder, err)
@@ -48,10 +46,10 @@ func passedOver(folder string) bool {
 	return strings.HasPrefix(folder, ".") || folder == "node_modules"
 }
 
-// Long tells whether long campaigns were asked for: LOSTREPLY_TEST=long go test ./...
+// Long reports whether long test runs are enabled: LOSTREPLY_TEST=long go test ./...
 func Long() bool { return os.Getenv("LOSTREPLY_TEST") == "long" }
 
-// Rounds is how often a test tries something: as usual, or in a long campaign.
+// Rounds returns long if Long is true, and usual otherwise.
 func Rounds(usual, long int) int {
 	if Long() {
 		return long

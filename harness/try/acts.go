@@ -4,16 +4,16 @@ import (
 	"lostreply/harness/fault"
 )
 
-// act is one thing that can happen to a worker at a place.
+// act is a kind of fault that can hit a worker at a place.
 type act struct {
 	name string
 	// phase is Request before the other side has done anything, and Reply when it is done but the worker has no reply.
 	phase fault.Phase
-	// atCall and atWrite rank the act at a call and where something is saved. The lowest is tried first.
+	// atCall and atWrite rank the act at a call and at a write. The lowest is tried first.
 	atCall, atWrite int
-	// steps are what a scenario does at the breakpoint; nil without a breakpoint.
+	// steps writes the scenario's steps at the breakpoint; nil without a breakpoint.
 	steps func(write writer, a attack)
-	// says tells what happens to the worker at a call or a Redis command, saysWrite the same at a write to PostgreSQL.
+	// says describes the fault at a call or a Redis command, and saysWrite at a write to PostgreSQL.
 	says, saysWrite string
 	// kills: the worker is killed, and started again.
 	kills bool
@@ -26,7 +26,7 @@ type act struct {
 // writer writes a line of a scenario.
 type writer func(format string, arguments ...any)
 
-// acts are all acts that are tried at a place. To add one, add it here.
+// acts returns all acts that are tried at a place. To add one, add it here.
 func acts() []act {
 	return []act{
 		{name: "killed", phase: fault.Reply, atCall: 0, atWrite: 4, steps: killed, kills: true,
@@ -47,7 +47,7 @@ func killed(write writer, a attack) {
 
 func severed(write writer, a attack) { write("  - sever: {worker: %s}", a.worker) }
 
-// twins lets a second worker do what it finds while the first one is held.
+// twins lets a second worker run while the first one is held.
 func twins(write writer, a attack) {
 	write("  - start: {program: %s, as: %s}", a.worker, second(a.worker))
 	write("  - wait: {worker: %s, rest: true}", second(a.worker))
@@ -60,10 +60,11 @@ func second(worker string) string { return worker + "-2" }
 // third is the name of the third one.
 func third(worker string) string { return worker + "-3" }
 
-// isFault tells whether anything goes wrong. Without a fault, an attack still says how many workers and jobs there are.
+// isFault reports whether anything goes wrong. Without a fault, an attack still says how many workers and jobs there
+// are.
 func (a attack) isFault() bool { return a.name != "" }
 
-// what tells what happens to the worker.
+// what describes what happens to the worker.
 func (a attack) what() string {
 	if a.call || a.server != "" {
 		return a.says

@@ -13,11 +13,11 @@ import (
 	"lostreply/harness/check"
 )
 
-// baseline is what a run leaves when nothing goes wrong. Each attack is judged by one.
+// baseline is the final state of a run without a fault. Each attack is compared with one.
 type baseline struct {
 	expected []expectation
-	crashed  []string // workers that end with an error all the same
-	ended    []string // workers that end well by themselves
+	crashed  []string // workers that crash even without a fault
+	ended    []string // workers that exit with status 0
 	commits  int      // of the program that adds a job, when it ran last
 }
 
@@ -25,11 +25,11 @@ func (t *trial) newBaseline(r *run) baseline {
 	return baseline{t.expectations(r), r.crashed(), r.ended(), r.commits}
 }
 
-// expectation is a check of what is left when nothing goes wrong: of a call or of a view.
+// expectation checks a call or a view against the baseline.
 type expectation struct {
-	text string // as a scenario has it
+	text string // as written in a scenario
 	call string // stripe.pay; empty for a view
-	want int    // how often the call is done
+	want int    // the expected number of effects
 	view view
 	left []any // the values of the view
 }
@@ -37,7 +37,7 @@ type expectation struct {
 // name is the name of the call or view.
 func (e *expectation) name() string { return cmp.Or(e.call, e.view.name) }
 
-// expect finds out what tells whether the work was done: what comes out the same when the worker does it twice.
+// expect learns how to tell that the work is done: it keeps the values on which two runs agree.
 func (t *trial) expect(ctx context.Context) error {
 	var repeat run
 	var group errgroup.Group
@@ -68,7 +68,7 @@ func (t *trial) expect(ctx context.Context) error {
 	return t.save()
 }
 
-// expectations are what a run without a fault has left: how often each call was done, and each view.
+// expectations returns the checks that a run without a fault yields: the count of each call, and each view.
 func (t *trial) expectations(r *run) []expectation {
 	var all []expectation
 	for _, call := range r.done() {
@@ -110,13 +110,13 @@ func yamlValue(value any) string {
 	return fmt.Sprint(value)
 }
 
-// setting is what a run has in addition to the worker and its work. It changes what is left even without a fault.
+// setting lists the extras of a run, beyond the worker and its job. They change the final state even without a fault.
 type setting struct {
 	twins, overtakes bool // as in act
 	later            bool // as in followUp
 }
 
-// baseline returns what a run with this setting leaves without a fault. Each setting is run only once.
+// baseline returns the baseline for a setting. Each setting runs only once.
 func (t *trial) baseline(ctx context.Context, in setting) (baseline, error) {
 	if in == (setting{}) {
 		return t.normal, nil

@@ -11,11 +11,11 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// atOnce is how many attacks are done at once, for each processor: programs mostly wait until it is time to look again.
+// atOnce is how many attacks run in parallel on each CPU: programs mostly sleep between polls.
 const atOnce = 4
 
-// explore does every attack, and reports each finding as soon as it is sure. Work that is left undone is no finding
-// yet: when all attacks are done, giveTime lets time pass for it.
+// explore runs every attack, and reports each finding once it is confirmed. Unfinished work is not a finding yet: after
+// all attacks, giveTime lets time pass for it.
 func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 	outcomes := make([]*outcome, len(all))
 	group, attempts := errgroup.WithContext(ctx)
@@ -24,7 +24,7 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 	done, next := 0, 0
 	for i, each := range all {
 		takes := int64(1)
-		if i == 0 { // it is the most likely to find something, so it does not share its processor
+		if i == 0 { // the most likely to find something, so it gets more CPU
 			takes += int64((atOnce - 1) * runtime.NumCPU())
 		}
 		if slots.Acquire(attempts, takes) != nil {
@@ -66,15 +66,14 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 }
 
 const (
-	// mostWays: if the runs of one attack have gone wrong in this many different ways, it is inconclusive.
+	// An attack is inconclusive if its runs fail in mostWays different ways.
 	mostWays = 3
-	// mostRestarts is how often a worker is started again after it ended with an error by itself.
+	// mostRestarts is how often a worker is restarted after it crashes by itself.
 	mostRestarts = 2
 )
 
-// attempt repeats an attack until two runs go wrong in the same way, or one goes well. If a good run follows a bad
-// one, the outcome is inconclusive. What a run shows decides what the next one does besides. It returns nil if it was
-// interrupted.
+// attempt repeats an attack until two runs fail in the same way, or one passes. A pass after a failure is inconclusive.
+// Each run's result decides the followUp of the next. It returns nil if it was interrupted.
 func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome, error) {
 	causes := map[string]bool{} // of the runs so far
 	seenOnce := ""              // the problem that this run must confirm
@@ -107,7 +106,7 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 		case len(causes) == mostWays-1:
 			o.verdict = verdict{kind: inconclusive, doubt: "its runs end in different ways"}
 			return o, nil
-		default: // the next run has the check by which its scenario fails
+		default: // the next run includes the check that fails the scenario
 			causes[o.cause()] = true
 			seenOnce = t.headline(o) + " (" + o.sum + ")"
 			then.later = then.later || o.kind == twice // once the worker is fixed, it may need time to finish the work
@@ -117,7 +116,7 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 	}
 }
 
-// mustRestart tells whether to start the attacked worker again after it crashed by itself, as a supervisor would. The
+// mustRestart reports whether to start the attacked worker again after it crashed by itself, as a supervisor would. The
 // first restart is unconditional, unless the attack was a kill. Later ones happen only if it does not crash without a
 // fault.
 func (o *outcome) mustRestart() bool {
@@ -130,7 +129,7 @@ func (o *outcome) mustRestart() bool {
 	return slices.Contains(o.broken, o.worker)
 }
 
-// once does an attack once, and judges it. It returns nil if it was interrupted.
+// once runs an attack once, and judges it. It returns nil if it was interrupted.
 func (t *trial) once(ctx context.Context, a attack, then followUp) (*outcome, error) {
 	o := &outcome{attack: a, then: then}
 	var soon baseline // as o.normal, but before time has passed
@@ -158,8 +157,8 @@ func (t *trial) once(ctx context.Context, a attack, then followUp) (*outcome, er
 	return o, nil
 }
 
-// brokenBy are the workers that ended with an error because of an attack. Workers that also do so without a fault are
-// left out, whether the work was still to be done or done already.
+// brokenBy returns the workers that crashed because of an attack. It omits workers that also crash without a fault,
+// either before or after the work is done.
 func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 	always := func(name string) bool { return slices.Contains(o.normal.crashed, name) }
 	crashed := slices.DeleteFunc(o.run.crashed(), always)

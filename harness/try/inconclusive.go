@@ -15,7 +15,7 @@ import (
 // An attack is inconclusive for one of these reasons. More are elsewhere: its runs end in different ways
 // (explore.go), it was interrupted, or its job waits for the worker's own clock (later.go).
 
-// unended is why a run says nothing about what the programs leave in the end; empty if they came to rest.
+// unended says why a run's final state proves nothing; empty if the programs came to rest.
 func (r *run) unended() string {
 	for _, entry := range r.result.Entries {
 		if entry.Kind == report.Trouble && !strings.Contains(entry.Text, "ended by itself") {
@@ -25,8 +25,8 @@ func (r *run) unended() string {
 	return r.trouble()
 }
 
-// guessed names a question that only the real service can answer: whether something is done already. The fake had to
-// guess, and the worker may have acted on the answer. Such a question is asked only after a fault, or it is about the
+// guessed describes a read that only the real service can answer: whether something is already done. The fake had to
+// guess, and the worker may have acted on the guess. A read counts if it occurs only after a fault, or is about the
 // call that went wrong.
 func (t *trial) guessed(r *run, of string) string {
 	called, call, _ := strings.Cut(of, ".")
@@ -34,7 +34,7 @@ func (t *trial) guessed(r *run, of string) string {
 		for _, record := range r.calls[service] {
 			question := questionOf(record)
 			if service == scenario.MailName || question == "" || t.Answers[question] != "" {
-				continue // to ask a mail server is a part of sending
+				continue // SMTP's reads are part of sending a mail
 			}
 			known := slices.ContainsFunc(t.busy.calls[service], func(r fakes.Record) bool { return questionOf(r) == question })
 			about := service == called && slices.ContainsFunc(r.calls[service], func(r fakes.Record) bool {
@@ -50,7 +50,7 @@ func (t *trial) guessed(r *run, of string) string {
 	return ""
 }
 
-// questionOf is a call that changes nothing, as "GET /charges/{id}"; empty for any other call.
+// questionOf formats a read-only call, such as "GET /charges/{id}"; empty for any other call.
 func questionOf(record fakes.Record) string {
 	if record.Kind != fakes.QueryRecord {
 		return ""
@@ -58,9 +58,9 @@ func questionOf(record fakes.Record) string {
 	return record.Method + " " + idInPath.ReplaceAllString(record.Path, "/{id}$2")
 }
 
-// isAbout tells whether a question is about what a call does: GET /charges is about POST /charges, and
-// GET /sent?tag=receipt-7 about a POST with the field Tag: receipt-7. Calls of ready-made services often share a field
-// that is about something else, such as the customer.
+// isAbout reports whether a read asks about a call's effect: GET /charges is about POST /charges, and GET
+// /sent?tag=receipt-7 about a POST with the field Tag: receipt-7. Calls of ready-made services often share a field that
+// is about something else, such as the customer.
 func isAbout(question, call fakes.Record, service string) bool {
 	if question.Path == call.Path || strings.HasPrefix(question.Path, call.Path+"/") {
 		return true
@@ -72,9 +72,8 @@ func isAbout(question, call fakes.Record, service string) bool {
 // vague matches values that many fields have: small numbers, and words such as "paid".
 var vague = regexp.MustCompile(`^(\d{0,5}|[A-Za-z]*)$`)
 
-// sharedField finds what a question and a call both name: a value in the query of the question that is also a field of
-// the call. A vague value must have the same name, too. It returns the name in the question and the name in the call,
-// which are empty if nothing is shared.
+// sharedField finds a value in a read's query string that is also a field of the call. For a vague value, the names
+// must match too. It returns the value's name in the read and in the call; both are empty if there is none.
 func sharedField(question, call fakes.Record) (asked, given string) {
 	for _, asked := range slices.Sorted(maps.Keys(question.Fields)) {
 		value := fmt.Sprint(question.Fields[asked])

@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/story"
 )
 
-// job is what gives the worker something to do.
+// job says how to give the worker something to do.
 type job struct {
 	sql     []string // statements that add it
 	command bool     // the program jobProgram adds it
@@ -29,7 +29,7 @@ const (
 
 func (j job) none() bool { return len(j.sql) == 0 && !j.command }
 
-// statement matches SQL that can give somebody something to do.
+// statement matches SQL that can add a job.
 var statement = regexp.MustCompile(`(?is)^\s*(insert|select|update|with|call|copy|do|notify)\s`)
 
 // take reads a --job: SQL, or a command. A command may fail: a client does if the worker crashes during its request.
@@ -80,8 +80,7 @@ func (t *trial) findJob(quiet *run) error {
 		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
 }
 
-// polledCall is the question that the workers asked most often, and the service that they asked. Both are empty if no
-// question was repeated.
+// polledCall returns the read that the workers repeated most, and its service. Both are empty if no read was repeated.
 func (r *run) polledCall() (call, service string) {
 	times, most := map[string]int{}, 1
 	for _, e := range r.result.History {
@@ -96,10 +95,10 @@ func (r *run) polledCall() (call, service string) {
 	return call, service
 }
 
-// worksBy tells whether the workers got work by a call: then they did something once, and not between all such calls,
-// as with a heartbeat.
+// worksBy reports whether the workers got work by polling with this call. If so, some action stopped while the polls
+// continued. A heartbeat would recur between them.
 func (r *run) worksBy(list string) bool {
-	since := map[string]int{} // by what was done: how many such calls came after it
+	since := map[string]int{} // by action: how many polls followed it
 	for _, each := range placesIn(r, &run{}) {
 		since[each.label] = 0
 	}
@@ -115,7 +114,7 @@ func (r *run) worksBy(list string) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(since)), func(calls int) bool { return calls > 1 })
 }
 
-// queues are libraries that keep jobs in their own tables, and the --job that adds one. NAME stands for a kind of job
+// queues lists libraries that keep jobs in their own tables, and the --job that adds one. NAME stands for a kind of job
 // that the worker can do. The library keeps these names in a column of a table.
 var queues = []struct{ schema, job, table, column string }{
 	{"graphile_worker", `"select graphile_worker.add_job('NAME', '{}')"`, "graphile_worker._private_tasks", "identifier"},
@@ -140,8 +139,8 @@ func (r *run) jobFor(table string) string {
 	return ""
 }
 
-// wanted are the values that a row must have for the worker to find it. They come from the statement that found nothing
-// most often in this table.
+// wanted returns the values that a row must have for the worker to find it. They come from the statement that found
+// nothing most often in this table.
 func (r *run) wanted(table string) fixture.Wants {
 	most, look := 0, ""
 	times := map[string]int{}

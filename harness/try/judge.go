@@ -17,11 +17,11 @@ type kind int
 
 const (
 	nothing      kind = iota
-	twice             // something was done more often than it should
+	twice             // something was done too often
 	lost              // something will never be done, or its result was thrown away
 	stuck             // the work is never finished
 	hangs             // the worker does nothing more, and does not end as it does without a fault
-	wontStart         // the worker ends with an error at every start
+	wontStart         // the worker crashes at every start
 	inconclusive      // the runs do not show whether anything is wrong
 )
 
@@ -33,27 +33,27 @@ type verdict struct {
 	doubt string // why it is inconclusive
 }
 
-// isUndone tells whether work is left that a worker may still do.
+// isUndone reports whether work is left that a worker may still do.
 func (v verdict) isUndone() bool { return v.kind == lost || v.kind == stuck }
 
 // cause is the same for runs of one attack that go wrong in the same way.
 func (v verdict) cause() string { return fmt.Sprint(v.kind, " ", v.of) }
 
-// outcome is a run with an attack, and what is wrong after it.
+// outcome is a run with an attack, and its verdict.
 type outcome struct {
 	attack
 	then followUp
 	run  run
 	verdict
-	normal baseline // what the same run leaves without the fault
+	normal baseline // the same run without the fault
 	broken []string // workers that ended with an error because of the attack
 }
 
-// judge tells what is wrong after an attack. Each rule overrules those above it. Soon is what a run without the fault
-// leaves before time has passed.
+// judge returns the verdict of an attack. Each rule overrides those above it. Soon holds the baseline's expectations
+// before time has passed.
 func (t *trial) judge(o *outcome, soon []expectation) verdict {
 	v := t.compare(&o.run, o.event, o.normal.expected)
-	if t.compare(&o.run, o.event, soon).kind == nothing { // the work was done so late that it is not tidied up yet
+	if t.compare(&o.run, o.event, soon).kind == nothing { // the work finished so late that no cleanup has run yet
 		v = verdict{}
 	}
 	if why := o.run.unended(); why != "" {
@@ -73,7 +73,7 @@ func (t *trial) judge(o *outcome, soon []expectation) verdict {
 	return v
 }
 
-// compare tells how a run differs from what is expected. It looks for a call that was made too often, then for a view
+// compare says how a run differs from what is expected. It looks for a call that was made too often, then for a view
 // that differs, and then for a missing call. Attacked is the event that got the fault.
 func (t *trial) compare(r *run, attacked string, expected []expectation) verdict {
 	var missing expectation
@@ -124,7 +124,8 @@ func (t *trial) compare(r *run, attacked string, expected []expectation) verdict
 	return verdict{}
 }
 
-// sumOfCalls is such as "1 order, 2 charges". If several calls are expected, there may be several jobs, too.
+// sumOfCalls returns a text such as "1 order, 2 charges". If several calls are expected, there may be several jobs,
+// too.
 func (t *trial) sumOfCalls(e expectation, came string) string {
 	if e.want > 1 {
 		return fmt.Sprintf("%s, and not %d", came, e.want)
@@ -132,7 +133,7 @@ func (t *trial) sumOfCalls(e expectation, came string) string {
 	return t.work() + ", " + came
 }
 
-// compareNumber tells what a wrong number of rows, tables or items means.
+// compareNumber judges a wrong number of rows, tables or items.
 func (t *trial) compareNumber(r *run, e expectation) (kind, string) {
 	v := e.view
 	before, is, want := number(v.values(&t.before)), number(v.values(r)), number(e.left)
@@ -142,7 +143,7 @@ func (t *trial) compareNumber(r *run, e expectation) (kind, string) {
 	}
 	sum := fmt.Sprintf("%s in %s, and not %d", counted(is, entry), v.table, want)
 	switch {
-	case is < want && t.job.asks && !t.calledAny(r): // the client got an error or no reply: it can ask again
+	case is < want && t.job.asks && !t.calledAny(r): // the client got an error or no reply: it can retry
 		return nothing, ""
 	case is < want && v.table == "":
 		return lost, fmt.Sprintf("%s, and not %d", counted(is, "table"), want)
@@ -156,10 +157,10 @@ func (t *trial) compareNumber(r *run, e expectation) (kind, string) {
 	return twice, sum
 }
 
-// givenUp are values by which a program says that it will not try again.
+// givenUp matches values that mean that a program will not retry.
 var givenUp = regexp.MustCompile(`(?i)fail|error|dead|cancel|abandon|reject|discard`)
 
-// compareColumn tells what wrong values in a column mean.
+// compareColumn judges wrong values in a column.
 func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, string) {
 	v, is := e.view, e.view.values(r)
 	text := check.Text(is)
@@ -179,7 +180,7 @@ func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, stri
 	return stuck, fmt.Sprintf("%s of %s stays %s", v.column, v.table, text)
 }
 
-// addedAgain tells whether a number, such as a balance, has changed further in the direction in which it was to change.
+// addedAgain reports whether a number, such as a balance, has overshot its expected change.
 func addedAgain(before, want, is []any) bool {
 	var numbers [3]float64
 	for i, values := range [][]any{before, want, is} {
@@ -195,8 +196,8 @@ func addedAgain(before, want, is []any) bool {
 	return planned*more > 0
 }
 
-// doesHang tells whether the worker, which ends without a fault, keeps running and has changed nothing since the
-// attack. It may still have looked for something, connected again, or been refused.
+// doesHang reports whether the worker, which normally exits, keeps running and has changed nothing since the attack. It
+// may still have polled, reconnected, or been refused.
 func (o *outcome) doesHang() bool {
 	if !slices.Contains(o.normal.ended, o.worker) || o.kills || o.twins || o.overtakes || !o.reached() {
 		return false
@@ -219,19 +220,19 @@ func (o *outcome) doesHang() bool {
 	return true
 }
 
-// reached tells whether the attack took place.
+// reached reports whether the attack took place.
 func (o *outcome) reached() bool {
 	return o.overtakes || slices.ContainsFunc(o.run.result.Entries, func(e report.Entry) bool {
 		return e.Kind == report.Held
 	})
 }
 
-// calledAny tells whether a run made any of the calls that the work makes.
+// calledAny reports whether a run made any expected call.
 func (t *trial) calledAny(r *run) bool {
 	return slices.ContainsFunc(t.normal.expected, func(e expectation) bool { return e.call != "" && r.effects(e.call) > 0 })
 }
 
-// came is what reached a service, such as 1 charge.
+// came describes what reached a service, such as 1 charge.
 func (t *trial) came(r *run) string {
 	for _, each := range t.normal.expected {
 		if each.call != "" {

@@ -17,10 +17,10 @@ import (
 	"lostreply/harness/report"
 )
 
-// giveTime does the attacks again that have left work undone, and lets time pass: a lease or a delay may have to end
-// first. Attacks that leave the same state to a new worker have the same future, so only the first of them is done.
+// giveTime reruns the attacks that left work undone, and lets time pass: a lease or a delay may have to expire first.
+// Attacks that leave a new worker the same state end the same way, so only the first of them is rerun.
 func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
-	undone := map[string][]*outcome{} // by what they have left
+	undone := map[string][]*outcome{} // by final state
 	for _, each := range all {
 		if each.isUndone() {
 			state := t.stateOf(each)
@@ -58,7 +58,7 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 	return group.Wait()
 }
 
-// stateOf is what an attack has left of all that is expected.
+// stateOf returns a key for the state of all expected calls and views after an attack.
 func (t *trial) stateOf(o *outcome) string {
 	aside, _ := t.setAside(&o.run)
 	state := fmt.Sprint(o.twins, o.overtakes, o.then, aside)
@@ -75,13 +75,13 @@ func (t *trial) stateOf(o *outcome) string {
 	return state
 }
 
-// longestTimer is how long a program may take to look for work that others have left, as libraries do by a timer. It
-// runs by the program's own clock, which nobody can move.
+// longestTimer is how long to wait for a library's timer to pick up abandoned work. The timer uses the program's own
+// clock, which lostreply can't move.
 const longestTimer = 150 * time.Second
 
-// mayStillWork tells whether a worker may still do by a timer what is undone. Nobody can see a timer from outside
-// before it fires. So the answer is yes while any worker runs, unless the workers have looked at all unfinished work
-// since the clock was moved, and have changed nothing.
+// mayStillWork reports whether a worker's timer may still finish the work. A timer is invisible until it fires. So the
+// result is true while any worker runs, unless the workers have queried all unfinished work since the clock moved, and
+// changed nothing.
 func (t *trial) mayStillWork(r *run) bool {
 	runs := func(w report.Worker) bool { return w.Ending == "" }
 	if !slices.ContainsFunc(r.result.Workers, runs) {
@@ -92,16 +92,17 @@ func (t *trial) mayStillWork(r *run) bool {
 	})
 }
 
-// lookedAtAll tells whether workers have looked for the rows of a view since time has passed, by each point in time
-// that these rows have. Some libraries keep the times in other tables, where they note which workers live. What workers
-// look for in Redis is not known.
+// lookedAtAll reports whether workers have queried a view's rows by each of their timestamp columns since the clock
+// moved. Some libraries keep the timestamps in other tables, which track live workers. It is false for Redis, where the
+// conditions are unknown.
 func (r *run) lookedAtAll(v view) bool {
 	return v.command == "" && r.lookedBy(v.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
 		return (c.table == v.table || records.MatchString(c.table)) && r.hasTimes(c) && !r.lookedBy(c.table, c.name)
 	})
 }
 
-// changedLater tells whether a worker has changed something since time has passed: it may be in the middle of the work.
+// changedLater reports whether a worker has changed something since the clock moved: it may be in the middle of the
+// work.
 func (r *run) changedLater() bool {
 	asked := map[string]fault.Event{}
 	return slices.ContainsFunc(r.result.History, func(e fault.Event) bool {
@@ -114,18 +115,18 @@ func (r *run) changedLater() bool {
 	})
 }
 
-// times are what programs write as points in time, besides PostgreSQL's own types: ISO 8601, and numbers since 1970.
+// times matches timestamps that don't use PostgreSQL's own types: ISO 8601 and Unix time.
 var times = regexp.MustCompile(`^\W?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d|1\d{9}(\d{3}){0,3}(\.\d*)?\W?$)`)
 
-// hasTimes tells whether a column has a point in time in any row.
+// hasTimes reports whether a column has a timestamp in any row.
 func (r *run) hasTimes(c column) bool {
 	return slices.ContainsFunc(valuesOf(r.tables[c.table], c.name), func(value any) bool {
 		return value != nil && (c.category == "D" || times.MatchString(check.Text(value)))
 	})
 }
 
-// lookedBy tells whether a worker has looked for rows of a table since time has passed: by this column, unless it is
-// empty.
+// lookedBy reports whether a worker has queried a table since the clock moved. If column is set, the query must filter
+// by it.
 func (r *run) lookedBy(table, column string) bool {
 	schema, name, is := strings.Cut(table, ".")
 	if !is {

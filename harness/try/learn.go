@@ -56,7 +56,7 @@ func (t *trial) learn(ctx context.Context) error {
 	return nil
 }
 
-// ranOnce tells whether all programs have ended well, and saved something: then each run of them is a piece of work.
+// ranOnce reports whether all programs exited with status 0 and saved something. Each run then counts as one job.
 func (r *run) ranOnce() bool {
 	for _, worker := range r.result.Workers {
 		if worker.Ending != "exit 0" {
@@ -69,7 +69,7 @@ func (r *run) ranOnce() bool {
 // mostHosts bounds how often a run is repeated because a program called a new service.
 const mostHosts = 20
 
-// watchAll watches the workers, and does so again until each service that they call has a fake.
+// watchAll reruns the workers until each service that they call has a fake.
 func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
 	for range mostHosts {
 		r := t.watch(ctx, work, t.workers()...)
@@ -97,7 +97,7 @@ func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
 // givenValues matches the values in a statement that adds a row.
 var givenValues = regexp.MustCompile(`(?s) (default values|values \(.*\))$`)
 
-// rowAdvice asks for a row if the database refused the one from insert: nobody can guess what a constraint or a trigger
+// rowAdvice asks for a row if the database refused the one from insert: try can't guess what a constraint or a trigger
 // wants.
 func (t *trial) rowAdvice(trouble string) string {
 	if len(t.Jobs) > 0 || len(t.job.sql) == 0 || !strings.HasPrefix(trouble, "sql: ") {

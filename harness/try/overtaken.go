@@ -12,8 +12,8 @@ import (
 // early is the name of the database session, or of the program, that adds a job first and commits it last.
 const early = "early"
 
-// overtaken is the attack that hits no worker, but a job: a later job is committed before it. A worker that remembers
-// the highest number that it has read never sees the early one.
+// overtaken is the attack that hits a job instead of a worker: a later job is committed before it. A worker that
+// remembers the highest id that it has read never sees the early one.
 func (t *trial) overtaken() attack {
 	const says = "gets two jobs in the wrong order"
 	return attack{
@@ -22,14 +22,14 @@ func (t *trial) overtaken() attack {
 	}
 }
 
-// canOvertake tells whether two more jobs can be added one after the other, and are done.
+// canOvertake reports whether two more jobs can be added one after the other, and both get done.
 func (t *trial) canOvertake(ctx context.Context) (bool, error) {
 	if t.job.none() || t.job.asks || len(t.cronWorkers) > 0 {
 		return false, nil
 	}
 	with, err := t.baseline(ctx, setting{overtakes: true})
 	if stuck := (Stuck{}); errors.As(err, &stuck) {
-		return false, nil // such as where the second job would have the first one's name
+		return false, nil // for example, the second job would have the same name as the first
 	}
 	t.commits = with.commits
 	if t.job.command && t.commits == 0 {

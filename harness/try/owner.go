@@ -36,7 +36,7 @@ func signed(comment, text string) string {
 		crc32.ChecksumIEEE([]byte(comment+text)), text)
 }
 
-// isOurs tells whether a scenario is as try wrote it.
+// isOurs reports whether a scenario is as try wrote it.
 func isOurs(text []byte) bool {
 	found := signature.FindSubmatchIndex(text)
 	if found == nil {
@@ -46,8 +46,8 @@ func isOurs(text []byte) bool {
 	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(rest)) == string(text[found[2]:found[3]])
 }
 
-// mayReplace tells whether a new scenario may take the place of an old one: an earlier try wrote it, for the same fault.
-// With shards nobody knows: another shard may just have written it.
+// mayReplace reports whether a new scenario may replace an old one: an earlier try wrote it, for the same fault. With
+// shards, that is unknown: another shard may just have written it.
 func (t *trial) mayReplace(file string, old []byte, text string) bool {
 	return t.Shards == 0 && !t.written[file] && isOurs(old) && breakpoints.FindString(string(old)) == breakpoints.FindString(text)
 }
@@ -69,7 +69,7 @@ func (t *trial) removeMisfits() error {
 		}
 		if rewritten, err := scenario.Upgrade(file); err != nil {
 			return err
-		} else if len(rewritten) > 0 { // an older version of lostreply wrote it, which is no reason to remove it
+		} else if len(rewritten) > 0 { // an older version of lostreply wrote it, so keep it
 			continue
 		}
 		if s, err := scenario.LoadText(step.All(), file, text, t.current()); err == nil && s.System.Value == t.system.name {

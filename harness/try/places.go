@@ -12,22 +12,22 @@ import (
 	"lostreply/harness/story"
 )
 
-// place is an event at which a crash or a lost reply can hurt: a call that does something, or where something is saved.
+// place is an event at which a crash or a lost reply can hurt: a call with an effect, or a write.
 type place struct {
 	worker string
 	event  string // as a scenario names it: stripe.pay, commit, or what a statement does, such as "update orders"
-	label  string // as people know it: POST /v1/payment_intents
+	label  string // for display: POST /v1/payment_intents
 	nth    int    // of the worker's events with this name, from 1
-	call   bool   // to a service; otherwise something is saved
-	server string // where it is saved: Redis, say; empty for PostgreSQL
-	inside bool   // in the middle of a transaction: the database undoes whatever goes wrong there
+	call   bool   // a call to a service; otherwise a write
+	server string // the target of a write, such as Redis; empty for PostgreSQL
+	inside bool   // inside a transaction, which a fault rolls back
 }
 
-// mostOfOne is how many events with one name are places: further ones would show the same.
+// mostOfOne limits the places for each event name: more would show nothing new.
 const mostOfOne = 2
 
-// placesIn are the places of a run with work, in their order. What the programs also do without work, such as a
-// heartbeat, is no place.
+// placesIn returns the places of a run with work, in order. It omits events that also occur without work, such as
+// heartbeats.
 func placesIn(busy, quiet *run) []place {
 	always := quiet.signs()
 	var places []place
@@ -68,7 +68,7 @@ func nameOfEvent(e fault.Event) string {
 	return oneOf(e.Label)
 }
 
-// oneOf names several statements that were sent together by one of them: the first with more than one word.
+// oneOf picks one label from a batch of statements: the first with more than one word.
 func oneOf(label string) string {
 	statements := strings.Split(label, "; ")
 	for _, each := range statements {
@@ -82,7 +82,7 @@ func oneOf(label string) string {
 // settings matches statements that change only their own connection.
 var settings = regexp.MustCompile(`^(set|reset|show|discard|deallocate|listen|unlisten)( [^;]*)?$`)
 
-// changes tells whether a request to a server may change something. Locking rows changes nothing.
+// changes reports whether a request to a server may change something. Locking rows changes nothing.
 func changes(query fault.Event) bool {
 	if query.Server == "" && settings.MatchString(query.Label) {
 		return false
@@ -96,8 +96,8 @@ type attack struct {
 	act
 }
 
-// since are the events after the attack, in the first incarnation of the worker. What it also sent over the connection
-// that broke is left out: in some runs that comes before the attack, in others after it.
+// since returns the events of the worker's first incarnation after the attack. It omits other requests on the broken
+// connection: they come before the attack in some runs, and after it in others.
 func (a attack) since(history []fault.Event) []fault.Event {
 	own := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
 		return e.Worker != a.worker || e.Incarnation != 1 || e.Idle || e.NotSaved != ""
@@ -116,9 +116,8 @@ func (a attack) since(history []fault.Event) []fault.Event {
 	return nil
 }
 
-// isRepeatedNext tells whether the first thing after the attack was the same request again. Then a client library
-// repeated it, and the worker does not know. To repeat a mail, the library first sends other commands to the mail
-// server.
+// isRepeatedNext reports whether the same request came again right after the attack. If so, a client library retried it
+// without the worker's knowledge. To resend a mail, the library first sends other SMTP commands.
 func (a attack) isRepeatedNext(history []fault.Event) bool {
 	for _, e := range a.since(history) {
 		if !story.Reads(e.Label) || !strings.HasPrefix(nameOfEvent(e), scenario.MailName+".") {
@@ -135,7 +134,7 @@ func (a attack) harm() int {
 	return a.atWrite
 }
 
-// String is such as "worker, at POST /charges: is killed before the reply arrives".
+// String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
 func (a attack) String() string {
 	where := a.worker
 	if a.event != "" {
@@ -150,8 +149,8 @@ func (a attack) String() string {
 	return where + ": " + a.what()
 }
 
-// attacks are the acts to try at each place, the most harmful first. Within a transaction, only twins is tried:
-// whatever else goes wrong there is undone.
+// attacks returns the acts to try at each place, the most harmful first. Within a transaction, only twins is tried: any
+// other fault just rolls it back.
 func attacks(places []place) []attack {
 	var all []attack
 	for _, each := range places {

@@ -45,7 +45,7 @@ func (r *run) seededTable(before *run) string {
 			return tables[0]
 		}
 	}
-	for _, table := range tablesOf(before.columns) { // a cron job may end before it has looked in vain
+	for _, table := range tablesOf(before.columns) { // a cron job may end before its first empty poll
 		if r.ranOnce() && r.changedRows(before, table) > 0 {
 			return table
 		}
@@ -64,8 +64,8 @@ func (r *run) changedRows(before *run, table string) int {
 	return count
 }
 
-// needsFewerJobs stops at a cron job that does only some of the set-up's jobs in each run. Started again after a crash,
-// it would do the next ones, and that looks like work that is done twice.
+// needsFewerJobs rejects a cron job that does only some of the set-up's jobs in each run. After a crash and a restart,
+// it would do the next ones, which looks like duplicate work.
 func (t *trial) needsFewerJobs(ctx context.Context, first *run) error {
 	table := first.seededTable(&t.beforeQuiet)
 	if table == "" || !first.ranOnce() {

@@ -8,12 +8,12 @@ import (
 	"lostreply/harness/fixture"
 )
 
-// ownKeys are keys in which libraries keep their own counts and notes. Keys whose names match
-// the pattern records, such as logs and locks, are skipped too.
+// ownKeys matches keys in which libraries keep their own counts and notes. Keys whose names match the pattern records,
+// such as logs and locks, are skipped too.
 var ownKeys = regexp.MustCompile(`(?i)event|meta|metric|marker|stalled|limit|(^|:)id$`)
 
-// redisViews are the keys that the worker changes in the same way in two runs: how many items a list has, and what a
-// text says.
+// redisViews returns the keys that the worker changes in the same way in two runs: a list's length, or a string's
+// value.
 func redisViews(before, after, repeat *run) []view {
 	var items, texts []view
 	for _, key := range after.keys {

@@ -17,7 +17,7 @@ import (
 	"lostreply/harness/story"
 )
 
-// tell reports a finding at once, and writes a scenario for it. Outcomes with the same finding are told once.
+// tell reports a finding at once, and writes a scenario for it. Outcomes with the same finding are reported once.
 func (t *trial) tell(o *outcome) error {
 	if o.kind == nothing || o.kind == inconclusive || t.findings[o.finding()] != nil {
 		return nil
@@ -38,7 +38,7 @@ func (t *trial) tell(o *outcome) error {
 	return err
 }
 
-// withoutSigns is the history of a run, in which all is marked as idle that the programs also do without work.
+// withoutSigns returns a run's history with its heartbeats marked as idle: the events that also occur without work.
 func (t *trial) withoutSigns(of *report.Result) []fault.Event {
 	programs := map[string]string{}
 	for _, worker := range of.Workers {
@@ -118,8 +118,8 @@ func (t *trial) report(all []*outcome) (Report, error) {
 	return r, nil
 }
 
-// write writes the scenario of an outcome, and returns its file. Where another scenario has the same name, it gets a
-// number, unless it may replace that one.
+// write writes the scenario of an outcome, and returns its file. If the name is taken by a scenario that it may not
+// replace, it adds a number.
 func (t *trial) write(o *outcome, comment string) (string, error) {
 	for number := 1; ; number++ {
 		name := t.name(o)

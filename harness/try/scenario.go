@@ -14,7 +14,7 @@ import (
 
 // followUp is what a run does after the attack.
 type followUp struct {
-	restarts  int    // how often the worker is started again after it has ended with an error by itself
+	restarts  int    // how often to restart the worker after it crashes by itself
 	later     bool   // the clock moves past every lease and delay, and the programs do what is due then
 	newWorker bool   // after that, another worker starts
 	awaited   string // after that, the call or view that a timer of a worker may still complete
@@ -22,7 +22,7 @@ type followUp struct {
 	mustEnd   bool   // the worker must end by itself, and nothing else is waited for
 }
 
-// moves are how much time passes, one after the other: a retry may come after a minute, or after a day.
+// moves are the successive clock advances: a retry may come after a minute, or after a day.
 var moves = []string{"1h", "25h"}
 
 // text is the scenario of an attack and what follows it.
@@ -82,13 +82,13 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 	if then.later {
 		for i, by := range moves {
 			rest()
-			write("  - advance: {by: %s, rows: true}", by) // workers may go by their own clocks
-			for _, each := range t.cronWorkers {           // such as cron starts it
+			write("  - advance: {by: %s, rows: true}", by) // workers may use their own clocks
+			for _, each := range t.cronWorkers {           // as cron would
 				start(each, fmt.Sprintf("%s-later-%d", each, i+1))
 			}
 		}
 	}
-	if then.newWorker { // libraries look for what was left soon after a start, and then hardly ever
+	if then.newWorker { // libraries look for abandoned jobs at start-up, and rarely afterwards
 		rest()
 		start(worker, worker+"-anew")
 	}
@@ -146,8 +146,8 @@ func (t *trial) play(ctx context.Context, a attack, then followUp) (r run, err e
 	return r, nil
 }
 
-// patience bounds each step. A machine that is busy must not make a finding.
+// patience bounds each step. A busy machine must not cause a finding.
 const patience = 2 * time.Minute
 
-// mayHang is how long a worker may do nothing before it ends, if it ends by itself without a fault.
+// mayHang is how long to wait for a worker that normally exits by itself.
 const mayHang = time.Minute

@@ -62,7 +62,7 @@ func (t *trial) addNewServices(r *run) error {
 	return err
 }
 
-// unsupported are queues and databases that try can't run, by their usual port or the first part of their host.
+// unsupported lists queues and databases that try can't run, by their usual port or the first part of their host.
 var unsupported = map[string]string{
 	"5671": "RabbitMQ", "5672": "RabbitMQ", "9092": "Kafka", "4222": "NATS", "1883": "MQTT", "7233": "Temporal",
 	"3306": "MySQL", "27017": "MongoDB", "sqs": "Amazon SQS", "pubsub": "Google Pub/Sub",
@@ -121,10 +121,10 @@ func (s *service) find(method, path string) *call {
 	return &s.calls[at]
 }
 
-// findRefs finds out what questions ask about, so that the fake can count for ${count} what was done about it.
+// findRefs finds the field that links reads to calls, so that the fake can count the matching effects for ${count}.
 func (s *service) findRefs(records []fakes.Record) {
 	isQuestion := func(r fakes.Record) bool { return r.Kind == fakes.QueryRecord }
-	others := slices.DeleteFunc(slices.Clone(records), isQuestion) // few, even if the worker asks again and again
+	others := slices.DeleteFunc(slices.Clone(records), isQuestion) // few, even if the worker polls
 	for _, question := range records {
 		for _, record := range others {
 			asked, given := sharedField(question, record)

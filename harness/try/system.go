@@ -15,7 +15,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// system is what is written to system.yaml.
+// system is the content of system.yaml.
 type system struct {
 	name     string
 	runs     string // the folder in which the programs run, relative to the file
@@ -31,7 +31,7 @@ type system struct {
 type program struct {
 	name, command string
 	env           map[string]string
-	serves        bool // it listens at a port, and is ready when it does
+	serves        bool // it listens on a port, and is ready when it does
 }
 
 // service is a service that the programs call. Without calls, it is one that lostreply knows, such as Stripe.
@@ -43,7 +43,7 @@ type service struct {
 type call struct {
 	name, method, path, key string
 	ref                     string // the field that names what the call is about; empty if unknown
-	answer                  string // the body, as JSON; if empty, the fake repeats the fields that it got
+	answer                  string // the body, as JSON; if empty, the fake echoes the request's fields
 }
 
 // fact is a fact in system.yaml. It reads "sql: …" or "redis: …".
@@ -139,7 +139,7 @@ func (s *system) save(folder string) (*scenario.System, error) {
 // plain matches a command that needs no shell.
 var plain = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)
 
-// words is a command as YAML: a list of its words, or of a shell and the whole command.
+// words formats a command as a YAML list: its words, or a shell and the whole command.
 func words(command string) string {
 	list := []string{"sh", "-c", command}
 	if plain.MatchString(command) {
@@ -151,16 +151,16 @@ func words(command string) string {
 	return "[" + strings.Join(list, ", ") + "]"
 }
 
-// quoted is a text in YAML that is a text even if it looks like a number, say.
+// quoted formats a YAML string, which stays a string even if it looks like a number.
 func quoted(text string) string {
-	written, err := json.Marshal(text) // JSON's texts are YAML's
+	written, err := json.Marshal(text) // a JSON string is valid YAML
 	if err != nil {
 		panic(err)
 	}
 	return string(written)
 }
 
-// scalar is a text in YAML, for a list or mapping on one line.
+// scalar formats a string for a YAML list or mapping on one line.
 func scalar(text string) string {
 	node := &yaml.Node{}
 	node.SetString(text)
@@ -169,7 +169,7 @@ func scalar(text string) string {
 	}
 	written, err := yaml.Marshal(node)
 	if err != nil {
-		panic(err) // a text can be written
+		panic(err) // encoding a string can't fail
 	}
 	return strings.TrimSuffix(string(written), "\n")
 }

@@ -52,19 +52,19 @@ func tablesOf(columns []column) []string {
 	return tables
 }
 
-// isCalled tells whether a name in a label means a table. Labels have no quotes, and ORMs write the schema public.
+// isCalled reports whether a name in a label means a table. Labels have no quotes, and ORMs write the schema public.
 func isCalled(table, inLabel string) bool {
 	return strings.ReplaceAll(table, `"`, "") == strings.TrimPrefix(inLabel, "public.")
 }
 
-// samples are values for columns whose names end like this: a program may check what it reads.
+// samples are values for columns whose names end like this: a program may validate them.
 var samples = []struct{ name, value string }{
 	{"email", "ann@example.com"}, {"currency", "eur"}, {"country", "DE"}, {"phone", "+15550100"},
 	{"url", "https://example.com/"}, {"locale", "en"}, {"language", "en"}, {"timezone", "UTC"},
 }
 
-// insert are the statements that add a row to a table. Before it, they add rows to the tables that it refers to, unless
-// these are filled. Wanted are the values by which the worker looks for rows, by column.
+// insert returns the statements that add a row to a table. They first add a row to each empty table that it references.
+// Wanted holds the values that the worker filters by, by column.
 func insert(columns []column, table string, filled func(table string) bool, wanted map[string]string) []string {
 	var statements, names, values []string
 	for _, each := range columns {

@@ -1,8 +1,8 @@
 // Package try finds out by itself what a worker does, and what goes wrong after a crash or a lost reply. For each
 // finding it writes a scenario, which fails until the worker is fixed.
 //
-// Run shows the whole way. The rules are in these files: judge.go has what a finding is, inconclusive.go what nobody
-// can tell, and later.go what waits until time has passed or a timer has fired.
+// Start reading at Run. judge.go decides what is a finding, and inconclusive.go what is inconclusive. later.go handles
+// work that waits for a lease or a timer.
 package try
 
 import (
@@ -36,7 +36,7 @@ type Options struct {
 	Jobs []string
 	// Until is SQL that is true once the work is done. Only a worker that never comes to rest needs it.
 	Until string
-	// Answers are the bodies of the answers to calls, by method and path: "POST /v1/x".
+	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x".
 	Answers map[string]string
 	// ExactlyOnce also reports calls that are repeated with the same idempotency key, except at ready-made services:
 	// others may ignore keys.
@@ -55,7 +55,7 @@ type Options struct {
 	Again report.Again
 	// Say is called with each thing that Run has found out about the worker.
 	Say func(text string)
-	// Found is called for each finding as soon as it is sure. Its Times is still 0.
+	// Found is called for each finding as soon as it is confirmed. Its Times is still 0.
 	Found func(Finding)
 	// Progress is called after each attack, and never twice at the same time. Now says what was or is being done.
 	Progress func(done, planned int, now string)
@@ -73,7 +73,7 @@ type Finding struct {
 	Headline string   `json:"headline"`      // CHARGED TWICE
 	Sum      string   `json:"sum"`           // 1 order, 2 charges
 	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
-	Why      string   `json:"why,omitempty"` // empty if no rule knows
+	Why      string   `json:"why,omitempty"` // empty if no rule applies
 	Fix      string   `json:"fix,omitempty"`
 	Times    int      `json:"times"` // how many attacks end like this
 	File     string   `json:"file"`  // the scenario that shows it
@@ -87,7 +87,7 @@ type Report struct {
 	Findings []Finding `json:"findings"`
 	// Picture is the file of the page that shows the findings; empty without any.
 	Picture string `json:"picture,omitempty"`
-	// Repeats tells after how many attacks a call was repeated with the same key, and done once. It is by service.
+	// Repeats counts, by service, the attacks after which a call was repeated with the same key and took effect once.
 	Repeats map[string]int `json:"repeats,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
 	NotTested []string `json:"not_tested,omitempty"`
@@ -95,7 +95,7 @@ type Report struct {
 	Doubts []string `json:"cannot_tell,omitempty"`
 }
 
-// trial is one call of Run, and what is known so far.
+// trial is the state of one call of Run.
 type trial struct {
 	Options
 	started time.Time
@@ -109,17 +109,17 @@ type trial struct {
 	table       string   // in which the worker looks for work; empty if it looks elsewhere, or --job gives it some
 	unit        string   // the noun for a piece of work: order, letter, job, run
 	commits     int      // of the command that adds the job; the last makes the job visible
-	cronWorkers []string // workers that do what is due and end: they are started again when time has passed
+	cronWorkers []string // workers that do what is due and exit; restarted after the clock moves
 
 	beforeQuiet run             // the database before the workers of quiet start
 	quiet       run             // the workers, with nothing to do
 	before      run             // the work, without any worker
 	busy        run             // the workers, with work
-	views       []view          // what tells from outside whether the work was done
+	views       []view          // the values that show whether the work was done
 	timed       map[string]bool // calls that do not depend on the work, such as a heartbeat: they are not compared
-	normal      baseline        // what is left when nothing goes wrong
+	normal      baseline        // the final state without a fault
 
-	baselines map[setting]func() (baseline, error) // for runs that are more than the worker and its work
+	baselines map[setting]func() (baseline, error) // for runs with more workers, jobs or time
 	findings  map[string]*Finding                  // by outcome.finding
 	notTested []string
 	written   map[string]bool // files of scenarios
@@ -130,14 +130,14 @@ type trial struct {
 
 func (t *trial) say(format string, arguments ...any) { t.Say(fmt.Sprintf(format, arguments...)) }
 
-// workers are the programs that are tried.
+// workers returns the programs that are tried.
 func (t *trial) workers() []program {
 	return slices.DeleteFunc(slices.Clone(t.system.programs), func(p program) bool {
 		return p.name == setupProgram || p.name == jobProgram
 	})
 }
 
-// current is the system as it is known now. It is another one as soon as the workers call a new service.
+// current is the system as it is known now. It is replaced when the workers call a new service.
 func (t *trial) current() *scenario.System {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
@@ -154,7 +154,7 @@ func (t *trial) save() (err error) {
 
 func (t *trial) fileOf(name string) string { return filepath.Join(t.Folder, name+".yaml") }
 
-// Run tries a worker. Its error is Stuck if the caller must say more.
+// Run tries a worker. Its error is Stuck if the caller must supply more options.
 func Run(ctx context.Context, in *fixture.Shared, options Options) (result Report, err error) {
 	t := &trial{
 		Options: options, started: time.Now(), in: in, timed: map[string]bool{}, baselines: map[setting]func() (baseline, error){},
@@ -218,7 +218,7 @@ func Run(ctx context.Context, in *fixture.Shared, options Options) (result Repor
 	return result, errors.Join(err, failure)
 }
 
-// describe fills in what the caller said of the system.
+// describe fills in the system from the options.
 func (t *trial) describe() error {
 	working, err := os.Getwd()
 	if err != nil {
@@ -276,7 +276,7 @@ func (t *trial) plan(ctx context.Context, places []place) ([]attack, error) {
 	return all, nil
 }
 
-// hosts are the addresses to which a job can send requests; empty if no program listens.
+// hosts returns the addresses to which a job can send requests; empty if no program listens.
 func (t *trial) hosts() string {
 	var hosts []string
 	for _, each := range t.system.programs {

@@ -14,14 +14,14 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Some workers never come to rest: they write or call something new all the time. Then --until tells when the work is
+// Some workers never come to rest: they write or call something new all the time. Then --until says when the work is
 // done.
 
 // allDone is the fact that reads --until. Each of its rows must be true.
 const allDone, isTrue = "all_done", "true"
 
-// mayWork is how long --until may take to become true: several times as long as the work took without a fault. What is
-// not done by then will never be done, or only when time has passed.
+// mayWork is how long --until may take to become true: several times as long as the work took without a fault. Work
+// that is unfinished by then needs the clock to move, or never finishes.
 func mayWork(took time.Duration) time.Duration {
 	const step, times = 10 * time.Second, 3
 	return (times * took).Truncate(step) + step
@@ -30,7 +30,7 @@ func mayWork(took time.Duration) time.Duration {
 // rests matches a step that waits until workers rest.
 var rests = regexp.MustCompile(`wait: \{worker: .*, rest: true\}`)
 
-// restOrUntil returns a step of a scenario. With --until, a wait for rest becomes a wait for that.
+// restOrUntil returns a step of a scenario. With --until, a wait for rest becomes a wait for that query.
 func (t *trial) restOrUntil(step string) string {
 	if t.Until == "" {
 		return step
@@ -42,7 +42,7 @@ func (t *trial) restOrUntil(step string) string {
 const (
 	// mayRepeat is how long a worker may repeat the same things without coming to rest, before try says so.
 	mayRepeat = 12 * time.Second
-	// mayRepeatKnown is the same with --until: then it is known that the worker never rests.
+	// mayRepeatKnown replaces mayRepeat with --until, when the worker is known never to rest.
 	mayRepeatKnown = 5 * time.Second
 )
 

@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/check"
 )
 
-// view is something that can be read after a run, and tells whether the work was done: a fact of system.yaml.
+// view is a value that shows after a run whether the work was done. It becomes a fact in system.yaml.
 type view struct {
 	name    string
 	table   string // or the key in Redis; empty for the number of tables
@@ -19,7 +19,7 @@ type view struct {
 	command string // the command that reads it from Redis; empty for PostgreSQL
 }
 
-// reads is the query or command of the fact, as system.yaml has it.
+// reads is the query or command of the fact, as written in system.yaml.
 func (v view) reads() string {
 	if v.command != "" {
 		return "redis: [" + v.command + ", " + quoted(v.table) + "]"
@@ -57,24 +57,24 @@ func (v view) values(r *run) []any {
 	return values
 }
 
-// changes tells whether the workers change what the view shows, and in the same way in two runs.
+// changes reports whether the workers change what the view shows, and in the same way in two runs.
 func (v view) changes(before, after, repeat *run) bool {
 	return !same(v.values(before), v.values(after)) && same(v.values(after), v.values(repeat))
 }
 
-// isOfStarts tells whether a view shows who has started, and nothing about the work: workers also add rows to its table
-// without work. Each start adds more, so only new values in such rows tell something, and not their number.
+// isOfStarts reports whether a view only records worker starts: its table gains rows even without work. Each start adds
+// more, so only new values in these rows matter, not their number.
 func (v view) isOfStarts(empty, quiet, busy *run) bool {
 	added := len(quiet.tables[v.table].Rows) > len(empty.tables[v.table].Rows)
 	return added && (v.column == "" || same(distinct(v.values(quiet)), distinct(v.values(busy))))
 }
 
-// distinct leaves out repeated values. They are sorted.
+// distinct removes duplicates from sorted values.
 func distinct(values []any) []any {
 	return slices.CompactFunc(slices.Clone(values), func(a, b any) bool { return check.Text(a) == check.Text(b) })
 }
 
-// without returns the values that are left when each of the others is taken away once.
+// without returns the multiset difference of values and others.
 func without(values, others []any) []any {
 	left := slices.Clone(values)
 	for _, other := range others {
@@ -94,7 +94,7 @@ func number(values []any) int {
 	return int(count)
 }
 
-// valuesOf are the values of a column, sorted as text.
+// valuesOf returns the values of a column, sorted as text.
 func valuesOf(table check.Table, column string) []any {
 	at := slices.Index(table.Columns, strings.Trim(column, `"`))
 	values := make([]any, 0, len(table.Rows))
@@ -111,14 +111,14 @@ func same(a, b []any) bool {
 	return slices.EqualFunc(a, b, func(x, y any) bool { return check.Text(x) == check.Text(y) })
 }
 
-// counters are columns, and records tables, that count or note attempts. After a fault they differ, and should.
+// counters matches columns, and records matches tables, that count or log attempts. They rightly differ after a fault.
 var (
 	counters = regexp.MustCompile(`(?i)attempt|tries|retry|retri|version|fail|error|lock|lease|heartbeat|worker`)
 	records  = regexp.MustCompile(`(?i)attempt|log|audit|error|histor|heartbeat|lock|lease|worker`)
 )
 
-// viewsOf are the views that tell whether the work was done: each column that the workers change in the same way in two
-// runs, and the number of rows of each table in which they add or remove some.
+// viewsOf returns the views that tell whether the work was done: each column that the workers change in the same way in
+// two runs, and the number of rows of each table in which they add or remove some.
 func viewsOf(before, after, repeat *run) []view {
 	var views []view
 	if len(tablesOf(before.columns)) < len(tablesOf(after.columns)) {
@@ -149,22 +149,22 @@ func viewsOf(before, after, repeat *run) []view {
 				filled = append(filled, set)
 			}
 		}
-		if len(values) == 0 && len(filled) > 0 && !added { // all that tells it is the time at which the work was done, say
+		if len(values) == 0 && len(filled) > 0 && !added { // the only sign may be the time at which the work was done
 			values = filled[:1]
 		}
 		views = append(views, values...)
 	}
 	views = append(views, redisViews(before, after, repeat)...)
-	slices.SortStableFunc(views, func(a, b view) int { // what a migration made tells more than the list of migrations
+	slices.SortStableFunc(views, func(a, b view) int { // a migration's effects say more than the list of migrations
 		return cmp.Compare(strings.Count(a.table, "migration"), strings.Count(b.table, "migration"))
 	})
 	return views
 }
 
-// states are names of columns that tell how far the work of a row has come.
+// states matches the names of status columns.
 var states = regexp.MustCompile(`(?i)stat(e|us)$|phase$|stage$`)
 
-// tellsState tells whether a column says how far the work of a row has come. Of rows that are added, only that counts.
+// tellsState reports whether a column holds a job's status. In added rows, only such columns count.
 func (c column) tellsState() bool {
 	return c.category == "E" || c.category == "B" || states.MatchString(strings.Trim(c.name, `"`))
 }
@@ -176,7 +176,7 @@ func nameFrom(text, joint string) string {
 	return strings.Trim(notInNames.ReplaceAllString(text, joint), joint)
 }
 
-// holdIDs tells whether values hold ids that a service gave. After a retry, the ids may differ.
+// holdIDs reports whether values hold ids that a service gave. After a retry, the ids may differ.
 func holdIDs(r *run, values []any) bool {
 	for _, calls := range r.calls {
 		for _, record := range calls {

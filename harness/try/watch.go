@@ -22,10 +22,10 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// run is what could be seen of one run from outside the programs.
+// run holds the observations of one run.
 type run struct {
 	result report.Result
-	whole  bool // all steps were done, and all below was read
+	whole  bool // all steps ran, and all fields below were read
 
 	calls     map[string][]fakes.Record // by service
 	repeats   bool                      // a call that is repeated with the same key may count again
@@ -37,20 +37,20 @@ type run struct {
 	keys    []fixture.Key          // of Redis
 
 	commits int                      // of the program that adds a job, when it ran last
-	serving []string                 // workers that listen at a port
+	serving []string                 // workers that listen on a port
 	wants   map[string]fixture.Wants // what statements look for, by their labels
 
-	sent  []string // the statements since the rows' time was moved, or since the start
+	sent  []string // the statements since the timestamps were moved back, or since the start
 	moved int      // how many events there had been by then
 
-	restless string // what a worker repeats that never comes to rest; empty if all do
+	restless string // what a worker keeps repeating; empty if all come to rest
 	undone   string // why --until does not say that the work is done; empty if it does
 }
 
-// rowsRead bounds how many rows of a table are looked at.
+// rowsRead bounds how many rows of a table are read.
 const rowsRead = 1000
 
-// observe runs a scenario, and reads everything that is left.
+// observe runs a scenario, and reads the final state.
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 	r := run{repeats: t.ExactlyOnce}
 	hooks := harness.Hooks{End: func(ctx context.Context, on *fixture.Fixture) error {
@@ -142,13 +142,12 @@ func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 	return r
 }
 
-// isUnknown tells whether a fake did not know a call. A call that was cut off by a crash is not meant.
+// isUnknown reports whether a fake did not know a call. A call that was cut off by a crash does not count.
 func isUnknown(call fakes.Record) bool {
 	return call.Kind == fakes.StrayRecord && call.Outcome != fakes.OutcomeIncomplete
 }
 
-// signs are signs of life: what the programs do in a run without work, such as a heartbeat. They are named by program
-// and label.
+// signs returns the heartbeats: everything that the programs do in a run without work, by program and label.
 func (r *run) signs() map[string]bool {
 	signs := map[string]bool{}
 	for _, e := range r.result.History {
@@ -160,7 +159,7 @@ func (r *run) signs() map[string]bool {
 	return signs
 }
 
-// trouble is why a run could not be done to its end; empty if it was.
+// trouble says why a run did not finish; empty if it did.
 func (r *run) trouble() string {
 	if why := cmp.Or(r.result.Skipped, r.unplayed); why != "" {
 		return why
@@ -179,10 +178,10 @@ func (r *run) trouble() string {
 // polls matches the label of a statement that may look for work, and the table in it.
 var polls = regexp.MustCompile(`^(?:select|update|delete|with-\w+) (\S+)$`)
 
-// none matches an answer with one row that says that there is nothing, such as a count of 0.
+// none matches a one-row reply that means "nothing", such as a count of 0.
 var none = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
 
-// lookedInVain is the table in which an event looked for work and found none; empty for any other event.
+// lookedInVain returns the table of an empty poll; empty for any other event.
 func lookedInVain(e fault.Event) string {
 	found := polls.FindStringSubmatch(e.Label)
 	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !none.MatchString(e.Got) {
@@ -191,8 +190,7 @@ func lookedInVain(e fault.Event) string {
 	return found[1]
 }
 
-// lookedIn are the tables in which workers looked for work and found none, the most frequent first. They are named as
-// in columns.
+// lookedIn returns the tables that had empty polls, the most frequent first. They are named as in columns.
 func (r *run) lookedIn() []string {
 	times := map[string]int{}
 	var tables []string
@@ -236,7 +234,7 @@ func (r *run) ofJob() string {
 	return ""
 }
 
-// done are the calls of a run that do something, each once. To get an access token (RFC 6749, section 3.2) does not
+// done returns a run's distinct calls that have an effect. Getting an access token (RFC 6749, section 3.2) does not
 // count: every start of a worker may need a new one.
 func (r *run) done() []string {
 	var calls []string
@@ -249,13 +247,13 @@ func (r *run) done() []string {
 	return calls
 }
 
-// countsRepeats tells whether a call counts again if it is repeated with the same key. Ready-made services are known to
-// honour keys.
+// countsRepeats reports whether a call counts again if it is repeated with the same key. Ready-made services are known
+// to honour keys.
 func (r *run) countsRepeats(service string) bool {
 	return r.repeats && !slices.Contains(scenario.ReadyMadeNames(), service)
 }
 
-// accepted are the records of a call that the service accepted, without repeats that do not count.
+// accepted returns the records of a call that the service accepted, without repeats that do not count.
 func (r *run) accepted(name string) []fakes.Record {
 	service, call, _ := strings.Cut(name, ".")
 	repeats := r.countsRepeats(service)
@@ -267,7 +265,7 @@ func (r *run) accepted(name string) []fakes.Record {
 // effects is how often a call was accepted.
 func (r *run) effects(name string) int { return len(r.accepted(name)) }
 
-// crashed are the workers whose last incarnation ended with an error by itself.
+// crashed returns the workers whose last incarnation exited with an error.
 func (r *run) crashed() []string {
 	last := map[string]string{}
 	for _, worker := range r.result.Workers {
@@ -279,7 +277,7 @@ func (r *run) crashed() []string {
 	return slices.Sorted(maps.Keys(last))
 }
 
-// ended are the workers that have ended well by themselves.
+// ended returns the workers that have exited with status 0.
 func (r *run) ended() []string {
 	var names []string
 	for _, worker := range r.result.Workers {

@@ -11,13 +11,14 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// isRepeatedAtOnce tells whether a call or a statement was done twice because it was repeated at once, after a lost
-// reply. It needs another fix than a worker that saves the failure, and tries again later.
+// isRepeatedAtOnce reports whether a call or a statement was done twice because it was repeated at once, after a lost
+// reply. That needs a different fix from a worker that records the failure and retries later.
 func (o *outcome) isRepeatedAtOnce() bool {
 	return o.kind == twice && o.steps != nil && !o.kills && !o.twins && o.isRepeatedNext(o.run.result.History)
 }
 
-// way tells apart findings that end alike but need another fix. It is a part of a scenario's name; mostly empty.
+// way distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and usually
+// empty.
 func (o *outcome) way() string {
 	switch {
 	case o.isRepeatedAtOnce():
@@ -28,10 +29,10 @@ func (o *outcome) way() string {
 	return ""
 }
 
-// varies matches what differs from run to run in what a program prints: numbers and ids.
+// varies matches the parts of a program's output that vary between runs: numbers and ids.
 var varies = regexp.MustCompile(`[0-9a-fA-F-]*\d[0-9a-fA-F-]*`)
 
-// finding is the same for outcomes that are reported as one. Workers that don't start for two reasons are two findings.
+// finding is the same for outcomes that are reported as one. Two different reasons not to start are two findings.
 func (o *outcome) finding() string {
 	said := ""
 	for _, worker := range o.run.result.Workers {
@@ -52,7 +53,7 @@ func (t *trial) name(o *outcome) string {
 	return nameFrom(about, "-") + ends[o.kind] + o.way()
 }
 
-// title is the title of an outcome's scenario: what holds when the worker is right.
+// title is the title of an outcome's scenario: what a correct worker guarantees.
 func (t *trial) title(o *outcome) string {
 	holds := t.work() + " is done in the end"
 	switch {
@@ -85,10 +86,10 @@ func (t *trial) headline(o *outcome) string {
 // mailTwiceOrNever is true of every worker: it can only choose which of the two may happen.
 const mailTwiceOrNever = "a mail server can't tell that it is the same mail, so after a crash it is sent twice or never"
 
-// explain tells why it went wrong, and what to change; empty if no rule knows.
+// explain says why it went wrong, and what to change; empty if no rule applies.
 func (t *trial) explain(o *outcome) (why, fix string) {
 	unit := t.unit
-	if unit == "run" { // the advice is about what the run works on: the run itself is a new one after a crash
+	if unit == "run" { // the advice is about the run's items: after a crash, the run itself is new
 		unit = "job"
 	}
 	if o.overtakes && o.isUndone() {
@@ -127,7 +128,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "", ""
 	}
 	key, nextKey := accepted[0].Key, accepted[1].Key
-	honoursKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // of others, nobody knows
+	honoursKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // unknown for other services
 	switch {
 	case o.twins && key == "" && accepted[0].Worker != accepted[1].Worker && !honoursKeys:
 		return "both workers took the same " + unit,
@@ -150,7 +151,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		"build the key from the " + unit + "'s id, so each attempt sends the same one"
 }
 
-// isMarked tells whether work is stuck in another state than the one in which it was given to the worker.
+// isMarked reports whether the job is stuck in a state other than its initial one.
 func (t *trial) isMarked(o *outcome) bool {
 	return o.kind == stuck && slices.ContainsFunc(t.views, func(v view) bool {
 		known := append(v.values(&t.before), v.values(&t.busy)...)

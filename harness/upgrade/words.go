@@ -136,7 +136,7 @@ func editOfStep(step *yaml.Node, expected bool) *edit {
 	return &edit{mapping: step, key: editOf(step, "check").key, name: "wait"}
 }
 
-// LookedOn returns true if a check among the steps has `polls`, which made it look again and again. It now looks once.
+// LookedOn returns true if a check among the steps has `polls`, which made it poll. It now reads once.
 func LookedOn(source []byte) bool {
 	root, err := rootOf(source)
 	steps := valueOf(root, "steps")

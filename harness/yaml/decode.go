@@ -24,7 +24,7 @@ type ruled interface {
 	schemaRuled(g *Generator, r rules) map[string]any
 }
 
-// Context is the state of Decode: the file, and the problems that were found until now.
+// Context is the state of Decode: the file, and the problems that were found so far.
 type Context struct {
 	file     string
 	problems Problems
@@ -41,7 +41,7 @@ func Decode(document *Document, target any, kinds ...Kind) Problems {
 	return c.problems.Sorted()
 }
 
-// Kinds are the kinds that the caller gave to Decode. They are for a Decoder whose package can't import them.
+// Kinds returns the kinds that the caller gave to Decode. They are for a Decoder whose package can't import them.
 func (c *Context) Kinds() []Kind { return c.kinds }
 
 // PositionOf is the position of a node.
@@ -139,7 +139,7 @@ func (c *Context) decodeSlice(node *yaml.Node, v reflect.Value, r rules) {
 // pair is a key and its value in a mapping.
 type pair struct{ key, value *yaml.Node }
 
-// entries are the pairs of a mapping, except those with an invalid key. It returns false if the node is no
+// entries returns the pairs of a mapping, except those with an invalid key. It returns false if the node is not a
 // mapping, or has too few or too many entries.
 func (c *Context) entries(node *yaml.Node, r rules) ([]pair, bool) {
 	if node.Kind != yaml.MappingNode {

@@ -38,7 +38,7 @@ type rules struct {
 	max     *int64
 }
 
-// elements are the rules for the elements of a list or map. Min and max are for the list or map itself.
+// elements returns the rules for the elements of a list or map. Min and max are for the list or map itself.
 func (r rules) elements() rules {
 	return rules{name: r.name, enum: r.enum, pattern: r.pattern}
 }
@@ -127,7 +127,7 @@ func (l layout) meant(word string, pairs []pair) (field, bool) {
 	return l.find(nearest)
 }
 
-// keys are the valid keys, sorted.
+// keys returns the valid keys, sorted.
 func (l layout) keys() []string {
 	keys := make([]string, 0, len(l.fields))
 	for _, f := range l.fields {
@@ -144,7 +144,7 @@ type group struct {
 	needed bool // one of them must be there: the tag one
 }
 
-// groups are the struct's groups, in the order of their first fields.
+// groups returns the struct's groups, in the order of their first fields.
 func (l layout) groups() []group {
 	var groups []group
 	for _, f := range l.fields {

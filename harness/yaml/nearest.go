@@ -47,7 +47,7 @@ func distanceTo(word, candidate string) (int, bool) {
 	return distance, distance <= long/3
 }
 
-// transposed tells whether the words differ only in the order of two neighbouring letters.
+// transposed reports whether the words differ only in the order of two neighbouring letters.
 func transposed(word, other string) bool {
 	a, b := []rune(word), []rune(other)
 	if len(a) != len(b) {
@@ -65,7 +65,7 @@ func transposed(word, other string) bool {
 //
 //	unknown program "wrok": did you mean "work"? valid: create, work
 //
-// What is the kind of word.
+// The argument what names the kind of word.
 func Unknown(what, word string, valid []string) string {
 	return unknown(fmt.Sprintf("unknown %s %s", what, quote(word)), "valid", word, valid)
 }

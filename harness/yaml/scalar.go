@@ -89,7 +89,7 @@ func describe(node *yaml.Node) string {
 	return "text " + quote(node.Value)
 }
 
-// expected reports that a node is something else than what is expected. The advice may be empty.
+// expected reports that a node is not of the expected kind. The advice may be empty.
 func (c *Context) expected(node *yaml.Node, what, advice string) {
 	if node.Kind == yaml.AliasNode {
 		return // the check of the form has reported it

@@ -19,7 +19,7 @@ type Generator struct {
 	kinds       []Kind
 }
 
-// Kinds are the kinds that the caller gave to Schema.
+// Kinds returns the kinds that the caller gave to Schema.
 func (g *Generator) Kinds() []Kind { return g.kinds }
 
 // Schema is the JSON Schema for files that Decode accepts for the type of root. Decode is stricter: it also

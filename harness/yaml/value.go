@@ -51,7 +51,7 @@ func (m Map[T]) Get(name string) (T, bool) {
 	return none, false
 }
 
-// Names are the keys, in the order of the file.
+// Names returns the keys, in the order of the file.
 func (m Map[T]) Names() []string {
 	names := make([]string, 0, len(m.Entries))
 	for _, entry := range m.Entries {
@@ -85,7 +85,7 @@ type Value struct {
 	Data any
 }
 
-// Given tells whether the value is in the file. That is also true for null.
+// Given reports whether the value is in the file. That is also true for null.
 func (v Value) Given() bool { return v.At != Position{} }
 
 // Plain is the value without positions: lists are []any, and mappings map[string]any.

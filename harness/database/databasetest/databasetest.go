@@ -13,8 +13,7 @@ import (
 	"lostreply/harness/database"
 )
 
-// shared is the server that all tests of a package use, because a server takes longer to start than a database
-// to make.
+// shared is the server that all tests of a package use, because starting a server is slower than creating a database.
 var shared struct {
 	mutex     sync.Mutex
 	server    *database.Server

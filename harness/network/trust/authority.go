@@ -18,8 +18,8 @@ import (
 	"lostreply/harness/clock"
 )
 
-// Certificates are valid from before to after the time at which they are made. So they are valid for a worker whose
-// clock is a day late. Apple's systems refuse more than 825 days in all: see https://support.apple.com/en-us/103769.
+// A certificate is backdated, so that it is valid for a worker whose clock is a day behind. Apple's systems refuse more
+// than 825 days in all: see https://support.apple.com/en-us/103769.
 const (
 	before = 48 * time.Hour
 	after  = 365 * 24 * time.Hour

@@ -11,8 +11,7 @@ import (
 	"strings"
 )
 
-// Bundle says that the file Source must take the place of Target, in which a program finds the authorities that it
-// trusts.
+// Bundle says that the file Source must replace Target, in which a program finds the authorities that it trusts.
 type Bundle struct{ Target, Source string }
 
 // Program is a program that will be started.
@@ -28,7 +27,7 @@ func (p Program) Key() string {
 		p.variable("JAVA_HOME"), p.variable("HOME"), p.variable("PYTHONPATH")}, "\x00")
 }
 
-// systemBundles are the distributions' files of authorities. The list is from Go's crypto/x509.
+// systemBundles are the distributions' CA bundles. The list is from Go's crypto/x509.
 var systemBundles = []string{
 	"/etc/ssl/certs/ca-certificates.crt",                // Debian, Arch, Gentoo
 	"/etc/pki/tls/certs/ca-bundle.crt",                  // Fedora
@@ -57,15 +56,15 @@ func (r replaced) bundles() []Bundle {
 	return bundles
 }
 
-// SystemBundles finds this machine's files of authorities, which every program may read.
+// SystemBundles finds this machine's CA bundles, which every program may read.
 func (f Files) SystemBundles() []Bundle {
 	sources := replaced{}
 	sources.add(f.PEM, systemBundles...)
 	return sources.bundles()
 }
 
-// Bundles finds further files of authorities that a program may read: Java's, those of installed packages, and those in
-// the program's own folder. It takes tens of milliseconds.
+// Bundles finds further CA bundles that a program may read: Java's, those of installed packages, and those in the
+// program's own folder. It takes tens of milliseconds.
 func (f Files) Bundles(program Program) []Bundle {
 	sources := replaced{}
 	for _, prefix := range program.prefixes() {
@@ -79,7 +78,7 @@ func (f Files) Bundles(program Program) []Bundle {
 	return sources.bundles()
 }
 
-// prefixes are the folders that may have an interpreter in bin, and its libraries beside that.
+// prefixes returns the folders that may have an interpreter in bin, and its libraries beside that.
 func (p Program) prefixes() []string {
 	bins := append(filepath.SplitList(p.variable("PATH")), filepath.Dir(p.Command),
 		".venv/bin", "venv/bin", p.variable("VIRTUAL_ENV")+"/bin", p.variable("JAVA_HOME")+"/bin",
@@ -102,7 +101,7 @@ func (p Program) prefixes() []string {
 	return slices.Compact(prefixes)
 }
 
-// packages are the program's own folder, and those of all packages that it may use.
+// packages returns the program's own folder, and those of all packages that it may use.
 func (p Program) packages() []string {
 	home := p.variable("HOME")
 	shelves := slices.Concat(glob("/var/lib", "gems/*/gems"),
@@ -161,7 +160,7 @@ func (p Program) variable(name string) string {
 // inner are the names of folders in which packages keep their authorities.
 var inner = []string{"certificates", "certs", "config", "data", "lib", "res", "ssl"}
 
-// authorities finds the files of authorities in one package.
+// authorities finds the CA bundles in one package.
 func authorities(folder string) []string {
 	entries, _ := os.ReadDir(folder)
 	var found []string
@@ -177,8 +176,8 @@ func authorities(folder string) []string {
 	return found
 }
 
-// beginsWithAuthority tells whether a file's first certificate is an authority's. Else the file is for a server: its
-// own certificate comes first, even if an authority's follows.
+// beginsWithAuthority reports whether a file's first certificate is an authority's. Otherwise the file is for a server:
+// its own certificate comes first, even if an authority's follows.
 func beginsWithAuthority(file string) bool {
 	content, _ := os.ReadFile(file)
 	block, _ := pem.Decode(content)

@@ -10,11 +10,11 @@ import (
 type Bound struct {
 	Statement Statement
 	Param     int       // its number, from 1
-	Time      time.Time // zero if it is not a point in time
+	Time      time.Time // zero if it is not a timestamp
 	Text      string    // its value; empty if it is long, or neither text nor a number, boolean or UUID
 }
 
-// WatchBound makes the listener call Config.Bound from now on. Before that, it saves the time to read parameters.
+// WatchBound makes the listener call Config.Bound from now on. Until then, it skips decoding the parameters.
 func (l *Listener) WatchBound() { l.reader.bound.Store(true) }
 
 // noteBound keeps the parameters of a statement for Config.Bound.
@@ -38,13 +38,13 @@ func (t *roundTrips) noteBound(s *script, params []value) {
 	}
 }
 
-// timeForms are the ways in which drivers write points in time.
+// timeForms are the ways in which drivers write timestamps.
 var timeForms = []string{
 	time.RFC3339Nano, "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02 15:04:05.999999999-07",
 	"2006-01-02T15:04:05.999999999", "2006-01-02 15:04:05.999999999",
 }
 
-// ReadTime reads a point in time as drivers write it. If it has no time zone, it counts as UTC.
+// ReadTime reads a timestamp as drivers write it. If it has no time zone, it counts as UTC.
 func ReadTime(text string) (time.Time, bool) {
 	for _, form := range timeForms {
 		if at, err := time.Parse(form, text); err == nil {

@@ -41,7 +41,7 @@ func (l *Listener) Close(ctx context.Context) error {
 		l.config.Worker, l.config.Database, remaining, err)
 }
 
-// GiveUp makes Close terminate busy backends too, as a statement can take for ever. Close may already be waiting.
+// GiveUp makes Close terminate busy backends too, as a statement can take forever. Close may already be waiting.
 func (l *Listener) GiveUp() { l.givenUp.Store(true) }
 
 // waitForEnd waits until every connection has ended. Meanwhile it terminates backends that would not end.

@@ -23,7 +23,7 @@ type connection struct {
 	stop       context.CancelCauseFunc
 	backend    atomic.Uint32    // the backend's process id; 0 until it is known
 	fromClient *network.Counted // the worker's socket
-	client     net.Conn         // the same, or what takes TLS off
+	client     net.Conn         // the same, or the TLS layer on top
 	server     *network.Counted
 	toServer   atomic.Pointer[network.Counted] // server, for other goroutines; nil until the worker has logged in
 	database   string                          // the worker's own name for it, until Config.Named has been called
@@ -32,9 +32,9 @@ type connection struct {
 	clientDone, serverDone chan struct{}
 
 	silent  atomic.Bool           // nothing more is sent to either side
-	trouble atomic.Pointer[error] // what the worker is told before its connection ends
+	trouble atomic.Pointer[error] // the error that the worker gets before its connection ends
 
-	mutex      sync.Mutex // guards what follows
+	mutex      sync.Mutex // guards the fields below
 	roundTrips *roundTrips
 	// repliesDone is signalled when the server has answered everything, or never will.
 	repliesDone  *sync.Cond
@@ -81,7 +81,7 @@ func (c *connection) serve() {
 // connectionFailure is the SQLSTATE for a connection that ends because of trouble.
 const connectionFailure = "08006"
 
-// sayFatal tells the client why its connection ends. A client that has gone does not hear it.
+// sayFatal tells the client, if it is still there, why its connection ends.
 func (c *connection) sayFatal(why *pgconn.PgError) {
 	_, _ = c.client.Write(encode(failure("FATAL", why.Code, why.Message)))
 }
@@ -100,7 +100,7 @@ func (c *connection) open() error {
 		err = c.admit(client, login)
 	}
 	if hungUp(err) {
-		return nil // a driver without a password does so, for example
+		return nil // for example, a driver without a password hangs up
 	}
 	if err != nil {
 		return err
@@ -121,7 +121,7 @@ func (c *connection) open() error {
 	return nil
 }
 
-// allHandled tells whether nothing is on its way from either side.
+// allHandled reports whether nothing is in flight from either side.
 func (c *connection) allHandled() bool {
 	server := c.toServer.Load()
 	return server != nil && server.AllHandled() && c.fromClient.AllHandled()

@@ -1,4 +1,4 @@
-// Package postgres is the PostgreSQL proxy between a worker and its database. It splits what they say into round trips:
+// Package postgres is the PostgreSQL proxy between a worker and its database. It splits their traffic into round trips:
 // a round trip is one exchange, up to the server's ReadyForQuery. The gate can hold each round trip twice: before the
 // server has seen it, and after the server has finished, while the worker still waits.
 //

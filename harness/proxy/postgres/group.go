@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// part is what a worker has sent and the server has not been given yet.
+// part holds the worker's messages that have not been forwarded yet.
 type part struct {
 	messages   int
 	extended   bool // it uses the extended protocol: Parse, Bind, Execute
@@ -23,9 +23,9 @@ type part struct {
 	endsTransaction bool // it has a COMMIT or ROLLBACK
 	rollbacks       int  // how many ROLLBACKs it has
 	works           bool // it does more than begin and end transactions
-	mayWrite        bool // what it does may be more than to read
+	mayWrite        bool // it may do more than read
 	notifies        bool // it calls pg_notify
-	hidden          bool // its reply does not tell all that it changes
+	hidden          bool // its reply does not show all its changes
 
 	idle       bool          // it found nothing, or ends a transaction that wrote nothing
 	missed     bool          // it is idle, and a write of its transaction matched no row
@@ -81,7 +81,7 @@ func (p *part) addNames(names []string) {
 // it executes something.
 type group struct {
 	part
-	complete  bool      // the server has been given its end
+	complete  bool      // its last message has been forwarded
 	described *prepared // the server describes its columns next
 	// flushed are parts that end with a Flush, and that the server has not answered. Each is a round trip of its own: the
 	// worker may wait for the reply before it sends more.
@@ -99,7 +99,7 @@ type group struct {
 	before, after byte // the transaction's status: I, T or E
 }
 
-// take adds a part that the server is given now.
+// take adds a part that is being forwarded.
 func (g *group) take(p part) {
 	g.complete = p.closes
 	g.extended = g.extended || p.extended
@@ -116,12 +116,12 @@ func (g *group) take(p part) {
 	}
 }
 
-// waits tells whether the server has answered all that it was given of the group, and waits for its end.
+// waits reports whether the server has answered the forwarded parts of the group, and waits for the rest.
 func (g *group) waits() bool {
 	return !g.complete && !g.executes && g.failsWith == "" && len(g.flushed) == 0
 }
 
-// withholds tells whether the worker gets the group's reply only after its ReadyForQuery.
+// withholds reports whether the worker gets the group's reply only after its ReadyForQuery.
 func (g *group) withholds() bool { return g.executes && g.complete && g.failsWith == "" }
 
 // outcome is what the server said about a round trip.
@@ -132,8 +132,8 @@ type outcome struct {
 	wrote  bool   // a statement changed rows, or notified others
 	missed bool   // a write matched no row
 	undone string // as fault.Event.NotSaved
-	// status is the transaction's after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none. settled tells that a
-	// COMMIT or ROLLBACK came last.
+	// status is the transaction status after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none. settled means
+	// that a COMMIT or ROLLBACK came last.
 	status  byte
 	settled bool
 }
@@ -178,7 +178,7 @@ func (o *outcome) addTag(tag []byte) {
 // countsWrites are the commands whose tag counts the rows that they changed.
 var countsWrites = map[string]bool{"INSERT": true, "UPDATE": true, "DELETE": true, "MERGE": true}
 
-// neutral tells whether a command by itself neither finds nor changes anything.
+// neutral reports whether a command by itself neither finds nor changes anything.
 func neutral(command string) bool {
 	switch command {
 	case "BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "SET":

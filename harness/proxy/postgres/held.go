@@ -90,8 +90,8 @@ func (a *reply) Release() {
 	a.err = a.intake.Flush()
 }
 
-// Fail tells the worker that the round trip has failed with an SQLSTATE, although it has not. The transaction's state
-// that the worker is told is the real one.
+// Fail tells the worker that the round trip has failed with an SQLSTATE, although it has not. The worker still gets the
+// real transaction status.
 func (a *reply) Fail(sqlState string) {
 	defer a.decision.ReportApplied()
 	message := append(untilOutcome(a.intake.withheld()), encode(failure("ERROR", sqlState, failureText))...)
@@ -102,7 +102,7 @@ func (a *reply) Fail(sqlState string) {
 	_, a.err = a.client.Write(message)
 }
 
-// Blackhole does the same as that of a request. The server has finished the round trip.
+// Blackhole works as for a request. The server has finished the round trip.
 func (a *reply) Blackhole() {
 	defer a.decision.ReportApplied()
 	a.silence()
@@ -135,7 +135,7 @@ func (c *connection) sever(waitForBackend func()) {
 	}
 }
 
-// atRest tells whether the server has nothing left to answer.
+// atRest reports whether the server has nothing left to answer.
 func (c *connection) atRest() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -190,7 +190,7 @@ func untilOutcome(reply []byte) []byte {
 }
 
 // Connection returns the connection of a backend, so that a fault can hit it between two round trips. It is nil if that
-// connection has ended or was cut. Quiet is false while something is on its way there.
+// connection has ended or was cut. Quiet is false while something is in flight on it.
 func (l *Listener) Connection(backend uint32) (of fault.Connection, quiet bool) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -208,5 +208,5 @@ type idle struct{ of *connection }
 // Blackhole sends nothing more to either side until the listener's Close.
 func (i idle) Blackhole() { i.of.silence() }
 
-// Sever ends the connection. The backend ends before the worker hears of it.
+// Sever ends the connection. The backend ends before the worker notices.
 func (i idle) Sever() { i.of.sever(i.of.awaitServer) }

@@ -14,7 +14,8 @@ import (
 	"lostreply/harness/network/trust"
 )
 
-// Config says for whom a Listener is, and how it reaches the server. Several connections call its functions at once.
+// Config says which worker a Listener serves, and how it reaches the server. Several connections call its functions at
+// once.
 type Config struct {
 	// Worker and Incarnation are the worker and its incarnation, as in fault.Event.
 	Worker      string
@@ -35,7 +36,7 @@ type Config struct {
 	Gate *fault.Gate
 	// Namer knows the system's named events in this database. It may be nil. It need not know `commit`.
 	Namer Namer
-	// Ignore are statements by which a driver or pool checks its connection, like "select 1". They are no round trips.
+	// Ignore are statements by which a driver or pool checks its connection, like "select 1". They are not round trips.
 	// Upper and lower case, white space and a semicolon at the end make no difference.
 	Ignore []string
 	// Observe is called with each statement of a round trip, before the gate is asked. It may be nil.
@@ -45,12 +46,12 @@ type Config struct {
 	// WithheldBound is the most bytes of a reply that are held back; 0 means 64 MiB. Of a larger one, the worker gets
 	// everything but the messages that say how it ended.
 	WithheldBound int
-	// Authority signs the certificates for clients that want TLS. If it is nil, they are told that there is no TLS.
+	// Authority signs the certificates for clients that want TLS. If it is nil, the proxy declines TLS.
 	Authority *trust.Authority
 	// Terminate ends a backend if it waits for a lock or if atWork is true. It runs TerminateSQL on a connection of
 	// its own. Close calls it until every backend has ended: a busy backend does not notice that its client has gone.
 	Terminate func(ctx context.Context, backendPID uint32, atWork bool) error
-	// Wrote tells whether the open transaction of a backend has written anything. It runs WroteSQL on a connection of
+	// Wrote reports whether the open transaction of a backend has written anything. It runs WroteSQL on a connection of
 	// its own. It is called before a COMMIT or ROLLBACK if the server's replies so far don't tell. If found is true, a
 	// row lock counts as a write. If Wrote is nil, such a transaction counts as one that has written.
 	Wrote func(ctx context.Context, backendPID uint32, found, missed bool) (bool, error)
@@ -73,7 +74,7 @@ type Listener struct {
 	traffic atomic.Uint64 // bytes read from both sides
 	givenUp atomic.Bool   // see GiveUp
 
-	mutex       sync.Mutex // guards what follows
+	mutex       sync.Mutex // guards the fields below
 	attempts    int        // see Connections
 	refusals    []*Refusal
 	strays      []string
@@ -118,7 +119,7 @@ func (l *Listener) Connections() int {
 	return l.attempts
 }
 
-// Backends are the process ids of the backends that serve the worker now, sorted.
+// Backends returns the process ids of the backends that serve the worker now, sorted.
 func (l *Listener) Backends() []uint32 {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -145,8 +146,8 @@ func (l *Listener) Traffic() (bytes uint64, busy bool) {
 	return l.traffic.Load(), false
 }
 
-// Troubles are the errors that are not the worker's: the server could not be reached, or somebody broke the protocol.
-// The oldest comes first.
+// Troubles returns the errors that are not the worker's: the server could not be reached, or somebody broke the
+// protocol. The oldest comes first.
 func (l *Listener) Troubles() []error {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -164,7 +165,7 @@ func (u Undecided) String() string {
 	return fmt.Sprintf("whether event %s came can't be told: %s", u.Event, u.Reason)
 }
 
-// Undecided are the named events that may have happened. So a breakpoint on one of them may have missed it, or stopped
+// Undecided returns the named events that may have happened. So a breakpoint on one of them may have missed it, or held
 // the wrong one.
 func (l *Listener) Undecided() []Undecided {
 	l.mutex.Lock()

@@ -19,13 +19,13 @@ import (
 	"lostreply/harness/network/trust"
 )
 
-// Port is the port at which PostgreSQL listens by default.
+// Port is the port on which PostgreSQL listens by default.
 const Port = 5432
 
 // BeginningSize is how many bytes Begins needs to decide.
 const BeginningSize = 8
 
-// Begins tells whether a client's first bytes are PostgreSQL's protocol: the length of a packet, and its code. See
+// Begins reports whether a client's first bytes are PostgreSQL's protocol: the length of a packet, and its code. See
 // "Message Formats" in PostgreSQL's documentation.
 func Begins(first []byte) bool {
 	if len(first) < BeginningSize {
@@ -45,14 +45,13 @@ type Login struct {
 	AnyUser bool
 }
 
-// bytewise reads one byte at a time. Otherwise pgproto3 would also read what comes after the login, and nobody would
-// get that.
+// bytewise reads one byte at a time. Otherwise pgproto3 would also read past the login, and those bytes would be lost.
 type bytewise struct{ io.Reader }
 
 func (b bytewise) Read(into []byte) (int, error) { return b.Reader.Read(into[:min(1, len(into))]) }
 
 // greet answers a client's requests for encryption, until the client says what it wants: to log in, or to cancel a
-// statement. The connection that it returns is the client's own, or takes TLS off.
+// statement. The connection that it returns is the client's own, or a TLS layer on top.
 func greet(ctx context.Context, client net.Conn, authority *trust.Authority) (
 	net.Conn, *pgproto3.Backend, pgproto3.FrontendMessage, error,
 ) {
@@ -90,7 +89,7 @@ func databaseOf(asked *pgproto3.StartupMessage) string {
 }
 
 // AskedDatabase finds out which database a client asks for. The name is empty for a cancel request. Use the connection
-// that it returns from then on: all that the client has sent can be read from it.
+// that it returns from then on: everything that the client has sent can be read from it.
 func AskedDatabase(ctx context.Context, client net.Conn, authority *trust.Authority) (net.Conn, string, error) {
 	client, _, asked, err := greet(ctx, client, authority)
 	if err != nil {
@@ -171,7 +170,7 @@ func (c *connection) reportDatabase() {
 	c.database = ""
 	switch name {
 	case "", "postgres", "template1", config.Login.Database:
-	case "replication": // tools that copy the whole server say so
+	case "replication": // the name that tools use to copy the whole server
 	default:
 		if config.Named != nil {
 			config.Named(name)
@@ -234,7 +233,7 @@ func (c *connection) cancel(request *pgproto3.CancelRequest) error {
 	return err
 }
 
-// replicates tells whether a client wants a replication connection. After its login, that speaks another protocol.
+// replicates reports whether a client wants a replication connection. After its login, that speaks another protocol.
 func replicates(asked *pgproto3.StartupMessage) bool {
 	switch strings.ToLower(asked.Parameters["replication"]) {
 	case "off", "false", "no", "0", "":
@@ -243,8 +242,8 @@ func replicates(asked *pgproto3.StartupMessage) bool {
 	return true
 }
 
-// hungUp tells whether the other side has closed its connection, with an end or a reset. During a login, that is no
-// trouble: a killed worker does so, and a driver that gives up, and a check of the port.
+// hungUp reports whether the other side has closed its connection, with an end or a reset. During a login, that is
+// normal for a killed worker, a driver that gives up, or a port probe.
 func hungUp(err error) bool {
 	var broken syscall.Errno
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &broken)

@@ -21,7 +21,7 @@ const headerSize = 5
 
 func (f frame) size() int { return headerSize + len(f.body) }
 
-// errNotProtocol ends a connection on which somebody does not speak PostgreSQL's protocol.
+// errNotProtocol ends a connection on which one side does not speak PostgreSQL's protocol.
 type errNotProtocol struct{ reason string }
 
 func (e errNotProtocol) Error() string { return "not the PostgreSQL protocol: " + e.reason }
@@ -42,7 +42,7 @@ func cut(bytes []byte) (frame, bool, error) {
 	return frame{kind: bytes[0], body: bytes[headerSize : 1+length]}, true, nil
 }
 
-// frames are the whole messages in bytes.
+// frames returns the whole messages in bytes.
 func frames(bytes []byte) iter.Seq[frame] {
 	return func(yield func(frame) bool) {
 		for {
@@ -70,7 +70,7 @@ func (i *intake) next() (frame, bool, error) {
 	return found, ok, err
 }
 
-// withheld are the messages that are withheld.
+// withheld returns the messages that are withheld.
 func (i *intake) withheld() []byte { return i.Waiting()[:i.scanned] }
 
 // pass lets the next Flush send all messages so far.
@@ -79,7 +79,7 @@ func (i *intake) pass() {
 	i.scanned = 0
 }
 
-// drop throws away all that is withheld.
+// drop throws away everything that is withheld.
 func (i *intake) drop() {
 	i.Drop(i.scanned)
 	i.scanned = 0

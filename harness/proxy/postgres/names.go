@@ -17,7 +17,8 @@ type Match struct {
 	Params map[int]string
 }
 
-// Namer finds the named events that a statement is, without the built-in `commit`. Several connections call it at once.
+// Namer finds the named events that a statement matches, without the built-in `commit`. Several connections call it at
+// once.
 type Namer interface {
 	Matches(statement Statement) []Match
 }
@@ -26,7 +27,7 @@ type Namer interface {
 // not empty. If all are empty, no statement is.
 type NamedEvent struct {
 	Name string
-	// Contains is a part of the statement's text. White space, and upper and lower case, make no difference: nobody can
+	// Contains is a part of the statement's text. White space, and upper and lower case, make no difference: users can't
 	// see how a library writes its SQL.
 	Contains string
 	// Label is the Statement's label or its command. Upper and lower case make no difference.
@@ -38,7 +39,7 @@ type NamedEvent struct {
 // Names is a Namer for a list of named events. A statement can be several of them.
 type Names []NamedEvent
 
-// Matches are the named events that the statement is, in the list's order.
+// Matches returns the named events that the statement matches, in the list's order.
 func (n Names) Matches(statement Statement) []Match {
 	var matches []Match
 	text := strings.ToLower(fold(statement.Text))

@@ -18,8 +18,8 @@ const (
 	undecidable
 )
 
-// compare tells whether the parameters are those that the event wants. If not, or if that can't be told, it also
-// returns the number of the parameter that decided.
+// compare reports whether the parameters are those that the event wants. If not, or if that is unknown, it also returns
+// the number of the parameter that decided.
 func (m Match) compare(params []value) (comparison, int) {
 	outcome, which := equals, 0
 	for _, number := range slices.Sorted(maps.Keys(m.Params)) {
@@ -43,8 +43,8 @@ type value struct {
 	oid    uint32 // its type; 0 if that is not known
 }
 
-// valuesOf are the values of a message. Formats and types are in their order, as far as they are known. A single format
-// is for all of them.
+// valuesOf returns the values of a message. Formats and types are in their order, as far as they are known. A single
+// format is for all of them.
 func valuesOf(all [][]byte, formats []int16, oids []uint32) []value {
 	values := make([]value, len(all))
 	for i, bytes := range all {
@@ -77,7 +77,7 @@ func (v value) compare(wanted string) comparison {
 	return undecidable
 }
 
-// hasOneSpelling tells whether equal values of a type have the same text. Those of UUIDs differ only as bareUUID knows.
+// hasOneSpelling reports whether equal values of a type have the same text. For UUIDs, that holds after bareUUID.
 func hasOneSpelling(oid uint32) bool {
 	switch oid {
 	case pgtype.TextOID, pgtype.VarcharOID, pgtype.BPCharOID, pgtype.NameOID, pgtype.UnknownOID,
@@ -111,7 +111,7 @@ func (v value) text() (text string, known bool) {
 	return string(encoded), err == nil
 }
 
-// bareUUID is the 32 digits of a UUID in lower case, or "" if the text is no UUID.
+// bareUUID is the 32 digits of a UUID in lower case, or "" if the text is not a UUID.
 func bareUUID(text string) string {
 	bare := strings.ToLower(strings.Trim(strings.ReplaceAll(text, "-", ""), "{}"))
 	if _, err := hex.DecodeString(bare); err != nil || len(bare) != 32 {

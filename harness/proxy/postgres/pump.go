@@ -83,7 +83,7 @@ func (c *connection) pumpReplies() {
 	switch {
 	case c.silent.Load():
 	case err == io.EOF:
-		replies.pass() // the worker may read what a server said before it died
+		replies.pass() // let the worker read a dying server's last messages
 		_ = replies.Flush()
 		return
 	case isTrouble(err):
@@ -133,7 +133,7 @@ func (c *connection) forward(from *intake, carry func(frame) error) error {
 			err = carry(next)
 		default:
 			if err = from.Flush(); err == nil && from.Fill() != nil {
-				err = io.EOF // a killed process resets its connections as often as it ends them
+				err = io.EOF // a killed process may reset its connections instead of closing them
 			}
 		}
 		if err == nil && c.silent.Load() {
@@ -250,7 +250,7 @@ func (c *connection) leave() {
 	_ = c.server.CloseWrite()
 }
 
-// isOrphaned tells whether the backend still runs although the worker has gone.
+// isOrphaned reports whether the backend still runs although the worker has gone.
 func (c *connection) isOrphaned() bool {
 	return !isClosed(c.serverDone) && (isClosed(c.clientDone) || c.silent.Load())
 }
@@ -264,7 +264,7 @@ func isClosed(channel <-chan struct{}) bool {
 	}
 }
 
-// isTrouble tells whether an error is more than the end of a connection: somebody broke the protocol.
+// isTrouble reports whether an error is more than the end of a connection: somebody broke the protocol.
 func isTrouble(err error) bool {
 	_, broken := errors.AsType[errNotProtocol](err)
 	return broken

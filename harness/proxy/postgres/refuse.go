@@ -18,7 +18,7 @@ func NewRefusal(until <-chan struct{}) *Refusal { return &Refusal{until: until} 
 // Met counts the connections that were refused.
 func (r *Refusal) Met() int { return int(r.met.Load()) }
 
-// Over tells whether the refusal has ended.
+// Over reports whether the refusal has ended.
 func (r *Refusal) Over() bool {
 	select {
 	case <-r.until:
@@ -35,7 +35,7 @@ func (l *Listener) Refuse(refusal *Refusal) {
 	l.refusals = append(l.refusals, refusal)
 }
 
-// refuses tells whether new connections are refused now. If they are, it counts this one.
+// refuses reports whether new connections are refused now. If they are, it counts this one.
 func (l *Listener) refuses() bool {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -69,7 +69,7 @@ func (l *Listener) addStray(database string) {
 	}
 }
 
-// Strays are the databases that the worker asked for and did not get, as they are not its own.
+// Strays returns the databases that the worker asked for and did not get, as they are not its own.
 func (l *Listener) Strays() []string {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()

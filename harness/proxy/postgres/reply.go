@@ -92,7 +92,7 @@ func (t *roundTrips) replyFlushed(g *group, kind byte) verdict {
 	return ask
 }
 
-// endsStatement tells whether a message says how a statement ended. If a reply is too large to withhold, only these
+// endsStatement reports whether a message says how a statement ended. If a reply is too large to withhold, only these
 // messages are withheld.
 func endsStatement(kind byte) bool {
 	switch kind {
@@ -156,7 +156,7 @@ func (t *roundTrips) copyIn(g *group) {
 	g.absorbsSync = true
 }
 
-// replyFailing judges the reply to what the server got in the place of a round trip that fails.
+// replyFailing judges the reply to the substitute for a round trip that must fail.
 func (g *group) replyFailing(f frame) verdict {
 	switch {
 	case f.kind == 'A' || f.kind == 'N' || f.kind == 'S': // NotificationResponse, NoticeResponse, ParameterStatus

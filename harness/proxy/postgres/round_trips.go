@@ -11,9 +11,9 @@ import (
 type verdict int
 
 const (
-	withhold verdict = iota // hold it back, with all that is held back already
-	pass                    // send it on, with all that is held back
-	ask                     // ask the gate what to do with all that is held back
+	withhold verdict = iota // hold it back, with everything that is held back already
+	pass                    // send it on, with everything that is held back
+	ask                     // ask the gate what to do with everything that is held back
 	drop                    // throw it away
 	replace                 // send the worker the error that the scenario wants
 )
@@ -21,18 +21,18 @@ const (
 // roundTrips finds the round trips in the messages of one connection. It uses no socket. The connection's mutex guards
 // it.
 //
-// What a worker sends is collected in a part. A part ends with a message that the server must get at once: a Query,
-// Sync, Flush or COPY data. If a part executes something, the gate is asked about it. Else it passes at once. A message
-// that can't be decoded is left to the server, which refuses it.
+// A worker's messages are collected in a part. A part ends with a message that the server must get at once: a Query,
+// Sync, Flush or COPY data. If a part executes something, the gate is asked about it. Otherwise it passes at once. A
+// message that can't be decoded is left to the server, which refuses it.
 type roundTrips struct {
 	reader   *reader
 	prepared map[string]*prepared // by name, as the portals: later messages refer to them
 	portals  map[string]execution
 	part     part
-	queue    []*group // what the server has been given and has not answered, the oldest first
+	queue    []*group // forwarded and not answered yet, the oldest first
 	answered *group   // the round trip whose reply waits for the gate, or was the last to do so
 
-	status      byte // the transaction's, after the last round trip: I, T or E
+	status      byte // the transaction status after the last round trip: I, T or E
 	transaction transaction
 	copying     bool // the worker has sent COPY data since the last group's end
 	skipping    bool // a part failed without a Sync, so the server ignores everything up to the next one
@@ -45,11 +45,11 @@ type roundTrips struct {
 type prepared struct {
 	text    string
 	script  *script
-	oids    []uint32                    // the types of its parameters, if the worker or the server has told them
+	oids    []uint32                    // the types of its parameters, if the worker or the server has sent them
 	columns []pgproto3.FieldDescription // of its rows
 }
 
-// execution is what an Execute or a Query runs, with the named events that it is.
+// execution is what an Execute or a Query runs, with the named events that it matches.
 type execution struct {
 	*prepared
 	names []string
@@ -79,7 +79,7 @@ func (t *roundTrips) request(f frame) verdict {
 		t.describe(f)
 	case 'E':
 		t.execute(f)
-	case 'C': // Close: who uses the name again prepares it again
+	case 'C': // Close: a client that reuses the name prepares it again
 	case 'Q':
 		t.query(f)
 		return t.endPart(true)
@@ -162,7 +162,7 @@ func (t *roundTrips) growingGroup() *group {
 	return g
 }
 
-// forwarded notes that the server is given the part now.
+// forwarded notes that the part is being sent to the server.
 func (t *roundTrips) forwarded() {
 	p := t.part
 	t.part = part{}
@@ -228,7 +228,7 @@ func (t *roundTrips) bind(f frame) {
 	t.portals[asked.DestinationPortal] = bound
 }
 
-// namesWith are the named events that a script is with these parameters.
+// namesWith returns the named events that a script matches with these parameters.
 func (t *roundTrips) namesWith(s *script, params []value) []string {
 	var names []string
 	for _, own := range s.statements {

@@ -21,12 +21,12 @@ type statement struct {
 type script struct {
 	statements  []*statement
 	label       string
-	names       []string // the named events that it is, whatever its parameters are
-	needsParams bool     // whether it is another named event depends on its parameters
+	names       []string // the named events that it matches, whatever its parameters are
+	needsParams bool     // whether it matches another named event depends on its parameters
 	unseen      bool     // the text is not known
 }
 
-// isRoundTrip tells whether the script does more than to check the connection.
+// isRoundTrip reports whether the script does more than check the connection.
 func (s *script) isRoundTrip() bool {
 	return s.unseen || slices.ContainsFunc(s.statements, func(own *statement) bool { return !own.ignored })
 }

@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// transaction is what the server's replies have told about the open transaction.
+// transaction is what the server's replies have shown about the open transaction.
 type transaction struct {
 	wrote  bool // it changed rows, or notified others
 	missed bool // a write matched no row
@@ -26,8 +26,8 @@ const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
 	FROM pg_locks LEFT JOIN pg_class ON oid = relation
 	WHERE pid = $1 AND locktype = 'relation'), false) FROM pg_stat_get_activity($1)`
 
-// wrote tells whether the round trip before the gate ends a transaction that has written something. If nobody knows,
-// it says yes: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
+// wrote reports whether the round trip before the gate ends a transaction that has written something. In doubt, it
+// returns true: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
 func (c *connection) wrote() bool {
 	wrote, known := c.wroteSoFar()
 	if known || c.listener.config.Wrote == nil {
@@ -57,7 +57,7 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 		c.repliesDone.Wait()
 	}
 	switch {
-	case t.transaction.wrote || t.status == 'E': // how a failed one ends is seen at the reply
+	case t.transaction.wrote || t.status == 'E': // the reply shows how a failed transaction ends
 		return true, true
 	case t.status == 'I':
 		return false, true
@@ -65,8 +65,8 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 	return false, false
 }
 
-// markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT is no event. It is one if a write
-// matched no row: a breakpoint can ask for that.
+// markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT is an event only if a write matched
+// no row: a breakpoint can ask for that.
 func (t *roundTrips) markIdleEnd(p *part) {
 	p.idle = !p.works
 	p.missed = p.idle && t.transaction.missed
@@ -75,7 +75,7 @@ func (t *roundTrips) markIdleEnd(p *part) {
 	}
 }
 
-// judgeOutcome tells whether a round trip found nothing, if its request has not told that already. It adds the round
+// judgeOutcome reports whether a round trip found nothing, if its request has not shown that already. It adds the round
 // trip to what is known of the transaction.
 func (t *roundTrips) judgeOutcome(g *group) {
 	o := &g.outcome
@@ -91,7 +91,7 @@ func (t *roundTrips) judgeOutcome(g *group) {
 	}
 }
 
-// atRest tells whether the server has nothing left to answer.
+// atRest reports whether the server has nothing left to answer.
 func (t *roundTrips) atRest() bool {
 	return len(t.queue) == 0 || len(t.queue) == 1 && t.queue[0].waits()
 }

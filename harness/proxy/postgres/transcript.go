@@ -15,8 +15,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// transcript is what both sides said in one round trip, as raw bytes. They are made readable only if somebody wants to
-// read them.
+// transcript is what both sides said in one round trip, as raw bytes. They are formatted only on demand.
 type transcript struct {
 	executed          []*prepared // one for each Execute, or one for a Query
 	requests, replies []byte      // their beginnings
@@ -66,7 +65,7 @@ func (r *requestText) String() string {
 	return fault.Cut(strings.TrimSpace(text.String()), fault.MaxShownBytes)
 }
 
-// binds are the Binds of what was executed. One that is not known is empty.
+// binds returns the Binds of what was executed. One that is not known is empty.
 func (t *transcript) binds() []pgproto3.Bind {
 	binds, portals, at := make([]pgproto3.Bind, len(t.executed)), map[string]pgproto3.Bind{}, 0
 	for f := range frames(t.requests) {
@@ -132,7 +131,7 @@ func namesOf(columns []pgproto3.FieldDescription) []string {
 	return names
 }
 
-// cells are the values of a row.
+// cells returns the values of a row.
 func cells(f frame, columns []pgproto3.FieldDescription, formats []int16) []string {
 	var row pgproto3.DataRow
 	_ = row.Decode(f.body)

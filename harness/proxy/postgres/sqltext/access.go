@@ -9,8 +9,8 @@ import (
 // accessFinder finds out what a statement can do at most. It needs every token, while a label needs only some.
 type accessFinder struct {
 	latest   token
-	lead     string // what stands before the latest name
-	writes   bool   // it has one of the words of writing
+	lead     string // the token before the latest name
+	writes   bool   // it has a word from the list writing
 	unsure   bool   // it calls an unknown function, or reads a system view
 	notifies bool   // it calls pg_notify
 }

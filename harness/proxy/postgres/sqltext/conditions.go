@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// FindsRowsBy tells whether a statement finds rows by comparing them with one of certain values. Is gets a parameter
+// FindsRowsBy reports whether a statement finds rows by comparing them with one of certain values. Is gets a parameter
 // such as $1, or the text of a string, and tells whether it is such a value. A comparison by = does not count: it finds
 // one row that is known by its time, and not the rows that are due.
 func FindsRowsBy(sql string, is func(value string) bool) bool {
@@ -18,7 +18,8 @@ func FindsRowsBy(sql string, is func(value string) bool) bool {
 	return false
 }
 
-// FindsRowsByColumn tells whether a statement finds rows by the value of a column. IS NULL and IS NOT NULL don't count.
+// FindsRowsByColumn reports whether a statement finds rows by the value of a column. IS NULL and IS NOT NULL don't
+// count.
 func FindsRowsByColumn(sql, column string) bool {
 	code, _ := blank(sql)
 	for _, place := range regexp.MustCompile(`(?i)\b`+regexp.QuoteMeta(column)+`\b`).FindAllStringIndex(code, -1) {
@@ -36,8 +37,7 @@ var (
 	equals    = regexp.MustCompile(`(^|[^<>!])=\s*$`)
 )
 
-// inCondition tells whether a place is in a condition, such as WHERE. What stands there decides which rows are found,
-// and not what is written.
+// inCondition reports whether a place is in a condition, such as WHERE. A value there selects rows, and is not written.
 func inCondition(code string, place []int) bool {
 	outer, condition := []bool{}, false
 	for _, word := range clause.FindAllString(code[:place[0]], -1) {
@@ -57,7 +57,7 @@ func inCondition(code string, place []int) bool {
 	return condition
 }
 
-// isEquated tells whether the value at a place is compared by =.
+// isEquated reports whether the value at a place is compared by =.
 func isEquated(code string, place []int) bool {
 	return equals.MatchString(code[:place[0]]) || strings.HasPrefix(strings.TrimSpace(code[place[1]:]), "=")
 }
@@ -71,7 +71,7 @@ var (
 	negated   = regexp.MustCompile(`(?i)\bnot\s+(?:"?\w+"?\.)*"?(\w+)"?\s*(?:$|[);]|and\b|or\b|order\b|limit\b|for\b)`)
 )
 
-// Equations are the values that a statement's conditions compare with columns by =. Of a list, only the first value
+// Equations returns the values that a statement's conditions compare with columns by =. Of a list, only the first value
 // counts.
 func Equations(sql string) []Equation {
 	var all []Equation

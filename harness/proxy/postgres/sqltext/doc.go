@@ -1,4 +1,3 @@
-// Package sqltext reads the text of SQL statements: where each one ends, what it does, and by what it finds rows. It
-// does not parse SQL completely, and never fails. What it does not understand counts as a statement that can do
-// anything.
+// Package sqltext reads the text of SQL statements: where each one ends, what it does, and how it filters rows. It does
+// not parse SQL completely, and never fails. It assumes that a statement it does not understand can do anything.
 package sqltext

@@ -38,7 +38,7 @@ func Split(text string) []Statement {
 // Label is the label of a text that need not be SQL, such as "insert orders" or "publish jobs". It is empty if the text
 // has no word.
 func Label(text string) string {
-	text = strings.ReplaceAll(text, "`", `"`) // MySQL quotes names so
+	text = strings.ReplaceAll(text, "`", `"`) // MySQL quotes names with backticks
 	for _, piece := range splitStatements(text) {
 		for tokens := piece.tokens; len(tokens) > 0; tokens = tokens[1:] {
 			if isName(tokens[0]) {
@@ -110,7 +110,7 @@ func summarizeWith(tokens []token) Statement {
 	return Statement{Label: "with", Command: "SELECT", Hidden: true}
 }
 
-// returns tells whether a WITH query has a RETURNING.
+// returns reports whether a WITH query has a RETURNING.
 func returns(query []token) bool {
 	for _, t := range query {
 		if t.depth < query[0].depth {
@@ -162,7 +162,7 @@ func target(tokens []token) string {
 	return ""
 }
 
-// followedByCall tells whether a name is a function's: a parenthesis follows. The name may have a schema.
+// followedByCall reports whether a name is a function's: a parenthesis follows. The name may have a schema.
 func followedByCall(tokens []token) bool {
 	i := 1
 	for i+1 < len(tokens) && tokens[i].text == "." {

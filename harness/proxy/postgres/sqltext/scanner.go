@@ -216,8 +216,8 @@ func commentLength(rest string) int {
 	return len(rest)
 }
 
-// quotedLength is the length of a string that begins with a quote. A doubled quote does not end it, and a backslash
-// before a quote neither, if backslash is true.
+// quotedLength is the length of a string that begins with a quote. It skips doubled quotes and, if backslash is true,
+// escaped ones.
 func quotedLength(rest string, quote byte, backslash bool) int {
 	for at := 1; at < len(rest); at++ {
 		switch {

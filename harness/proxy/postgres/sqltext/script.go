@@ -59,7 +59,7 @@ func (s *scanner) take(parts []Part) []Part {
 	return append(parts, part)
 }
 
-// rows are the lines from begin up to the line \. or the end. What follows them begins at next.
+// rows returns the lines from begin up to the line \. or the end. The rest begins at next.
 func rows(text string, begin int) (rows string, next int) {
 	for at := begin; at < len(text); at = next {
 		next = at + lineLength(text[at:])

@@ -46,7 +46,7 @@ var (
 	typeName   = `(timestamptz|timestamp(\s*\(\d\))?(\s+with(out)?\s+time\s+zone)?|timetz|time|date)`
 	typeBefore = regexp.MustCompile(`(?i)\b` + typeName + `\s*$`)
 	castAfter  = regexp.MustCompile(`(?i)^\s*(::\s*|as\s+)` + typeName + `\b`)
-	// relative finds strings that mean the present time to PostgreSQL (its documentation, section 8.5.1.4).
+	// relative finds strings that mean the current time to PostgreSQL (its documentation, section 8.5.1.4).
 	relative = regexp.MustCompile(`(?i)^\s*(now|today|tomorrow|yesterday)\s*$`)
 )
 
@@ -96,7 +96,7 @@ func blank(sql string) (code string, literals [][]int) {
 	return string(text), literals
 }
 
-// isEscaped tells whether the string that begins at a quote is an E'…' string, in which a backslash is special.
+// isEscaped reports whether the string that begins at a quote is an E'…' string, in which a backslash is special.
 func isEscaped(sql string, quote int) bool {
 	if quote == 0 || (sql[quote-1] != 'E' && sql[quote-1] != 'e') {
 		return false
