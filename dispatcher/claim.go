@@ -37,7 +37,6 @@ func (d *Dispatcher) claim(ctx context.Context) (*claim, error) {
 	return taken, nil
 }
 
-// claimIn is the body of the claim's transaction.
 func (d *Dispatcher) claimIn(ctx context.Context, tx pgx.Tx) (*claim, error) {
 	due, err := selectDue(ctx, tx, d.channelNames)
 	if err != nil || due == nil {
@@ -69,7 +68,7 @@ func (d *Dispatcher) claimIn(ctx context.Context, tx pgx.Tx) (*claim, error) {
 	return taken, d.holdClaim(ctx, tx, taken, due.PreferredAddress)
 }
 
-// markLeaseExpired writes what is known of the earlier attempt: nothing, and its time is up.
+// markLeaseExpired records that the previous attempt's lease expired without an outcome.
 func markLeaseExpired(ctx context.Context, tx pgx.Tx, due *dueTask) error {
 	_, err := tx.Exec(ctx, `
 		UPDATE delivery_attempt SET outcome = $2, finished_at = now()
@@ -108,8 +107,8 @@ func (d *Dispatcher) holdClaim(
 	return nil
 }
 
-// endClaim settles or parks the task without a call. It does not count as one: the task keeps the
-// token of its last call, whose holder, if it is still alive, is kept out by the state.
+// endClaim settles or parks the task without a call, so it spends no budget. The task keeps the token of its last call;
+// the new state locks out that token's holder.
 func (d *Dispatcher) endClaim(ctx context.Context, tx pgx.Tx, taken *claim) error {
 	parked := taken.Ending.parked()
 	_, err := tx.Exec(ctx, `
@@ -134,7 +133,6 @@ func (d *Dispatcher) endClaim(ctx context.Context, tx pgx.Tx, taken *claim) erro
 	return nil
 }
 
-// orNull is nil for an empty text.
 func orNull(text string) *string {
 	if text == "" {
 		return nil

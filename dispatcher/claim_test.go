@@ -15,7 +15,7 @@ import (
 
 func TestMain(m *testing.M) { databasetest.Main(m) }
 
-// fill writes one due task, and size others.
+// fill inserts one due task and a given number of others.
 const fill = `
 	TRUNCATE notification, delivery_task, delivery_attempt RESTART IDENTITY;
 	INSERT INTO notification (user_id, event_key, body, ttl_millis, max_attempts, expires_at)
@@ -27,8 +27,8 @@ const fill = `
 	INSERT INTO delivery_task (notification_id, channel, max_attempts)
 	SELECT id, 'push', 5 FROM notification WHERE event_key = 'e0'`
 
-// pagesSoFar is how many pages of tables and indexes a transaction has touched: unlike its time, the
-// same on every machine.
+// pagesSoFar counts the table and index pages that a transaction has touched. Unlike time, this is the same on every
+// machine.
 const pagesSoFar = `
 	SELECT sum(coalesce(pg_stat_get_xact_blocks_fetched(oid), 0))::bigint
 	  FROM pg_class WHERE relnamespace = 'public'::regnamespace`

@@ -12,11 +12,9 @@ import (
 // idempotencyHeader carries the key (draft-ietf-httpapi-idempotency-key-header).
 const idempotencyHeader = "Idempotency-Key"
 
-// client calls channels.
 type client struct{ transport *http.Client }
 
-// call does what the claim is for and tells what came of it. It never fails: an error is an
-// observation like any other.
+// call performs the claim's action. It reports errors as observations.
 func (c client) call(ctx context.Context, contract Contract, claim *claim) Observation {
 	if claim.Action == Query {
 		return c.query(ctx, contract, claim)
@@ -51,10 +49,10 @@ func (c client) query(ctx context.Context, contract Contract, claim *claim) Obse
 	return observeQuery(ref(claim), response)
 }
 
-// ref names the task to the channel.
+// ref identifies the task to the channel.
 func ref(claim *claim) string { return fmt.Sprintf("task-%d", claim.TaskID) }
 
-// idempotencyKey is the same for every attempt of a task: a repeat must be known as one.
+// idempotencyKey is the same for every attempt of a task, so the channel can detect repeats.
 func idempotencyKey(claim *claim) string { return "ntf-" + ref(claim) }
 
 func sendRequest(ctx context.Context, contract Contract, claim *claim) (*http.Request, error) {
@@ -70,7 +68,7 @@ func sendRequest(ctx context.Context, contract Contract, claim *claim) (*http.Re
 	if err != nil {
 		return nil, fmt.Errorf("request for task %d: %w", claim.TaskID, err)
 	}
-	request.GetBody = nil // nothing may replay it
+	request.GetBody = nil // keeps net/http from resending it
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set(idempotencyHeader, idempotencyKey(claim))
 	return request, nil

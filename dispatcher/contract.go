@@ -8,44 +8,43 @@ import (
 	"time"
 )
 
-// Mode is what a channel can do for a caller who does not know whether it accepted a request.
+// Mode says how a caller can recover if it doesn't know whether the channel accepted a request.
 type Mode string
 
 // The three modes.
 const (
 	Idempotent Mode = "IDEMPOTENT" // a repeat under the same key sends nothing new
-	Queryable  Mode = "QUERYABLE"  // it can be asked what it accepted under a ref
+	Queryable  Mode = "QUERYABLE"  // accepted requests can be looked up by ref
 	Neither    Mode = "NEITHER"
 )
 
-// Contract is what a channel promises. Every decision about an unknown outcome rests on it, so a
-// promise belongs here only when the channel's own documentation makes it.
+// Contract holds a channel's guarantees. Every decision about an unknown outcome depends on them, so list only those
+// that the channel documents.
 type Contract struct {
 	Channel string `json:"channel"` // as in channel_pref
 	Mode    Mode   `json:"mode"`
-	URL     string `json:"url"` // base: /send and /messages are below it
-	// BeforeAcceptance lists the statuses that the channel promises to return only for requests that
-	// it has not accepted: 5xx and 429 to try again, any other 4xx for good. Any status that is not
-	// here leaves the outcome unknown.
+	URL     string `json:"url"` // base URL of /send and /messages
+	// BeforeAcceptance lists the statuses that guarantee that the request was not accepted. 5xx and 429 are retryable;
+	// any other 4xx is permanent. An unlisted error status leaves the outcome unknown.
 	BeforeAcceptance []int `json:"before_acceptance"`
-	// RetryAfter says that the Retry-After of such an answer is to be honoured.
+	// RetryAfter makes the worker honour the Retry-After header of such replies.
 	RetryAfter bool `json:"retry_after"`
-	// SeesAtOnce says that a query sees every acceptance from the moment it is made.
+	// SeesAtOnce means that queries see every acceptance immediately.
 	SeesAtOnce bool `json:"sees_at_once"`
-	// SettleSeconds is how long after a request an acceptance may still be missing from a query's
-	// answer. A QUERYABLE channel has either SeesAtOnce or this.
+	// SettleSeconds is how long queries may lag behind an acceptance. A QUERYABLE channel sets either this or
+	// SeesAtOnce.
 	SettleSeconds int `json:"settle_seconds"`
 }
 
-// ErrContract is what is wrong with a contract that can't be kept.
+// ErrContract reports an invalid contract.
 var ErrContract = errors.New("unusable channel contract")
 
-// Push is a channel that knows keys. It and SMS are known without configuration.
+// Push returns the contract of the built-in push channel, which honours idempotency keys.
 func Push(url string) Contract {
 	return Contract{Channel: "push", Mode: Idempotent, URL: url, BeforeAcceptance: []int{503, 400}}
 }
 
-// SMS is a channel that ignores keys and can be queried; see Push.
+// SMS returns the contract of the built-in SMS channel, which ignores keys but can be queried.
 func SMS(url string) Contract {
 	return Contract{
 		Channel: "sms", Mode: Queryable, URL: url, BeforeAcceptance: []int{503, 400}, SeesAtOnce: true,
@@ -68,7 +67,7 @@ func (c Contract) validate() error {
 
 func (c Contract) settle() time.Duration { return time.Duration(c.SettleSeconds) * time.Second }
 
-// refusal is what a status says by the contract.
+// refusal maps a non-2xx status to an outcome.
 func (c Contract) refusal(status int) Outcome {
 	switch {
 	case !slices.Contains(c.BeforeAcceptance, status):

@@ -16,34 +16,32 @@ type Notifier struct {
 	database program.Database
 }
 
-// NewNotifier makes a Notifier over a database that has the package's schema.
+// NewNotifier returns a Notifier. The database must have the tables of schema.sql.
 func NewNotifier(database program.Database) *Notifier { return &Notifier{database: database} }
 
-// Creation is what Create came to.
+// Creation is the result of Create.
 type Creation struct {
 	NotificationID int64
-	Created        bool    // this call wrote it; false when it was there before
+	Created        bool    // false if the notification already existed
 	Tasks          []int64 // the notification's delivery tasks, in order of their ids
-	// Conflict says that the notification was there with another body, ttl or budget. Nothing was
+	// Conflict means that the notification already existed with a different body, ttl or budget. Nothing was
 	// overwritten.
 	Conflict bool
 }
 
-// ErrInvalid is a request that could not be carried out by anybody.
+// ErrInvalid reports invalid arguments.
 var ErrInvalid = errors.New("invalid request")
 
-// order is what is asked of Create.
+// order holds the arguments of Create.
 type order struct {
 	user, eventKey, body string
 	ttlMillis            int64
 	maxAttempts          int
 }
 
-// Create writes one notification for the user and event, and one delivery task for each channel
-// that the user has enabled, however often and by however many callers it is called. The
-// notification is worth delivering for ttl (above 0, whole milliseconds), with up to maxAttempts
-// (at least 1) calls a channel; otherwise the error is ErrInvalid. It is defeated by an event
-// key that differs on each call.
+// Create writes one notification per user and event, and one delivery task for each channel that the user has enabled.
+// Repeated and concurrent calls are safe if they use the same event key. The notification expires after ttl, and allows
+// maxAttempts calls per channel. Create returns ErrInvalid if ttl is below 1 ms or maxAttempts is below 1.
 func (n *Notifier) Create(
 	ctx context.Context, user, eventKey, body string, ttl time.Duration, maxAttempts int,
 ) (Creation, error) {
@@ -76,8 +74,7 @@ func (o order) validate() error {
 	return nil
 }
 
-// createIn is the body of the transaction. Only the call that inserted the notification writes
-// tasks; any other reads what is there.
+// createIn writes tasks only if it inserted the notification. Otherwise it reads the existing ones.
 func createIn(ctx context.Context, tx pgx.Tx, asked order) (Creation, error) {
 	id, won, err := insertNotification(ctx, tx, asked)
 	if err != nil {
@@ -90,7 +87,7 @@ func createIn(ctx context.Context, tx pgx.Tx, asked order) (Creation, error) {
 	return Creation{NotificationID: id, Created: true, Tasks: tasks}, err
 }
 
-// insertNotification waits for a concurrent insert of the same key and tells whether this one won.
+// insertNotification waits for a concurrent insert of the same key and reports whether this one won.
 func insertNotification(ctx context.Context, tx pgx.Tx, asked order) (int64, bool, error) {
 	var id int64
 	err := tx.QueryRow(ctx, `
@@ -123,8 +120,8 @@ func insertTasks(ctx context.Context, tx pgx.Tx, id int64, asked order) ([]int64
 	return tasks, nil
 }
 
-// readExisting reads the notification in a statement of its own: under Read Committed it sees
-// the row that the insert lost to, which the insert's own snapshot may not.
+// readExisting needs a separate statement: the insert's snapshot may not include the conflicting row, but under Read
+// Committed the next snapshot does.
 func readExisting(ctx context.Context, tx pgx.Tx, asked order) (Creation, error) {
 	var creation Creation
 	err := tx.QueryRow(ctx, `

@@ -14,18 +14,18 @@ import (
 // finishAllowance is how long a finish may take.
 const finishAllowance = time.Second
 
-// Settings are a worker's own choices.
+// Settings configure a worker.
 type Settings struct {
-	Name       string        // the worker's, in tables and output
-	Lease      time.Duration // how long a claimed task is this worker's
-	Timeout    time.Duration // for a channel's answer, from when it has been sent the request
+	Name       string        // identifies the worker in tables and output
+	Lease      time.Duration // how long a claim lasts
+	Timeout    time.Duration // for a channel's reply, counted from when the request was sent
 	RetryDelay time.Duration // before the next attempt
-	// AllowOverlap accepts a lease that ends before the call must: a live holder is then overtaken.
+	// AllowOverlap permits a lease that can expire during a call, so another worker may overtake a live one.
 	AllowOverlap bool
 	Output       io.Writer // gets one line for each step; nil for none
 }
 
-// ErrSettings is what is wrong with a worker's settings.
+// ErrSettings reports invalid settings.
 var ErrSettings = errors.New("unusable settings")
 
 func (s Settings) validate() error {
@@ -59,8 +59,7 @@ type Dispatcher struct {
 	channelNames []string
 }
 
-// New makes a worker for the channels whose contracts are given; it leaves tasks of other channels
-// alone. The error is ErrSettings or ErrContract.
+// New returns a worker that handles only the channels of the given contracts. It fails with ErrSettings or ErrContract.
 func New(database program.Database, contracts []Contract, settings Settings) (*Dispatcher, error) {
 	if err := settings.validate(); err != nil {
 		return nil, err
@@ -83,9 +82,9 @@ func New(database program.Database, contracts []Contract, settings Settings) (*D
 	return worker, nil
 }
 
-// RunOnce does one claim, call and finish. The result is NOTHING when no task was due, STALE
-// when the attempt was superseded before it could be finished, else the state that the task was
-// left in. After an error the task, if one was claimed, is claimed again when its lease ends.
+// RunOnce claims a task, calls its channel and records the outcome. It returns NOTHING if no task was due, STALE if the
+// attempt was superseded, and otherwise the task's new state. After an error, a claimed task is due again when its
+// lease expires.
 func (d *Dispatcher) RunOnce(ctx context.Context) (Result, error) {
 	held, err := d.claim(ctx)
 	if err != nil {
@@ -112,8 +111,7 @@ func (d *Dispatcher) report(result Result) Result {
 	return result
 }
 
-// say writes one whole line at once, so that a reader never sees half of one, and sees it before
-// the next step begins.
+// say prints a line in one unbuffered write, so a reader sees all of it before the next step.
 func (d *Dispatcher) say(format string, arguments ...any) {
 	if d.settings.Output == nil {
 		return

@@ -1,22 +1,20 @@
-// Package dispatcher delivers notifications over channels that may not answer.
+// Package dispatcher delivers notifications over channels that may not reply.
 //
-// Business code submits an event with Notifier.Create: one logical notification, and one
-// delivery task for each channel that the user has enabled. Workers call Dispatcher.RunOnce: it
-// claims one due task, calls its channel over HTTP and writes what it saw. The hard result is no
-// result: the request left, the response never came. "Unknown" is therefore a durable state of a
-// task with an exit of its own (a query, a repeat under the same key, or
-// Dispatcher.ResolveManually), not an error to retry away.
+// Notifier.Create turns an event into one notification, with a delivery task for each channel that the user has
+// enabled. Dispatcher.RunOnce claims a due task, calls its channel over HTTP and records the outcome. The hard case is
+// a request that gets no reply. So "unknown" is a durable state, not an error to retry blindly. A task leaves it
+// through a query, a resend with the same key, or Dispatcher.ResolveManually.
 //
-// Two things are kept apart. Logical duplicates are prevented here, by a unique constraint on
-// user and event. External duplicates only a channel can prevent; the dispatcher avoids causing
-// them, by what the channel's Contract promises, and records those it hears of. SENT means that
-// the channel accepted the request, no more.
+// A unique constraint on user and event prevents duplicate notifications. Only a channel can prevent duplicate
+// messages. The dispatcher relies on the channel's Contract to avoid causing them, and records those that it detects.
+// SENT means only that the channel accepted the request.
 //
-// What it does not promise: a superseded worker's call cannot be recalled; a preference is read
-// once, in the claim, so that switching a channel off between the claim's commit and the request
-// comes too late for that attempt; a database restored to an earlier time reuses task ids and
-// with them idempotency keys; a channel that forgets keys takes a repeat for new.
+// Limits:
+//   - A superseded worker's call can't be recalled.
+//   - Only the claim reads preferences, so disabling a channel doesn't stop an attempt that has begun.
+//   - A database restored from a backup reuses task ids, and therefore idempotency keys.
+//   - A channel that forgets keys treats a repeat as a new message.
 //
-// All times are the database's. Durations are bound as milliseconds and added to its now(); the
-// clock of the worker's machine only bounds the HTTP call.
+// All times come from the database: durations are bound as milliseconds and added to now(). The worker's clock is used
+// only for the HTTP timeout.
 package dispatcher

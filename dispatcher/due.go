@@ -23,13 +23,12 @@ type dueTask struct {
 	Expired          bool
 }
 
-// selectDue locks the task that has been due longest among the channels named, or returns nil when
-// none is due. Rows that another claim holds are passed over. due_at alone decides what is looked
-// at, so that settled, parked and future tasks cost nothing, and the longest due goes first, so
-// that none starves. Two things keep the plan on the index of due_at whatever is known about the
-// tables: the statement is planned each time (a plan kept from when they were empty would scan them
-// all later), and coalesce hides the channels from the planner, which without statistics takes them
-// to leave almost nothing over and would rather read and sort a whole small table.
+// selectDue locks the task that has been due longest, so that none starves. It skips locked rows, and returns nil if no
+// task is due. It scans the index on due_at, so settled, parked and future tasks cost nothing.
+//
+// Two tricks keep the planner on that index. The statement is planned each time, because a plan cached for empty tables
+// would later scan them in full. And coalesce hides the channel filter: without statistics, the planner expects it to
+// match almost nothing, and prefers to read and sort the whole table.
 func selectDue(ctx context.Context, tx pgx.Tx, channels []string) (*dueTask, error) {
 	var due dueTask
 	err := tx.QueryRow(ctx, `

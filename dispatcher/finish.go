@@ -10,8 +10,8 @@ import (
 	"lostreply/examples/program"
 )
 
-// finish writes what the call observed. A COMMIT whose answer was lost may have been done, so an
-// error is followed by one more try on a new connection, which finds out.
+// finish records the call's outcome. After an error it retries once, reconnecting if needed. The retry detects a COMMIT
+// that succeeded but whose reply was lost.
 func (d *Dispatcher) finish(ctx context.Context, held *claim, seen Observation) (Result, error) {
 	decided := judge(seen, held.situation)
 	result, err := d.finishOnce(ctx, held, seen, decided)
@@ -25,7 +25,7 @@ func (d *Dispatcher) finish(ctx context.Context, held *claim, seen Observation) 
 	return result, nil
 }
 
-// finishOnce is one transaction over the task and its attempt row.
+// finishOnce updates the task and its attempt row in one transaction.
 func (d *Dispatcher) finishOnce(
 	ctx context.Context, held *claim, seen Observation, decided verdict,
 ) (Result, error) {
@@ -48,8 +48,8 @@ func (d *Dispatcher) finishOnce(
 	return result, err
 }
 
-// updateTask writes the task's new state if this attempt still holds it: only the current token
-// may change it, and only while it is being sent. A NULL delay makes a NULL next_attempt_at.
+// updateTask writes the task's new state, but only if it is still SENDING with this attempt's token. A NULL delay makes
+// next_attempt_at NULL.
 func (d *Dispatcher) updateTask(
 	ctx context.Context, tx pgx.Tx, held *claim, seen Observation, decided verdict,
 ) (int64, error) {
@@ -69,7 +69,7 @@ func (d *Dispatcher) updateTask(
 	return tag.RowsAffected(), nil
 }
 
-// nextDelay is how many milliseconds from now the task is due again; nil when it is not.
+// nextDelay returns the milliseconds until the next attempt, or nil if there is none.
 func (d *Dispatcher) nextDelay(decided verdict) *float64 {
 	if !decided.scheduled() {
 		return nil
@@ -94,7 +94,7 @@ func lastError(seen Observation) *string {
 	return &text
 }
 
-// writeOutcome writes this attempt's own observation. An outcome that is there already stays.
+// writeOutcome records this attempt's outcome. It never overwrites one.
 func writeOutcome(ctx context.Context, tx pgx.Tx, held *claim, seen Observation) error {
 	_, err := tx.Exec(ctx, `
 		UPDATE delivery_attempt
@@ -107,7 +107,7 @@ func writeOutcome(ctx context.Context, tx pgx.Tx, held *claim, seen Observation)
 	return nil
 }
 
-// foundCount is nil unless a query answered.
+// foundCount is nil unless a query succeeded.
 func foundCount(seen Observation) *int {
 	if seen.Outcome != QueryFound && seen.Outcome != QueryNotFound {
 		return nil
@@ -115,9 +115,8 @@ func foundCount(seen Observation) *int {
 	return &seen.Found
 }
 
-// wasSuperseded tells why the task could not be changed. An outcome of its own in the attempt's
-// row is this very finish, done earlier with its COMMIT unheard; LEASE_EXPIRED there, or
-// nothing, means that the task has gone on without this attempt.
+// wasSuperseded finds out why updateTask changed nothing. If the attempt has no outcome, or LEASE_EXPIRED, it lost the
+// task. Any other outcome means that this finish already committed, and the reply was lost.
 func wasSuperseded(ctx context.Context, tx pgx.Tx, held *claim) (bool, error) {
 	var outcome Outcome
 	err := tx.QueryRow(ctx, `
@@ -132,8 +131,7 @@ func wasSuperseded(ctx context.Context, tx pgx.Tx, held *claim) (bool, error) {
 	return outcome == "" || outcome == LeaseExpired, nil
 }
 
-// writeLateOutcome keeps an observation that came too late to count, in its own row and nowhere
-// else.
+// writeLateOutcome records a superseded attempt's outcome without changing the task.
 func writeLateOutcome(ctx context.Context, tx pgx.Tx, held *claim, seen Observation) error {
 	_, err := tx.Exec(ctx, `
 		UPDATE delivery_attempt

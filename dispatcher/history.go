@@ -11,7 +11,7 @@ import (
 // history is the earlier attempts of a task, oldest first.
 type history []pastAttempt
 
-// pastAttempt is one of them. Its times are ages by the database's clock.
+// pastAttempt is an earlier attempt. The database's clock measures its ages.
 type pastAttempt struct {
 	Action        Action
 	Outcome       Outcome // empty while there is none
@@ -50,7 +50,7 @@ func scanPastAttempt(row pgx.CollectableRow) (pastAttempt, error) {
 	return attempt, err
 }
 
-// lateAcceptance is the message id of the first acceptance that came too late to count.
+// lateAcceptance returns the message id of the first acceptance that a superseded attempt saw.
 func (h history) lateAcceptance() (string, bool) {
 	for _, attempt := range h {
 		if attempt.LateOutcome.acceptance() {
@@ -60,8 +60,7 @@ func (h history) lateAcceptance() (string, bool) {
 	return "", false
 }
 
-// lostHolder tells whether an attempt ended only because its lease did: its holder may be paused
-// and still send.
+// lostHolder reports whether an attempt's lease expired. Its worker may only be paused, and may still send.
 func (h history) lostHolder() bool {
 	for _, attempt := range h {
 		if attempt.Outcome == LeaseExpired {
@@ -71,7 +70,7 @@ func (h history) lostHolder() bool {
 	return false
 }
 
-// settleLeft is how much of the settle time after the last send is still to come.
+// settleLeft returns the remaining settle time of the last send.
 func (h history) settleLeft(settle time.Duration) time.Duration {
 	left := time.Duration(0)
 	for _, attempt := range h {
@@ -82,8 +81,8 @@ func (h history) settleLeft(settle time.Duration) time.Duration {
 	return left
 }
 
-// provesAbsence tells whether the last attempt was a query that found nothing, and was asked
-// when the settle time of every send before it was over.
+// provesAbsence reports whether the last attempt was a query that found nothing, and began after every send's settle
+// time.
 func (h history) provesAbsence(settle time.Duration) bool {
 	if len(h) == 0 {
 		return false

@@ -12,20 +12,19 @@ import (
 	"time"
 )
 
-// maxAnswerBytes bounds what is read of a channel's answer.
 const maxAnswerBytes = 1 << 20
 
 // Observation is what one call saw.
 type Observation struct {
 	Outcome   Outcome
-	MessageID string // empty when the channel named none
+	MessageID string // empty if the channel returned none
 	Found     int    // how many acceptances a query found
-	Detail    string // for people
-	// RetryAfter is how long the channel asked to be left alone, where its contract lets it.
+	Detail    string // human-readable
+	// RetryAfter is the delay that the channel requested, if its contract allows that.
 	RetryAfter time.Duration
 }
 
-// observeFailure is the observation of a send that brought no answer.
+// observeFailure classifies a send that got no reply.
 func observeFailure(err error) Observation {
 	if timedOut(err) {
 		return Observation{Outcome: Timeout, Detail: err.Error()}
@@ -38,7 +37,7 @@ func timedOut(err error) bool {
 	return errors.Is(err, os.ErrDeadlineExceeded) || errors.As(err, &network) && network.Timeout()
 }
 
-// observeSend reads a send's answer by the channel's contract.
+// observeSend classifies the reply to a send.
 func observeSend(contract Contract, response *http.Response) Observation {
 	status := response.StatusCode
 	if status >= 200 && status <= 299 {
@@ -51,11 +50,10 @@ func observeSend(contract Contract, response *http.Response) Observation {
 	return observation
 }
 
-// maxRetryAfter bounds a channel's wish, so that a slip of its pen does not shelve a task for ever.
+// maxRetryAfter keeps a bogus Retry-After from delaying a task forever.
 const maxRetryAfter = 24 * time.Hour
 
-// observeAcceptance reads the body of a 2xx. One that can't be read is no acceptance that could be
-// recorded, but may well be one.
+// observeAcceptance reads the body of a 2xx reply. An unreadable body leaves the outcome unknown.
 func observeAcceptance(response *http.Response) Observation {
 	var answer struct {
 		ID       string `json:"id"`
@@ -76,8 +74,8 @@ func observeAcceptance(response *http.Response) Observation {
 	return Observation{Outcome: Accepted, MessageID: answer.ID}
 }
 
-// observeQuery reads a query's answer. Only one that is complete and about this ref may say that
-// nothing was found: a field left out must not read as a count of 0.
+// observeQuery classifies the reply to a query. Only a complete reply about this ref can mean "not found": a missing
+// count must not read as 0.
 func observeQuery(ref string, response *http.Response) Observation {
 	if response.StatusCode != http.StatusOK {
 		return queryFailed("HTTP %d", response.StatusCode)
@@ -107,7 +105,7 @@ func queryFailed(format string, arguments ...any) Observation {
 	return Observation{Outcome: QueryFailed, Detail: fmt.Sprintf(format, arguments...)}
 }
 
-// decode reads one JSON value that must be all there is.
+// decode reads one JSON value and rejects trailing data.
 func decode(body io.Reader, into any) error {
 	text, err := io.ReadAll(io.LimitReader(body, maxAnswerBytes))
 	if err != nil {

@@ -42,7 +42,7 @@ func TestObserveSend(t *testing.T) {
 	}
 }
 
-// Only a complete answer about this ref says that nothing was found.
+// Only a complete reply about this ref can mean "not found".
 func TestObserveQuery(t *testing.T) {
 	for body, want := range map[string]Outcome{
 		`{"ref": "task-1", "count": 0, "ids": []}`:      QueryNotFound,

@@ -2,26 +2,26 @@ package dispatcher
 
 import "time"
 
-// situation is what was known at the claim of the attempt whose outcome is judged.
+// situation holds the facts from the claim that judge needs.
 type situation struct {
 	Mode       Mode
 	Uncertain  bool // an earlier attempt may have been accepted
 	BudgetLeft bool // another call may follow this one
-	LostHolder bool // an earlier attempt ended only because its lease did
-	SeesAtOnce bool // the contract's promise about queries
+	LostHolder bool // an earlier attempt's lease expired
+	SeesAtOnce bool // see Contract
 	SettleLeft time.Duration
 }
 
-// verdict is what an observation makes of the task.
+// verdict is a task's state after an observation.
 type verdict struct {
 	State     State
 	Uncertain bool
 	Parked    bool
-	// Wait is the time to the next attempt; 0 leaves it to the worker's retry delay.
+	// Wait is the delay before the next attempt; 0 means the worker's retry delay.
 	Wait time.Duration
 }
 
-// judge maps one observation to the task's next state (specification, table "Finish").
+// judge maps an observation to the task's next state.
 func judge(observed Observation, s situation) verdict {
 	switch observed.Outcome {
 	case Accepted, AcceptedReplay, QueryFound:
@@ -36,14 +36,13 @@ func judge(observed Observation, s situation) verdict {
 	return judgeSilence(s)
 }
 
-// judgeSilence is for an attempt after which nobody here knows whether the channel accepted.
+// judgeSilence handles an attempt that doesn't show whether the channel accepted.
 func judgeSilence(s situation) verdict {
 	return stillUnknown(!s.BudgetLeft || s.Mode == Neither)
 }
 
-// judgeRefusal is for a promised "not accepted, try again". It speaks of this request alone: an
-// earlier one may have been accepted all the same. A channel that does not promise to refuse
-// before it accepts must not get here; see Contract.BeforeAcceptance.
+// judgeRefusal handles a retryable status from Contract.BeforeAcceptance. The status covers only this request: an
+// earlier one may still have been accepted.
 func judgeRefusal(s situation, retryAfter time.Duration) verdict {
 	if s.Uncertain {
 		refused := stillUnknown(!s.BudgetLeft)
@@ -53,7 +52,7 @@ func judgeRefusal(s situation, retryAfter time.Duration) verdict {
 	return certainlyNotAccepted(s, retryAfter)
 }
 
-// judgeRejection is for a promised "never": asking again is of no use.
+// judgeRejection handles a permanent refusal.
 func judgeRejection(s situation) verdict {
 	if s.Uncertain {
 		return stillUnknown(true)
@@ -61,8 +60,8 @@ func judgeRejection(s situation) verdict {
 	return verdict{State: Failed}
 }
 
-// judgeNotFound is for a query that found nothing. It clears the doubt only when every request
-// that it could have missed has ended by itself and would have been seen.
+// judgeNotFound handles a query that found nothing. That proves "not accepted" only if queries don't lag and no earlier
+// worker can still send.
 func judgeNotFound(s situation) verdict {
 	if s.SeesAtOnce && !s.LostHolder {
 		return certainlyNotAccepted(s, 0)
@@ -72,7 +71,7 @@ func judgeNotFound(s situation) verdict {
 	return unseen
 }
 
-// certainlyNotAccepted is the only way to a terminal "not sent" after a spent budget.
+// certainlyNotAccepted is the only verdict that may fail a task because its budget is spent.
 func certainlyNotAccepted(s situation, wait time.Duration) verdict {
 	if !s.BudgetLeft {
 		return verdict{State: Failed}
@@ -84,7 +83,7 @@ func stillUnknown(parked bool) verdict {
 	return verdict{State: Unknown, Uncertain: true, Parked: parked}
 }
 
-// scheduled tells whether a worker may claim the task again, and so whether it gets a next time.
+// scheduled reports whether the task gets another attempt.
 func (v verdict) scheduled() bool {
 	return (v.State == Pending || v.State == Unknown) && !v.Parked
 }

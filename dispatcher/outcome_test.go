@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// The table "Finish" of the specification, row by row. Each situation begins from a push or sms
-// task in doubt or not, with or without budget.
+// Each row starts from a push or sms task that is certain or uncertain, with or without budget left.
 func TestJudge(t *testing.T) {
 	var (
 		sent       = verdict{State: Sent}
@@ -74,8 +73,8 @@ func with(s situation, change func(*situation)) situation {
 	return s
 }
 
-// Whatever is seen in whatever situation: "not sent" is never written in doubt, but for a query
-// that cleared it; what is parked is not scheduled; what is not scheduled is settled or parked.
+// An uncertain task never becomes "not sent" unless a query proves it. A parked task is never scheduled. An unscheduled
+// task is settled or parked.
 func TestJudgeNeverWritesNotSentInDoubt(t *testing.T) {
 	outcomes := []Outcome{
 		Accepted, AcceptedReplay, QueryFound, QueryNotFound, QueryFailed, Timeout, IOError,

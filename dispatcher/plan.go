@@ -1,6 +1,6 @@
 package dispatcher
 
-// plan is what a claim has decided about a task: a call, or an ending without one.
+// plan is a claim's decision: make a call, or end the task without one.
 type plan struct {
 	Action Action
 	Ending ending // valid when Action is None
@@ -13,10 +13,10 @@ type ending struct {
 	MessageID string
 }
 
-// parked tells whether the ending leaves the task to a person.
+// parked reports whether the task needs manual review.
 func (e ending) parked() bool { return e.State == Unknown }
 
-// planClaim decides what becomes of a due task. The first guard that speaks wins.
+// planClaim decides what to do with a due task. The first matching guard wins.
 func planClaim(due dueTask, past history, contract Contract) plan {
 	guards := []func(dueTask, history) (ending, bool){
 		guardLateAcceptance, guardPreference, guardExpiry, guardBudget,
@@ -33,39 +33,34 @@ func planClaim(due dueTask, past history, contract Contract) plan {
 	return plan{Action: action}
 }
 
-// uncertain tells whether an earlier attempt may have been accepted: it said so itself, or nothing
-// was heard of its holder.
+// uncertain reports whether an earlier attempt may have been accepted.
 func uncertain(due dueTask) bool { return due.OutcomeUncertain || due.LeaseExpired }
 
-// guardLateAcceptance ends a task whose acceptance was reported after the attempt had been
-// superseded: the report could not count then, but it is known now.
+// guardLateAcceptance marks a task as sent if a superseded attempt has since recorded an acceptance.
 func guardLateAcceptance(_ dueTask, past history) (ending, bool) {
 	messageID, accepted := past.lateAcceptance()
 	return ending{Outcome: LateAccepted, State: Sent, MessageID: messageID}, accepted
 }
 
-// guardPreference ends a task that its user no longer wants, or that has nowhere to go.
+// guardPreference ends a task if its channel is disabled or has no address.
 func guardPreference(due dueTask, _ history) (ending, bool) {
 	stopped := !due.Enabled || due.PreferredAddress == ""
 	return endWithoutCall(PrefDisabled, Suppressed, uncertain(due)), stopped
 }
 
-// guardExpiry ends a task whose notification is of no use any more.
 func guardExpiry(due dueTask, _ history) (ending, bool) {
 	return endWithoutCall(TTLExpired, Failed, uncertain(due)), due.Expired
 }
 
-// guardBudget ends a task that has no call left. A worker that dies in every call gets here.
+// guardBudget ends a task that has no calls left. That happens if the worker dies in the last call.
 func guardBudget(due dueTask, _ history) (ending, bool) {
 	spent := !budgetLeft(due.Attempts, due.MaxAttempts)
 	return endWithoutCall(BudgetSpent, Failed, uncertain(due)), spent
 }
 
-// budgetLeft tells whether another call may follow.
 func budgetLeft(attempts, maxAttempts int) bool { return attempts < maxAttempts }
 
-// endWithoutCall writes a terminal "not sent" only for a task that was certainly never accepted;
-// one that may have been is parked.
+// endWithoutCall returns a final "not sent" state, or parks the task if it may have been accepted.
 func endWithoutCall(why Outcome, certain State, uncertain bool) ending {
 	if uncertain {
 		return ending{Outcome: why + uncertainSuffix, State: Unknown}
@@ -73,8 +68,7 @@ func endWithoutCall(why Outcome, certain State, uncertain bool) ending {
 	return ending{Outcome: why, State: certain}
 }
 
-// chooseAction picks what to do about a task that may be called (specification, table "Claim").
-// absent says that the last thing heard was a query's "not found", asked when its answer counted.
+// chooseAction picks the call for a task that passed the guards. For absent, see history.provesAbsence.
 func chooseAction(mode Mode, uncertain, absent bool) Action {
 	switch {
 	case !uncertain:

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// dueNow is a task without any trouble; the rows below each change one thing or two.
+// dueNow returns an ordinary due task with the changes applied.
 func dueNow(changes ...func(*dueTask)) dueTask {
 	due := dueTask{ID: 7, Channel: "sms", MaxAttempts: 3, Enabled: true, PreferredAddress: "a"}
 	for _, change := range changes {

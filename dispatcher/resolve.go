@@ -10,10 +10,9 @@ import (
 	"lostreply/examples/program"
 )
 
-// ResolveManually writes what a person found out about a parked task: finalState is Sent or
-// Failed, otherwise the error is ErrInvalid. It returns how many rows it changed: 1, or 0 when
-// the task is not parked (any more). Of concurrent calls exactly one changes a row: the others
-// wait for it and then see that the condition no longer holds.
+// ResolveManually records an operator's decision on a parked task. It returns ErrInvalid unless finalState is Sent or
+// Failed. rows is 1, or 0 if the task is not parked. Only one of several concurrent calls changes the task: the others
+// wait for its lock, and then no longer match.
 func (d *Dispatcher) ResolveManually(
 	ctx context.Context, taskID int64, finalState State, note string,
 ) (rows int64, err error) {

@@ -1,5 +1,4 @@
--- The dispatcher's tables. The task row says how much this service knows about one delivery; the
--- attempt rows keep every observation as it was made.
+-- The dispatcher's tables. A task row holds the state of one delivery; its attempt rows keep every observation.
 
 CREATE TABLE channel_pref (
     user_id text    NOT NULL,
@@ -22,8 +21,8 @@ CREATE TRIGGER channel_pref_version
     FOR EACH ROW WHEN (OLD.* IS DISTINCT FROM NEW.*)
     EXECUTE FUNCTION channel_pref_raise_version();
 
--- UNIQUE (user_id, event_key) is the only ground of logical deduplication. ttl_millis and
--- max_attempts are kept to tell a repeated Create from one that asks for something else.
+-- Only UNIQUE (user_id, event_key) prevents duplicate notifications. ttl_millis and max_attempts are stored to tell a
+-- repeated Create from a conflicting one.
 CREATE TABLE notification (
     id           bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     user_id      text        NOT NULL,
@@ -55,8 +54,8 @@ CREATE TABLE delivery_task (
     address           text, -- pinned at the first call: one key must not mean two recipients
     created_at        timestamptz NOT NULL DEFAULT now(),
     updated_at        timestamptz NOT NULL DEFAULT now(),
-    -- When the task is next to be looked at: NULL for settled and parked ones. The claim's index
-    -- is built on it alone, so that neither history nor the future costs the claim anything.
+    -- NULL for settled and parked tasks. Claims use the index on this column, so finished and future tasks don't slow
+    -- them down.
     due_at            timestamptz GENERATED ALWAYS AS (
         CASE WHEN state = 'SENDING' THEN lease_until
              WHEN state IN ('PENDING', 'UNKNOWN') THEN next_attempt_at END) STORED,
@@ -67,14 +66,13 @@ CREATE TABLE delivery_task (
 CREATE INDEX delivery_task_due ON delivery_task (due_at, id) WHERE due_at IS NOT NULL;
 CREATE INDEX delivery_task_review ON delivery_task (updated_at) WHERE needs_review;
 
--- A queue's index collects dead entries at the end where claims begin: vacuum by rows changed,
--- not by a share of all history.
+-- Dead index entries pile up where claims start to scan. So vacuum after a fixed number of changes, however large the
+-- table is.
 ALTER TABLE delivery_task
     SET (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);
 
--- One row for each attempt. outcome is what this attempt observed and is never overwritten;
--- late_outcome is an observation that came after the attempt had been superseded and so did not
--- count. Rows without a call (action NONE) have a token of their own.
+-- One row per attempt. outcome is never overwritten. late_outcome holds a result that arrived after the attempt was
+-- superseded. Rows without a call (action NONE) have their own token.
 CREATE TABLE delivery_attempt (
     id              bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     task_id         bigint      NOT NULL REFERENCES delivery_task (id),
@@ -85,7 +83,7 @@ CREATE TABLE delivery_attempt (
     provider_msg_id text,
     found_count     integer, -- how many acceptances a query found
     detail          text,
-    note            text,    -- a person's words on a MANUAL_* row
+    note            text,    -- the operator's note on a MANUAL_* row
     late_outcome    text,
     late_msg_id     text,
     late_found_count integer,
@@ -97,7 +95,7 @@ CREATE TABLE delivery_attempt (
 CREATE INDEX delivery_attempt_task ON delivery_attempt (task_id, id);
 CREATE INDEX delivery_attempt_late ON delivery_attempt (task_id) WHERE late_outcome IS NOT NULL;
 
--- For review: tasks that say "not sent" although a channel's acceptance was heard of afterwards.
+-- For review: tasks that ended as "not sent" but have a late acceptance.
 CREATE VIEW late_acceptance_review AS
 SELECT t.id AS task_id, t.notification_id, t.channel, t.state, a.id AS attempt_id,
        a.outcome, a.late_outcome, a.late_msg_id, a.late_at
@@ -106,7 +104,7 @@ SELECT t.id AS task_id, t.notification_id, t.channel, t.state, a.id AS attempt_i
  WHERE t.state IN ('FAILED', 'SUPPRESSED')
    AND a.late_outcome IN ('ACCEPTED', 'ACCEPTED_REPLAY', 'QUERY_FOUND');
 
--- For review: tasks of which a channel is known to have accepted more than one request.
+-- For review: tasks for which a channel is known to have accepted more than one request.
 CREATE VIEW external_duplicate AS
 SELECT known.task_id, t.notification_id, t.channel, t.state,
        greatest(count(DISTINCT known.msg_id), max(known.found_count)) AS acceptances

@@ -2,7 +2,7 @@ package dispatcher
 
 import "slices"
 
-// State is what this service knows about one delivery.
+// State is the state of a delivery task.
 type State string
 
 // The six states of a task; the schema allows no other.
@@ -10,12 +10,12 @@ const (
 	Pending    State = "PENDING"    // certainly not accepted so far; to be sent
 	Sending    State = "SENDING"    // held by a worker under a lease and a token
 	Unknown    State = "UNKNOWN"    // may have been accepted
-	Sent       State = "SENT"       // accepted by the channel, no more
+	Sent       State = "SENT"       // accepted by the channel, but not necessarily delivered
 	Failed     State = "FAILED"     // certainly not accepted, and given up
 	Suppressed State = "SUPPRESSED" // certainly not accepted: the user had switched the channel off
 )
 
-// Action is what a claim leads to.
+// Action is the kind of call that follows a claim.
 type Action string
 
 // The actions of an attempt.
@@ -25,7 +25,7 @@ const (
 	None  Action = "NONE" // the claim ends without a call
 )
 
-// Outcome is one attempt's own observation, as its row keeps it.
+// Outcome is the recorded result of one attempt.
 type Outcome string
 
 // The outcomes of a call.
@@ -34,40 +34,38 @@ const (
 	AcceptedReplay Outcome = "ACCEPTED_REPLAY" // the channel knew the key and sent nothing new
 	QueryFound     Outcome = "QUERY_FOUND"
 	QueryNotFound  Outcome = "QUERY_NOT_FOUND"
-	QueryFailed    Outcome = "QUERY_FAILED" // a query without a usable answer, timeouts among them
+	QueryFailed    Outcome = "QUERY_FAILED" // a query timed out or got no usable reply
 	Timeout        Outcome = "TIMEOUT"
 	IOError        Outcome = "IO_ERROR"
-	HTTP5xx        Outcome = "HTTP_5XX"   // refused before acceptance, by the contract; try again
-	Throttled      Outcome = "THROTTLED"  // the same, as 429
-	Rejected       Outcome = "REJECTED"   // refused before acceptance, by the contract; for good
-	Unpromised     Outcome = "UNPROMISED" // an answer about which the contract says nothing
+	HTTP5xx        Outcome = "HTTP_5XX"   // not accepted, per the contract; retryable
+	Throttled      Outcome = "THROTTLED"  // the same, with status 429
+	Rejected       Outcome = "REJECTED"   // not accepted, per the contract; permanent
+	Unpromised     Outcome = "UNPROMISED" // a reply that the contract doesn't cover
 )
 
-// The outcomes of attempts that ended without a call of their own. With the suffix _UNCERTAIN an
-// earlier attempt may have been accepted, and the task is parked.
+// The outcomes that a claim records without making a call. The suffix _UNCERTAIN means that an earlier attempt may have
+// been accepted, so the task is parked.
 const (
-	LeaseExpired Outcome = "LEASE_EXPIRED" // its holder was not heard of again in time
+	LeaseExpired Outcome = "LEASE_EXPIRED" // the worker didn't finish in time
 	PrefDisabled Outcome = "PREF_DISABLED"
 	TTLExpired   Outcome = "TTL_EXPIRED"
 	BudgetSpent  Outcome = "BUDGET_SPENT"
-	// NoSafeAction ends the claim of a task that may have been accepted by a channel which can
-	// neither be asked nor asked again.
+	// NoSafeAction means that the task may have been accepted, and its channel supports neither queries nor keys.
 	NoSafeAction Outcome = "NO_SAFE_ACTION"
 	LateAccepted Outcome = "LATE_ACCEPTED"
 )
 
 const uncertainSuffix = "_UNCERTAIN"
 
-// Result is what one RunOnce came to: the state that it left the task in, NOTHING or STALE.
+// Result is the result of RunOnce: the task's new state, NOTHING or STALE.
 type Result string
 
-// Nothing and Stale are the results that are no state of a task.
+// The results that are not task states.
 const (
 	Nothing Result = "NOTHING" // no task was due
 	Stale   Result = "STALE"   // the attempt had been superseded; only its late outcome was written
 )
 
-// acceptance tells whether the outcome says that the channel accepted a request.
 func (o Outcome) acceptance() bool {
 	return slices.Contains([]Outcome{Accepted, AcceptedReplay, QueryFound}, o)
 }

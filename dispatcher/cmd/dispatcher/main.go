@@ -1,5 +1,4 @@
-// Command dispatcher creates notifications, works on their delivery, and takes in what a person
-// found out about a delivery whose outcome is unknown.
+// Command dispatcher creates and delivers notifications, and lets an operator resolve unknown outcomes.
 package main
 
 import (
@@ -11,7 +10,7 @@ import (
 	"lostreply/examples/program"
 )
 
-// The exit codes, besides 0.
+// The nonzero exit codes.
 const (
 	exitError = 1
 	exitUsage = 2
@@ -43,7 +42,7 @@ func main() {
 	program.Commands{"create": create, "work": work, "resolve": resolve}.Main(usage, tell)
 }
 
-// tell prints an error and gives its exit status.
+// tell prints an error and returns its exit status.
 func tell(err error) int {
 	complain(err)
 	if errors.Is(err, program.ErrUsage) || errors.Is(err, dispatcher.ErrInvalid) ||

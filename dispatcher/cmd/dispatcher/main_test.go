@@ -13,7 +13,7 @@ import (
 
 func TestMain(m *testing.M) { programtest.Main(m) }
 
-// A channel whose queries lag is asked again when its settle time is over, and only then sent to again.
+// If a channel's queries lag, the worker queries again after the settle time before it resends.
 func TestASettleTimeIsWaitedFor(t *testing.T) {
 	url := databasetest.Database(t, "../../schema.sql")
 	sql := databasetest.Connect(t, url)

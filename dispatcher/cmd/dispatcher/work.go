@@ -55,7 +55,6 @@ func work(ctx context.Context, arguments []string) error {
 	}, complain)
 }
 
-// workerName is unique enough on its own: the machine and the process.
 func workerName() string {
 	if name := os.Getenv("WORKER_NAME"); name != "" {
 		return name
@@ -67,7 +66,7 @@ func workerName() string {
 	return fmt.Sprintf("%s-%d", host, os.Getpid())
 }
 
-// readContracts gives those of the known channels that have a URL, and those of CHANNELS.
+// readContracts returns the contracts in CHANNELS, plus each built-in one that has a URL.
 func readContracts() (contracts []dispatcher.Contract, err error) {
 	if text := os.Getenv("CHANNELS"); text != "" {
 		decoder := json.NewDecoder(strings.NewReader(text))
