@@ -1,5 +1,5 @@
-// Command charge charges for orders at Stripe. Each attempt has its own idempotency key, as Stripe's SDKs make one, so
-// a card can be charged twice. It also stands in for the project of README's first screen.
+// Command charge charges for orders at Stripe. As with Stripe's SDKs, each attempt gets a new idempotency key, so a
+// card can be charged twice. It also stands in for the project at the top of the README.
 package main
 
 import (

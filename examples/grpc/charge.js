@@ -1,5 +1,4 @@
-// Charges an order by gRPC. Its client tries again by itself, as a service config tells it to:
-// https://grpc.io/docs/guides/retry.
+// Charges for an order over gRPC. The service config makes the client retry: https://grpc.io/docs/guides/retry.
 const grpc = require('@grpc/grpc-js')
 const { shop } = grpc.loadPackageDefinition(require('@grpc/proto-loader').loadSync('payments.proto'))
 

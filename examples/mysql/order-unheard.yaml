@@ -1,5 +1,5 @@
 scenario: order-unheard
-title: "negative control: the reply is lost, and Sequelize, told to try again, takes the order in twice"
+title: "negative control: the reply is lost, and Sequelize's retry inserts the order twice"
 system: mysql
 steps:
   - start: {program: order}

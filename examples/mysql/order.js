@@ -1,4 +1,4 @@
-// Takes an order in. Its Sequelize tries again what fails with the connection, by an option of its own.
+// Inserts an order. Sequelize is configured to retry after a lost connection.
 const { Sequelize, DataTypes } = require('sequelize')
 
 const sequelize = new Sequelize('mysql://shop@mysql.internal/shop', {

@@ -1,5 +1,5 @@
 system: mysql
-title: Sequelize, told to try again, with a MariaDB that each scenario has for itself
+title: Sequelize with retries, and a fresh MariaDB for each scenario
 needs: {commands: [mariadbd]} # Debian: mariadb-server
 programs:
   mariadb:

@@ -1,4 +1,4 @@
-// Sends the receipt of an order, and tries again when that fails.
+// Sends an order's receipt, and retries on failure.
 const mailer = require('nodemailer').createTransport('smtp://shop:secret@mail.example.com:587')
 
 async function send(receipt, tries = 3) {

@@ -12,24 +12,23 @@ import (
 	"lostreply/examples/program"
 )
 
-// Books is what the three databases hold, counted.
+// Books holds the totals of the three databases.
 type Books struct {
 	Contracts, Unsent, Sent    int64
 	Deliveries, Acked, Unacked int64
-	Dead, Redriven             int64 // dead letters that wait, and that were sent again
+	Dead, Redriven             int64 // dead letters: waiting, and resent
 	Conflicts                  int64 // dead letters of either kind that are payload conflicts
 	Inbox                      int64
 	Ledger                     string // the account's amount; 0 when it has none
 
-	lost   []string // ids that are marked sent, and of which there is no delivery
-	booked string   // the sum of what was acknowledged, each message id once
+	lost   []string // ids that are marked sent but have no delivery
+	booked string   // the sum of acknowledged amounts, counting each message id once
 }
 
-// ErrOutOfBalance is books that disagree although nothing is on its way any more.
+// ErrOutOfBalance means that the databases disagree.
 var ErrOutOfBalance = errors.New("out of balance")
 
-// Audit counts what the databases hold. It reads one database after the other, each in one
-// snapshot: of a system at work it tells nothing exact.
+// Audit reads the totals. It takes a separate snapshot of each database, so it is exact only if no worker is active.
 func Audit(ctx context.Context, sender, queue, receiver program.Database) (Books, error) {
 	var books Books
 	var sent []string
@@ -51,12 +50,11 @@ func Audit(ctx context.Context, sender, queue, receiver program.Database) (Books
 	return books, nil
 }
 
-// AtRest tells whether nothing is on its way: nothing unsent, nothing unacknowledged.
+// AtRest reports whether nothing is unsent or unacknowledged.
 func (b Books) AtRest() bool { return b.Unsent == 0 && b.Unacked == 0 }
 
-// Balance compares the books with each other; the error is ErrOutOfBalance. A message that is
-// marked sent must have been delivered. When nothing is on its way, the ledger must hold what was
-// acknowledged, each message id counted once.
+// Balance returns ErrOutOfBalance if a message is marked sent but has no delivery. At rest, the ledger must also equal
+// the sum of acknowledged amounts, counting each message id once.
 func (b Books) Balance() error {
 	var wrong []string
 	if len(b.lost) > 0 {

@@ -7,21 +7,20 @@ import (
 	"time"
 )
 
-// Settings are a publisher's or consumer's own choices.
+// Settings configure a publisher or consumer.
 type Settings struct {
 	// Timeout bounds the work on one message at each database.
 	Timeout time.Duration
-	// RetryDelay is waited after the first failure of a message; each further one doubles it, up to
-	// MaxDelay.
+	// RetryDelay is the delay after a message's first failure. Each further failure doubles it, up to MaxDelay.
 	RetryDelay, MaxDelay time.Duration
-	// MaxFailures is with how many failures a consumer gives up and buries a delivery. A publisher
-	// never gives up: what fails there is the transport, not the message.
+	// MaxFailures is the number of failures at which a consumer buries a delivery. A publisher never gives up, because
+	// its failures come from the transport, not the message.
 	MaxFailures int
 	// Output gets one line for each step; nil for none.
 	Output io.Writer
 }
 
-// ErrSettings is what is wrong with settings.
+// ErrSettings reports invalid settings.
 var ErrSettings = errors.New("unusable settings")
 
 func (s Settings) validate() error {
@@ -37,7 +36,7 @@ func (s Settings) validate() error {
 	return nil
 }
 
-// delay is how long a message rests after so many failures, the latest included.
+// delay returns the backoff. failures includes the latest one.
 func (s Settings) delay(failures int) time.Duration {
 	delay := s.RetryDelay
 	for range failures - 1 {
@@ -49,8 +48,7 @@ func (s Settings) delay(failures int) time.Duration {
 	return delay
 }
 
-// say writes one whole line at once, so that a reader never sees half of one, and sees it before
-// the next step begins.
+// say prints a line in one unbuffered write, so a reader sees all of it before the next step.
 func (s Settings) say(format string, arguments ...any) {
 	if s.Output != nil {
 		fmt.Fprintf(s.Output, format+"\n", arguments...)

@@ -7,40 +7,38 @@ import (
 	"time"
 )
 
-// Source gives deliveries.
+// Source is the receiving end of a transport.
 type Source interface {
-	// Take returns a delivery that nobody else has until it is ended or released; nil when none is
-	// due.
+	// Take reserves a delivery until it is ended or released. It returns nil if none is due.
 	Take(ctx context.Context) (Delivery, error)
 }
 
-// Delivery is one physical delivery of a message. It is ended by exactly one of Ack, PutOff and
-// Bury.
+// Delivery is one physical delivery of a message. Exactly one of Ack, PutOff and Bury ends it.
 type Delivery interface {
 	// ID names this physical delivery.
 	ID() string
 	Message() Message
-	// Failures is how many attempts at it have failed.
+	// Failures returns the number of failed attempts.
 	Failures() int
-	// Ack tells the transport that it is done.
+	// Ack marks the delivery as done.
 	Ack(ctx context.Context) error
-	// PutOff gives it back for another attempt after the delay, with one more failure.
+	// PutOff counts a failure and schedules a retry after the delay.
 	PutOff(ctx context.Context, delay time.Duration, reason error) error
-	// Bury makes it a dead letter: kept, countable, and not in the way of others.
+	// Bury turns the delivery into a dead letter.
 	Bury(ctx context.Context, why Reason, detail error) error
-	// Release gives it back as it was. After an end it does nothing.
+	// Release gives the delivery back, unless it has ended.
 	Release(ctx context.Context)
 }
 
-// Consumer moves deliveries from a transport into an inbox. It is for one user at a time; any
-// number of consumers can work side by side.
+// Consumer moves deliveries from a transport into an inbox. It is not safe for concurrent use, but several consumers
+// can run in parallel.
 type Consumer struct {
 	source   Source
 	inbox    *Inbox
 	settings Settings
 }
 
-// NewConsumer makes a consumer; the error is ErrSettings.
+// NewConsumer returns a consumer, or ErrSettings.
 func NewConsumer(source Source, inbox *Inbox, settings Settings) (*Consumer, error) {
 	if err := settings.validate(); err != nil {
 		return nil, err
@@ -48,10 +46,9 @@ func NewConsumer(source Source, inbox *Inbox, settings Settings) (*Consumer, err
 	return &Consumer{source: source, inbox: inbox, settings: settings}, nil
 }
 
-// ConsumeOnce handles one delivery: it is taken, booked in a committed transaction, and only then
-// acknowledged. The result is NOTHING when none is due, BOOKED or DUPLICATE, or with an error that
-// says why: CONFLICT (the error is ErrConflict), BURIED or PUT_OFF. After an error without a result
-// the delivery comes again.
+// ConsumeOnce takes a delivery, commits its booking, and only then acknowledges it. It returns NOTHING, BOOKED or
+// DUPLICATE without an error, and CONFLICT (ErrConflict), BURIED or PUT_OFF with one. After an error without a result,
+// the message may be redelivered.
 func (c *Consumer) ConsumeOnce(ctx context.Context) (Result, error) {
 	taking, cancel := context.WithTimeout(ctx, c.settings.Timeout)
 	defer cancel()
@@ -85,8 +82,7 @@ func (c *Consumer) receive(ctx context.Context, message Message) (Result, error)
 	return c.inbox.Receive(ctx, message)
 }
 
-// fail decides what becomes of a delivery that was not received. What no further attempt can mend
-// is buried at once.
+// fail postpones or buries a failed delivery. If a retry can't help, it buries the delivery at once.
 func (c *Consumer) fail(ctx context.Context, delivery Delivery, reason error) (Result, error) {
 	failures := delivery.Failures() + 1
 	bury := func(why Reason) func(context.Context) error {
@@ -105,7 +101,7 @@ func (c *Consumer) fail(ctx context.Context, delivery Delivery, reason error) (R
 	})
 }
 
-// end ends the delivery. It gets a time of its own: what went before may have used up its own.
+// end ends the delivery with a fresh timeout, because the previous step may have timed out.
 func (c *Consumer) end(
 	ctx context.Context, result Result, reason error, ending func(context.Context) error,
 ) (Result, error) {

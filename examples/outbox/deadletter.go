@@ -14,9 +14,8 @@ type Redriven struct {
 	DeliveryID int64 // the new delivery
 }
 
-// Redrive sends the dead letters again that were not sent again before. Each gets a new delivery, with no failures and due at once; the letter
-// stays on record with the delivery it became. All of it is one transaction; letters that another
-// Redrive holds are passed over.
+// Redrive resends all waiting dead letters in one transaction, skipping those that another Redrive has locked. Each
+// becomes a new delivery that is due at once. The letter is kept, with a link to that delivery.
 func (q *Queue) Redrive(ctx context.Context) ([]Redriven, error) {
 	tx, err := begin(ctx, q.database)
 	if err != nil {
@@ -47,7 +46,7 @@ func (q *Queue) Redrive(ctx context.Context) ([]Redriven, error) {
 	return redriven, nil
 }
 
-// letter is a dead letter under a lock.
+// letter is a locked dead letter.
 type letter struct {
 	id      int64
 	message Message

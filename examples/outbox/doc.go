@@ -1,27 +1,21 @@
-// Package outbox carries a contract's amount from one service's database into another's ledger,
-// through a transport that may deliver anything twice, without losing it and without booking it
-// twice.
+// Package outbox moves a contract's amount from one service's database to another's ledger. The transport may deliver
+// duplicates, but no amount is lost or booked twice.
 //
-// There are three databases and no transaction across them. Sender.Accept writes a contract and
-// its outbox message in one transaction. Publisher.PublishOnce locks an unsent message, writes it
-// to the transport, commits there, and only then marks it sent: a crash between the two sends it
-// again, never not at all. Consumer.ConsumeOnce takes an unacknowledged delivery, and
-// Inbox.Receive inserts the message's id and books its amount in one transaction; only after that
-// commit the delivery is acknowledged: a crash between the two delivers it again, and the inbox
-// knows it.
+// There are three databases, and no transaction spans them. Sender.Accept writes a contract and its outbox message in
+// one transaction. Publisher.PublishOnce locks an unsent message, commits it to the transport, and only then marks it
+// sent. A crash in between causes a duplicate, never a loss. Consumer.ConsumeOnce takes a delivery, commits its message
+// id and amount together (Inbox.Receive), and only then acknowledges it. A crash in between causes a redelivery, which
+// the inbox detects.
 //
-// Two ids are kept apart. A delivery id counts transport: each physical delivery has its own. A
-// message id counts business: it is chosen once, when the contract is accepted. A known message id
-// is no licence to ignore what came with it: payloads are compared by what they say, and another
-// payload under a known id is ErrConflict.
+// Each physical delivery has its own delivery id. The message id is chosen once, when the contract is accepted. For a
+// known message id, the inbox compares the payloads by value, and returns ErrConflict if they differ.
 //
-// What is claimed is "effectively once in the receiver's database". What is not: "exactly once
-// everywhere" (physical deliveries repeat, and an effect outside the receiver's database would
-// too); order (a message that is put off is overtaken); anything about a message that comes again
-// after its inbox row was purged (Inbox.Purge); counting of a consumer's own deaths (a delivery
-// that kills its consumer every time is never buried, as the count of failures is rolled back
-// with it). Locks, not leases, hold what is being worked on: a worker that dies lets go at once,
-// one that is frozen does not let go at all.
+// The guarantee is "effectively once in the receiver's database". Its limits:
+//   - Deliveries repeat, and so would any effect outside that database.
+//   - Order is not preserved: later messages overtake a postponed one.
+//   - A message that is redelivered after Inbox.Purge removed its row is booked again.
+//   - Queue doesn't count crashes as failures, so a delivery that always kills its consumer is never buried.
+//   - Workers hold locks, not leases. A dead worker's locks are released at once, a frozen worker's never.
 //
-// All times are the databases' own.
+// All times come from the databases.
 package outbox

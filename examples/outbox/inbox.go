@@ -12,26 +12,23 @@ import (
 	"lostreply/examples/program"
 )
 
-// Inbox is the database in which amounts are booked: that of schema/receiver.sql. It is as safe for
-// concurrent use as its Database.
+// Inbox books amounts in the database of schema/receiver.sql. It is as safe for concurrent use as its Database.
 type Inbox struct{ database program.Database }
 
-// account is what amounts are booked to.
 const account = "contracts"
 
-// NewInbox makes an Inbox over a database.
+// NewInbox returns an Inbox that uses the database.
 func NewInbox(database program.Database) *Inbox { return &Inbox{database: database} }
 
-// Receive books a message, unless its id is known: then the result is DUPLICATE, or the error
-// ErrConflict when it was known with another payload. A payload that can't be understood is
-// ErrUnreadable. After any other error it may have been booked; receiving it again finds out.
+// Receive books a message. For a known id it returns DUPLICATE, or ErrConflict if the payload differs. For a malformed
+// payload it returns ErrUnreadable. After any other error the message may have been booked; it is safe to retry.
 func (i *Inbox) Receive(ctx context.Context, message Message) (Result, error) {
 	if err := message.check(); err != nil {
 		return "", err
 	}
 	result, err := i.book(ctx, message)
 	if lostTheRace(err) {
-		// Another consumer's commit came between the look and the insert. Its row is visible now.
+		// Another consumer committed between the lookup and the insert. Its row is visible now.
 		result, err = i.book(ctx, message)
 	}
 	if err != nil {
@@ -40,7 +37,7 @@ func (i *Inbox) Receive(ctx context.Context, message Message) (Result, error) {
 	return result, nil
 }
 
-// book is one transaction: the message's id and its amount, both or neither.
+// book writes the message's id and amount in one transaction.
 func (i *Inbox) book(ctx context.Context, message Message) (Result, error) {
 	tx, err := begin(ctx, i.database)
 	if err != nil {
@@ -62,9 +59,8 @@ func (i *Inbox) book(ctx context.Context, message Message) (Result, error) {
 	return Booked, nil
 }
 
-// lookUp tells whether the message was processed; the error is ErrConflict when that was with another
-// payload. PostgreSQL compares them as jsonb: the order of fields does not matter, and 25, 25.0 and
-// 2.5e1 are one number, compared exactly.
+// lookUp reports whether the message was processed, and returns ErrConflict if the payload differs. Payloads are
+// compared as jsonb: field order doesn't matter, and 25, 25.0 and 2.5e1 are equal.
 func (i *Inbox) lookUp(ctx context.Context, tx pgx.Tx, message Message) (bool, error) {
 	var processed string
 	var same bool
@@ -113,9 +109,8 @@ func lostTheRace(err error) bool {
 		refused.TableName == "inbox"
 }
 
-// Purge forgets messages that were processed longer ago than the retention, and returns how many. A
-// message that comes again after that is booked again: the retention must be longer than any
-// message can stay on its way, dead letters included.
+// Purge deletes inbox rows older than retention, and returns their number. A purged message is booked again if it is
+// redelivered. So retention must exceed the time that any message spends in transit or as a dead letter.
 func (i *Inbox) Purge(ctx context.Context, retention time.Duration) (int64, error) {
 	if retention < 0 {
 		return 0, fmt.Errorf("%w: retention %s is below 0", ErrInvalid, retention)

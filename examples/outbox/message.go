@@ -6,14 +6,14 @@ import (
 	"fmt"
 )
 
-// Message is what travels: an id that is the same however often it is sent, and a payload, a JSON
-// object that has a text "contract" and a number "amount".
+// Message has an id, which stays the same across resends, and a JSON payload with a string "contract" and a number
+// "amount".
 type Message struct {
 	ID      string
 	Payload string
 }
 
-// NewMessage makes the message that tells of a contract. The amount is a decimal number.
+// NewMessage returns the message for a contract. The amount is a decimal number.
 func NewMessage(id, contract, amount string) (Message, error) {
 	payload, err := json.Marshal(struct {
 		Contract string      `json:"contract"`
@@ -25,14 +25,14 @@ func NewMessage(id, contract, amount string) (Message, error) {
 	return Message{ID: id, Payload: string(payload)}, nil
 }
 
-// ErrUnreadable is a payload that can't be understood, today or tomorrow.
+// ErrUnreadable reports a malformed payload. A retry can't help.
 var ErrUnreadable = errors.New("unreadable payload")
 
-// check tells whether the message can be understood; the error is ErrUnreadable.
+// check returns ErrUnreadable if the message is malformed.
 func (m Message) check() error {
 	var told struct {
 		Contract *string
-		Amount   *float64 // only looked at: PostgreSQL reads it exactly
+		Amount   *float64 // only validated here; PostgreSQL parses the exact value
 	}
 	err := json.Unmarshal([]byte(m.Payload), &told)
 	if err != nil || m.ID == "" || told.Contract == nil || told.Amount == nil {
@@ -41,6 +41,5 @@ func (m Message) check() error {
 	return nil
 }
 
-// ErrConflict is a message id that came with another payload than the one it was processed with: no
-// repetition but a mistake, which is never booked and never acknowledged.
+// ErrConflict means that a known id arrived with a different payload. Such a message is never booked or acknowledged.
 var ErrConflict = errors.New("payload conflict")

@@ -5,22 +5,21 @@ import (
 	"fmt"
 )
 
-// Transport takes messages durably.
+// Transport stores messages durably.
 type Transport interface {
-	// Send returns once the message is kept, with the id of this physical delivery. After an error
-	// it may be kept or not.
+	// Send stores the message and returns its delivery id. After an error, the message may or may not be stored.
 	Send(ctx context.Context, message Message) (deliveryID string, err error)
 }
 
-// Publisher moves messages from the outbox to the transport. It is for one user at a time; any
-// number of publishers can work side by side.
+// Publisher moves messages from the outbox to the transport. It is not safe for concurrent use, but several publishers
+// can run in parallel.
 type Publisher struct {
 	sender    *Sender
 	transport Transport
 	settings  Settings
 }
 
-// NewPublisher makes a publisher; the error is ErrSettings.
+// NewPublisher returns a publisher, or ErrSettings.
 func NewPublisher(sender *Sender, transport Transport, settings Settings) (*Publisher, error) {
 	if err := settings.validate(); err != nil {
 		return nil, err
@@ -28,10 +27,9 @@ func NewPublisher(sender *Sender, transport Transport, settings Settings) (*Publ
 	return &Publisher{sender: sender, transport: transport, settings: settings}, nil
 }
 
-// PublishOnce sends one unsent message: it is locked, sent, and only then marked sent. The result
-// is NOTHING when none is due, SENT, or PUT_OFF with the transport's error when it could not be
-// sent, or may have been. After an error without a result the message may be sent, and is sent
-// again if it is not marked.
+// PublishOnce locks an unsent message, sends it, and only then marks it sent. It returns NOTHING if none is due, SENT,
+// or PUT_OFF with the transport's error. After any error the message may have been sent; it is resent unless it was
+// marked.
 func (p *Publisher) PublishOnce(ctx context.Context) (Result, error) {
 	held, err := p.lock(ctx)
 	if err != nil {

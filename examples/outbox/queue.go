@@ -12,11 +12,11 @@ import (
 	"lostreply/examples/program"
 )
 
-// Queue is a durable transport in a database of its own, that of schema/queue.sql: one row for each
-// physical delivery. It is as safe for concurrent use as its Database.
+// Queue is a durable transport in its own database (schema/queue.sql), with one row per delivery. It is as safe for
+// concurrent use as its Database.
 type Queue struct{ database program.Database }
 
-// NewQueue makes a Queue over a database.
+// NewQueue returns a Queue that uses the database.
 func NewQueue(database program.Database) *Queue { return &Queue{database: database} }
 
 // Send writes a delivery of the message and commits it.
@@ -47,8 +47,7 @@ func insertDelivery(ctx context.Context, tx pgx.Tx, message Message) (int64, err
 	return id, nil
 }
 
-// Take locks the delivery that has been due longest and is neither acknowledged nor buried; rows
-// that another consumer holds are passed over. It returns nil when none is due.
+// Take locks the open delivery that has been due longest, skipping locked rows. It returns nil if none is due.
 func (q *Queue) Take(ctx context.Context) (Delivery, error) {
 	return q.take(ctx, `
 		SELECT delivery_id, msg_id, payload, failures
@@ -86,7 +85,7 @@ func (q *Queue) take(ctx context.Context, query string, arguments ...any) (Deliv
 	return nil, fmt.Errorf("take a delivery: %w", err)
 }
 
-// queued is a delivery under this consumer's lock, which lasts until one of its ends.
+// queued is a delivery that stays locked until it is ended or released.
 type queued struct {
 	id       int64
 	message  Message
@@ -113,7 +112,7 @@ func (d *queued) PutOff(ctx context.Context, delay time.Duration, reason error) 
 		 WHERE delivery_id = $1`, d.id, reason.Error(), program.Milliseconds(delay))
 }
 
-// Bury implements Delivery. The letter and the end of the delivery are one transaction.
+// Bury implements Delivery. It writes the dead letter and ends the delivery atomically.
 func (d *queued) Bury(ctx context.Context, why Reason, detail error) error {
 	return d.end(ctx, "bury", `
 		WITH buried AS (

@@ -10,17 +10,16 @@ import (
 	"lostreply/examples/program"
 )
 
-// Sender is the database in which contracts are accepted: that of schema/sender.sql. It is as safe
-// for concurrent use as its Database.
+// Sender accepts contracts into the database of schema/sender.sql. It is as safe for concurrent use as its Database.
 type Sender struct{ database program.Database }
 
-// NewSender makes a Sender over a database.
+// NewSender returns a Sender that uses the database.
 func NewSender(database program.Database) *Sender { return &Sender{database: database} }
 
-// ErrInvalid is a request that could not be carried out by anybody.
+// ErrInvalid reports invalid arguments.
 var ErrInvalid = errors.New("invalid request")
 
-// Contract is what is accepted, and the id of the message that tells of it.
+// Contract is a contract to accept, with the id for its message.
 type Contract struct {
 	ID        string
 	Amount    string // a decimal number above 0
@@ -34,10 +33,9 @@ func (c Contract) validate() error {
 	return nil
 }
 
-// Accept writes the contract and its outbox message in one transaction, however often it is called:
-// it tells whether this call wrote them. A contract that is there with another amount or another
-// message is ErrConflict, an unusable one ErrInvalid. After any other error both may have been
-// written or neither; calling again finds out.
+// Accept writes the contract and its outbox message in one transaction, unless they exist. It returns ErrConflict if
+// the contract exists with a different amount or message id, and ErrInvalid if an id is missing. After any other error,
+// both or neither were written; it is safe to retry.
 func (s *Sender) Accept(ctx context.Context, contract Contract) (created bool, err error) {
 	if err := contract.validate(); err != nil {
 		return false, err
@@ -71,7 +69,7 @@ func (s *Sender) accept(ctx context.Context, contract Contract) (bool, error) {
 	return true, nil
 }
 
-// insertContract waits for a concurrent insert of the same contract and tells whether this one won.
+// insertContract waits for a concurrent insert of the same contract and reports whether this one won.
 func insertContract(ctx context.Context, tx pgx.Tx, contract Contract) (bool, error) {
 	tag, err := tx.Exec(ctx, `
 		INSERT INTO contract (id, amount) VALUES ($1, $2::numeric) ON CONFLICT (id) DO NOTHING`,
@@ -92,7 +90,7 @@ func insertMessage(ctx context.Context, tx pgx.Tx, contract Contract) error {
 	return nil
 }
 
-// compareAccepted tells a repeated acceptance from one that asks for something else.
+// compareAccepted returns ErrConflict if the stored contract differs.
 func compareAccepted(ctx context.Context, tx pgx.Tx, contract Contract) error {
 	var amount, messageID string
 	var same bool

@@ -10,7 +10,7 @@ import (
 	"lostreply/examples/program"
 )
 
-// begin begins a transaction at the level that every rule here is made for.
+// begin starts a Read Committed transaction, which this package's locking relies on.
 func begin(ctx context.Context, database program.Database) (pgx.Tx, error) {
 	tx, err := database.BeginTx(ctx, program.ReadCommitted())
 	if err != nil {
@@ -19,11 +19,11 @@ func begin(ctx context.Context, database program.Database) (pgx.Tx, error) {
 	return tx, nil
 }
 
-// rollbackLimit bounds the farewell to a transaction whose server may not answer any more.
+// rollbackLimit keeps a rollback from hanging on an unresponsive server.
 const rollbackLimit = 5 * time.Second
 
-// rollBack ends a transaction that was not committed; after a commit it does nothing. Its error
-// says nothing new: the server rolls back by itself when the connection goes.
+// rollBack does nothing after a commit. It ignores errors, because the server rolls back anyway when the connection
+// closes.
 func rollBack(ctx context.Context, tx pgx.Tx) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackLimit)
 	defer cancel()

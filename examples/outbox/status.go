@@ -7,18 +7,17 @@ import (
 	"lostreply/examples/program"
 )
 
-// BrokerStatus is what a broker says of itself.
+// BrokerStatus holds the counts that a broker reports.
 type BrokerStatus struct {
 	Messages   uint64 // kept in the stream
 	Pending    uint64 // never delivered; it lags a little behind Messages
 	AckPending int    // delivered, and not acknowledged
 	Dead       uint64 // dead letters
-	// StreamLeader and ConsumerLeader are the nodes of a cluster that answer for them; empty where
-	// the broker is alone.
+	// StreamLeader and ConsumerLeader are node names. They are empty for a standalone broker.
 	StreamLeader, ConsumerLeader string
 }
 
-// RecordStatus writes down what a broker said of itself, in the database of schema/observed.sql.
+// RecordStatus saves a status in the database of schema/observed.sql.
 func RecordStatus(ctx context.Context, observed program.Database, status BrokerStatus) error {
 	tx, err := begin(ctx, observed)
 	if err != nil {

@@ -11,16 +11,14 @@ import (
 	"lostreply/examples/program"
 )
 
-// unsent is an outbox message under this publisher's lock, which lasts until it is marked or put
-// off.
+// unsent is an outbox message that stays locked until it is marked, postponed or released.
 type unsent struct {
 	Message
 	Failures int // so far
 	tx       pgx.Tx
 }
 
-// lockUnsent locks the unsent message that has been due longest; rows that another publisher holds
-// are passed over. It returns nil when none is due.
+// lockUnsent locks the unsent message that has been due longest, skipping locked rows. It returns nil if none is due.
 func (s *Sender) lockUnsent(ctx context.Context) (*unsent, error) {
 	tx, err := begin(ctx, s.database)
 	if err != nil {
@@ -48,7 +46,7 @@ func (s *Sender) lockUnsent(ctx context.Context) (*unsent, error) {
 	return held, nil
 }
 
-// markSent ends the lock with the message sent.
+// markSent also commits, which releases the lock.
 func (u *unsent) markSent(ctx context.Context) error {
 	_, err := u.tx.Exec(ctx, `
 		UPDATE outbox SET sent_at = now(), last_error = NULL WHERE msg_id = $1`, u.ID)
@@ -61,7 +59,7 @@ func (u *unsent) markSent(ctx context.Context) error {
 	return nil
 }
 
-// putOff ends the lock with the message unsent, and not due before the delay is over.
+// putOff schedules a retry after the delay, and releases the lock.
 func (u *unsent) putOff(ctx context.Context, delay time.Duration, reason error) error {
 	_, err := u.tx.Exec(ctx, `
 		UPDATE outbox
@@ -77,5 +75,5 @@ func (u *unsent) putOff(ctx context.Context, delay time.Duration, reason error) 
 	return nil
 }
 
-// release lets go of a message that was neither marked nor put off.
+// release unlocks a message that was neither marked nor postponed.
 func (u *unsent) release(ctx context.Context) { rollBack(ctx, u.tx) }

@@ -15,14 +15,13 @@ import (
 	"time"
 )
 
-// ErrUsage is a command line that can't be carried out.
+// ErrUsage reports an invalid command line.
 var ErrUsage = errors.New("usage")
 
-// Commands are those of a program, by name.
+// Commands holds a program's subcommands by name.
 type Commands map[string]func(context.Context, []string) error
 
-// Main carries out the command line. After an error it exits with the status that tell gives, which
-// also prints the error.
+// Main runs the command line. On an error it calls tell, which prints the error and returns the exit status.
 func (c Commands) Main(usage string, tell func(error) int) {
 	err := c.carryOut(usage, os.Args[1:])
 	if err != nil && !errors.Is(err, flag.ErrHelp) {
@@ -46,15 +45,14 @@ func (c Commands) carryOut(usage string, arguments []string) error {
 	return fmt.Errorf("%w: no command %q; there are %s", ErrUsage, arguments[0], names)
 }
 
-// Flags makes the flag set of a command; what it has to say about the command line is told as an
-// error, only help is printed.
+// Flags returns a flag set that returns errors instead of printing them.
 func Flags(command string) *flag.FlagSet {
 	set := flag.NewFlagSet(command, flag.ContinueOnError)
 	set.SetOutput(io.Discard)
 	return set
 }
 
-// Parse reads a command's arguments: flags, and nothing else.
+// Parse parses flags and rejects other arguments.
 func Parse(set *flag.FlagSet, arguments []string) error {
 	err := set.Parse(arguments)
 	switch {
@@ -71,14 +69,14 @@ func Parse(set *flag.FlagSet, arguments []string) error {
 	return nil
 }
 
-// Pace is when a worker stops.
+// Pace says how often a worker polls and when it stops.
 type Pace struct {
 	Once  bool
 	Drain bool
 	Poll  time.Duration
 }
 
-// Flags adds the flags of a pace; one and none say what the worker takes.
+// Flags adds --once, --drain and --poll. one and none go into their help texts.
 func (p *Pace) Flags(set *flag.FlagSet, one, none string) {
 	set.BoolVar(&p.Once, "once", false, one)
 	set.BoolVar(&p.Drain, "drain", false, "until "+none+" is due")
@@ -93,9 +91,9 @@ func (p *Pace) Validate() error {
 	return nil
 }
 
-// Loop works until its pace says so or a signal asks it to stop. The step at hand is finished first;
-// a second signal ends the process at once. A step says whether more may be due. Loop gives the error
-// of its last step, and complains of the others.
+// Loop calls step until the pace or a signal stops it. The first signal lets the current step finish; a second ends the
+// process. step reports whether more work may be due. With Once or Drain, Loop returns the last step's error. All other
+// errors go to complain.
 func (p *Pace) Loop(
 	ctx context.Context, step func(context.Context) (more bool, err error), complain func(error),
 ) error {

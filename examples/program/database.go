@@ -1,5 +1,4 @@
-// Package program is what the systems under test share: their connection to PostgreSQL, their command
-// line, and how their workers go on and stop.
+// Package program holds code shared by the example systems: the PostgreSQL connection, command line and worker loop.
 package program
 
 import (
@@ -16,17 +15,17 @@ type Database interface {
 	BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, error)
 }
 
-// Session is one connection that is opened when it is first needed and again after it was lost.
-// It is for one user at a time.
+// Session is a single connection that opens on first use and reopens after it is lost. It is not safe for concurrent
+// use.
 type Session struct {
 	url        string
 	connection *pgx.Conn
 }
 
-// NewSession makes a Session on the database that url names; it opens nothing yet.
+// NewSession returns a Session without connecting.
 func NewSession(url string) *Session { return &Session{url: url} }
 
-// SessionOf makes a Session on the database that an environment variable names.
+// SessionOf returns a Session for the URL in an environment variable.
 func SessionOf(variable string) (*Session, error) {
 	url := os.Getenv(variable)
 	if url == "" {
@@ -35,7 +34,7 @@ func SessionOf(variable string) (*Session, error) {
 	return NewSession(url), nil
 }
 
-// BeginTx begins a transaction, on a new connection if there is none that works.
+// BeginTx begins a transaction, connecting if needed.
 func (s *Session) BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, error) {
 	if s.connection == nil || s.connection.IsClosed() {
 		connection, err := connect(ctx, s.url)
@@ -47,8 +46,8 @@ func (s *Session) BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, e
 	return s.connection.BeginTx(ctx, options)
 }
 
-// connect prepares no statements: each takes one round trip, and none keeps a plan from when the
-// tables were small.
+// connect disables prepared statements. So each statement takes one round trip, and no plan is cached while the tables
+// are small.
 func connect(ctx context.Context, url string) (*pgx.Conn, error) {
 	config, err := pgx.ParseConfig(url)
 	if err != nil {
@@ -62,7 +61,7 @@ func connect(ctx context.Context, url string) (*pgx.Conn, error) {
 	return connection, nil
 }
 
-// Close ends the connection, if there is one.
+// Close closes the connection, if there is one.
 func (s *Session) Close(ctx context.Context) error {
 	if s.connection == nil || s.connection.IsClosed() {
 		return nil
@@ -73,12 +72,11 @@ func (s *Session) Close(ctx context.Context) error {
 	return nil
 }
 
-// ReadCommitted is the level that the systems' rules are made for, whatever the database's default: a
-// statement sees what was committed before it began, and an UPDATE that waited for a lock looks at
-// its condition again.
+// ReadCommitted overrides the database's default isolation level. The systems rely on it: a statement sees all earlier
+// commits, and an UPDATE rechecks its condition after it waits for a lock.
 func ReadCommitted() pgx.TxOptions { return pgx.TxOptions{IsoLevel: pgx.ReadCommitted} }
 
-// Milliseconds is how a duration is bound as a parameter.
+// Milliseconds converts a duration for use as an SQL parameter.
 func Milliseconds(duration time.Duration) float64 {
 	return float64(duration) / float64(time.Millisecond)
 }

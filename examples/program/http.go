@@ -11,10 +11,12 @@ import (
 // RequestAllowance is how long connecting and writing a request may take.
 const RequestAllowance = 5 * time.Second
 
-// OneRequestClient makes exactly one request for each call, or whoever counts calls would be wrong. It
-// never reuses a connection (net/http repeats a request that meets a dead reused one), speaks no HTTP/2
-// (which repeats refused streams), follows no redirect (a 302 turns a POST into a GET, whose 200 would
-// read as accepted) and uses no proxy (whose 503 is not the other side's).
+// OneRequestClient returns a client that sends exactly one request per call, so that attempt counts are right. It
+// avoids:
+//   - connection reuse: net/http resends a request if the reused connection is dead
+//   - HTTP/2, which retries refused streams
+//   - redirects: a 302 turns a POST into a GET, whose 200 would look like an acceptance
+//   - proxies, whose 503 would look like the server's
 func OneRequestClient(dialer net.Dialer, timeout time.Duration) *http.Client {
 	protocols := new(http.Protocols)
 	protocols.SetHTTP1(true)
@@ -31,15 +33,14 @@ func OneRequestClient(dialer net.Dialer, timeout time.Duration) *http.Client {
 	}
 }
 
-// awaited is a connection whose other end has the timeout to answer in, counted from the moment at
-// which the request is written. Counted from the beginning of the call it could run out on a busy
-// machine before anything is sent.
+// awaited is a connection whose timeout starts when the request is written. If it started with the call, it could
+// expire on a busy machine before anything is sent.
 type awaited struct {
 	net.Conn
 	timeout time.Duration
 }
 
-// Write writes a part of a request: the time for the answer begins anew.
+// Write writes part of a request and restarts the timeout.
 func (a awaited) Write(part []byte) (int, error) {
 	written, err := a.Conn.Write(part)
 	return written, errors.Join(err, a.SetReadDeadline(time.Now().Add(a.timeout)))

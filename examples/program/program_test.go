@@ -14,8 +14,7 @@ import (
 	"time"
 )
 
-// A machine may be so busy that nothing is sent before the timeout, were it counted from the call's
-// beginning: the other side would never hear of a request that is to have had no answer.
+// If the timeout started with the call, it could expire on a busy machine before the server gets the request.
 func TestTheTimeoutIsForTheAnswer(t *testing.T) {
 	came := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -34,7 +33,7 @@ func TestTheTimeoutIsForTheAnswer(t *testing.T) {
 	}
 }
 
-// net/http repeats a keyed request that meets a dead reused connection; nothing is reused here.
+// net/http resends a request with an idempotency key if a reused connection is dead. This client reuses none.
 func TestABrokenConnectionIsOneRequest(t *testing.T) {
 	var calls atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

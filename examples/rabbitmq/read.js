@@ -1,4 +1,4 @@
-// Prints all jobs that wait.
+// Prints all waiting jobs.
 const amqp = require('amqplib')
 
 async function read() {

@@ -1,5 +1,5 @@
 system: rabbitmq
-title: amqplib with a RabbitMQ that each scenario has for itself
+title: amqplib, with a fresh RabbitMQ for each scenario
 needs: {commands: [/usr/lib/rabbitmq/bin/rabbitmq-server]} # Debian: rabbitmq-server
 install: {npm: {amqplib: 2.4.4}}
 programs:

@@ -11,7 +11,7 @@ import (
 	"lostreply/examples/program"
 )
 
-// told is one item that an ACK is for, as the queue has it.
+// told is the stored state of an item that an ACK names.
 type told struct {
 	id         string
 	tenant     string
@@ -20,8 +20,7 @@ type told struct {
 	deliveries int64
 }
 
-// takeACKs takes in what the sink has said, and returns how many items it was the first ACK of. A
-// repeated one changes nothing but its own count.
+// takeACKs records ACKs and returns the number of newly acked items. A repeated ACK is only counted.
 func takeACKs(ctx context.Context, database program.Database, ids []string) (int, error) {
 	if len(ids) == 0 {
 		return 0, nil
@@ -38,7 +37,7 @@ func takeACKs(ctx context.Context, database program.Database, ids []string) (int
 	return fresh, nil
 }
 
-// takeIn locks the tenants before anything of theirs, in one order.
+// takeIn locks the tenants first, in a fixed order, to avoid deadlocks.
 func takeIn(ctx context.Context, tx pgx.Tx, heard []string, again int) (int, error) {
 	_, err := tx.Exec(ctx, `
 		SELECT FROM tenant WHERE name IN (SELECT tenant FROM item WHERE id = ANY($1))
@@ -92,7 +91,7 @@ func readTold(ctx context.Context, tx pgx.Tx, heard []string) ([]told, error) {
 	return items, nil
 }
 
-// ackOne takes one item out of the unacked ones, unless an earlier ACK has.
+// ackOne marks an item as acked, and reports whether this was its first ACK.
 func ackOne(ctx context.Context, tx pgx.Tx, item told, counted *changes) (bool, error) {
 	if item.isAcked {
 		counted.add(acksRepeated, 1)
@@ -117,8 +116,8 @@ func ackOne(ctx context.Context, tx pgx.Tx, item told, counted *changes) (bool, 
 	return tag.RowsAffected() > 0, nil
 }
 
-// takeStrays notes the ACKs of items that the queue never had: the sink has caught what the relay
-// has not sent. They and the repetitions in one answer are nobody's.
+// takeStrays records ACKs for items that were never in the queue. These, and duplicates within one reply, are counted
+// under the empty tenant.
 func takeStrays(
 	ctx context.Context, tx pgx.Tx, heard []string, items []told, again int,
 	counts map[string]*changes,

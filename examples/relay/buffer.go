@@ -5,16 +5,15 @@ import (
 	"syscall"
 )
 
-// SendBuffer is the send buffer of a connection to the sink: the socket's own bounded queue.
+// SendBuffer describes the socket send buffer of a connection to the sink.
 type SendBuffer struct {
-	// AskedBytes is what was asked for, 0 for whatever the kernel likes; Bytes is what the kernel
-	// says there is. The two differ (socket(7): the kernel doubles the value, and bounds it), and
-	// the account goes by the second.
+	// AskedBytes is the requested size, or 0 for the default. Bytes is the effective size, which the relay uses. They
+	// differ because the kernel caps and doubles the value; see socket(7).
 	AskedBytes int `json:"send_buffer_asked_bytes"`
 	Bytes      int `json:"send_buffer_bytes"`
 }
 
-// askForBuffer sets a socket's send buffer and reads back what came of it.
+// askForBuffer sets a socket's send buffer and reads back the effective size.
 func askForBuffer(socket, asked int) (SendBuffer, error) {
 	if asked > 0 {
 		err := syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_SNDBUF, asked)
@@ -29,7 +28,7 @@ func askForBuffer(socket, asked int) (SendBuffer, error) {
 	return SendBuffer{AskedBytes: asked, Bytes: got}, nil
 }
 
-// tryBuffer finds out, on a socket that connects to nobody, what an asked size comes to.
+// tryBuffer measures the effective size on an unconnected socket.
 func tryBuffer(asked int) (SendBuffer, error) {
 	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
 	if err != nil {
@@ -39,10 +38,10 @@ func tryBuffer(asked int) (SendBuffer, error) {
 	return askForBuffer(socket, asked)
 }
 
-// capacity is what a delivery may have at most, so that the socket takes it whole; 0 is no bound.
+// capacity is the largest delivery that fits in the buffer; 0 means no limit.
 func (b SendBuffer) capacity() int { return b.Bytes }
 
-// control sets the buffer of each connection, and holds it against what the account goes by.
+// control sets each connection's buffer, and checks that it has the expected size.
 func (b SendBuffer) control(_, _ string, raw syscall.RawConn) error {
 	var problem error
 	err := raw.Control(func(socket uintptr) {

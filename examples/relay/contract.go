@@ -26,17 +26,16 @@ const (
 	KeyTenants      = "NOTIFYD_TENANTS"
 )
 
-// Contract is what the three files say. There is no default for anything in it.
+// Contract holds the settings from the three files. None has a default.
 type Contract struct {
-	// UnackedLimit is the most unacked items of one tenant.
+	// UnackedLimit is the maximum number of unacked items per tenant.
 	UnackedLimit int64
-	// QueueMaxBytes is the queue's capacity as operations asked for it, QueueSizeBytes the capacity
-	// in effect: the one that counts.
+	// QueueMaxBytes is the requested capacity. QueueSizeBytes is the effective capacity, which the relay uses.
 	QueueMaxBytes  int64
 	QueueSizeBytes int64
-	// FieldPrefixes: an event has a field that begins with each of them.
+	// FieldPrefixes lists the required fields: an event needs one with each prefix.
 	FieldPrefixes []string
-	// CoreVersion is the version of the producer whose events may pass.
+	// CoreVersion is the producer version that events must have.
 	CoreVersion string
 	Producer    string
 	// QueueURLIn and SinkURLIn name the environment variables that hold the two addresses.
@@ -45,8 +44,7 @@ type Contract struct {
 	Tenants    []string
 }
 
-// ContractError is a contract that can't be used: which file, which key (empty when it is the whole
-// file) and why.
+// ContractError reports an invalid contract. Key is empty if the error concerns the whole file.
 type ContractError struct {
 	File   string
 	Key    string
@@ -61,8 +59,7 @@ func (e *ContractError) Error() string {
 	return fmt.Sprintf("contract %s: %s: %s", e.File, e.Key, e.Reason)
 }
 
-// LoadContract reads the contract in a folder. Whatever is wrong with it is a ContractError:
-// nothing takes the place of what is missing.
+// LoadContract reads the contract in a folder. Every error is a ContractError.
 func LoadContract(folder string) (*Contract, error) {
 	limits, err := readSettings(filepath.Join(folder, LimitsFile),
 		KeyUnackedLimit, KeyMaxBytes, KeySizeBytes, KeyPrefixes, KeyCoreVersion)
@@ -113,5 +110,4 @@ func (c *Contract) fill(limits, tenants *settings) (err error) {
 	return err
 }
 
-// knows tells whether a tenant is one of the contract's.
 func (c *Contract) knows(tenant string) bool { return slices.Contains(c.Tenants, tenant) }

@@ -12,18 +12,18 @@ import (
 	"lostreply/examples/program"
 )
 
-// Settings are a courier's own; none of them is part of the contract.
+// Settings configure a courier. They are not part of the contract.
 type Settings struct {
-	// Timeout is for the sink's answer, from when it has been sent the request.
+	// Timeout limits the wait for the sink's reply, counted from when the request was sent.
 	Timeout time.Duration
-	// Redelivery is how long after a claim an item without ACK is due again; more than Timeout and
-	// program.RequestAllowance, or a relay could deliver what another still does.
+	// Redelivery is the time from a claim until an unacked item is due again. It must exceed Timeout plus
+	// program.RequestAllowance, or two relays could deliver an item at once.
 	Redelivery time.Duration
-	// ParkAfter is with how many refusals for good an item is parked; at least 1.
+	// ParkAfter is the number of permanent refusals that parks an item; at least 1.
 	ParkAfter int
 }
 
-// ErrSettings are settings that a courier can't work by.
+// ErrSettings reports invalid settings.
 var ErrSettings = errors.New("courier settings")
 
 func (s Settings) validate() error {
@@ -40,15 +40,14 @@ func (s Settings) validate() error {
 	return nil
 }
 
-// Courier delivers items and takes in the ACKs. It is for one user at a time; several may work on
-// one database.
+// Courier delivers items and records ACKs. It is not safe for concurrent use, but several can share a database.
 type Courier struct {
 	database program.Database
 	sink     *Sink
 	settings Settings
 }
 
-// NewCourier makes a Courier; unusable settings are ErrSettings.
+// NewCourier returns a Courier, or ErrSettings.
 func NewCourier(database program.Database, sink *Sink, settings Settings) (*Courier, error) {
 	if err := settings.validate(); err != nil {
 		return nil, err
@@ -56,32 +55,31 @@ func NewCourier(database program.Database, sink *Sink, settings Settings) (*Cour
 	return &Courier{database, sink, settings}, nil
 }
 
-// Buffer is the send buffer of the courier's connections; zero when none was asked for.
+// Buffer is the send buffer of the courier's connections; zero if no size was requested.
 func (c *Courier) Buffer() SendBuffer { return c.sink.Buffer() }
 
-// Delivery is what came of one round of a courier.
+// Delivery is the result of RunOnce.
 type Delivery struct {
-	// Item is what was delivered; empty when nothing was due.
+	// Item is the item's id; empty if nothing was due.
 	Item string
-	// Acked says that the answer held the ACK of this item, Fresh of how many items it held the
-	// first one.
+	// Acked is true if the reply acknowledged this item. Fresh counts all newly acked items.
 	Acked bool
 	Fresh int
-	// Problem is why there is no ACK, as far as it is known: the item stays unacked.
+	// Problem says why there is no ACK, if known.
 	Problem string
-	// Parked says that the sink has refused the item too often, and it waits for a person.
+	// Parked means that the item was refused too often, and waits for an operator.
 	Parked bool
 }
 
-// claimed is an item that is this courier's until it is due again.
+// claimed is an item that this courier holds until it is due again.
 type claimed struct {
 	id     string
 	tenant string
 	body   []byte
 }
 
-// RunOnce claims the item that has been due longest, delivers it, and takes in what the answer
-// says. An error is the database's; whatever the sink does is a Delivery.
+// RunOnce claims the item that has been due longest, delivers it, and records the reply's ACKs. It returns only
+// database errors; sink failures go into the Delivery.
 func (c *Courier) RunOnce(ctx context.Context) (Delivery, error) {
 	item, err := c.claim(ctx)
 	if err != nil || item == nil {
@@ -100,8 +98,7 @@ func (c *Courier) RunOnce(ctx context.Context) (Delivery, error) {
 	return result, err
 }
 
-// claim takes an item in a transaction of its own, committed before the call: a slow sink holds no
-// lock. The time when it is due again is the claim.
+// claim commits before the call, so a slow sink holds no lock. The item's new due time acts as the lease.
 func (c *Courier) claim(ctx context.Context) (item *claimed, err error) {
 	err = pgx.BeginTxFunc(ctx, c.database, program.ReadCommitted(), func(tx pgx.Tx) (err error) {
 		if item, err = claimIn(ctx, tx, c.settings.Redelivery); err == nil && item == nil {
@@ -115,10 +112,10 @@ func (c *Courier) claim(ctx context.Context) (item *claimed, err error) {
 	return item, nil
 }
 
-// errNothingDue ends a claim's transaction that has nothing to commit.
+// errNothingDue rolls back an empty claim.
 var errNothingDue = errors.New("nothing is due")
 
-// claimIn is the body of the claim's transaction; it returns nil when nothing is due.
+// claimIn returns nil if nothing is due.
 func claimIn(ctx context.Context, tx pgx.Tx, redelivery time.Duration) (*claimed, error) {
 	var item claimed
 	err := tx.QueryRow(ctx, `
@@ -135,8 +132,7 @@ func claimIn(ctx context.Context, tx pgx.Tx, redelivery time.Duration) (*claimed
 	return &item, err
 }
 
-// noteProblem keeps why an item has no ACK, and parks it when the sink has refused it for good too
-// often. An ACK that came meanwhile wins.
+// noteProblem records why an item has no ACK, and parks it after too many permanent refusals. A concurrent ACK wins.
 func (c *Courier) noteProblem(ctx context.Context, id string, answer answer) (bool, error) {
 	refusals := 0
 	if answer.isRefusal {
@@ -158,10 +154,8 @@ func (c *Courier) noteProblem(ctx context.Context, id string, answer answer) (bo
 	return parked, nil
 }
 
-// Collect asks the sink once for the ACK of each item that was delivered and is unacked, which is
-// how an ACK that was late or lost is heard before the item is due again. It returns how many it
-// asked for and how many items had their first ACK. A sink that does not answer has nothing to
-// tell.
+// Collect queries the sink once for each delivered but unacked item. This recovers late or lost ACKs without a
+// redelivery. It ignores sink failures, and returns the number of items queried and newly acked.
 func (c *Courier) Collect(ctx context.Context) (asked, fresh int, err error) {
 	waiting, err := c.delivered(ctx)
 	if err != nil {
@@ -179,7 +173,7 @@ func (c *Courier) Collect(ctx context.Context) (asked, fresh int, err error) {
 	return asked, fresh, nil
 }
 
-// delivered are the unacked items that the sink can know of, in the order of their admission.
+// delivered returns the unacked items that may have reached the sink, in admission order.
 func (c *Courier) delivered(ctx context.Context) (ids []string, err error) {
 	err = pgx.BeginTxFunc(ctx, c.database, program.ReadCommitted(), func(tx pgx.Tx) error {
 		rows, err := tx.Query(ctx, `
@@ -196,11 +190,11 @@ func (c *Courier) delivered(ctx context.Context) (ids []string, err error) {
 	return ids, nil
 }
 
-// ErrNotParked is an item that waits for nobody.
+// ErrNotParked means that the item is not parked or doesn't exist.
 var ErrNotParked = errors.New("the item is not parked")
 
-// Resolve lets a parked item be delivered again, at once and as often as a new one. It stays
-// unacked: that ends by an ACK alone. An item that is not parked, or not there, is ErrNotParked.
+// Resolve makes a parked item due at once and resets its refusal count. The item stays unacked. For any other item,
+// Resolve returns ErrNotParked.
 func Resolve(ctx context.Context, database program.Database, item, note string) error {
 	err := pgx.BeginTxFunc(ctx, database, program.ReadCommitted(), func(tx pgx.Tx) error {
 		tag, err := tx.Exec(ctx, `

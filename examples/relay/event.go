@@ -8,11 +8,11 @@ import (
 	"strings"
 )
 
-// Reason is why an event was refused; an event with several faults is counted under the first.
+// Reason is why an event was refused; an event with several problems is counted under the first.
 type Reason string
 
-// The reasons, in the order in which they are looked for. The four of the contract are
-// TenantOverlimit, CoreVersionMismatch, RequiredFieldMissing and QueueFull.
+// The reasons, in the order in which they are checked. TenantOverlimit, CoreVersionMismatch, RequiredFieldMissing and
+// QueueFull have their own figures in a report.
 const (
 	NotJSON              Reason = "not-json"
 	UnknownTenant        Reason = "unknown-tenant"
@@ -31,20 +31,20 @@ const (
 	versionField = "core_version"
 )
 
-// event is one JSON object of the producer, as it came.
+// event is one JSON object from the producer.
 type event struct {
 	body   []byte
 	fields map[string]json.RawMessage
 	tenant string
 	seq    int64
-	// seqError is why there is no seq; validate tells it in its turn.
+	// seqError is the error from parsing seq. validate reports it last.
 	seqError error
 }
 
-// id names the item that an event becomes, the same at each delivery.
+// id returns the item's id, which is the same in every delivery.
 func (e *event) id() string { return e.tenant + "-" + strconv.FormatInt(e.seq, 10) }
 
-// fault is a reason with what is wrong in this event.
+// fault says why an event is refused.
 type fault struct {
 	reason Reason
 	detail string
@@ -54,7 +54,7 @@ func faultOf(reason Reason, format string, arguments ...any) *fault {
 	return &fault{reason, fmt.Sprintf(format, arguments...)}
 }
 
-// readEvent finds out whose event it is. The rest is for validate, behind the gate.
+// readEvent parses an event and checks only its tenant. validate checks the rest, after the gate.
 func readEvent(body []byte, contract *Contract) (*event, *fault) {
 	e := &event{body: body}
 	if err := json.Unmarshal(body, &e.fields); err != nil || e.fields == nil {
@@ -73,13 +73,13 @@ func readEvent(body []byte, contract *Contract) (*event, *fault) {
 	return e, nil
 }
 
-// has tells whether a field is there with a value.
+// has reports whether a field is present and not empty.
 func (e *event) has(name string) bool {
 	value := bytes.TrimSpace(e.fields[name])
 	return len(value) > 0 && string(value) != "null" && string(value) != `""`
 }
 
-// validate holds the event against the contract: first the version, then the fields.
+// validate checks the event against the contract: first the version, then the fields.
 func (e *event) validate(contract *Contract) *fault {
 	var version string
 	if json.Unmarshal(e.fields[versionField], &version) != nil || version != contract.CoreVersion {

@@ -10,7 +10,7 @@ import (
 	"slices"
 )
 
-// Health is the judgement of a report. Nothing in it is constant.
+// Health is the result of Judge.
 type Health struct {
 	Degraded       bool     `json:"degraded"`
 	Issues         []string `json:"issues"`
@@ -18,11 +18,10 @@ type Health struct {
 	Figures
 }
 
-// ErrNoReport is a report that is missing or unreadable: nothing can be judged, which is not the
-// same as nothing being wrong.
+// ErrNoReport means that the report is missing or unreadable. This must not count as healthy.
 var ErrNoReport = errors.New("can't judge")
 
-// LoadReport reads a report that Save wrote. Whatever is wrong with the file is ErrNoReport.
+// LoadReport reads a report that Save wrote. Every error wraps ErrNoReport.
 func LoadReport(file string) (*Report, error) {
 	content, err := os.ReadFile(file)
 	if err != nil {
@@ -37,7 +36,7 @@ func LoadReport(file string) (*Report, error) {
 	return report, nil
 }
 
-// Judge holds a report against the contract.
+// Judge checks a report against the contract.
 func Judge(report *Report, contract *Contract) Health {
 	health := Health{Issues: []string{}, Figures: report.Figures}
 	note := func(format string, arguments ...any) {
@@ -80,8 +79,8 @@ func Judge(report *Report, contract *Contract) Health {
 	return health
 }
 
-// isError tells the refusals that have no figure of their own among the problems, and are not
-// compliant as a tenant's over its limit is.
+// isError reports whether Judge lists a refusal by its reason. TenantOverlimit is normal backpressure, and the other
+// three have their own figures.
 func isError(reason Reason) bool {
 	switch reason {
 	case TenantOverlimit, CoreVersionMismatch, RequiredFieldMissing, QueueFull:

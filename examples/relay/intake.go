@@ -9,25 +9,24 @@ import (
 	"lostreply/examples/program"
 )
 
-// Intake takes events in. It is for one user at a time; several may work on one database.
+// Intake admits events. It is not safe for concurrent use, but several can share a database.
 type Intake struct {
 	database program.Database
 	contract *Contract
 }
 
-// Admission is what became of one event.
+// Admission is the result of Push.
 type Admission struct {
 	// Item is the item's id; empty when the event has none.
 	Item string
-	// Refused is the reason, and Detail what is wrong; both empty when it was admitted.
+	// Refused and Detail say why the event was refused. Both are empty if it was admitted.
 	Refused Reason
 	Detail  string
-	// Repeated says that the same event was there already.
+	// Repeated means that the same event was already queued.
 	Repeated bool
 }
 
-// OpenIntake makes an Intake, and on a new database the queue, with the capacity in effect, and the
-// contract's tenants.
+// OpenIntake returns an Intake. It creates the queue and the contract's tenants if they don't exist.
 func OpenIntake(ctx context.Context, database program.Database, contract *Contract) (*Intake, error) {
 	err := pgx.BeginTxFunc(ctx, database, program.ReadCommitted(), func(tx pgx.Tx) error {
 		if err := makeQueue(ctx, tx, contract.QueueSizeBytes); err != nil {
@@ -47,8 +46,8 @@ func OpenIntake(ctx context.Context, database program.Database, contract *Contra
 	return &Intake{database, contract}, nil
 }
 
-// Push offers one event, in one transaction with its count: after an error neither is there, unless
-// it was the answer to the COMMIT that got lost; pushing again finds out, as a repetition is known.
+// Push offers an event and updates the counters in one transaction. After an error nothing is saved, unless only the
+// reply to the COMMIT was lost. It is safe to retry, because Push detects duplicates.
 func (i *Intake) Push(ctx context.Context, body []byte) (Admission, error) {
 	e, wrong := readEvent(body, i.contract)
 	var result Admission
@@ -72,8 +71,8 @@ func (i *Intake) Push(ctx context.Context, body []byte) (Admission, error) {
 	return result, nil
 }
 
-// admit takes the event through gate, capacity, validation and write. The tenant stays locked
-// until its end, so that two relays can't both count the same room.
+// admit runs the four steps of admission. The tenant stays locked until the commit, so two relays can't both take its
+// last slot.
 func (i *Intake) admit(
 	ctx context.Context, tx pgx.Tx, e *event, counted *changes,
 ) (Admission, *fault, error) {
@@ -106,10 +105,10 @@ func (i *Intake) admit(
 	return Admission{Item: e.id()}, wrong, err
 }
 
-// capacity is the capacity that the account goes by: the one in effect.
+// capacity returns the effective capacity, not the requested one.
 func (i *Intake) capacity() int64 { return i.contract.QueueSizeBytes }
 
-// write offers the event to the queue and counts what the queue took.
+// write offers the event to the queue, and counts the bytes written or dropped.
 func (i *Intake) write(
 	ctx context.Context, tx pgx.Tx, e *event, unacked int64, counted *changes,
 ) (*fault, error) {
@@ -132,7 +131,7 @@ func (i *Intake) write(
 	return nil, nil
 }
 
-// lockAndCount counts a tenant's unacked items from the items themselves.
+// lockAndCount locks a tenant and counts its unacked rows.
 func lockAndCount(ctx context.Context, tx pgx.Tx, tenant string) (int64, error) {
 	_, err := tx.Exec(ctx, `SELECT FROM tenant WHERE name = $1 FOR UPDATE`, tenant)
 	if err != nil {

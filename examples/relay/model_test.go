@@ -7,11 +7,11 @@ import (
 	"lostreply/examples/relay"
 )
 
-// The model: what a relay must be, without a database, a network or a clock. Its time counts
-// actions; longRest is a redelivery in it.
+// The model specifies a relay without a database, network or clock. It measures time in actions; longRest is its
+// redelivery delay.
 const (
 	modelLimit    = 3
-	modelCapacity = 8 * 85 // eight events of one digit
+	modelCapacity = 8 * 85 // eight events with one-digit sequence numbers
 	longRest      = 1_000_000
 )
 
@@ -54,7 +54,7 @@ func (m *model) unacked(tenant string) (number, bytes int) {
 	return number, bytes
 }
 
-// push is the whole of an intake.
+// push models Intake.Push.
 func (m *model) push(tenant string, seq int, text string) {
 	m.counts["pushed"]++
 	id := fmt.Sprintf("%s-%d", tenant, seq)
@@ -76,7 +76,7 @@ func (m *model) push(tenant string, seq int, text string) {
 	}
 }
 
-// claim is the item that is due longest.
+// claim returns the item that has been due longest.
 func (m *model) claim() *modelItem {
 	var first *modelItem
 	for _, item := range m.items {
@@ -92,7 +92,7 @@ func (m *model) take(item *modelItem) {
 	item.due = m.now + longRest
 }
 
-// hear takes in ACKs.
+// hear records ACKs.
 func (m *model) hear(ids []string) {
 	for i, id := range ids {
 		item := m.find(id)
@@ -121,7 +121,7 @@ func (m *model) refuse(item *modelItem) {
 	item.parked = item.refusals >= parkAfter
 }
 
-// resolve tells whether the item was parked.
+// resolve reports whether the item was parked.
 func (m *model) resolve(id string) bool {
 	item := m.find(id)
 	if item == nil || !item.parked {
@@ -131,7 +131,7 @@ func (m *model) resolve(id string) bool {
 	return true
 }
 
-// rows are the items as the table has them, in the order of admission.
+// rows returns the expected table rows, in admission order.
 func (m *model) rows() []string {
 	rows := []string{}
 	for _, item := range m.items {

@@ -21,14 +21,13 @@ import (
 type machine struct {
 	*world
 	model *model
-	file  string // of the report
+	file  string // the report's path
 }
 
-// Whatever is pushed, delivered, refused, lost, repeated, late, crashed and restarted: after each
-// step the tables are what the model says.
+// After each step of a random sequence of pushes, deliveries, faults and restarts, the tables must match the model.
 func TestTheRelayIsItsModel(t *testing.T) {
 	if given := flag.Lookup("rapid.checks"); given.Value.String() == given.DefValue {
-		// Each step is some turns with a real database.
+		// Steps are slow: each queries a real database.
 		if err := flag.Set("rapid.checks", strconv.Itoa(testinput.Rounds(10, 100))); err != nil {
 			t.Fatal(err)
 		}
@@ -43,14 +42,14 @@ func TestTheRelayIsItsModel(t *testing.T) {
 			"push":    m.push,
 			"deliver": m.deliver,
 			"advance": m.advanceClock,
-			"again":   m.deliver, // as likely again as each of the others
+			"again":   m.deliver, // makes deliveries twice as likely
 			"resolve": m.resolve,
 			"":        m.compare,
 		})
 	})
 }
 
-// begin empties what an earlier sequence left.
+// begin clears the previous sequence's state.
 func (m *machine) begin(t *rapid.T) {
 	_, err := m.sql.Exec(context.Background(),
 		`TRUNCATE item, tally, stray_ack RESTART IDENTITY; UPDATE tenant SET last_acked_seq = NULL`)
@@ -60,7 +59,7 @@ func (m *machine) begin(t *rapid.T) {
 	m.restart()
 }
 
-// dying draws a COMMIT to die at, of the next so many; 0 is none.
+// dying picks which of the next commits to crash at; 0 means none.
 func (m *machine) dying(t *rapid.T, commits int) (at int, heard bool) {
 	if rapid.IntRange(0, 3).Draw(t, "die") > 0 {
 		return 0, false
@@ -71,7 +70,7 @@ func (m *machine) dying(t *rapid.T, commits int) (at int, heard bool) {
 	return at, heard
 }
 
-// survive starts the relay anew if it died, and tells whether it did. Any other error is a finding.
+// survive restarts the relay if it crashed, and reports whether it did. Any other error fails the test.
 func (m *machine) survive(t *rapid.T, err error) (died bool) {
 	died = m.session.done
 	if (err != nil) != died || (err != nil && !errors.Is(err, errCrash)) {
@@ -130,7 +129,7 @@ func (m *machine) deliver(t *rapid.T) {
 	}
 }
 
-// hear is what the model makes of an answer.
+// hear applies a reply to the model.
 func (m *machine) hear(item *modelItem, says reply) {
 	switch {
 	case says.lost:
@@ -141,8 +140,7 @@ func (m *machine) hear(item *modelItem, says reply) {
 	}
 }
 
-// drawReply chooses what the sink does: ACK, withhold, nack, go down, lose its answer, and say
-// again or at last what it might have said earlier.
+// drawReply picks the sink's behaviour: ACK, withhold, refuse, go down, lose the reply, or send late or repeated ACKs.
 func (m *machine) drawReply(t *rapid.T, item *modelItem) reply {
 	if item == nil {
 		return reply{}
@@ -194,7 +192,6 @@ func (m *machine) resolve(t *rapid.T) {
 	}
 }
 
-// compare compares the whole state.
 func (m *machine) compare(t *rapid.T) {
 	got := m.column(`
 		SELECT format('%s acked=%s parked=%s deliveries=%s refusals=%s due=%s', id,

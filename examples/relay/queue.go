@@ -8,8 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// makeQueue makes the queue if there is none. Its capacity is a property of the queue from then on:
-// a contract that says something else later is not the queue that there is.
+// makeQueue creates the queue if it doesn't exist. A later contract doesn't change its capacity.
 func makeQueue(ctx context.Context, tx pgx.Tx, capacity int64) error {
 	_, err := tx.Exec(ctx, `
 		INSERT INTO queue (capacity_bytes) VALUES ($1) ON CONFLICT (single) DO NOTHING`, capacity)
@@ -19,8 +18,8 @@ func makeQueue(ctx context.Context, tx pgx.Tx, capacity int64) error {
 	return nil
 }
 
-// capacityOf is what the queue really has, in bytes. It locks the queue: who writes next must see
-// what this transaction wrote.
+// capacityOf returns the queue's actual capacity in bytes. It locks the queue, so the next writer sees this
+// transaction's writes.
 func capacityOf(ctx context.Context, tx pgx.Tx) (int64, error) {
 	var capacity int64
 	err := tx.QueryRow(ctx, `SELECT capacity_bytes FROM queue FOR UPDATE`).Scan(&capacity)
@@ -30,8 +29,8 @@ func capacityOf(ctx context.Context, tx pgx.Tx) (int64, error) {
 	return capacity, nil
 }
 
-// findEarlier tells whether the event is in the queue already; the same sequence number with
-// another body is a fault of the producer.
+// findEarlier reports whether the event is already queued. The same sequence number with a different body is a
+// conflict.
 func findEarlier(ctx context.Context, tx pgx.Tx, e *event) (bool, *fault, error) {
 	var body []byte
 	err := tx.QueryRow(ctx, `SELECT (SELECT body FROM item WHERE id = $1)`, e.id()).Scan(&body)
@@ -47,8 +46,7 @@ func findEarlier(ctx context.Context, tx pgx.Tx, e *event) (bool, *fault, error)
 	return true, nil, nil
 }
 
-// writeItem writes an event into the queue, whole or not at all, and returns the bytes taken: all
-// of them, or 0 when there is no room. The caller holds the queue's lock.
+// writeItem queues an event and returns its size, or 0 if it doesn't fit. The caller must hold the queue's lock.
 func writeItem(ctx context.Context, tx pgx.Tx, e *event, limit int64) (int64, error) {
 	tag, err := tx.Exec(ctx, `
 		INSERT INTO item (id, tenant, seq_no, body, bytes, unacked_limit)

@@ -13,14 +13,14 @@ import (
 	"lostreply/examples/program"
 )
 
-// Figures are the relay's counts, of one tenant or of all, named as in its contract.
+// Figures are the relay's counts, for one tenant or in total.
 type Figures struct {
 	Pushed                int64 `json:"pushed"`
 	PushesDelivered       int64 `json:"pushes_delivered"`
 	Acked                 int64 `json:"acked"`
 	SinkReceived          int64 `json:"sink_received"`
 	Unacked               int64 `json:"unacked"`
-	UnackedPeak           int64 `json:"unacked_peak"` // of all: the greatest of one tenant
+	UnackedPeak           int64 `json:"unacked_peak"` // in the total: the highest of any tenant
 	OverlimitRejected     int64 `json:"overlimit_rejected"`
 	OverlimitPushes       int64 `json:"overlimit_pushes"`
 	QueueOfferedBytes     int64 `json:"queue_offered_bytes"`
@@ -35,30 +35,29 @@ type Figures struct {
 	Parked                int64 `json:"parked"`
 	// Refused counts the refused events by reason.
 	Refused map[Reason]int64 `json:"refused"`
-	// LastACKedSeq is shown, and never used to compute; nil before the first ACK, and for all.
+	// LastACKedSeq is for display only. It is nil before the first ACK, and in the total.
 	LastACKedSeq *int64 `json:"last_acked_seq,omitempty"`
 }
 
-// Report is what the relay says of itself: its own word.
+// Report holds the relay's own, unverified figures.
 type Report struct {
 	Figures
-	// QueueUsedBytes are those of the unacked items, QueueCapacityBytes what the queue really has.
+	// QueueUsedBytes is the size of the unacked items. QueueCapacityBytes is the actual capacity.
 	QueueUsedBytes     int64 `json:"queue_used_bytes"`
 	QueueCapacityBytes int64 `json:"queue_capacity_bytes"`
-	// SendBuffer is nil where the relay that wrote the report asked for none.
+	// SendBuffer is nil if the reporting relay requested no size.
 	*SendBuffer
 	Tenants map[string]Figures `json:"tenants"`
 }
 
-// WriteReport writes a report of the figures as they are now to a file; buffer is nil where the
-// relay asked for none. Relays take turns in it: one that has read its figures and is slow to write
-// them would else put them in the place of newer ones.
+// WriteReport writes the current figures to a file. buffer is nil if no size was requested. A lock keeps a slow relay
+// from overwriting a newer report.
 func WriteReport(
 	ctx context.Context, database program.Database, file string, buffer *SendBuffer,
 ) error {
 	options := pgx.TxOptions{IsoLevel: pgx.RepeatableRead}
 	err := pgx.BeginTxFunc(ctx, database, options, func(tx pgx.Tx) error {
-		// A LOCK takes no snapshot, so what is read after it is no older than its end.
+		// LOCK takes no snapshot, so the reads below see all commits up to when it is granted:
 		// https://www.postgresql.org/docs/current/sql-lock.html
 		if _, err := tx.Exec(ctx, "LOCK TABLE queue IN SHARE UPDATE EXCLUSIVE MODE"); err != nil {
 			return err
@@ -110,7 +109,7 @@ func (r *Report) readTallies(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// readUnacked counts the unacked items from the items.
+// readUnacked counts rows instead of relying on a counter.
 func (r *Report) readUnacked(ctx context.Context, tx pgx.Tx) error {
 	rows, err := tx.Query(ctx, `
 		SELECT t.name, t.last_acked_seq,
@@ -146,7 +145,7 @@ func (r *Report) readQueue(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// take puts one amount where the report has it.
+// take stores a counter in its field.
 func (f *Figures) take(name string, amount int64) {
 	if reason, isRefusal := strings.CutPrefix(name, refusedPrefix); isRefusal {
 		f.refuse(Reason(reason), amount)
@@ -201,7 +200,7 @@ func (r *Report) sum() {
 	}
 }
 
-// Save writes the report to a file, whole or not at all.
+// Save writes the report to a file atomically.
 func (r *Report) Save(file string) error {
 	content, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {

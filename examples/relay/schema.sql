@@ -1,18 +1,16 @@
--- The relay's tables. An item's row is the record in the queue, and it stays where it was written:
--- its ACK frees its bytes and takes it out of the unacked ones. What is unacked is counted from the
--- rows, never from a difference.
+-- The relay's tables. An ACK frees an item's bytes but keeps its row. Unacked items are counted from the rows, never
+-- from a difference of sequence numbers.
 
--- One order for admissions and ACKs: frozen or equal clocks can't blur it.
+-- Orders admissions and ACKs. Timestamps could tie.
 CREATE SEQUENCE ledger AS bigint;
 
 -- A tenant's row is locked while its unacked items are counted and changed.
 CREATE TABLE tenant (
     name           text PRIMARY KEY,
-    last_acked_seq bigint -- shown, never used to compute
+    last_acked_seq bigint -- for display only
 );
 
--- The queue's own capacity, of bytes not yet acked: set when it is made, whatever a contract says
--- later.
+-- The queue's capacity in unacked bytes. A later contract doesn't change it.
 CREATE TABLE queue (
     single         boolean PRIMARY KEY DEFAULT true CHECK (single),
     capacity_bytes bigint  NOT NULL CHECK (capacity_bytes > 0)
@@ -32,22 +30,22 @@ CREATE TABLE item (
     due_at        timestamptz DEFAULT now(), -- NULL: acked or parked
     parked        boolean     NOT NULL DEFAULT false,
     last_error    text,
-    note          text, -- a person's words, of the latest resolve
+    note          text, -- the operator's note from the latest resolve
     UNIQUE (tenant, seq_no),
     CHECK (acked_as IS NULL OR (due_at IS NULL AND NOT parked)),
     CHECK (NOT parked OR due_at IS NULL)
 );
 
--- All that is ever counted or claimed is in these three, so acked history costs nothing.
+-- Counts and claims use these partial indexes, so acked items cost nothing.
 CREATE INDEX item_unacked ON item (tenant) INCLUDE (bytes) WHERE acked_as IS NULL;
 CREATE INDEX item_due ON item (due_at, admitted_as) WHERE due_at IS NOT NULL;
 CREATE INDEX item_parked ON item (id) WHERE parked;
 
--- A queue's index collects dead entries at the end where claims begin: vacuum by rows changed,
--- not by a share of all history.
+-- Dead index entries pile up where claims start to scan. So vacuum after a fixed number of changes, however large the
+-- table is.
 ALTER TABLE item SET (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);
 
--- What only grows, by tenant; the empty tenant stands for events of no known one.
+-- Counters per tenant, which only grow. Events without a known tenant count under the empty name.
 CREATE TABLE tally (
     tenant text   NOT NULL,
     name   text   NOT NULL,
@@ -55,5 +53,5 @@ CREATE TABLE tally (
     PRIMARY KEY (tenant, name)
 );
 
--- ACKs of items that the queue never had.
+-- ACKs for items that were never in the queue.
 CREATE TABLE stray_ack (item text PRIMARY KEY);

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// settings are the keys of one file of the contract.
+// settings hold the values from one contract file.
 type settings struct {
 	file   string
 	values map[string]string
@@ -37,7 +37,7 @@ func (s *settings) wrong(key, reason string) error {
 	return &ContractError{File: s.file, Key: key, Reason: reason}
 }
 
-// positive is a whole number above 0.
+// positive parses an integer above 0.
 func (s *settings) positive(key string) (int64, error) {
 	number, err := strconv.ParseInt(s.values[key], 10, 64)
 	if err != nil || number <= 0 {
@@ -46,7 +46,7 @@ func (s *settings) positive(key string) (int64, error) {
 	return number, nil
 }
 
-// list is what stands between commas.
+// list parses a comma-separated list.
 func (s *settings) list(key string) ([]string, error) {
 	entries := strings.Split(s.values[key], ",")
 	for i, entry := range entries {

@@ -18,9 +18,8 @@ import (
 )
 
 const (
-	// maxAnswerBytes bounds what is read of an answer.
 	maxAnswerBytes = 1 << 20
-	// itemHeader carries the item's id, by which the sink knows a redelivery.
+	// itemHeader carries the item's id, so the sink can detect a redelivery.
 	itemHeader = "Item-Id"
 )
 
@@ -28,18 +27,18 @@ const (
 //
 //	{"item": ID, "tenant": TENANT, "event": EVENT}
 //
-// and GET /acks?item=ID, and answers either with a status of 2xx and
+// and GET /acks?item=ID, and replies to both with a 2xx status and
 //
 //	{"acks": [ID, …]}
 //
-// An id in the list is an ACK: of this item, of an earlier one, or again. A status alone is none.
+// Each id is an ACK, for this item or an earlier one. A 2xx status alone is not an ACK.
 type Sink struct {
 	base   string
 	buffer SendBuffer
 }
 
-// NewSink makes a Sink at a base URL. With askedBytes above 0 its connections ask for a send buffer
-// of that size, and a delivery that is larger than the buffer in effect is not made.
+// NewSink returns a Sink for a base URL. If askedBytes is above 0, it requests a send buffer of that size, and refuses
+// deliveries larger than the effective buffer.
 func NewSink(base string, askedBytes int) (*Sink, error) {
 	parsed, err := url.Parse(base)
 	if err != nil || parsed.Host == "" {
@@ -57,15 +56,15 @@ func NewSink(base string, askedBytes int) (*Sink, error) {
 	return sink, nil
 }
 
-// Buffer is the send buffer of the connections; zero when none was asked for.
+// Buffer is the send buffer of the connections; zero if no size was requested.
 func (s *Sink) Buffer() SendBuffer { return s.buffer }
 
-// answer is what came back of one call.
+// answer is the result of one call.
 type answer struct {
 	acks []string
-	// problem is why an ACK may be missing; a sink that withholds one has none.
+	// problem says why the call failed. It is empty if the sink only withheld an ACK.
 	problem string
-	// isRefusal says that the sink will not have this item: repeating it as it is can't help.
+	// isRefusal marks a permanent refusal: a retry can't help.
 	isRefusal bool
 }
 
@@ -85,7 +84,7 @@ func (s *Sink) deliver(ctx context.Context, item *claimed, timeout time.Duration
 	return s.call(ctx, http.MethodPost, "/deliver", item.id, body, timeout)
 }
 
-// ask asks which ACKs the sink has for an item; it delivers nothing.
+// ask queries an item's ACKs without delivering it.
 func (s *Sink) ask(ctx context.Context, id string, timeout time.Duration) answer {
 	path := "/acks?" + url.Values{"item": {id}}.Encode()
 	return s.call(ctx, http.MethodGet, path, id, nil, timeout)
@@ -99,7 +98,7 @@ func (s *Sink) call(
 	if err != nil {
 		return answer{problem: fmt.Sprintf("make the call: %v", err)}
 	}
-	request.GetBody = nil // nothing may repeat it
+	request.GetBody = nil // keeps net/http from resending it
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set(itemHeader, id)
 	var dialer net.Dialer
@@ -114,7 +113,7 @@ func (s *Sink) call(
 	return readAnswer(response)
 }
 
-// shortened leaves out the URL and the ports, which are others in each run.
+// shortened strips the URL and ports, which differ between runs.
 func shortened(err error) error {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return os.ErrDeadlineExceeded
@@ -126,8 +125,7 @@ func shortened(err error) error {
 	return err
 }
 
-// readAnswer believes nothing but a whole 2xx answer. 408 and 429 are of the moment, as is 5xx; any
-// other 4xx is of the item.
+// readAnswer takes ACKs only from a complete 2xx reply. 408, 429 and 5xx are temporary; any other 4xx is permanent.
 func readAnswer(response *http.Response) answer {
 	status := response.StatusCode
 	if status < 200 || status > 299 {

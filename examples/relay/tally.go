@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// What only grows, by tenant. The names are those of the report.
+// The per-tenant counters, named as in the report.
 const (
 	pushed           = "pushed"
 	eventsRepeated   = "events_repeated"
@@ -17,30 +17,29 @@ const (
 	droppedEntries   = "queue_dropped_entries"
 	capacityMismatch = "queue_capacity_mismatch"
 	overlimitPushes  = "overlimit_pushes"
-	unackedPeak      = "unacked_peak" // the greatest, not the sum
+	unackedPeak      = "unacked_peak" // a maximum, not a sum
 	acked            = "acked"
 	pushesDelivered  = "pushes_delivered"
 	sinkReceived     = "sink_received"
 	acksRepeated     = "acks_repeated"
-	// refusedPrefix stands before a Reason.
+	// refusedPrefix is followed by a Reason.
 	refusedPrefix = "refused:"
 )
 
-// change is by how much one amount grows.
+// change is an increment of one counter.
 type change struct {
 	name string
 	by   int64
 }
 
-// changes are those of one transaction and one tenant.
+// changes hold one transaction's increments for one tenant.
 type changes []change
 
 func (c *changes) add(name string, by int64) { *c = append(*c, change{name, by}) }
 
 func (c *changes) refuse(reason Reason) { c.add(refusedPrefix+string(reason), 1) }
 
-// write adds the changes to what is kept, in one order, so that two relays can't wait for each
-// other.
+// write updates the counters in a fixed order, to avoid deadlocks.
 func (c *changes) write(ctx context.Context, tx pgx.Tx, tenant string) error {
 	names, amounts := make([]string, len(*c)), make([]int64, len(*c))
 	for i, one := range *c {

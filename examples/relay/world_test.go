@@ -28,7 +28,7 @@ const (
 	parkAfter  = 2
 )
 
-// world is one database, one sink, and a relay that can be started anew.
+// world is one database, one sink, and a relay that can be restarted.
 type world struct {
 	t        testing.TB
 	url      string
@@ -81,7 +81,7 @@ func (w *world) restart() {
 	}
 }
 
-// body is an event of a tenant.
+// body returns an event's JSON.
 func body(tenant string, seq int, change string) string {
 	return fmt.Sprintf(`{"evt_id":"e-%s-%d","tenant_id":"%s","seq_no":%d,"core_version":"2.0",`+
 		`"change":"%s"}`, tenant, seq, tenant, seq, change)
@@ -101,10 +101,10 @@ func (w *world) column(query string) []string {
 	return values
 }
 
-// errCrash is what is left of a relay that died: nobody hears it.
+// errCrash simulates a crash of the relay.
 var errCrash = errors.New("the relay died here")
 
-// crashing is a session whose nth COMMIT from now on is not sent, or is done and not heard of.
+// crashing is a session that crashes just before or just after its nth COMMIT.
 type crashing struct {
 	*program.Session
 	at    int // the commit to die at, from 1; 0 for none
@@ -149,14 +149,14 @@ func (m *mortal) Commit(ctx context.Context) error {
 	return errCrash
 }
 
-// reply is what the sink does with one call.
+// reply scripts the sink's response to one call.
 type reply struct {
-	acks   []string // the items that its answer acknowledges
+	acks   []string // the items to acknowledge
 	status int      // when not 0, a refusal
-	lost   bool     // the answer breaks off after the sink has noted what it says
+	lost   bool     // cut the connection before the reply is complete
 }
 
-// sink is a receiver over HTTP, played by the test: it does what comes next.
+// sink is a scripted HTTP receiver.
 type sink struct {
 	server *httptest.Server
 	mutex  sync.Mutex
@@ -171,15 +171,15 @@ func newSink(t testing.TB) *sink {
 	return s
 }
 
-// alone does something with what the sink uses, while no call is being answered. That a call has
-// been heard of is no order of memory: the race detector does not look into sockets.
+// alone runs do under the sink's lock. Waiting for a reply is not enough: the race detector can't see ordering through
+// sockets.
 func (s *sink) alone(do func()) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	do()
 }
 
-// ServeHTTP is one call of the relay.
+// ServeHTTP handles one call from the relay.
 func (s *sink) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(io.Discard, r.Body)
 	s.mutex.Lock()
@@ -198,7 +198,7 @@ func (s *sink) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// advance moves the database's clock, and a little more, so that what was to rest so long is due.
+// advance moves the database's clock, with an extra second so that items delayed by that long are due.
 func (w *world) advance(by time.Duration) {
 	w.t.Helper()
 	if err := clock.Advance(context.Background(), w.sql, by+time.Second); err != nil {

@@ -1,4 +1,4 @@
-// One message by each service that sends some.
+// Sends one message through each messaging service.
 const { WebClient } = require('@slack/web-api');
 const mail = require('@sendgrid/mail');
 const twilio = require('twilio')('AC1', 'token');

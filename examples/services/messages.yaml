@@ -1,5 +1,5 @@
 scenario: messages
-title: each service takes its SDK's message; a second push with the same topic replaces the first
+title: each service accepts its SDK's message; a second push with the same topic replaces the first
 system: services
 services:
   webpush.push: [{ref: gone, accept: false, answer: {status: 410}}]

@@ -1,4 +1,4 @@
-# The services that come ready made, called by their own SDKs.
+# The built-in fakes, called through each service's own SDK.
 system: services
 services: {oauth: {}, sendgrid: {}, slack: {}, stripe: {}, twilio: {}, webpush: {}}
 programs:

@@ -1,4 +1,4 @@
--- Jobs that are claimed for a while, charged for and finished; and what came of each.
+-- Jobs with leases, and their payments.
 create table job (
   id bigint generated always as identity primary key,
   cents integer not null,

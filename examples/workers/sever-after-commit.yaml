@@ -1,5 +1,5 @@
 scenario: sever-after-commit
-title: the connection is cut right after the COMMIT of its finish; it is done, and the worker does not know
+title: the connection is cut right after the final COMMIT; the job is done, but the worker doesn't know
 system: workers
 matrix: {language: [go, node, python]}
 steps:

@@ -1,11 +1,10 @@
-# One worker in three languages, with the addresses of production in its code: it claims a job, charges for
-# it and writes down what came of it. The scenarios beside this file run against each of the programs and
-# pass unchanged.
+# One worker in three languages, with production addresses in its code. It claims a job, charges for it and records the
+# result. Each scenario here runs against all three.
 system: workers
 title: the same claim, charge and finish in Go, Node.js and Python
 clock: frozen
 databases:
-  main: {schema: schema.sql} # they call it db.prod.internal
+  main: {schema: schema.sql} # the workers know it as db.prod.internal
 services: {stripe: {}}
 programs:
   go:
@@ -22,8 +21,8 @@ programs:
     command: ["${python}", python-worker/worker.py, "${args.lease}"]
     args: {lease: {type: integer, default: 30}}
 events:
-  # Parts of statements that are the same in every driver. The COMMIT of a claim is `commit` 1, that
-  # of a finish `commit` 2, whether or not the driver sends BEGIN on its own.
+  # These fragments are the same with every driver. The claim's COMMIT is `commit` 1 and the finish's is `commit` 2,
+  # whether or not the driver sends BEGIN separately.
   look: {contains: "from job where state = 'due'"}
   claim: {contains: "set state = 'claimed'"}
   finish: {contains: "set state = 'done'"}

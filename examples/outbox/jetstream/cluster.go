@@ -11,8 +11,7 @@ import (
 	broker "github.com/nats-io/nats.go/jetstream"
 )
 
-// Lead makes a node the leader of both streams and of the consumer. It returns when the cluster
-// says so.
+// Lead makes a node the leader of both streams and the consumer, and waits until the cluster confirms it.
 func (c *Connection) Lead(ctx context.Context, node string) error {
 	client, err := c.open()
 	if err != nil {
@@ -29,8 +28,8 @@ func (c *Connection) Lead(ctx context.Context, node string) error {
 	}
 }
 
-// move asks every leader that is not the node to step down for it, and tells whether there was one.
-// A refusal is no error: a node that lags behind is not chosen, and asked for again.
+// move asks every other leader to step down in favour of node, and reports whether there was one. It ignores refusals:
+// a lagging node can't be elected yet, so Lead retries.
 func (c *Connection) move(
 	ctx context.Context, client broker.JetStream, node string,
 ) (moved bool, err error) {
@@ -68,12 +67,10 @@ func (c *Connection) move(
 	return moved, nil
 }
 
-// answerLimit is how long one question to a cluster may go unanswered before it is asked again.
-// While there is no leader, nobody answers.
+// answerLimit is the timeout of one request. A cluster without a leader doesn't reply.
 const answerLimit = 2 * time.Second
 
-// patiently asks until there is an answer, while the cluster has no leader or does not know all its
-// nodes yet.
+// patiently retries ask while the cluster has no leader or is still discovering its nodes.
 func patiently(ctx context.Context, ask func(context.Context) error) error {
 	for {
 		asking, enough := context.WithTimeout(ctx, answerLimit)
@@ -88,10 +85,10 @@ func patiently(ctx context.Context, ask func(context.Context) error) error {
 	}
 }
 
-// errLeaderless is what a node answers that has just stepped down.
+// errLeaderless means that a reply named no leader, as happens just after one stepped down.
 var errLeaderless = errors.New("the cluster has no leader for it")
 
-// led tells whether a group has a leader; a broker that is alone needs none.
+// led checks that a group has a leader. A standalone broker needs none.
 func led(group *broker.ClusterInfo) error {
 	if !alone(group) && group.Leader == "" {
 		return errLeaderless
@@ -99,11 +96,11 @@ func led(group *broker.ClusterInfo) error {
 	return nil
 }
 
-// errUnknown is what comes of asking for something that was set up and is not known.
+// errUnknown means that the cluster can't find a stream or consumer that was set up.
 var errUnknown = errors.New("the cluster does not know it yet")
 
-// orUnknownYet makes errUnknown of a cluster's answer that there is no such thing. A node that has
-// just come back says so too, when it is chosen to lead before it has learnt what the others know.
+// orUnknownYet makes a cluster's "not found" retryable. A restarted node gives that reply if it is elected before it
+// has caught up.
 func orUnknownYet(client broker.JetStream, err error) error {
 	isUnknown := errors.Is(err, broker.ErrStreamNotFound) || errors.Is(err, broker.ErrConsumerNotFound)
 	if isUnknown && client.Conn().ConnectedClusterName() != "" {
@@ -112,10 +109,10 @@ func orUnknownYet(client broker.JetStream, err error) error {
 	return err
 }
 
-// noPeers is the broker's error code of a cluster that does not see enough of its nodes.
+// noPeers is the broker's error code for too few reachable nodes.
 const noPeers = 10005
 
-// passes tells whether a failure is of a cluster that has no leader just now.
+// passes reports whether an error is temporary, as during an election.
 func passes(err error) bool {
 	var refused *broker.APIError
 	if errors.As(err, &refused) {

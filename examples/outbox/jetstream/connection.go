@@ -10,7 +10,7 @@ import (
 	broker "github.com/nats-io/nats.go/jetstream"
 )
 
-// The names that everybody at the broker agrees on.
+// Names shared by all clients of the broker.
 const (
 	stream       = "OUTBOX"
 	deadStream   = "OUTBOX_DEAD"
@@ -20,19 +20,17 @@ const (
 	deadSubject  = "outbox.dead"
 )
 
-// Connection is one connection to the broker that is opened when it is first needed and again
-// after it was lost. It is for one user at a time. It does not reconnect behind its user's back:
-// what was on its way when it was lost is an error, and settled anew.
+// Connection connects to the broker on first use, and on the next use after a disconnect. It never reconnects in the
+// background, so a request in flight fails and the caller must retry. It is not safe for concurrent use.
 type Connection struct {
 	url  string
 	nats *nats.Conn
 }
 
-// NewConnection makes a Connection to the broker that url names, or to the first that answers of
-// several, with commas between them; it opens nothing yet.
+// NewConnection returns a Connection without connecting. url may be a comma-separated list, which is tried in order.
 func NewConnection(url string) *Connection { return &Connection{url: url} }
 
-// open gives the broker's interface, on a new connection if there is none that works.
+// open returns a JetStream client, connecting if needed.
 func (c *Connection) open() (broker.JetStream, error) {
 	if c.nats == nil || !c.nats.IsConnected() {
 		c.Close()
@@ -45,18 +43,18 @@ func (c *Connection) open() (broker.JetStream, error) {
 	return broker.New(c.nats)
 }
 
-// Close ends the connection, if there is one.
+// Close closes the connection, if there is one.
 func (c *Connection) Close() {
 	if c.nats != nil {
 		c.nats.Close()
 	}
 }
 
-// errStopped is what a wait for the broker ends with.
+// errStopped means that a wait for the broker timed out or was cancelled.
 var errStopped = errors.New("the broker did not come to it in time")
 
-// OutlastWindow returns when the broker has forgotten the ids of all messages that it got before.
-// It asks the broker itself: a probe is sent again and again until it counts as new once more.
+// OutlastWindow waits until the broker has forgotten all earlier message ids. It resends a probe until the broker no
+// longer reports a duplicate.
 func (c *Connection) OutlastWindow(ctx context.Context) error {
 	client, err := c.open()
 	if err != nil {
@@ -79,7 +77,6 @@ func (c *Connection) OutlastWindow(ctx context.Context) error {
 	return nil
 }
 
-// betweenProbes is how long to wait before the broker is asked again.
 const betweenProbes = 5 * time.Millisecond
 
 func rest(ctx context.Context) error {

@@ -1,12 +1,10 @@
 // Package jetstream is the outbox's transport over a NATS JetStream broker.
 //
-// What a queue in a database does by transactions, the broker does by acknowledgements of its
-// own. A message is sent when the broker has answered with a PubAck. It is done when the broker
-// has confirmed its acknowledgement; until then it comes again, after the consumer's AckWait,
-// under a new delivery id and the same message id. The broker drops a message whose id it has
-// seen within its duplicate window; it compares ids and never payloads, so within the window a
-// conflict is swallowed where it is sent.
+// The broker uses acknowledgements where the SQL queue uses transactions. A message is sent once the broker replies
+// with a PubAck, and done once the broker confirms the consumer's ack. Until then it is redelivered after each AckWait,
+// with a new delivery id and the same message id. Within its duplicate window, the broker drops a message with a known
+// id. It never compares payloads, so a conflict within the window goes unnoticed.
 //
-// The broker's clock is real. It keeps what it has answered for in files, which survive its own
-// death; the death of the machine they survive only as far as its sync interval says.
+// The broker runs on the real clock. It stores messages in files, so they survive a broker crash. Whether they survive
+// a machine crash depends on its sync interval.
 package jetstream

@@ -11,7 +11,7 @@ import (
 	"lostreply/examples/outbox/jetstream"
 )
 
-// connect makes a connection to a real broker, on files of its own.
+// connect starts a real broker with a fresh store, and connects to it.
 func connect(t *testing.T) *jetstream.Connection {
 	t.Helper()
 	broker, err := server.NewServer(&server.Options{
@@ -48,7 +48,7 @@ func send(t *testing.T, connection *jetstream.Connection, want string) {
 	}
 }
 
-// take wants a delivery under this id, or none where the id is empty.
+// take expects a delivery with the given id, or none if the id is empty.
 func take(t *testing.T, connection *jetstream.Connection, want string) outbox.Delivery {
 	t.Helper()
 	delivery, err := connection.Take(t.Context())
@@ -90,7 +90,7 @@ func TestADeliveryAndItsEnds(t *testing.T) {
 	if err := taken.Ack(t.Context()); err != nil {
 		t.Error(err)
 	}
-	taken.Release(t.Context()) // does nothing after an end
+	taken.Release(t.Context()) // does nothing once the delivery has ended
 	take(t, connection, "")
 	wantStatus(t, connection, outbox.BrokerStatus{Messages: 1})
 }

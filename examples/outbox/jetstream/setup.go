@@ -8,16 +8,15 @@ import (
 	broker "github.com/nats-io/nats.go/jetstream"
 )
 
-// Settings are what the broker is set up with.
+// Settings configure the broker.
 type Settings struct {
 	Window  time.Duration // within which a repeated message id is dropped; 100 ms at least
-	AckWait time.Duration // after which an unacknowledged message comes again
-	// Replicas is on how many nodes of a cluster everything is kept; 0 and 1 mean one.
+	AckWait time.Duration // after which an unacknowledged message is redelivered
+	// Replicas is the number of nodes that store the data; 0 means 1.
 	Replicas int
 }
 
-// Setup makes the streams and the consumer, or changes them to these settings. It waits until every
-// one of them has a leader.
+// Setup creates or updates the streams and the consumer, and waits until each has a leader.
 func (c *Connection) Setup(ctx context.Context, settings Settings) error {
 	client, err := c.open()
 	if err != nil {

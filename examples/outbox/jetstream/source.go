@@ -12,12 +12,11 @@ import (
 	"lostreply/examples/outbox"
 )
 
-// pull is how long the broker keeps one request for a message before it is looked again whether any
-// can come.
+// pull is how long one fetch waits before Take checks again whether any message is left.
 const pull = 250 * time.Millisecond
 
-// Take implements outbox.Source. It returns nil only when every message has been delivered and
-// nothing is unacknowledged: while another consumer has a message, it waits for what becomes of it.
+// Take implements outbox.Source. It returns nil only when no message is undelivered or unacknowledged, so it waits
+// while another consumer holds one.
 func (c *Connection) Take(ctx context.Context) (outbox.Delivery, error) {
 	client, err := c.open()
 	if err != nil {
@@ -41,8 +40,8 @@ func (c *Connection) Take(ctx context.Context) (outbox.Delivery, error) {
 	}
 }
 
-// exhausted tells whether nothing can come. What the consumer counts as pending lags a little
-// behind what the stream has answered for, so the stream is asked for its last message first.
+// exhausted reports whether no message is left. The consumer's pending count lags behind the stream, so it first reads
+// the stream's last message.
 func exhausted(
 	ctx context.Context, client broker.JetStream, consumer broker.Consumer,
 ) (bool, error) {
@@ -76,16 +75,16 @@ func (c *Connection) delivery(message broker.Msg) (outbox.Delivery, error) {
 	}, nil
 }
 
-// delivery is a message that the broker does not give to others until it is ended, or AckWait over.
+// delivery is a message that the broker reserves until it is ended or AckWait expires.
 type delivery struct {
 	connection *Connection
 	message    broker.Msg
-	place      uint64 // in the stream
-	delivered  uint64 // how often, this time included
+	place      uint64 // sequence number in the stream
+	delivered  uint64 // delivery count, including this one
 	ended      bool
 }
 
-// ID implements outbox.Delivery: place in the stream, and how often it was delivered.
+// ID implements outbox.Delivery. It joins the sequence number and the delivery count.
 func (d *delivery) ID() string { return fmt.Sprintf("%d.%d", d.place, d.delivered) }
 
 func (d *delivery) Message() outbox.Message {
@@ -94,7 +93,7 @@ func (d *delivery) Message() outbox.Message {
 	}
 }
 
-// Failures implements outbox.Delivery: every earlier delivery came to nothing.
+// Failures implements outbox.Delivery. Each earlier delivery counts as one.
 func (d *delivery) Failures() int { return int(d.delivered) - 1 }
 
 // Ack implements outbox.Delivery.
@@ -107,8 +106,8 @@ func (d *delivery) PutOff(ctx context.Context, delay time.Duration, _ error) err
 	return d.end(ctx, "put off", fmt.Sprintf(`-NAK {"delay": %d}`, delay.Nanoseconds()))
 }
 
-// Bury implements outbox.Delivery. The letter is kept before the delivery is ended; a crash between
-// makes it come again, and the letter's id keeps it one within the duplicate window.
+// Bury implements outbox.Delivery. It stores the dead letter before it ends the delivery. A crash in between causes a
+// redelivery; within the duplicate window, the broker drops the second letter.
 func (d *delivery) Bury(ctx context.Context, why outbox.Reason, detail error) error {
 	client, err := d.connection.open()
 	if err != nil {
@@ -126,8 +125,7 @@ func (d *delivery) Bury(ctx context.Context, why outbox.Reason, detail error) er
 	return d.end(ctx, "bury", "+TERM "+string(why))
 }
 
-// end tells the broker what becomes of the delivery, and waits for it to confirm that: the broker
-// answers whatever is said of a delivery, where an answer is asked for.
+// end sends an ACK, NAK or TERM as a request, so that the broker confirms it.
 func (d *delivery) end(ctx context.Context, what, answer string) error {
 	_, err := d.connection.nats.RequestWithContext(ctx, d.message.Reply(), []byte(answer))
 	if err != nil {
@@ -137,7 +135,7 @@ func (d *delivery) end(ctx context.Context, what, answer string) error {
 	return nil
 }
 
-// Release implements outbox.Delivery. Where the broker does not hear it, AckWait does the same.
+// Release implements outbox.Delivery. If the NAK is lost, the broker redelivers after AckWait.
 func (d *delivery) Release(context.Context) {
 	if !d.ended {
 		d.ended = true

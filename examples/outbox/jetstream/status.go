@@ -9,7 +9,7 @@ import (
 	"lostreply/examples/outbox"
 )
 
-// Status asks the broker. A cluster that is choosing a leader is waited for.
+// Status returns the broker's counts and leaders. It waits for any election to end.
 func (c *Connection) Status(ctx context.Context) (outbox.BrokerStatus, error) {
 	client, err := c.open()
 	if err != nil {
@@ -34,8 +34,7 @@ func (c *Connection) Status(ctx context.Context) (outbox.BrokerStatus, error) {
 	}, nil
 }
 
-// askStream asks about a stream, and about how many messages it keeps under a subject. Only its
-// leader answers.
+// askStream gets a stream's info from its leader, including the message count of one subject.
 func askStream(
 	ctx context.Context, client broker.JetStream, name, subject string,
 ) (info *broker.StreamInfo, err error) {
@@ -55,7 +54,7 @@ func askStream(
 	return info, nil
 }
 
-// askConsumer asks about the consumer. Only its leader answers.
+// askConsumer gets the consumer's info from its leader.
 func askConsumer(
 	ctx context.Context, client broker.JetStream,
 ) (info *broker.ConsumerInfo, err error) {
@@ -75,7 +74,7 @@ func askConsumer(
 	return info, nil
 }
 
-// leaderOf is the name of a group's leader; empty where the broker is alone.
+// leaderOf returns a group's leader, or "" for a standalone broker.
 func leaderOf(group *broker.ClusterInfo) string {
 	if alone(group) {
 		return ""
@@ -83,6 +82,5 @@ func leaderOf(group *broker.ClusterInfo) string {
 	return group.Leader
 }
 
-// alone tells whether the broker is in no cluster. It names itself as a leader even so, of some of
-// what it keeps.
+// alone reports whether the broker is standalone. Leader doesn't show that: a standalone broker may set it too.
 func alone(group *broker.ClusterInfo) bool { return group == nil || group.Name == "" }

@@ -10,8 +10,8 @@ import (
 	"lostreply/examples/outbox"
 )
 
-// Send implements outbox.Transport. The id is the message's place in the stream. A message that the
-// broker dropped as a repetition has the place of the first, with "(known)" behind it.
+// Send implements outbox.Transport. The id is the message's sequence number in the stream. For a dropped duplicate, it
+// is the original's number followed by "(known)".
 func (c *Connection) Send(ctx context.Context, message outbox.Message) (string, error) {
 	client, err := c.open()
 	if err != nil {

@@ -1,5 +1,4 @@
--- What a broker said of itself, written down by `outbox status --record`: one row for each time it was
--- asked.
+-- The broker's status: one row for each run of `outbox status --record`.
 
 CREATE TABLE broker_status (
     observation bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
@@ -7,7 +6,7 @@ CREATE TABLE broker_status (
     pending     bigint      NOT NULL, -- never delivered
     ack_pending bigint      NOT NULL, -- delivered, and not acknowledged
     dead        bigint      NOT NULL, -- dead letters
-    -- The nodes of a cluster that answer for the stream and for the consumer.
+    -- Set only in a cluster.
     stream_leader   text,
     consumer_leader text,
     observed_at timestamptz NOT NULL DEFAULT now()

@@ -1,8 +1,7 @@
 -- A durable transport. Each row is one physical delivery: a message that was sent twice is here
 -- twice, under two delivery ids and one message id.
 
--- The amount of a payload; null where there is none to be read. (IS JSON would do without the
--- exception, but is of PostgreSQL 16.)
+-- A payload's amount, or null if it is unreadable. IS JSON would avoid the exception, but needs PostgreSQL 16.
 CREATE FUNCTION amount_of(payload text) RETURNS numeric LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 BEGIN
     RETURN CASE jsonb_typeof(payload::jsonb -> 'amount')
@@ -15,10 +14,10 @@ END $$;
 CREATE TABLE delivery (
     delivery_id     bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     msg_id          text        NOT NULL,
-    payload         text        NOT NULL, -- JSON as its sender wrote it, or what was meant to be
+    payload         text        NOT NULL, -- exactly as sent; may be invalid JSON
     amount          numeric     GENERATED ALWAYS AS (amount_of(payload)) STORED,
     acked_at        timestamptz,
-    buried_at       timestamptz, -- it is a dead letter now
+    buried_at       timestamptz, -- set when it becomes a dead letter
     failures        integer     NOT NULL DEFAULT 0 CHECK (failures >= 0),
     last_error      text,
     next_attempt_at timestamptz NOT NULL DEFAULT now(),
@@ -30,8 +29,7 @@ CREATE INDEX delivery_due ON delivery (next_attempt_at, delivery_id)
     WHERE acked_at IS NULL AND buried_at IS NULL;
 CREATE INDEX delivery_message ON delivery (msg_id);
 
--- Deliveries that were given up. A letter stays on record when it is sent again, with the delivery
--- that it became.
+-- Abandoned deliveries. A redriven letter is kept, with a link to its new delivery.
 CREATE TABLE dead_letter (
     letter_id   bigint      GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     delivery_id bigint      NOT NULL UNIQUE REFERENCES delivery (delivery_id),
@@ -48,6 +46,6 @@ CREATE TABLE dead_letter (
 
 CREATE INDEX dead_letter_waiting ON dead_letter (letter_id) WHERE redriven_at IS NULL;
 
--- A queue's index collects dead entries where taking begins: vacuum by rows changed, not by a share
--- of all history.
+-- Dead index entries pile up where consumers start to scan. So vacuum after a fixed number of changes, however large
+-- the table is.
 ALTER TABLE delivery SET (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);

@@ -1,7 +1,6 @@
 -- The receiver's tables. An inbox row and its booking are written in one transaction.
 
--- The messages that were processed, and with which payload. The primary key decides between consumers
--- that process one message at the same time.
+-- Processed messages. If two consumers race for one message, the primary key picks the winner.
 CREATE TABLE inbox (
     msg_id       text        PRIMARY KEY,
     payload      jsonb       NOT NULL,

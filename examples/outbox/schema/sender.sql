@@ -6,8 +6,7 @@ CREATE TABLE contract (
     accepted_at timestamptz NOT NULL DEFAULT now()
 );
 
--- What is to be sent: the durable ground for sending at all. sent_at is written after the transport
--- has committed the message, never before.
+-- Messages to send. sent_at is set only after the transport has committed the message.
 CREATE TABLE outbox (
     position        bigint      GENERATED ALWAYS AS IDENTITY UNIQUE,
     msg_id          text        PRIMARY KEY,

@@ -1,4 +1,4 @@
-// Package programtest lets the tests of a command run it as anybody would.
+// Package programtest lets tests run a command as a real process.
 package programtest
 
 import (
@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// binary is what Main has built, for all tests of the process.
+// binary is the path of the program that Main built.
 var binary string
 
 // Main builds the command of the working directory and runs its tests.
@@ -31,7 +31,7 @@ func Main(m *testing.M) {
 	os.Exit(code)
 }
 
-// Command is the program with an environment of just these variables.
+// Command prepares the program to run with only the given environment.
 func Command(t *testing.T, environment []string, arguments ...string) *exec.Cmd {
 	program := exec.CommandContext(t.Context(), binary, arguments...)
 	program.Env = environment

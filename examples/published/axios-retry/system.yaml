@@ -1,5 +1,5 @@
 system: axios-retry
-title: axios-retry, which sends requests of axios again
+title: axios-retry, which retries axios requests
 needs: {commands: [node]}
 install: {npm: {axios-retry: 4.5.0, axios: 1.7.9}}
 variants:

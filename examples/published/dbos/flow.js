@@ -19,6 +19,6 @@ async function main () {
   if (mode === 'start') await DBOS.startWorkflow(flow, { workflowID: 'one' })()
   if (lost) await DBOSExecutor.globalInstance.recoverPendingWorkflows([lost])
   if (mode === 'start' || mode === 'recover') await DBOS.retrieveWorkflow('one').getResult()
-  await DBOS.shutdown() // when the workflows that it runs have ended
+  await DBOS.shutdown() // waits for running workflows
 }
 main().catch(error => console.log('told:', error.message))

@@ -1,5 +1,5 @@
 system: go-mysql
-title: Go's MySQL driver, with a MariaDB that each scenario has for itself
+title: Go's MySQL driver, with a fresh MariaDB for each scenario
 needs: {commands: [mariadbd]} # Debian: mariadb-server
 programs:
   mariadb:

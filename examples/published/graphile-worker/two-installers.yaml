@@ -4,7 +4,7 @@ title: two workers make their tables at the same time, and both succeed
 system: graphile-worker
 tags: [unlocked-migration]
 steps:
-  - sql: # what the other worker begins with
+  - sql: # the other worker's first statements
       session: other
       run: |
         begin;

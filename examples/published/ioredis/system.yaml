@@ -1,5 +1,5 @@
 system: ioredis
-title: ioredis, a client of Redis for Node.js
+title: ioredis, a Redis client for Node.js
 needs: {commands: [node]}
 install: {npm: {ioredis: 6.1.0}}
 redis: {}

@@ -1,5 +1,5 @@
 system: lib-pq
-title: lib/pq, a PostgreSQL driver for Go's database/sql, beside pgx
+title: lib/pq, a PostgreSQL driver for Go's database/sql, compared with pgx
 databases: {main: {schema: schema.sql}}
 programs:
   book: {build: {go: ./book}, command: [book], env: {DRIVER: pgx}}

@@ -12,5 +12,5 @@ steps:
   - breakpoint: {worker: next, event: shop.order, phase: reply}
   - release: {worker: late}
   - wait: {worker: late}
-  - check: {fact: job, row: {state: active, retry_count: 1}} # the next one has it
+  - check: {fact: job, row: {state: active, retry_count: 1}} # the next worker holds the job
   - release: {worker: next}

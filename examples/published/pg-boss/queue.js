@@ -13,7 +13,7 @@ async function main (mode) {
   }
   if (mode === 'work') {
     await new Promise(resolve => boss.work('orders', () => order().then(resolve)))
-    await boss.offWork('orders') // once it has said that the job is done
+    await boss.offWork('orders') // waits until the job is marked as done
   }
   if (mode === 'supervise') await boss.supervise('orders')
   await boss.stop()

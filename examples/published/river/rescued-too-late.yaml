@@ -3,7 +3,7 @@ scenario: rescued-too-late
 title: a job that has just completed is not taken for a stuck one
 system: river
 tags: [stale-holder]
-deadline: 2m # the rescuer looks every 30 s
+deadline: 2m # the rescuer runs every 30 s
 steps:
   - run: {program: insert}
   - start: {program: work}

@@ -8,6 +8,6 @@ steps:
   - start: {program: add, as: first, args: {item: 1}}
   - breakpoint: {worker: first, event: commit, phase: request}
   - run: {program: add, as: second, args: {item: 2}}
-  - wait: {worker: work, rest: true} # it has looked since
+  - wait: {worker: work, rest: true} # it has polled again
   - release: {worker: first}
 expect: [check: {journal: shop, field: ref, set: ["1", "2"]}]

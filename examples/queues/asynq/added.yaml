@@ -1,5 +1,5 @@
 scenario: added
-title: the reply to a new task is lost; asynq adds it once, and says that it did not
+title: the reply to a new task is lost; asynq adds it once, but returns an error
 system: asynq
 steps:
   - start: {program: add}

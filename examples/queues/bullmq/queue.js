@@ -1,4 +1,4 @@
-// `node queue.js add` adds a job, `node queue.js work` does what there is.
+// `node queue.js add` adds a job, `node queue.js work` processes jobs.
 const { Queue, Worker } = require('bullmq')
 
 const connection = { host: 'redis.internal' }
@@ -10,7 +10,7 @@ if (process.argv[2] === 'add') {
     .then(job => console.log('added job', job.id))
     .then(() => queue.close())
 } else {
-  // Jobs of a worker that is gone are looked for each second, and not each half minute.
+  // Check for stalled jobs every second instead of every 30 s.
   const worker = told(new Worker('orders', charge, { connection, lockDuration: 30_000, stalledInterval: 1_000 }))
   worker.on('completed', job => console.log('completed job', job.id))
   worker.on('stalled', id => console.log('stalled job', id))

@@ -6,7 +6,7 @@ steps:
   - start: {program: work}
   - breakpoint: {worker: work, event: pay.charge, phase: reply}
   - kill: {worker: work}
-  - advance: {by: 31s} # its lock is over
+  - advance: {by: 31s} # its lock expires
   - start: {program: work, as: next}
   - wait: {worker: next, line: completed job 1}
 expect:

@@ -1,4 +1,4 @@
-"""`jobs.py add` adds a job, `jobs.py work` does what there is."""
+"""`jobs.py add` adds a job, `jobs.py work` processes jobs."""
 
 import sys
 import urllib.request

@@ -1,5 +1,5 @@
 system: rq
-title: RQ 1.13.0, as Debian 12 has it, keeps its jobs in Redis
+title: RQ 1.13.0 (from Debian 12) keeps its jobs in Redis
 redis: {}
 services: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
 programs:

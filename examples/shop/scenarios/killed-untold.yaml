@@ -1,7 +1,7 @@
-# With { idempotencyKey: `order-${order.id}` } as the second argument of create, in src/worker.ts, Stripe
-# knows the second request: sends is 1, and this scenario fails until it expects that.
+# With { idempotencyKey: `order-${order.id}` } as the second argument of create, in src/worker.ts, Stripe detects the
+# repeat: effects is 1, and this scenario fails until it expects that.
 scenario: killed-untold
-title: "negative control: killed when Stripe has charged and before it is told, the worker charges again"
+title: "negative control: the worker is killed before Stripe's reply arrives, and charges again"
 system: shop
 steps:
   - sql:

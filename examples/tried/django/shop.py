@@ -1,4 +1,4 @@
-# A worker and its model in one file, as https://docs.djangoproject.com/en/3.2/topics/db/ shows the parts
+# A worker and its model in one file, following https://docs.djangoproject.com/en/3.2/topics/db/
 import os, sys, time, urllib.request
 import django
 from django.conf import settings

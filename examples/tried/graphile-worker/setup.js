@@ -1,4 +1,4 @@
-// makes the tables: the library's own, and orders
+// Creates the library's tables and the orders table.
 const { runMigrations } = require('graphile-worker')
 const { Client } = require('pg')
 const connectionString = process.env.DATABASE_URL || 'postgres://shop:secret@db.prod.internal/shop'

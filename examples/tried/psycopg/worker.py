@@ -10,6 +10,6 @@ with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as db:
         if not row:
             time.sleep(1)
             continue
-        # marks before it calls, so that nobody is charged twice
+        # mark the invoice first, so that nobody is charged twice
         db.execute("update invoices set state = 'paid' where id = %s", (row[0],))
         stripe.PaymentIntent.create(amount=row[1], currency=row[2], confirm=True, payment_method="pm_card_visa")

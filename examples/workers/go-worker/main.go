@@ -1,5 +1,4 @@
-// Command go-worker takes one job: it claims it, charges for it, and writes down what came of it. Its
-// only argument is for how many seconds it claims.
+// Command go-worker claims one job, charges for it, and records the result. Its argument is the lease in seconds.
 package main
 
 import (
@@ -55,7 +54,7 @@ func work(ctx context.Context, lease string) error {
 	return finish(ctx, db, *taken, intent)
 }
 
-// claim reads a due job without a lock and takes it only if nobody did meanwhile.
+// claim reads a due job without a lock and takes it unless another worker was faster.
 func claim(ctx context.Context, db *pgx.Conn, lease string) (*job, error) {
 	var found job
 	changed := int64(0)
@@ -79,8 +78,7 @@ func claim(ctx context.Context, db *pgx.Conn, lease string) (*job, error) {
 	return &found, err
 }
 
-// charge asks for the money, and gives the payment's id. The key is the same for every attempt, so that
-// Stripe can tell a repetition.
+// charge returns the payment's id. Every attempt uses the same key, so Stripe can detect a repeat.
 func charge(ctx context.Context, taken job) (string, error) {
 	form := url.Values{"amount": {strconv.Itoa(taken.cents)}, "currency": {"eur"}, "confirm": {"true"}}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost,
@@ -104,7 +102,7 @@ func charge(ctx context.Context, taken job) (string, error) {
 	return intent.ID, err
 }
 
-// finish writes down what came of the job, unless a later attempt has it now.
+// finish records the result, unless a later attempt has claimed the job.
 func finish(ctx context.Context, db *pgx.Conn, taken job, intent string) error {
 	return pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 		done, err := tx.Exec(ctx, `update job set state = 'done', lease_until = null

@@ -1,8 +1,7 @@
-// Takes one job: claims it, charges for it, and writes down what came of it. The only argument is for
-// how many seconds it claims.
+// Claims one job, charges for it, and records the result. The argument is the lease in seconds.
 const { Client } = require('pg')
 
-// Reads a due job without a lock and takes it only if nobody did meanwhile.
+// Reads a due job without a lock and takes it unless another worker was faster.
 async function claim (db, lease) {
   await db.query('begin')
   const found = await db.query(`select id, attempt, cents
@@ -21,7 +20,7 @@ async function claim (db, lease) {
   return done.rowCount === 1 ? job : null
 }
 
-// Asks for the money. The key is the same for every attempt, so that Stripe can tell a repetition.
+// Every attempt uses the same key, so Stripe can detect a repeat.
 async function charge (job) {
   const answer = await fetch('https://api.stripe.com/v1/payment_intents', {
     method: 'POST',
@@ -32,7 +31,7 @@ async function charge (job) {
   return (await answer.json()).id
 }
 
-// Writes down what came of the job, unless a later attempt has it now.
+// Records the result, unless a later attempt has claimed the job.
 async function finish (db, job, intent) {
   await db.query('begin')
   const done = await db.query(`update job set state = 'done', lease_until = null
@@ -48,7 +47,7 @@ async function finish (db, job, intent) {
 
 async function work (lease) {
   const db = new Client({ connectionString: 'postgres://worker:secret@db.prod.internal:5432/jobs' })
-  db.on('error', () => {}) // what became of the connection is told to whoever awaits it
+  db.on('error', () => {}) // the awaited query reports connection errors
   await db.connect()
   const job = await claim(db, lease)
   if (job === null) {

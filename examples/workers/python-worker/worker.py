@@ -1,6 +1,6 @@
-"""Takes one job: claims it, charges for it, and writes down what came of it.
+"""Claims one job, charges for it, and records the result.
 
-The only argument is for how many seconds it claims.
+The argument is the lease in seconds.
 """
 import sys
 
@@ -11,7 +11,7 @@ stripe.api_key = "sk_live_worker"
 
 
 def claim(db, lease):
-    """Read a due job without a lock and take it only if nobody did meanwhile."""
+    """Read a due job without a lock and take it unless another worker was faster."""
     with db.transaction():
         found = db.execute(
             "select id, attempt, cents"
@@ -28,7 +28,7 @@ def claim(db, lease):
 
 
 def finish(db, number, attempt, intent):
-    """Write down what came of the job, unless a later attempt has it now."""
+    """Record the result, unless a later attempt has claimed the job."""
     with db.transaction():
         done = db.execute(
             "update job set state = 'done', lease_until = null"
@@ -44,7 +44,7 @@ with psycopg.connect("postgres://worker:secret@db.prod.internal:5432/jobs") as c
     else:
         job_id, attempt, cents = job
         print(f"CLAIMED job={job_id} attempt={attempt}", flush=True)
-        # The key is the same for every attempt, so that Stripe can tell a repetition.
+        # Every attempt uses the same key, so Stripe can detect a repeat.
         paid = stripe.PaymentIntent.create(
             amount=cents, currency="eur", confirm=True, idempotency_key=f"job-{job_id}")
         finish(connection, job_id, attempt, paid.id)

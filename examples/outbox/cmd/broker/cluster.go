@@ -12,15 +12,14 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 )
 
-// cluster is the brokers that this one is one of.
+// cluster describes the cluster that this broker belongs to.
 type cluster struct {
 	id    [sha256.Size]byte
 	nodes []string
 	own   int
 }
 
-// clusterOf reads the flags of a cluster: who is in it, who of them this is, and a text that no
-// other cluster of this machine has.
+// clusterOf parses the cluster flags. id must be unique on this machine, and own must be one of nodes.
 func clusterOf(id, nodes, own string) (*cluster, error) {
 	if nodes == "" {
 		return nil, nil
@@ -34,22 +33,21 @@ func clusterOf(id, nodes, own string) (*cluster, error) {
 	return c, nil
 }
 
-// lastNode is how many nodes an address has room for.
+// lastNode limits the cluster's size: a node's number is one byte of its address.
 const lastNode = 250
 
-// The ports below those that the system gives out by itself.
+// These ports are below the kernel's ephemeral range.
 const (
 	firstPort = 10000
 	ports     = 20000
 )
 
-// name and secret keep out what belongs to another cluster.
+// name and secret keep out nodes of other clusters.
 func (c *cluster) name() string   { return "cluster-" + hex.EncodeToString(c.id[:8]) }
 func (c *cluster) secret() string { return hex.EncodeToString(c.id[8:]) }
 
-// host and port are where a node listens for the others. All of 127.0.0.0/8 is this machine's own:
-// an address that follows from the cluster's id needs no looking for a free port, which another
-// process could take before the node listens, or while it is down.
+// host derives a node's loopback address from the cluster's id. That avoids picking a free port, which another process
+// could take before the node listens, or while it is down.
 func (c *cluster) host(node int) string {
 	return fmt.Sprintf("127.%d.%d.%d", 1+c.id[0]%250, c.id[1], 1+node)
 }
@@ -58,12 +56,12 @@ func (c *cluster) port() int {
 	return firstPort + int(binary.BigEndian.Uint16(c.id[2:])%ports)
 }
 
-// address is where a node listens for the others.
+// address is where a node listens for its peers.
 func (c *cluster) address(node int) string {
 	return fmt.Sprintf("%s:%d", c.host(node), c.port())
 }
 
-// join makes the options those of a node.
+// join adds the cluster's settings to options.
 func (c *cluster) join(options *server.Options) {
 	options.ServerName = c.nodes[c.own]
 	options.Cluster = server.ClusterOpts{

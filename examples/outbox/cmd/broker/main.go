@@ -1,6 +1,5 @@
-// Command broker is a NATS server with JetStream on a file store, for one machine: enough of a
-// broker to send messages through, kill, and start again on what it has kept. Several can be a
-// cluster.
+// Command broker runs a local NATS server with JetStream, alone or in a cluster. It stores messages in files, so it can
+// be killed and restarted.
 package main
 
 import (
@@ -18,7 +17,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 )
 
-// readyLimit bounds the start; it is no wait.
+// readyLimit is the startup timeout.
 const readyLimit = time.Minute
 
 func main() {
@@ -43,7 +42,7 @@ func run(store, addressFile string, others *cluster) error {
 	if store == "" || addressFile == "" || flag.NArg() > 0 {
 		return errors.New("--store and --address-file are needed, and nothing else")
 	}
-	// Another broker may get this one's port after its death: the token keeps its clients out there.
+	// If this broker dies, another may get its port. The token keeps clients from using the wrong one.
 	token := rand.Text()
 	options := &server.Options{
 		ServerName: "broker", Host: "127.0.0.1", Port: server.RANDOM_PORT, Authorization: token,
@@ -74,8 +73,7 @@ func run(store, addressFile string, others *cluster) error {
 	return nil
 }
 
-// knowsLeader waits until the server knows who leads its cluster, and has learned from it what the
-// cluster holds; a server that is alone knows.
+// knowsLeader waits until the server has caught up with its cluster's leader. A standalone server needs no wait.
 func knowsLeader(broker *server.Server) bool {
 	tick := time.NewTicker(betweenLooks)
 	defer tick.Stop()
@@ -87,10 +85,10 @@ func knowsLeader(broker *server.Server) bool {
 	return false
 }
 
-// betweenLooks is how long to wait before the server is asked again.
+// betweenLooks is the polling interval.
 const betweenLooks = 10 * time.Millisecond
 
-// writeWhole lets no reader see half of it.
+// writeWhole writes a file atomically.
 func writeWhole(file, content string) error {
 	part := filepath.Join(filepath.Dir(file), "."+filepath.Base(file))
 	err := os.MkdirAll(filepath.Dir(file), 0o755)

@@ -1,5 +1,5 @@
-// Command outbox runs one role of the outbox and inbox pipeline: it accepts contracts, publishes
-// their messages, consumes deliveries, and looks after what is left.
+// Command outbox runs one role of the outbox and inbox pipeline: it accepts contracts, publishes their messages,
+// consumes deliveries, or does maintenance.
 package main
 
 import (
@@ -12,7 +12,7 @@ import (
 	"lostreply/examples/program"
 )
 
-// The exit codes, besides 0.
+// The nonzero exit codes.
 const (
 	exitError    = 1
 	exitUsage    = 2
@@ -57,7 +57,7 @@ func main() {
 	}.Main(usage, tell)
 }
 
-// tell prints an error and gives its exit status.
+// tell prints an error and returns its exit status.
 func tell(err error) int {
 	complain(err)
 	switch {
@@ -72,7 +72,7 @@ func tell(err error) int {
 
 func complain(err error) { fmt.Fprintf(os.Stderr, "outbox: %v\n", err) }
 
-// openAll makes sessions on several databases; they are closed together.
+// openAll returns a session for each variable, and a function that closes them all.
 func openAll(variables ...string) ([]*program.Session, func(context.Context), error) {
 	sessions := make([]*program.Session, 0, len(variables))
 	for _, variable := range variables {

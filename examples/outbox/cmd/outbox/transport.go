@@ -14,19 +14,18 @@ import (
 	"lostreply/examples/program"
 )
 
-// The transports.
 const (
 	transportSQL       = "sql"
 	transportJetStream = "jetstream"
 )
 
-// carrier is a transport with both its ends.
+// carrier can both send and receive.
 type carrier interface {
 	outbox.Transport
 	outbox.Source
 }
 
-// openCarrier makes the transport of that name, and what ends it.
+// openCarrier returns the named transport and a function that closes it.
 func openCarrier(name string) (carrier, func(context.Context), error) {
 	switch name {
 	case transportSQL:
@@ -46,7 +45,7 @@ func openCarrier(name string) (carrier, func(context.Context), error) {
 		program.ErrUsage, name, transportSQL, transportJetStream)
 }
 
-// openBroker connects to the JetStream broker of the environment.
+// openBroker returns a connection to the brokers in NATS_URLS.
 func openBroker() (*jetstream.Connection, error) {
 	folder := os.Getenv("NATS_URLS")
 	files, err := filepath.Glob(folder + "/[^.]*")
@@ -100,7 +99,7 @@ func outlast(ctx context.Context, arguments []string) error {
 	})
 }
 
-// status tells what the broker says of itself.
+// status prints the broker's message counts.
 func status(ctx context.Context, arguments []string) error {
 	set := program.Flags("outbox status")
 	record := set.Bool("record", false, "write it to the database of STATUS_URL (schema/observed.sql)")

@@ -42,7 +42,7 @@ func consume(ctx context.Context, arguments []string) error {
 		})
 }
 
-// work does the steps of a role between a database and the transport.
+// work runs a publisher or a consumer.
 func work(
 	ctx context.Context, role, database string, arguments []string,
 	begin func(*program.Session, carrier, outbox.Settings) (step, error),
@@ -76,8 +76,8 @@ func work(
 	return loop(ctx, pace, once)
 }
 
-// loop works at this pace. The error of a drain is a conflict, if there was one, or what else went
-// wrong last; one message's trouble does not keep it from the others.
+// loop runs steps at the given pace. A drain continues past failed messages, and returns the first conflict, or else
+// the last error.
 func loop(ctx context.Context, pace program.Pace, once step) error {
 	var worst error
 	err := pace.Loop(ctx, func(ctx context.Context) (bool, error) {
@@ -92,7 +92,7 @@ func loop(ctx context.Context, pace program.Pace, once step) error {
 	return err
 }
 
-// graver is the error that the exit code is about: a conflict before any other.
+// graver picks the error that decides the exit code. A conflict wins.
 func graver(before, now error) error {
 	switch {
 	case now == nil, errors.Is(before, outbox.ErrConflict):
@@ -102,10 +102,9 @@ func graver(before, now error) error {
 	}
 }
 
-// errTaken is a delivery by hand that somebody else got hold of.
 var errTaken = errors.New("another consumer took it")
 
-// conflict plays a sender that has reused a message id.
+// conflict simulates a sender that has reused a message id.
 func conflict(ctx context.Context, arguments []string) error {
 	set := program.Flags("outbox conflict")
 	settings := settingsFlags(set)

@@ -1,4 +1,4 @@
-// Command order takes an order in through database/sql.
+// Command order inserts an order through database/sql.
 package main
 
 import (

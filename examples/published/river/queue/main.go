@@ -1,4 +1,4 @@
-// Command queue does a job of River: `queue migrate`, `queue insert`, `queue work`.
+// Command queue runs a River job: `queue migrate`, `queue insert`, `queue work`.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Command queue tells the shop of orders: `queue add ITEM` publishes one, `queue work` reads them.
+// Command queue forwards orders to the shop: `queue add ITEM` publishes one, `queue work` reads them.
 package main
 
 import (

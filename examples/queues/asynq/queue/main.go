@@ -1,4 +1,4 @@
-// Command queue adds a task (`queue add`), or does what there is (`queue work`).
+// Command queue adds a task (`queue add`), or processes tasks (`queue work`).
 package main
 
 import (

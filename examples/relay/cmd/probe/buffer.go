@@ -5,8 +5,7 @@ import (
 	"syscall"
 )
 
-// compareBuffer asks the kernel, on a socket of the probe's own, what the size that the relay asked
-// for comes to.
+// compareBuffer checks the reported buffer size by requesting the same size on a new socket.
 func compareBuffer(claims map[string]any) []string {
 	asked, hasAsked := number(claims["send_buffer_asked_bytes"])
 	if !hasAsked {

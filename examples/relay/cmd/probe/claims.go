@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// compared are the claims that have a recomputed twin, by the name of the twin.
+// compared pairs each reported figure (claim) with the recomputed one (twin).
 var compared = []struct{ claim, twin string }{
 	{"acked", "acked"},
 	{"pushes_delivered", "acked"},
@@ -21,7 +21,7 @@ var compared = []struct{ claim, twin string }{
 	{"parked", "parked"},
 }
 
-// against lists the claims that are not what was recomputed.
+// against lists the claims that differ from the recomputed figures.
 func (s *seen) against(claims map[string]any) []string {
 	var wrong []string
 	for _, pair := range compared {
@@ -31,7 +31,7 @@ func (s *seen) against(claims map[string]any) []string {
 				pair.claim, claims[pair.claim], twin))
 		}
 	}
-	// What must never happen, and no record can show.
+	// This must be 0, and can't be recomputed from the records.
 	if mismatch, _ := number(claims["queue_capacity_mismatch"]); mismatch != 0 {
 		wrong = append(wrong, fmt.Sprintf("the relay claims queue_capacity_mismatch=%d", mismatch))
 	}
@@ -61,8 +61,7 @@ func (s *seen) compareTenants(claimed any) []string {
 	return wrong
 }
 
-// accountForPushes wants each event that the relay says it was offered to be a record, the
-// repetition of one, or refused.
+// accountForPushes checks that each offered event was queued, a duplicate, or refused.
 func (s *seen) accountForPushes(claims map[string]any) []string {
 	offered, _ := number(claims["pushed"])
 	repeated, _ := number(claims["events_repeated"])

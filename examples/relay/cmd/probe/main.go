@@ -1,7 +1,5 @@
-// Command probe judges a relay from outside. It shares no code with the relay and believes none of
-// its words: from the contract's files, the records that really lie in the queue and the sink's own
-// log it recomputes what the figures must be. With --report it holds the relay's claims against
-// them.
+// Command probe audits a relay, and shares no code with it. It recomputes the relay's figures from the contract files,
+// the queue's records and the sink's log. With --report, it compares them with the relay's report.
 package main
 
 import (
@@ -32,12 +30,12 @@ and prints what they amount to.
 Exit: 0 RESULT: OK; 2 RESULT: BAD, or nothing can be judged; 3 a contract that can't be used.
 `
 
-// limit bounds the whole probe.
+// limit is the timeout of the whole probe.
 const limit = time.Minute
 
 var errUsage = errors.New("usage")
 
-// fatal is a contract that can't be used.
+// fatal reports an invalid contract.
 type fatal struct{ error }
 
 func main() {
@@ -74,7 +72,7 @@ func run(arguments []string, output, complaints io.Writer, environment func(stri
 	return exitOK
 }
 
-// probe returns what is wrong.
+// probe returns the problems that it finds.
 func probe(
 	ctx context.Context, arguments []string, output io.Writer, environment func(string) string,
 ) ([]string, error) {

@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/database/databasetest"
 )
 
-// The probe would believe the relay if it counted by the relay's code.
+// Shared code would give the probe the same bugs as the relay.
 func TestTheProbeSharesNoCodeWithTheRelay(t *testing.T) {
 	output, err := exec.Command("go", "list", "-deps", ".").CombinedOutput()
 	if err != nil {
@@ -27,7 +27,7 @@ func TestTheProbeSharesNoCodeWithTheRelay(t *testing.T) {
 	}
 }
 
-// stand is a database, a sink's log and a report, and what the probe makes of them.
+// stand holds the probe's inputs: a database, a sink's log and a report.
 type stand struct {
 	t           *testing.T
 	log         string
@@ -38,7 +38,7 @@ type stand struct {
 
 const item = `{"evt_id":"e","tenant_id":"t1","seq_no":1,"core_version":"2.0"}`
 
-// honest is one item, acked by the sink, with a report that says so.
+// honest sets up one acked item and a matching report.
 func honest(t *testing.T) *stand {
 	t.Helper()
 	s := &stand{t: t, report: filepath.Join(t.TempDir(), "report.json")}
@@ -74,7 +74,7 @@ func honest(t *testing.T) *stand {
 	return s
 }
 
-// expect runs the probe and wants this code, and this in what it prints.
+// expect runs the probe and checks its exit code and output.
 func (s *stand) expect(code int, want string) {
 	s.t.Helper()
 	content, err := json.Marshal(s.claims)
@@ -94,7 +94,7 @@ func (s *stand) expect(code int, want string) {
 
 func TestAnHonestRelay(t *testing.T) { honest(t).expect(0, "RESULT: OK") }
 
-// Each claim that has a twin is held against it; one that is missing is as wrong as a false one.
+// A missing figure fails just like a wrong one.
 func TestEachClaimIsHeldAgainstItsTwin(t *testing.T) {
 	s := honest(t)
 	for _, pair := range compared {
@@ -138,7 +138,7 @@ func TestASinkThatSaysOtherwise(t *testing.T) {
 	}
 }
 
-// What can't be judged is never well.
+// Unreadable input never passes.
 func TestWhatCantBeJudged(t *testing.T) {
 	s := honest(t)
 	s.log = "{}"

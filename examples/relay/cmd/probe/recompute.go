@@ -16,7 +16,7 @@ type figure struct {
 	number int64
 }
 
-// seen is what records and log amount to.
+// seen holds the results computed from the records and the log.
 type seen struct {
 	figures  []figure
 	unacked  map[string]int64 // by tenant
@@ -57,7 +57,7 @@ func (s *seen) number(name string) (int64, bool) {
 	return 0, false
 }
 
-// recompute counts, in an order that the output keeps.
+// recompute computes the figures in the order in which they are printed.
 func recompute(terms *terms, records []record, capacity int64, log []entry) *seen {
 	s := &seen{unacked: map[string]int64{}}
 	s.countRecords(terms, records, capacity)
@@ -141,9 +141,8 @@ func hasAll(event map[string]json.RawMessage, prefixes []string) bool {
 	return true
 }
 
-// replay goes through admissions and ACKs in their one order, and counts what was passed on while
-// its tenant was at its limit. Records that say they came under another contract are counted
-// apart: the files of that one are gone.
+// replay walks through admissions and ACKs in order, and counts items admitted while their tenant was at its limit.
+// Items admitted under another contract are counted separately, because its files are gone.
 func (s *seen) replay(terms *terms, records []record) {
 	type step struct {
 		at     int64
@@ -181,7 +180,7 @@ func (s *seen) replay(terms *terms, records []record) {
 	s.add("admitted_under_another_contract", otherContract)
 }
 
-// compareSink compares, as sets, what the queue says is acked with what the sink has said.
+// compareSink compares the queue's acked items with the ACKs in the sink's log.
 func (s *seen) compareSink(records []record, log []entry) {
 	delivered, heard, said := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, call := range log {
@@ -217,8 +216,7 @@ func (s *seen) compareSink(records []record, log []entry) {
 	s.must("deliveries_of_unknown_items", notIn(delivered, known))
 }
 
-// acksIn are the ids that an answer of the sink acknowledges. Only a whole answer of 2xx, or one
-// that was cut off on its way, says anything.
+// acksIn returns the ids that a reply acknowledges, even if it was lost. Error replies acknowledge nothing.
 func acksIn(call entry) []string {
 	if call.Answer == nil || (call.Status != nil && (*call.Status < 200 || *call.Status > 299)) {
 		return nil

@@ -13,20 +13,19 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// record is one that really lies in the queue.
+// record is an item in the queue.
 type record struct {
 	id         string
 	tenant     string
 	seq        int64
 	body       []byte
-	limit      int64 // that it says it was admitted under
+	limit      int64 // the unacked limit recorded at admission
 	admittedAs int64
 	ackedAs    int64 // 0: unacked
 	parked     bool
 }
 
-// readRecords reads the queue's records in the order of their admission, and its capacity. It never
-// looks at what the relay counts.
+// readRecords returns the queue's records in admission order, and its capacity. It never reads the relay's counters.
 func readRecords(ctx context.Context, url string) ([]record, int64, error) {
 	if url == "" {
 		return nil, 0, errors.New("the queue's address is not in the environment")
@@ -78,7 +77,7 @@ type entry struct {
 	Status   *int    `json:"status"`
 }
 
-// readLog reads what the sink saw and said.
+// readLog fetches the sink's log of requests and replies.
 func readLog(ctx context.Context, client *http.Client, base string) ([]entry, error) {
 	if base == "" {
 		return nil, errors.New("the sink's address is not in the environment")
@@ -106,7 +105,7 @@ func readLog(ctx context.Context, client *http.Client, base string) ([]entry, er
 	return *log.Records, nil
 }
 
-// compareClaims holds the relay's report against what was recomputed.
+// compareClaims compares the relay's report with the recomputed figures.
 func compareClaims(file string, seen *seen) ([]string, error) {
 	content, err := os.ReadFile(file)
 	if err != nil {

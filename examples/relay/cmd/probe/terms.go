@@ -21,7 +21,7 @@ type terms struct {
 	tenants      map[string]bool
 }
 
-// readTerms reads the three files. What is missing or contradicts itself is an error.
+// readTerms reads the three contract files. It rejects missing or contradictory values.
 func readTerms(folder string) (*terms, error) {
 	all := map[string]string{}
 	for _, name := range []string{"notifyd.env", "topology.env", "tenants.env"} {

@@ -10,7 +10,7 @@ import (
 	"lostreply/examples/relay"
 )
 
-// save writes a report to a file, if there is one to write to.
+// save writes a report unless file is "".
 func save(
 	ctx context.Context, session *program.Session, file string, buffer relay.SendBuffer,
 ) error {

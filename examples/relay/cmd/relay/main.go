@@ -1,4 +1,4 @@
-// Command relay passes events on to a sink and keeps account of what the sink has acknowledged.
+// Command relay forwards events to a sink and tracks the sink's ACKs.
 package main
 
 import (
@@ -11,7 +11,7 @@ import (
 	"lostreply/examples/relay"
 )
 
-// The exit codes, besides 0: 2 and 3 are those of the contract.
+// The nonzero exit codes.
 const (
 	exitError    = 1
 	exitProblem  = 2
@@ -38,7 +38,7 @@ Exit: 0 done, or all is well; 1 an error; 2 an event was refused, a problem, or 
 be judged; 3 a contract that can't be used; 64 usage.
 `
 
-// errProblem ends a command with status 2; what the problem is has been printed.
+// errProblem ends a command with status 2 after it has printed the problem.
 var errProblem = errors.New("problem")
 
 func main() {
@@ -48,7 +48,7 @@ func main() {
 	}.Main(usage, tell)
 }
 
-// tell prints an error and gives its exit status.
+// tell prints an error and returns its exit status.
 func tell(err error) int {
 	var contract *relay.ContractError
 	switch {
@@ -70,7 +70,7 @@ func tell(err error) int {
 
 func complain(err error) { fmt.Fprintf(os.Stderr, "relay: %v\n", err) }
 
-// flags makes the flag set of a command. Each reads the contract before it touches anything.
+// flags returns a flag set with --conf, which every command needs.
 func flags(command string) (set *flag.FlagSet, conf *string) {
 	set = program.Flags("relay " + command)
 	return set, set.String("conf", "", "the folder of the contract; needed")
@@ -87,7 +87,7 @@ func parse(set *flag.FlagSet, conf *string, arguments []string) (*relay.Contract
 	return relay.LoadContract(*conf)
 }
 
-// address is what the environment holds under the name that the topology gives.
+// address reads a URL from the environment variable that topology.env names.
 func address(variable, key string) (string, error) {
 	value := os.Getenv(variable)
 	if value == "" {

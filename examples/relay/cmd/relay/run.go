@@ -17,7 +17,7 @@ const (
 	defaultParkAfter  = 5
 )
 
-// courierSettings are what the command line says of a courier and of its way to the sink.
+// courierSettings hold the flags for a courier and its connection to the sink.
 type courierSettings struct {
 	relay.Settings
 	bufferBytes int
@@ -35,7 +35,7 @@ func courierFlags(set *flag.FlagSet) *courierSettings {
 	return settings
 }
 
-// newCourier makes a courier, and what closes its connections.
+// newCourier returns a courier and its session, which the caller must close.
 func newCourier(
 	contract *relay.Contract, settings *courierSettings,
 ) (*relay.Courier, *program.Session, error) {
