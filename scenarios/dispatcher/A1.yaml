@@ -1,5 +1,5 @@
 scenario: A1
-title: the user moves between two attempts; the same key goes to the address of the first
+title: the user's address changes between attempts; the retry uses the same key and the old address
 system: dispatcher
 services:
   push.send:

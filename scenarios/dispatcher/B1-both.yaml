@@ -1,5 +1,5 @@
 scenario: B1-both
-title: switched off and expired at once; the preference is judged first
+title: the channel is disabled and the notification has expired; the preference is checked first
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}

@@ -1,5 +1,5 @@
 scenario: B2
-title: an unknown outcome, then the notification expires; the task is parked, not called FAILED
+title: an unknown outcome, then the notification expires; the task is parked, not FAILED
 system: dispatcher
 services:
   sms.send:

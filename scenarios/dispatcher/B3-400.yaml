@@ -1,5 +1,5 @@
 scenario: B3-400
-title: an unknown outcome, then a 400; the rejection is of this request only, so the task is parked
+title: an unknown outcome, then a 400; the rejection covers only this request, so the task is parked
 system: dispatcher
 services:
   push.send:

@@ -1,5 +1,5 @@
 scenario: B3
-title: an unknown outcome, then a 503 spends the budget; the task is parked, not called FAILED
+title: an unknown outcome, then a 503 spends the budget; the task is parked, not FAILED
 system: dispatcher
 services:
   push.send:

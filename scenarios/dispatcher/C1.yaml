@@ -4,8 +4,7 @@ system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
-  # All 8 have looked for a task before one of them has written: w1, which came first, has the row,
-  # and the others pass it over.
+  # All 8 poll before any of them writes. w1 is first and locks the row; the others skip it.
   - start: {program: work, as: [w1, w2, w3, w4, w5, w6, w7, w8]}
   - schedule: {order: [{worker: [w1, w2, w3, w4, w5, w6, w7, w8], after: look}]}
   - check: {title: claims that are under way, fact: open_transactions, count: 8}

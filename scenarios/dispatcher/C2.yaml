@@ -1,11 +1,11 @@
 scenario: C2
-title: a claim passes over the task that another claim holds, and does not wait for it
+title: a claim skips the task that another claim holds, and does not wait for it
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, as: c1, args: {user: u1, event: ord-1001}}
   - run: {program: create, as: c2, args: {user: u1, event: ord-1002}}
-  # The first claim has its row, and has not committed.
+  # The first claim has locked its row but not committed.
   - start: {program: work, as: w1}
   - breakpoint: {worker: w1, event: look, phase: reply}
   - start: {program: work, as: w2}

@@ -1,5 +1,5 @@
 scenario: D1-before
-title: the connection is lost in the middle of the finish; nothing of it is written, and the worker finishes again
+title: the connection is lost during the finish; nothing is saved, and the worker retries
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}

@@ -1,5 +1,5 @@
 scenario: D1
-title: the answer to the finish's COMMIT is lost; the worker finds its own outcome, and is not stale
+title: the reply to the finish's COMMIT is lost; the worker finds its own outcome, and is not stale
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}

@@ -1,5 +1,5 @@
 scenario: D2
-title: the answer to the claim's COMMIT is lost; nobody calls within the lease, then sms is asked
+title: the reply to the claim's COMMIT is lost; no call is made until the lease expires, then sms is queried
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}

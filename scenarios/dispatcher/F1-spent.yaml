@@ -1,5 +1,5 @@
 scenario: F1-spent
-title: push answers 503 until the budget of 2 is spent; never accepted, so FAILED is the truth
+title: push returns 503 until the budget of 2 is spent; it never accepted, so the task is FAILED
 system: dispatcher
 services:
   push.send:

@@ -4,7 +4,7 @@ system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
-  # The request is on its way for longer than the lease; its sender lives and waits.
+  # The request is in flight for longer than the lease, and its worker keeps waiting.
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
   - breakpoint: {worker: w1, event: sms.send, phase: request}
   - check: {title: on its way, journal: sms, count: {requests: 0, acceptances: 0}}

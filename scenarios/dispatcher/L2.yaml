@@ -1,13 +1,13 @@
 scenario: L2
-title: a worker that was only slow finishes a task that has been left to a person meanwhile
+title: a slow worker finishes after its task was parked
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001, ttl: 2s}}
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
   - breakpoint: {worker: w1, event: sms.send, phase: reply}
-  # The lease is over and the notification is of no use any more. The claim that sees it makes no
-  # call, and so the task keeps the token of the one that is still on its way.
+  # The lease and the notification expire. The next claim makes no call, so the task keeps the token of the call in
+  # flight.
   - advance: {by: 3001ms}
   - run:
       program: work
@@ -23,7 +23,7 @@ steps:
   - wait: {worker: w1}
   - check: {title: task after the late finish, fact: task, unchanged_since: parked}
   - check: {fact: for_review, rows: [[1, UNKNOWN]]}
-  # Somebody takes the notification for not sent, and has not seen what came late.
+  # An operator overlooks the late acceptance and marks the task as failed.
   - run: {program: resolve, args: {task: 1, state: FAILED, note: asked nobody}}
 expect:
   - check: {fact: late_acceptances_for_review, rows: [[sms, FAILED, ACCEPTED]]}

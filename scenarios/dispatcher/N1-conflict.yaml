@@ -1,5 +1,5 @@
 scenario: N1-conflict
-title: a create with another body under the same event key overwrites nothing, and is told so
+title: a create with the same event key and a different body reports a conflict, and overwrites nothing
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}
@@ -14,7 +14,7 @@ steps:
       as: same
       args: {user: u1, event: ord-1001, body: shipped}
       prints: "notification=1 created=false tasks=1 conflict=false"
-  # The user has enabled a second channel since; the notification's tasks are those of its creation.
+  # The user enables a second channel. The existing notification gets no task for it.
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run:
       program: create

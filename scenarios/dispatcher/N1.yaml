@@ -1,13 +1,12 @@
 scenario: N1
-title: 8 concurrent creates of one event make one notification, and one task a channel
+title: 8 concurrent creates of one event make one notification, and one task per channel
 system: dispatcher
 steps:
   - sql:
       run: |
         insert into channel_pref (user_id, channel, address)
         values ('u1', 'push', 'device-1'), ('u1', 'sms', '+1-555-0100')
-  # A SHARE lock lets everybody read and nobody insert: no create has written when all 8 are on
-  # their way.
+  # A SHARE lock allows reads but blocks inserts, so all 8 creates start before any of them writes.
   - sql: {session: doorkeeper, run: "begin; lock table notification in share mode"}
   - start:
       program: create

@@ -5,7 +5,7 @@ variant: unlocked-claim
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}
   - run: {program: create, args: {user: u1, event: ord-1001}}
-  # Neither has written when both have read.
+  # Both read before either writes.
   - start: {program: work, as: [w1, w2]}
   - schedule: {order: [{worker: [w1, w2], after: look}]}
   - check: {title: claims that have read and want to write, fact: open_transactions, count: 2}

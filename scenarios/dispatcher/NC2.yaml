@@ -1,5 +1,5 @@
 scenario: NC2
-title: "negative control: sms is blindly sent to again after a timeout, and the user gets it twice"
+title: "negative control: the worker blindly resends an sms after a timeout, and the user gets it twice"
 system: dispatcher
 variant: blind-resend
 services:

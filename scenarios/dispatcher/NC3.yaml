@@ -1,5 +1,5 @@
 scenario: NC3
-title: "negative control: the finish names only the task, so a late TIMEOUT overwrites SENT"
+title: "negative control: the finish matches only the task's id, so a late TIMEOUT overwrites SENT"
 system: dispatcher
 variant: finish-by-id
 services:

@@ -1,5 +1,5 @@
 scenario: P1-sms
-title: a worker is killed in mid-call on sms; its successor asks, and need not send
+title: a worker is killed in mid-call on sms; its successor queries instead of resending
 system: dispatcher
 services:
   sms.send:

@@ -15,8 +15,8 @@ steps:
   - check: {title: the stopped worker held a token, as: of-a, fact: token, count: 1}
   - check: {title: task at the stop, fact: task, row: {state: SENDING, lease_owner: w-p2-a}}
   - run: {program: work, as: probe, prints: "W probe RESULT NOTHING"}
-  # A second one is overtaken too. Its late result comes while its successor is in the call: there
-  # the state is no protection, only the token is.
+  # A second worker is overtaken. Its late result arrives during its successor's call, when the state is SENDING and
+  # only the token protects the task.
   - advance: {by: 1001ms}
   - start: {program: work, as: w-p2-c, args: {lease: 1s, timeout: 1500ms, allow-overlap: true}}
   - breakpoint: {worker: w-p2-c, event: push.send, phase: reply}

@@ -9,7 +9,7 @@ steps:
   - start: {program: drain, as: old}
   - breakpoint: {worker: old, event: push.send, phase: reply}
   - terminate: {worker: old}
-  # Both are at work: one that was told to end, and one that has just started.
+  # Both workers are busy: one is shutting down, and the other has just started.
   - breakpoint: {worker: old, event: finish, phase: request}
   - start: {program: drain, as: new}
   - breakpoint: {worker: new, event: push.send, phase: reply}

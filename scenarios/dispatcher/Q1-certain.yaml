@@ -1,5 +1,5 @@
 scenario: Q1-certain
-title: the honest twin of Q1, its sender having ended by itself; not found is certain, so SUPPRESSED
+title: like Q1, but the first worker finished its attempt; not found is certain, so the task is SUPPRESSED
 system: dispatcher
 services:
   sms.send:

@@ -1,5 +1,5 @@
 scenario: Q1
-title: not found, but a lost sender may still send; switched off, the task is not SUPPRESSED
+title: a query finds nothing, but a lost worker may still send; disabling the channel doesn't suppress the task
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'sms', '+1-555-0100')"}

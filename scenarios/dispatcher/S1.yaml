@@ -1,5 +1,5 @@
 scenario: S1
-title: "stated limit: a worker paused between claim and request sends after its successor has"
+title: "known limit: a worker paused between claim and request sends after its successor did"
 system: dispatcher
 limits:
   - "The token stops a superseded worker from changing the task, but can't recall its request: on a

@@ -1,5 +1,5 @@
 scenario: T2
-title: sms accepts and the reply is lost; the channel is asked, not sent to again
+title: sms accepts and the reply is lost; the worker queries instead of resending
 system: dispatcher
 services:
   sms.send:

@@ -9,7 +9,7 @@ steps:
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - run: {program: work, as: w1, args: {timeout: 400ms}, prints: "W w1 RESULT UNKNOWN"}
   - check: {title: task before, fact: task, row: {state: UNKNOWN, needs_review: true}}
-  # Both have decided to change the row, and wait for it, when either can.
+  # The lock makes both updates wait, so they overlap.
   - sql: {session: doorkeeper, run: "begin; select id from delivery_task for update"}
   - start: {program: resolve, as: [ann, bob], args: {task: 1, state: FAILED, note: it came back}}
   - await: {fact: waiting_for_locks, count: 2}

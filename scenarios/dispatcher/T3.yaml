@@ -1,5 +1,5 @@
 scenario: T3
-title: sms can't be asked either; the task is parked with its doubt, and a person settles it once
+title: the sms query fails too; the task is parked as uncertain, and an operator resolves it once
 system: dispatcher
 services:
   sms.send:

@@ -1,5 +1,5 @@
 scenario: T4
-title: a channel that knows neither keys nor queries times out; it is never called again
+title: a channel that supports neither keys nor queries times out; it is never called again
 system: dispatcher
 services:
   letter.send:

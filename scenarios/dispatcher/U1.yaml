@@ -1,5 +1,5 @@
 scenario: U1
-title: answers that the contract promises nothing about leave the outcome unknown; none is FAILED
+title: replies that the contract doesn't cover leave the outcome unknown; no task is FAILED
 system: dispatcher
 services:
   push.send:

@@ -1,5 +1,5 @@
 scenario: W1
-title: a lease that a call would outlast is refused; no task is claimed
+title: a lease shorter than a call is rejected; no task is claimed
 system: dispatcher
 steps:
   - sql: {run: "insert into channel_pref values ('u1', 'push', 'device-1')"}

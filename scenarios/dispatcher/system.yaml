@@ -1,5 +1,4 @@
-# The notification dispatcher (../../dispatcher), as the harness sees it: programs, one database,
-# the services that it calls, and where facts are read.
+# The notification dispatcher (../../dispatcher).
 system: dispatcher
 title: notifications whose outcome may be unknown
 clock: frozen
@@ -9,7 +8,7 @@ databases:
   main: {schema: ../../dispatcher/schema.sql}
 
 services:
-  # IDEMPOTENT: a repeated key gets the first message again, and nothing new goes out. No query.
+  # IDEMPOTENT: a repeated key returns the first message, and sends nothing new. No queries.
   push:
     calls:
       send:
@@ -17,19 +16,18 @@ services:
         key: Idempotency-Key
         ref: ref
         answer: {body: '{"id":"${id}","replayed":${replayed}}'}
-  # QUERYABLE: the key is ignored, each acceptance goes out; what was accepted can be asked for.
+  # QUERYABLE: ignores the key, so each accepted request is sent. Accepted requests can be queried.
   sms:
     calls:
       send: {post: /send, key: {header: Idempotency-Key, replays: false}, ref: ref}
       query: {get: /messages, ref: ref, answer: {body: '{"ref":"${ref}","count":${count},"ids":${ids}}'}}
-  # NEITHER: no key that helps, no query.
+  # NEITHER: ignores the key. No queries.
   letter:
     calls:
       send: {post: /send, key: {header: Idempotency-Key, replays: false}, ref: ref}
 
 programs:
-  # Writes a notification and its tasks. A process that does one thing after the other needs one core
-  # of Go's runtime, and starts quicker with it.
+  # Writes a notification and its tasks. The program is sequential, and starts faster with GOMAXPROCS=1.
   create:
     build: {go: ./dispatcher/cmd/dispatcher}
     env: {GOMAXPROCS: "1"}
@@ -40,8 +38,7 @@ programs:
       body: {type: string, default: shipped}
       ttl: {type: duration, default: 1h}
       attempts: {type: integer, default: 5}
-  # One claim, call and finish. A call that must time out sets a short timeout, all others have
-  # 10 s.
+  # One claim, call and finish. The timeout is 10 s unless a scenario sets another.
   work:
     build: {go: ./dispatcher/cmd/dispatcher}
     command: [dispatcher, work, --once, "--name=${worker}"]
@@ -68,23 +65,23 @@ programs:
 
 events:
   claim: {contains: "FOR UPDATE OF t SKIP LOCKED"}
-  finish: {contains: "last_error = $7"} # a claim that ends a task writes $6
-  look: {contains: "FROM delivery_task t JOIN notification n"} # a claim's, with or without its lock
+  finish: {contains: "last_error = $7"} # endClaim uses $5, so it doesn't match
+  look: {contains: "FROM delivery_task t JOIN notification n"} # the claim's SELECT, with or without its lock
 
 facts:
   split: {sql: "select worker, count(*) from delivery_attempt group by worker order by worker"}
-  # The only ground of logical deduplication: one row for each (user, event).
+  # Deduplication must leave one row per user and event.
   logical_notifications:
     sql: |
       select user_id, event_key, body, max_attempts
         from notification order by id
-  # The only task of a scenario that has one.
+  # For scenarios with one task.
   task:
     sql: |
       select state, attempt_count, outcome_uncertain, needs_review, last_error, provider_msg_id,
              next_attempt_at is not null as scheduled, address, lease_owner
         from delivery_task order by id
-  # All tasks of a scenario that has several.
+  # For scenarios with several tasks.
   tasks:
     sql: |
       select t.channel, t.state, t.attempt_count, t.outcome_uncertain, t.needs_review,
@@ -92,7 +89,7 @@ facts:
         from delivery_task t order by t.id
   states: {sql: "select state, count(*) as tasks from delivery_task group by state order by state"}
   not_called_once: {sql: "select id from delivery_task where attempt_count <> 1 order by id"}
-  # What each attempt observed, in the order of the attempts.
+  # The attempts' outcomes, in order.
   attempts: {sql: "select outcome from delivery_attempt order by id"}
   actions: {sql: "select action from delivery_attempt order by id"}
   attempt_workers: {sql: "select worker from delivery_attempt order by id"}
@@ -112,7 +109,7 @@ facts:
   manual:
     sql: |
       select outcome, worker, note from delivery_attempt where outcome like 'MANUAL%' order by id
-  # Each attempt has a token of its own, and the task holds that of the latest call.
+  # Each attempt has its own token. The task keeps the latest call's token.
   distinct_tokens:
     sql: |
       select distinct attempt_token
@@ -127,7 +124,7 @@ facts:
              (select a.attempt_token from delivery_attempt a
                where a.task_id = t.id and a.action <> 'NONE' order by a.id desc limit 1)
        order by t.id
-  # What must not be left behind when a task has come to rest.
+  # A settled or parked task must leave none of these.
   attempts_without_outcome:
     sql: |
       select id
@@ -157,7 +154,7 @@ facts:
       select channel, state, late_outcome
         from late_acceptance_review order by task_id
   preference: {sql: "select channel, enabled, version from channel_pref order by user_id, channel"}
-  # Programs that the database has made wait: how an overlap is made, never hoped for.
+  # Sessions that wait for a lock. Scenarios use this to guarantee an overlap.
   waiting_for_locks:
     sql: |
       select pid from pg_stat_activity

@@ -1,5 +1,5 @@
 scenario: AW-queue
-title: the publisher finds the queue away; M1 stays unsent and rests, and its successor delivers it once
+title: the queue is down; the publisher postpones M1, and its successor delivers it once
 system: outbox
 steps:
   - run: {program: accept}

@@ -1,5 +1,5 @@
 scenario: AW-receiver
-title: the consumer finds the receiver away; M1 is put off, nothing is booked, and its successor books it once
+title: the receiver is down; the consumer postpones M1, and its successor books it once
 system: outbox
 steps:
   - run: {program: accept}

@@ -12,7 +12,7 @@ steps:
           from generate_series(1, 2) as again, generate_series(1, 12) as n
          order by n, again
       changes: 24
-  # All four are on their way when the first can take anything.
+  # The lock makes all four start before any can take a delivery.
   - sql: {database: queue, session: doorkeeper, run: "begin; lock table delivery in exclusive mode"}
   - start: {program: consume-all, as: [c1, c2, c3, c4]}
   - await: {fact: waiting_at_queue, count: 4}

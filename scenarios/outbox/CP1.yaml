@@ -1,5 +1,5 @@
 scenario: CP1
-title: a publisher passes over the message that another holds; M1 is delivered once
+title: a publisher skips the message that another holds; M1 is delivered once
 system: outbox
 steps:
   - run: {program: accept}

@@ -1,5 +1,5 @@
 scenario: CP4
-title: a publisher is frozen with a message in its hands; the others go round it, and it ends its work later
+title: a publisher freezes while it holds a message; the others skip that message, and it finishes later
 system: outbox
 limits:
   - "A frozen publisher keeps its message for as long as it is frozen: locks hold it, not leases."

@@ -1,5 +1,5 @@
 scenario: DL1
-title: M1 fails three times with growing rests and is buried; M2 goes past it; sent again, M1 is booked once
+title: M1 fails three times with growing backoff and is buried; M2 overtakes it; after a redrive, M1 is booked once
 system: outbox
 steps:
   - run: {program: accept}
@@ -10,7 +10,7 @@ steps:
   - wait: {worker: c1, exit: 1}
   - check: {title: rest after 1 failure, fact: rests, rows: [[1, 1, 1, true]]}
   - check: {title: inbox after 1 failure, fact: inbox, of: deliveries, rows: []}
-  # What is behind it is not blocked, and while it rests nobody tries it.
+  # During its backoff, M1 is not retried and doesn't block later messages.
   - run: {program: accept, as: accept-2, args: {contract: R2, amount: "7", msg: M2}}
   - run: {program: publish-all, as: publish-2}
   - run: {program: consume-all, prints: ["TAKEN delivery=2 msg=M2", "RESULT BOOKED", "RESULT NOTHING"]}

@@ -1,5 +1,5 @@
 scenario: DL2
-title: a payload that nobody can read is buried at once, without retries, and blocks nobody
+title: an unreadable payload is buried without retries, and blocks nothing
 system: outbox
 steps:
   - sql:

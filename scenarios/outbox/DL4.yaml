@@ -1,5 +1,5 @@
 scenario: DL4
-title: the queue refuses a message twice; the publisher's rests grow, and then it is sent once
+title: the queue refuses a message twice; the backoff grows, and then the message is sent once
 system: outbox
 steps:
   - run: {program: accept}

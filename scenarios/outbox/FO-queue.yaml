@@ -1,5 +1,5 @@
 scenario: FO-queue
-title: the queue's server is lost after it committed the delivery, and its standby takes over; nothing is lost, nothing is booked twice
+title: the queue fails over to its standby after committing the delivery; nothing is lost or booked twice
 system: outbox
 tags: [slow]
 steps:

@@ -1,9 +1,9 @@
 scenario: FO-receiver
-title: the receiver's standby takes over without a booking that was acknowledged; the ack went to the queue, so nobody books it again
+title: the receiver's failover loses a booking; its delivery is already acknowledged, so it is never booked again
 system: outbox
 tags: [slow]
 limits:
-  - "Effectively once holds as long as each database keeps what it has acknowledged. Asynchronous replication does not: a failover can take back a booking whose delivery is acked already. The audit tells of it."
+  - "With asynchronous replication, a failover can lose a booking that is already acked. The audit reports it."
 steps:
   - run: {program: accept}
   - run: {program: publish-all}

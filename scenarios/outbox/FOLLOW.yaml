@@ -1,5 +1,5 @@
 scenario: FOLLOW
-title: M1 is followed by its bound parameters from the outbox through the queue to the inbox
+title: bound parameters trace M1 from the outbox through the queue to the inbox
 system: outbox
 steps:
   - sql: {database: sender, run: "insert into contract (id, amount) values ('R0', 1)"}

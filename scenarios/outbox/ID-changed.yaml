@@ -1,5 +1,5 @@
 scenario: ID-changed
-title: M1 comes again with anything changed; each is a conflict, none is booked
+title: M1 is redelivered with changed payloads; each is a conflict, and none is booked
 system: outbox
 steps:
   - run: {program: accept}

@@ -1,5 +1,5 @@
 scenario: ID-same
-title: M1 comes again in other spellings; field order, 25.0 and white space are no difference
+title: M1 is redelivered with different formatting; field order, 25.0 and white space don't matter
 system: outbox
 steps:
   - run: {program: accept}

@@ -1,15 +1,15 @@
 scenario: IR1
-title: an inbox row is purged, and its message comes once more; within the retention it is known, after it booked again
+title: a redelivery within the retention period is a duplicate; after the purge, it is booked again
 system: outbox
 limits:
   - >-
-    A message that comes again after its inbox row was purged is booked again. The retention must be longer
-    than the longest way a message can take: all rests up to the dead letter, and the time letters wait there.
+    A message that is redelivered after its inbox row was purged is booked again. The retention must be longer
+    than all backoffs together, plus the time that a message may wait as a dead letter.
 steps:
   - run: {program: accept}
   - run: {program: publish-all}
   - run: {program: consume-all}
-  # It comes again inside the window ...
+  # M1 is redelivered within the retention period ...
   - advance: {database: receiver, by: 24h}
   - run: {program: purge, as: purge-1, args: {retention: 24h}, prints: "PURGED messages=0"}
   - run:
@@ -18,7 +18,7 @@ steps:
       args: {payload: '{"contract": "R1", "amount": 25}'}
       prints: "RESULT DUPLICATE"
   - check: {title: ledger inside the window, fact: ledger, rows: [[contracts, 25]]}
-  # ... and one millisecond outside of it.
+  # ... and one millisecond after it.
   - advance: {database: receiver, by: 1ms}
   - run: {program: purge, as: purge-2, args: {retention: 24h}, prints: "PURGED messages=1"}
   - check: {title: inbox after the purge, fact: inbox, of: ledger, rows: []}

@@ -1,5 +1,5 @@
 scenario: O1-before
-title: the sender ends itself just before its commit; neither contract nor message is there
+title: the sender exits just before its commit; neither contract nor message is saved
 system: outbox
 variant: crash-before-accept
 steps:

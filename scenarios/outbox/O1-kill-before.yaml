@@ -1,5 +1,5 @@
 scenario: O1-kill-before
-title: the sender is killed between contract and message; nothing is there, and accepting again writes it
+title: the sender is killed between contract and message; nothing is saved, and accepting again writes it
 system: outbox
 steps:
   - sql: {database: sender, run: "insert into contract (id, amount) values ('R0', 1)"}

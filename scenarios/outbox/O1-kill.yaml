@@ -1,5 +1,5 @@
 scenario: O1-kill
-title: the sender is killed after its commit, untold; a repeated acceptance changes nothing, and M1 arrives
+title: the sender is killed before the reply to its COMMIT; accepting again changes nothing, and M1 arrives
 system: outbox
 steps:
   - start: {program: accept}

@@ -1,5 +1,5 @@
 scenario: O1
-title: the sender ends itself after the commit of contract and message; the message waits to be sent
+title: the sender exits after the commit of contract and message; the message waits to be sent
 system: outbox
 variant: crash-after-accept
 steps:

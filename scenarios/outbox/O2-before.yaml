@@ -1,5 +1,5 @@
 scenario: O2-before
-title: the publisher ends itself just before the queue's commit; nothing is delivered, and M1 is unsent
+title: the publisher exits just before the queue's commit; nothing is delivered, and M1 is unsent
 system: outbox
 variant: crash-before-queue-commit
 steps:

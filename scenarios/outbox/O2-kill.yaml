@@ -1,5 +1,5 @@
 scenario: O2-kill
-title: the publisher is killed after the queue's commit; delivered, still unsent, and free for the next
+title: the publisher is killed after the queue's commit; M1 is delivered, not marked sent, and unlocked
 system: outbox
 steps:
   - run: {program: accept}

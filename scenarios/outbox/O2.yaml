@@ -1,5 +1,5 @@
 scenario: O2
-title: the publisher ends itself after the queue's commit, before it marks; delivered, and still unsent
+title: the publisher exits after the queue's commit; M1 is delivered but not marked sent
 system: outbox
 variant: crash-after-queue-commit
 steps:

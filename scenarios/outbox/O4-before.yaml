@@ -1,5 +1,5 @@
 scenario: O4-before
-title: the consumer ends itself just before its commit; neither inbox nor ledger has anything
+title: the consumer exits just before its commit; neither inbox nor ledger has anything
 system: outbox
 variant: crash-before-booking
 steps:

@@ -1,5 +1,5 @@
 scenario: O4-kill-before
-title: the consumer is killed between inbox and ledger; nothing is there, and the next one books
+title: the consumer is killed between inbox and ledger; nothing is saved, and the next consumer books M1
 system: outbox
 steps:
   - run: {program: accept}

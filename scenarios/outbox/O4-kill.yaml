@@ -1,5 +1,5 @@
 scenario: O4-kill
-title: the consumer is killed after its commit, untold; booked once, and both deliveries wait
+title: the consumer is killed before the reply to its COMMIT; M1 is booked once, and both deliveries stay unacked
 system: outbox
 steps:
   - run: {program: accept}

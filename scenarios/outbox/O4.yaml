@@ -1,5 +1,5 @@
 scenario: O4
-title: the consumer ends itself after its commit, before it acknowledges; booked, and both deliveries wait
+title: the consumer exits between its commit and its ack; M1 is booked, and both deliveries stay unacked
 system: outbox
 variant: crash-after-booking
 steps:

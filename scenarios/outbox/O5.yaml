@@ -1,5 +1,5 @@
 scenario: O5
-title: both crashes are recovered from; two deliveries acknowledged, one inbox row, 25 booked
+title: recovery from both crashes; two deliveries acknowledged, one inbox row, 25 booked
 system: outbox
 limits:
   - "Effectively once in the receiver's database; physical deliveries repeat, here 2 of 1 message."

@@ -1,5 +1,5 @@
 scenario: O6-consume
-title: a consumer that drains the queue meets the conflict; it goes on, and still ends with exit 3
+title: a draining consumer hits a conflict; it continues, and exits with 3 at the end
 system: outbox
 steps:
   - run: {program: accept}

@@ -1,5 +1,5 @@
 scenario: O6
-title: M1 comes again with amount 99; refused with exit 3, a dead letter at once, and the queue goes on
+title: M1 is redelivered with amount 99; refused with exit 3, a dead letter at once, and the queue goes on
 system: outbox
 steps:
   - run: {program: accept}
@@ -19,7 +19,7 @@ steps:
         - "QUEUE deliveries=2 acked=1 unacked=0 dead=1 redriven=0 conflicts=1"
         - "RECEIVER inbox=1 ledger=25"
   - check: {title: ledger after the conflict, fact: ledger, rows: [[contracts, 25]]}
-  # What comes behind is not blocked.
+  # Later messages are not blocked.
   - run: {program: publish-all, as: publish-more, prints: "QUEUED msg=M2 delivery=3"}
   - run: {program: consume-all, as: consume-more, prints: "RECEIVED msg=M2 BOOKED"}
   - run:

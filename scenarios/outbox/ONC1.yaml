@@ -1,5 +1,5 @@
 scenario: ONC1
-title: "negative control: M1 is marked before it is sent; a crash between, and it is lost for ever"
+title: "negative control: M1 is marked before it is sent; a crash in between, and it is lost forever"
 system: outbox
 variant: mark-before-send
 steps:

@@ -1,5 +1,5 @@
 scenario: ONC3
-title: "negative control: inbox and ledger in two transactions; a crash between, and M1 is never booked"
+title: "negative control: inbox and ledger in two transactions; a crash in between, and M1 is never booked"
 system: outbox
 variant: two-transactions
 steps:

@@ -1,5 +1,5 @@
 scenario: SV-accept-after
-title: the acceptance's COMMIT is done and its answer lost; accepting again finds it, and writes nothing twice
+title: the reply to the sender's COMMIT is lost; accepting again writes nothing twice
 system: outbox
 steps:
   - start: {program: accept}

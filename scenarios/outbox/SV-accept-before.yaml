@@ -1,5 +1,5 @@
 scenario: SV-accept-before
-title: the acceptance's connection is lost before its COMMIT arrives; accepting again writes it
+title: the sender's connection is lost before its COMMIT arrives; accepting again writes it
 system: outbox
 steps:
   - sql: {database: sender, run: "insert into contract (id, amount) values ('R0', 1)"}

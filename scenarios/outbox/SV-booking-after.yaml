@@ -1,5 +1,5 @@
 scenario: SV-booking-after
-title: the booking's COMMIT is done and its answer lost; M1 comes again after its rest, and is known
+title: the reply to the booking's COMMIT is lost; M1 is redelivered after its backoff, and detected as a duplicate
 system: outbox
 steps:
   - run: {program: accept}

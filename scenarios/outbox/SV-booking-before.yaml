@@ -1,5 +1,5 @@
 scenario: SV-booking-before
-title: the receiver's connection is lost before the booking's COMMIT arrives; M1 is booked after its rest
+title: the receiver's connection is lost before the booking's COMMIT arrives; M1 is booked after its backoff
 system: outbox
 steps:
   - run: {program: accept}

@@ -1,5 +1,5 @@
 scenario: SV-booking-silent
-title: the booking's COMMIT is done and the answer never comes; nobody takes M1 meanwhile, and later it is known
+title: the reply to the booking's COMMIT never arrives; M1 stays locked, and is later detected as a duplicate
 system: outbox
 steps:
   - run: {program: accept}

@@ -1,5 +1,5 @@
 scenario: SV-queue-after
-title: the queue's COMMIT is done and its answer lost; M1 is sent again after its rest, and booked once
+title: the reply to the queue's COMMIT is lost; M1 is resent after its backoff, and booked once
 system: outbox
 steps:
   - run: {program: accept}

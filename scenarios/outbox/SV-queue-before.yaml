@@ -1,5 +1,5 @@
 scenario: SV-queue-before
-title: the queue's connection is lost before its COMMIT arrives; M1 is sent once, after its rest
+title: the queue's connection is lost before its COMMIT arrives; M1 is sent once, after its backoff
 system: outbox
 steps:
   - run: {program: accept}

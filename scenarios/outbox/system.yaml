@@ -1,5 +1,5 @@
-# The outbox and inbox pipeline (../../examples/outbox), as the harness sees it: each role a program,
-# three databases with no transaction across them, and where facts are read.
+# The outbox and inbox pipeline (../../examples/outbox). Each role is a program. No transaction spans the three
+# databases.
 system: outbox
 title: a message that must neither get lost nor be booked twice
 clock: frozen
@@ -78,8 +78,7 @@ programs:
     env: {RECEIVER_URL: "${receiver.url}"}
     databases: [receiver]
 
-# In the order in which a message meets them. Those with a 1 follow message M1 by the parameters
-# that are bound, from the outbox through the queue to the inbox.
+# In pipeline order. Events that end in -M1 match message M1 by its bound parameters.
 events:
   accept-M1: {database: sender, contains: "INSERT INTO outbox", params: {"1": M1}}
   queue-write: {database: queue, contains: "INSERT INTO delivery"}
@@ -109,8 +108,7 @@ facts:
       select msg_id, extract(epoch from next_attempt_at - now())::integer as seconds, failures,
              last_error is not null as has_error
         from outbox where sent_at is null order by position
-  # Contract R0 is there from the start, where a scenario wants to see that no other came: what is
-  # empty could be the wrong database.
+  # Scenarios that expect no new contract first add R0, because an empty table could also mean the wrong database.
   earlier_contracts: {database: sender, sql: "select id from contract where id = 'R0'"}
   later_contracts: {database: sender, sql: "select id from contract where id <> 'R0' order by id"}
   # A message is written with its contract, or not at all.
@@ -175,7 +173,7 @@ facts:
              (select coalesce(sum(amount), 0) as sum from ledger) l
        where i.sum <> l.sum
 
-  # Programs that a database has made wait: how an overlap is made, never hoped for.
+  # Sessions that wait for a lock. Scenarios use this to guarantee an overlap.
   waiting_at_receiver:
     database: receiver
     sql: |

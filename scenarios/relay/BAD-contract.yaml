@@ -1,5 +1,5 @@
 scenario: BAD-contract
-title: no capacity, no required fields; a contract without them is refused, with status 3
+title: a contract without a capacity or without required fields is rejected with status 3
 system: relay
 matrix:
   conf: [no-capacity, no-fields]

@@ -1,5 +1,5 @@
 scenario: BAD-events
-title: unreadable and impossible events; each is counted under its own reason, and blocks nobody
+title: malformed and invalid events are counted by reason, and don't block others
 system: relay
 steps:
   - run:

@@ -1,5 +1,5 @@
 scenario: BUFFER
-title: a send buffer of 8192 bytes is asked for and 16384 are had; 12 kB pass, 20 kB are parked
+title: a requested send buffer of 8192 bytes becomes 16384; 12 kB pass, 20 kB are parked
 system: relay
 steps:
   - run: {program: push, args: {events: sizes}}
@@ -13,4 +13,4 @@ expect:
       rows: [[t1-3, 1, 1, true, "20118 bytes are more than the send buffer in effect, 16384"]]
   - check: {journal: sink, field: ref, column: [t1-1, t1-2]}
 limits:
-  - The size in effect holds the kernel's own overhead too; what fits by it need not fit without a wait.
+  - The effective size includes the kernel's overhead, so a body that fits may still have to wait.

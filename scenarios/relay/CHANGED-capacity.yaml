@@ -1,5 +1,5 @@
 scenario: CHANGED-capacity
-title: a contract names a capacity that the queue has not; each event offered says so
+title: the contract's capacity differs from the queue's; each event counts a mismatch
 system: relay
 steps:
   - run: {program: push, args: {events: three}}

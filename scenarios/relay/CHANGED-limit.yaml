@@ -1,5 +1,5 @@
 scenario: CHANGED-limit
-title: the limit is lowered below what is unacked; nothing more is let in until ACKs make room
+title: the limit drops below the number of unacked items; nothing is admitted until ACKs make room
 system: relay
 services:
   sink.send:

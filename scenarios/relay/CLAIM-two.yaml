@@ -1,5 +1,5 @@
 scenario: CLAIM-two
-title: a relay passes over the item that another is claiming, and does not wait for it
+title: a relay skips the item that another is claiming, and does not wait for it
 system: relay
 steps:
   - run: {program: push, args: {events: three}}

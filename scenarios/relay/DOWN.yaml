@@ -1,5 +1,5 @@
 scenario: DOWN
-title: the sink is down for a while and back; everything waits, unacked, and is then delivered once
+title: the sink is down for a while; all items stay unacked, and are then delivered once
 system: relay
 services:
   sink.send:
@@ -21,4 +21,4 @@ expect:
   - check: {fact: unacked, of: items, rows: []}
   - check: {journal: sink, count: {requests: 6, acceptances: 3, effects: 3}}
 limits:
-  - A sink that can't be connected to at all is played by one that resets each connection.
+  - The fake simulates an unreachable sink by resetting each connection.

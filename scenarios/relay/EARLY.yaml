@@ -1,5 +1,5 @@
 scenario: EARLY
-title: the sink ACKs an item before it was sent; it is acked and not delivered, and both say so
+title: the sink ACKs an item before it is sent; it is never delivered, and both health and probe report that
 system: relay
 services:
   sink.send: [{request: 1, answer: {body: '{"acks":["t1-1","t1-2"]}'}}]

@@ -1,5 +1,5 @@
 scenario: KILL
-title: killed right after any COMMIT of delivering three events; the same one is unacked in the end
+title: killed right after any COMMIT while delivering three events; the same item always stays unacked
 system: relay
 matrix:
   event: [commit]

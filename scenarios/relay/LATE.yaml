@@ -1,5 +1,5 @@
 scenario: LATE
-title: no answer within the timeout, the ACK is had later by asking; nothing is delivered again
+title: the delivery times out, and a later query gets the ACK; nothing is redelivered
 system: relay
 services:
   sink.send:

@@ -1,9 +1,9 @@
 scenario: LIMIT-one
-title: unacked at the limit falls by one ACK, of the latest; exactly one more event is admitted
+title: a tenant is at its limit, and its latest item is acked; exactly one more event is admitted
 system: relay
 services:
   sink.send:
-    - {answer: {body: '{"acks":[]}'}} # whatever is admitted stays unacked
+    - {answer: {body: '{"acks":[]}'}} # admitted items stay unacked
   sink.query:
     - {request: 8}
     - {answer: {body: '{"acks":[]}'}}

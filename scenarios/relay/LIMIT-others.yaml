@@ -1,5 +1,5 @@
 scenario: LIMIT-others
-title: a tenant stands at its limit, also with a wrong version, while three others flow in between
+title: a tenant at its limit is refused before its version is checked; three other tenants are unaffected
 system: relay
 services:
   sink.send:

@@ -1,5 +1,5 @@
 scenario: LOST
-title: an ACK is lost on its way; the item is unacked, neither failed nor delivered, and comes again
+title: an ACK is lost; the item stays unacked and is redelivered
 system: relay
 services:
   sink.send:

@@ -1,5 +1,5 @@
 scenario: OVERTAKEN
-title: a slow relay's ACK comes after another relay's for the same item; it changes nothing twice
+title: two relays get an ACK for the same item; it counts only once
 system: relay
 steps:
   - run: {program: push, args: {events: one}}

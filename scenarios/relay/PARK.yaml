@@ -1,5 +1,5 @@
 scenario: PARK
-title: the sink refuses one item for good; it is parked, unacked and seen, and goes on when resolved
+title: the sink permanently refuses an item; it is parked and reported, and delivered once resolved
 system: relay
 services:
   sink.send:

@@ -1,5 +1,5 @@
 scenario: R1
-title: three events of a wrong version; none enters the queue, none is sent, health is 2
+title: three events have the wrong version; none is queued or sent, and health exits with 2
 system: relay
 steps:
   - run: {program: push, args: {events: wrong-version}, exit: 2, prints: "RESULT pushed=3 refused=3"}

@@ -1,5 +1,5 @@
 scenario: R3-seed
-title: the seed's twenty events; 11 lie in the queue, and not 20
+title: only 11 of the 20 events in seed.jsonl enter the queue
 system: relay
 services:
   sink.send:

@@ -1,5 +1,5 @@
 scenario: R3
-title: a tenant sends 12 and the sink withholds its ACKs; 8 are passed on, 4 refused, others flow
+title: a tenant sends 12 and the sink withholds its ACKs; 8 are passed on, 4 refused, other tenants are unaffected
 system: relay
 services:
   sink.send:

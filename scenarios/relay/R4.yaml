@@ -1,5 +1,5 @@
 scenario: R4
-title: the sink ACKs out of order, late, twice and in part; each ACK takes exactly one item out
+title: the sink ACKs out of order, late, twice and in part; each ACK clears exactly one item
 system: relay
 services:
   sink.send:

@@ -1,5 +1,5 @@
 scenario: R5
-title: a queue filled past its effective capacity; what it did not take is counted, byte for byte
+title: the queue overflows its effective capacity; every dropped byte is counted
 system: relay
 services:
   sink.send: [{answer: {body: '{"acks":[]}'}}]

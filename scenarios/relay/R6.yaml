@@ -1,5 +1,5 @@
 scenario: R6
-title: all well; three events are caught, health is 0 and the probe agrees
+title: nothing goes wrong; three events are acked, health exits with 0 and the probe agrees
 system: relay
 steps:
   - run: {program: health, as: health-before, exit: 2}

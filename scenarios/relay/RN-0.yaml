@@ -1,5 +1,5 @@
 scenario: RN-0
-title: "negative control: sent is taken for caught; 8 acked, 0 unacked, health 0, and the sink caught none"
+title: "negative control: sent counts as acked; the relay looks healthy with 8 acked, but the sink acked none"
 system: relay
 variant: sent-is-caught
 services:

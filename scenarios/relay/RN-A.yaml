@@ -1,5 +1,5 @@
 scenario: RN-A
-title: "negative control: no early return after a failed validation; three wrong ones reach the sink"
+title: "negative control: no early return after a failed validation; three invalid events reach the sink"
 system: relay
 variant: no-early-return
 steps:

@@ -1,5 +1,5 @@
 scenario: RN-B
-title: "negative control: the account goes by the capacity asked for; it is off for each event offered"
+title: "negative control: the relay uses the requested capacity; each event counts a mismatch"
 system: relay
 variant: capacity-asked-for
 steps:

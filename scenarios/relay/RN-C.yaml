@@ -1,5 +1,5 @@
 scenario: RN-C
-title: "negative control: what the write returns is ignored; 6 of 12 are gone, and 0 accounted for"
+title: "negative control: the write's result is ignored; 6 of 12 events are dropped without being counted"
 system: relay
 variant: write-result-ignored
 services:

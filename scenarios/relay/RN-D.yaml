@@ -1,5 +1,5 @@
 scenario: RN-D
-title: "negative control: over the limit is noted and not stopped; four more are passed on"
+title: "negative control: the limit is not enforced; four extra events are forwarded"
 system: relay
 variant: gate-without-stop
 services:

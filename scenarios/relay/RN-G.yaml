@@ -1,5 +1,5 @@
 scenario: RN-G
-title: "negative control: unacked is counted without a lock; both relays find room for one, and nine are in"
+title: "negative control: unacked items are counted without a lock; both relays take the last slot, making nine"
 system: relay
 variant: count-without-lock
 steps:

@@ -1,5 +1,5 @@
 scenario: RN-H
-title: "negative control: the account goes by the buffer asked for; what would fit is not sent"
+title: "negative control: the relay uses the requested buffer size; an item that would fit is not sent"
 system: relay
 variant: buffer-asked-for
 steps:

@@ -1,5 +1,5 @@
 scenario: RN-I
-title: "negative control: a repeated ACK counts as a first one; two are acked of one, and all else is well"
+title: "negative control: a repeated ACK counts again; one item counts as two, and health doesn't notice"
 system: relay
 variant: ack-counted-each-time
 steps:

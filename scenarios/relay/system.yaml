@@ -1,15 +1,14 @@
-# The ACK relay (../../examples/relay), as the harness sees it: the relay's commands, its probe, one
-# database that holds queue and counts, the sink, and where facts are read.
+# The ACK relay (../../examples/relay), its probe and its sink. One database holds the queue and the counters.
 system: relay
-title: what was sent is not what was caught
+title: only an ACK proves that an item arrived
 clock: frozen
 evidence: ../../evidence/relay
 pre_fix: {R3: sent-is-caught}
 databases:
   main: {schema: ../../examples/relay/schema.sql}
 
-# The sink says in each answer which items it has caught: by default the one that came with the
-# call. A body of the script's own withholds that ACK, repeats it, or brings earlier ones in any order.
+# By default, the sink acknowledges the item in the request. A scenario can set the body to withhold, repeat or reorder
+# ACKs.
 services:
   sink:
     calls:
@@ -59,14 +58,14 @@ programs:
     command: [relay, health, "--conf=${args.conf}", "--report=${scratch}/report.json"]
     args: {conf: {type: string, default: ../../examples/relay/conf}}
     databases: []
-  # Recomputes everything, and holds the relay's report against it.
+  # Recomputes the figures and compares them with the relay's report.
   probe:
     build: {go: ./examples/relay/cmd/probe}
     command: [probe, "--conf=${args.conf}", "--report=${scratch}/report.json"]
     args: {conf: {type: string, default: ../../examples/relay/conf}}
     env: {SINK_URL: "${sink.url}"}
 
-# Turns of an intake, a courier and a report.
+# The queries of an intake, a courier and a report.
 events:
   gate: {contains: "SELECT FROM tenant WHERE name = $1 FOR UPDATE"}
   count: {contains: "SELECT count(*) FROM item WHERE tenant"}
@@ -82,7 +81,7 @@ events:
   read-unacked: {contains: "i.acked_as IS NULL), (SELECT count(*)"}
 
 facts:
-  # The records that lie in the queue.
+  # The queue's records.
   items:
     sql: |
       select id, octet_length(body) as bytes, acked_as is not null as acked, deliveries, parked
@@ -95,7 +94,7 @@ facts:
                as used_bytes,
              coalesce((select capacity_bytes from queue), 0) as capacity_bytes
   unacked: {sql: "select id from item where acked_as is null order by admitted_as"}
-  # The same as one row, so that none is a value too.
+  # The same as one row, so that an empty set can be compared too.
   unacked_set: {sql: "select array_agg(id order by admitted_as) as ids from item where acked_as is null"}
   acked: {sql: "select id from item where acked_as is not null order by acked_as"}
   unacked_by_tenant:
@@ -104,7 +103,7 @@ facts:
         from tenant t left join item i on i.tenant = t.name and i.acked_as is null
        group by t.name order by t.name
   waiting: {sql: "select id, deliveries, refusals, parked, last_error from item where acked_as is null order by admitted_as"}
-  # What the relay has counted: its own word.
+  # The relay's own counters.
   refused:
     sql: |
       select tenant, substr(name, 9) as reason, amount from tally
@@ -119,7 +118,7 @@ facts:
   mismatches:
     sql: |
       select tenant, amount from tally where name = 'queue_capacity_mismatch' order by tenant
-  # Nothing of an intake: no queue, no tenants, no counts.
+  # All zero if no intake has run.
   touched:
     sql: |
       select (select count(*) from queue) as queues, (select count(*) from tenant) as tenants,

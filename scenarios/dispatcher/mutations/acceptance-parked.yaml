@@ -1,6 +1,6 @@
 mutation: acceptance-parked
 system: dispatcher
-title: an acceptance leaves its task to a person, as if nobody had answered
+title: an accepted task is parked, as if there had been no reply
 edit:
   package: ./dispatcher
   function: judge

@@ -1,6 +1,6 @@
 mutation: address-and-text-mixed-up
 system: dispatcher
-title: the channel gets the text for an address, and the address for a text
+title: the request swaps address and text
 edit:
   package: ./dispatcher
   function: sendRequest

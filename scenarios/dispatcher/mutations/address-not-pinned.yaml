@@ -1,6 +1,6 @@
 mutation: address-not-pinned
 system: dispatcher
-title: a later attempt goes to the address of the day, under the key of the first
+title: a retry goes to the user's current address, with the original key
 edit:
   package: ./dispatcher
   function: (*Dispatcher).holdClaim

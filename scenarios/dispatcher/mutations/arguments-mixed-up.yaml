@@ -1,6 +1,6 @@
 mutation: arguments-mixed-up
 system: dispatcher
-title: a notification has its event for a text, and its text for an event
+title: a notification's event key and text are swapped
 edit:
   package: ./dispatcher
   function: (*Notifier).Create

@@ -1,6 +1,6 @@
 mutation: attempt-recorded-twice
 system: dispatcher
-title: each call leaves a second row, of an attempt that nobody made
+title: each call inserts two attempt rows
 edit:
   package: ./dispatcher
   function: (*Dispatcher).holdClaim

@@ -1,6 +1,6 @@
 mutation: blind-resend
 system: dispatcher
-title: a queryable channel that may have accepted is not asked, it is sent to again
+title: the worker resends to a queryable channel instead of querying it
 edit:
   package: ./dispatcher
   function: chooseAction

@@ -1,6 +1,6 @@
 mutation: budget-not-checked
 system: dispatcher
-title: a worker that dies in every call is followed by another for ever
+title: a task whose workers die in every call is retried forever
 edit:
   package: ./dispatcher
   function: planClaim

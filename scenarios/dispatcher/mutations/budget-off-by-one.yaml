@@ -1,6 +1,6 @@
 mutation: budget-off-by-one
 system: dispatcher
-title: one call more than the budget allows is made
+title: a task gets one more call than its budget allows
 edit:
   package: ./dispatcher
   function: budgetLeft

@@ -1,6 +1,6 @@
 mutation: call-inside-the-transaction
 system: dispatcher
-title: the claim is committed after the call, so a worker killed in it leaves no trace of it
+title: the claim commits after the call, so a worker killed in mid-call leaves no trace
 edits:
   - package: ./dispatcher
     function: claim

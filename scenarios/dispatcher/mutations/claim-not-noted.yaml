@@ -1,6 +1,6 @@
 mutation: claim-not-noted
 system: dispatcher
-title: a claimed task keeps its state, so nobody looks for it when its holder is lost
+title: a claim doesn't set SENDING, so the task is never recovered if its worker dies
 edit:
   package: ./dispatcher
   function: (*Dispatcher).holdClaim

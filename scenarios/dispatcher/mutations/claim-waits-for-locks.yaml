@@ -1,6 +1,6 @@
 mutation: claim-waits-for-locks
 system: dispatcher
-title: the claim waits for the row that another claim holds, in place of passing it over
+title: a claim waits for a locked row instead of skipping it
 edit:
   package: ./dispatcher
   function: selectDue

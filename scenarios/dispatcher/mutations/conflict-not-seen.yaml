@@ -1,6 +1,6 @@
 mutation: conflict-not-seen
 system: dispatcher
-title: a notification that is there with another body is taken for the same
+title: a notification with a different body counts as a duplicate
 edit:
   package: ./dispatcher
   function: readExisting

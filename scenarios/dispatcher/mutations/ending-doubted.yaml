@@ -1,6 +1,6 @@
 mutation: ending-doubted
 system: dispatcher
-title: a claim that ends a task without a call is doubted when it is certain, and the reverse
+title: a claim that makes no call inverts outcome_uncertain and needs_review
 edit:
   package: ./dispatcher
   function: (*Dispatcher).endClaim

@@ -1,6 +1,6 @@
 mutation: ending-forgets-the-token
 system: dispatcher
-title: a claim that makes no call takes the token of the last call from the task
+title: a claim that makes no call clears the task's token
 edit:
   package: ./dispatcher
   function: (*Dispatcher).endClaim

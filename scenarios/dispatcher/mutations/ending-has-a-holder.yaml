@@ -1,6 +1,6 @@
 mutation: ending-has-a-holder
 system: dispatcher
-title: a claim that ends a task without a call leaves a holder on it
+title: a claim that ends a task without a call leaves a lease owner on it
 edit:
   package: ./dispatcher
   function: (*Dispatcher).endClaim

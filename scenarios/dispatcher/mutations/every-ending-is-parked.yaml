@@ -1,6 +1,6 @@
 mutation: every-ending-is-parked
 system: dispatcher
-title: a task that certainly was never accepted is left to a person too
+title: a task is parked even if it was certainly never accepted
 edit:
   package: ./dispatcher
   function: endWithoutCall

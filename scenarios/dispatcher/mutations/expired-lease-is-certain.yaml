@@ -1,6 +1,6 @@
 mutation: expired-lease-is-certain
 system: dispatcher
-title: a holder that was never heard of again is taken not to have sent
+title: an attempt whose lease expired counts as not sent
 edit:
   package: ./dispatcher
   function: uncertain

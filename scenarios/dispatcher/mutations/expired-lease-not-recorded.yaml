@@ -1,6 +1,6 @@
 mutation: expired-lease-not-recorded
 system: dispatcher
-title: the attempt whose lease is over stays without an outcome
+title: an attempt whose lease expired gets no outcome
 edit:
   package: ./dispatcher
   function: (*Dispatcher).claimIn

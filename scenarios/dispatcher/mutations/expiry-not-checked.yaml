@@ -1,6 +1,6 @@
 mutation: expiry-not-checked
 system: dispatcher
-title: a notification that is of no use any more is sent all the same
+title: an expired notification is still sent
 edit:
   package: ./dispatcher
   function: planClaim

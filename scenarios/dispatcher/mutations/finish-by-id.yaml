@@ -1,6 +1,6 @@
 mutation: finish-by-id
 system: dispatcher
-title: the finish names only the task, so a superseded holder overwrites the outcome
+title: the finish matches only the task's id, so a superseded holder overwrites the outcome
 edit:
   package: ./dispatcher
   function: (*Dispatcher).updateTask

@@ -1,6 +1,6 @@
 mutation: finish-not-retried
 system: dispatcher
-title: a finish whose COMMIT went unheard is not tried again
+title: a finish is not retried if the reply to its COMMIT is lost
 edit:
   package: ./dispatcher
   function: (*Dispatcher).finish

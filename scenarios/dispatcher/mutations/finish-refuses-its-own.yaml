@@ -1,6 +1,6 @@
 mutation: finish-refuses-its-own
 system: dispatcher
-title: only the finish of another attempt is taken, and each is stale
+title: the token check is inverted, so every finish is stale
 edit:
   package: ./dispatcher
   function: (*Dispatcher).updateTask

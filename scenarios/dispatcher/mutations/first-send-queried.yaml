@@ -1,6 +1,6 @@
 mutation: first-send-queried
 system: dispatcher
-title: a channel that can be asked is asked before the first send, too
+title: a queryable channel is queried even before the first send
 edits:
   - package: ./dispatcher
     function: chooseAction

@@ -1,6 +1,6 @@
 mutation: holder-not-noted
 system: dispatcher
-title: a claimed task does not tell who has it
+title: a claim doesn't record the lease owner
 edit:
   package: ./dispatcher
   function: (*Dispatcher).holdClaim

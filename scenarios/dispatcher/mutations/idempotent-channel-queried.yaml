@@ -1,6 +1,6 @@
 mutation: idempotent-channel-queried
 system: dispatcher
-title: a channel that knows a repeated key is asked, though it answers no queries
+title: an idempotent channel is queried, although it supports no queries
 edit:
   package: ./dispatcher
   function: chooseAction

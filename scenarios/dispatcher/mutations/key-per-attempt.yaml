@@ -1,6 +1,6 @@
 mutation: key-per-attempt
 system: dispatcher
-title: each attempt has a key of its own, so no channel knows a repeat for one
+title: each attempt has a new key, so channels can't detect repeats
 edit:
   package: ./dispatcher
   function: idempotencyKey

@@ -1,6 +1,6 @@
 mutation: late-acceptance-fails
 system: dispatcher
-title: an acceptance that was late to be heard of ends the task as FAILED
+title: a late acceptance marks the task FAILED
 edit:
   package: ./dispatcher
   function: guardLateAcceptance

@@ -1,6 +1,6 @@
 mutation: late-acceptance-ignored
 system: dispatcher
-title: an acceptance that was reported late is not looked at by the next claim
+title: the next claim ignores a late acceptance
 edit:
   package: ./dispatcher
   function: planClaim

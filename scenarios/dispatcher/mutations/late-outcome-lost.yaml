@@ -1,6 +1,6 @@
 mutation: late-outcome-lost
 system: dispatcher
-title: what came too late is written nowhere
+title: a late outcome is not recorded
 edit:
   package: ./dispatcher
   function: (*Dispatcher).finishOnce

@@ -1,6 +1,6 @@
 mutation: late-outcome-overwrites
 system: dispatcher
-title: what came too late replaces the outcome of its attempt
+title: a late outcome overwrites the attempt's outcome
 edit:
   package: ./dispatcher
   function: writeLateOutcome

@@ -1,6 +1,6 @@
 mutation: loser-writes-tasks
 system: dispatcher
-title: a create that lost to another writes tasks too, for channels enabled since
+title: a repeated create adds tasks for newly enabled channels
 edits:
   - package: ./dispatcher
     function: createIn

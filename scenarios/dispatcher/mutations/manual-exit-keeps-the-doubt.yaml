@@ -1,6 +1,6 @@
 mutation: manual-exit-keeps-the-doubt
 system: dispatcher
-title: a person's finding leaves the task in doubt and for review
+title: a manually resolved task stays uncertain and in review
 edit:
   package: ./dispatcher
   function: (*Dispatcher).ResolveManually

@@ -1,6 +1,6 @@
 mutation: manual-exit-mixed-up
 system: dispatcher
-title: what a person found SENT becomes FAILED, and the reverse
+title: manual resolution swaps SENT and FAILED
 edit:
   package: ./dispatcher
   function: (*Dispatcher).ResolveManually

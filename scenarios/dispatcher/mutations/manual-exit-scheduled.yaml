@@ -1,6 +1,6 @@
 mutation: manual-exit-scheduled
 system: dispatcher
-title: a task that a person has closed is due again
+title: a manually resolved task is scheduled again
 edit:
   package: ./dispatcher
   function: (*Dispatcher).ResolveManually

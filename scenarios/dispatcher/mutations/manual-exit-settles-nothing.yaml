@@ -1,6 +1,6 @@
 mutation: manual-exit-settles-nothing
 system: dispatcher
-title: what a person found out is noted, and the task left as it was
+title: manual resolution is recorded, but doesn't change the task's state
 edit:
   package: ./dispatcher
   function: (*Dispatcher).ResolveManually

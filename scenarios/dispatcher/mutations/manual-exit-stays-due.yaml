@@ -1,6 +1,6 @@
 mutation: manual-exit-stays-due
 system: dispatcher
-title: a task that a person has closed stays with the tasks for review
+title: a manually resolved task stays in review
 edit:
   package: ./dispatcher
   function: (*Dispatcher).ResolveManually

@@ -1,6 +1,6 @@
 mutation: manual-exit-unguarded
 system: dispatcher
-title: a person's finding is written whatever state the task is in
+title: manual resolution also changes tasks that are not parked
 edit:
   package: ./dispatcher
   function: (*Dispatcher).ResolveManually

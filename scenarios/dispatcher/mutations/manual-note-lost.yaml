@@ -1,6 +1,6 @@
 mutation: manual-note-lost
 system: dispatcher
-title: what a person found out is not kept
+title: the operator's note is not saved
 edit:
   package: ./dispatcher
   function: (*Dispatcher).ResolveManually

@@ -1,6 +1,6 @@
 mutation: message-id-lost
 system: dispatcher
-title: the id that the channel gave is not kept
+title: the channel's message id is not saved
 edit:
   package: ./dispatcher
   function: (*Dispatcher).updateTask

@@ -1,7 +1,7 @@
-# Several rules at once that decide nothing: whatever a scenario does, it goes on as without them.
+# These edits don't affect control flow, so every scenario still runs all its steps.
 mutation: no-bookkeeping
 system: dispatcher
-title: what happened is written down wrongly, in the database and in words; nothing else changes
+title: the stored records and the output are wrong; nothing else changes
 edits:
   - package: ./dispatcher
     function: insertNotification

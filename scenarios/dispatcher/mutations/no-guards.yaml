@@ -1,6 +1,6 @@
 mutation: no-guards
 system: dispatcher
-title: a claim looks at neither preference, expiry, budget nor late acceptance
+title: a claim ignores preference, expiry, budget and late acceptance
 edit:
   package: ./dispatcher
   function: planClaim

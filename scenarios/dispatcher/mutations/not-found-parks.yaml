@@ -1,6 +1,6 @@
 mutation: not-found-parks
 system: dispatcher
-title: a query that found nothing leaves the task to a person while it could ask again
+title: a query that finds nothing parks the task although budget is left
 edit:
   package: ./dispatcher
   function: judgeNotFound

@@ -1,6 +1,6 @@
 mutation: outcome-not-recorded
 system: dispatcher
-title: what an attempt came to is not written into its row
+title: an attempt's outcome is not recorded
 edits:
   - package: ./dispatcher
     function: writeOutcome

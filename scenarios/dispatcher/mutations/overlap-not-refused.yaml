@@ -1,6 +1,6 @@
 mutation: overlap-not-refused
 system: dispatcher
-title: a lease that a call outlasts is worked by without having been asked for
+title: a lease shorter than a call is accepted without --allow-overlap
 edit:
   package: ./dispatcher
   function: Settings.validate

@@ -1,6 +1,6 @@
 mutation: own-finish-is-stale
 system: dispatcher
-title: a finish whose COMMIT went unheard is taken for somebody else's
+title: a finish counts as stale if the reply to its COMMIT is lost
 edit:
   package: ./dispatcher
   function: wasSuperseded

@@ -1,6 +1,6 @@
 mutation: parked-but-rescheduled
 system: dispatcher
-title: a task that is left to a person is claimed again
+title: a parked task is claimed again
 edit:
   package: ./dispatcher
   function: verdict.scheduled

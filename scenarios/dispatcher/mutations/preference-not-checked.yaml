@@ -1,6 +1,6 @@
 mutation: preference-not-checked
 system: dispatcher
-title: what a user has switched off is sent all the same
+title: a notification is sent on a disabled channel
 edit:
   package: ./dispatcher
   function: planClaim

@@ -1,6 +1,6 @@
 mutation: redirect-followed
 system: dispatcher
-title: a redirect is followed, and the answer from elsewhere is taken for the channel's
+title: a redirect is followed, and its target's reply counts as the channel's
 edit:
   package: ./examples/program
   function: OneRequestClient

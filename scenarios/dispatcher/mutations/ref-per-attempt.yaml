@@ -1,6 +1,6 @@
 mutation: ref-per-attempt
 system: dispatcher
-title: each attempt names the task anew, so that nothing can be found out about an earlier one
+title: each attempt has a new ref, so queries can't find earlier attempts
 edit:
   package: ./dispatcher
   function: ref

@@ -1,6 +1,6 @@
 mutation: refusal-parks
 system: dispatcher
-title: what is certainly not accepted is left to a person, in place of being tried again or given up
+title: a task that was certainly not accepted is parked instead of retried or failed
 edit:
   package: ./dispatcher
   function: certainlyNotAccepted

@@ -1,6 +1,6 @@
 mutation: rejection-parks
 system: dispatcher
-title: a refusal for good leaves the task to a person, also when nothing else can have been accepted
+title: a permanent refusal parks the task even if no attempt can have been accepted
 edit:
   package: ./dispatcher
   function: judgeRejection

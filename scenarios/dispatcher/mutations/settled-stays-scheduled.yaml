@@ -1,6 +1,6 @@
 mutation: settled-stays-scheduled
 system: dispatcher
-title: a task that no worker may claim again is given a next time all the same
+title: a settled or parked task is still scheduled
 edit:
   package: ./dispatcher
   function: (*Dispatcher).updateTask

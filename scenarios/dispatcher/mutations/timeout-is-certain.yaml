@@ -1,6 +1,6 @@
 mutation: timeout-is-certain
 system: dispatcher
-title: a call without an answer is taken for one that was not accepted
+title: a call without a reply counts as not accepted
 edit:
   package: ./dispatcher
   function: judgeSilence

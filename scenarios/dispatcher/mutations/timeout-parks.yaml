@@ -1,6 +1,6 @@
 mutation: timeout-parks
 system: dispatcher
-title: one call without an answer leaves the task to a person, whatever the channel could still tell
+title: one call without a reply parks the task, even if the channel supports keys or queries
 edit:
   package: ./dispatcher
   function: judgeSilence

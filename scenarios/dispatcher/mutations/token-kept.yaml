@@ -1,6 +1,6 @@
 mutation: token-kept
 system: dispatcher
-title: a task keeps the token of its first call, and every later holder is taken for superseded
+title: a task keeps the token of its first call, and every later holder counts as superseded
 edit:
   package: ./dispatcher
   function: (*Dispatcher).holdClaim

@@ -1,6 +1,6 @@
 mutation: told-to-end-goes-on
 system: dispatcher
-title: a worker that was told to end takes further tasks for as long as there are any
+title: a worker keeps claiming tasks after SIGTERM
 edit:
   package: ./examples/program
   function: (*Pace).Loop

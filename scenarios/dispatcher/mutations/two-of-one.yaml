@@ -1,6 +1,6 @@
 mutation: two-of-one
 system: dispatcher
-title: an event is given a number, and becomes two notifications
+title: one event becomes two notifications with numbered keys
 edit:
   package: ./dispatcher
   function: insertNotification

@@ -1,6 +1,6 @@
 mutation: unpromised-is-refusal
 system: dispatcher
-title: an answer about which nothing is promised counts as a refusal
+title: a reply that the contract doesn't cover counts as a refusal
 edit:
   package: ./dispatcher
   function: Contract.refusal

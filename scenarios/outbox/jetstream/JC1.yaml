@@ -1,5 +1,5 @@
 scenario: JC1
-title: three brokers are one cluster; nothing goes wrong
+title: three brokers form a cluster; nothing goes wrong
 system: outbox-jetstream
 tags: [slow]
 steps:

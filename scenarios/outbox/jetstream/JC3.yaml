@@ -1,5 +1,5 @@
 scenario: JC3
-title: the leader is killed between the consumer's commit and its ack; the next one has it as unacknowledged
+title: the leader is killed between the consumer's commit and its ack; M1 is still unacked on the next leader
 system: outbox-jetstream
 tags: [slow]
 steps:

@@ -1,5 +1,5 @@
 scenario: JC4
-title: leader and publisher are killed between PubAck and mark; the next leader knows the repetition of M1
+title: leader and publisher are killed between PubAck and mark; the next leader detects the duplicate
 system: outbox-jetstream
 tags: [slow]
 steps:

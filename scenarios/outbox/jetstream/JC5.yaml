@@ -1,5 +1,5 @@
 scenario: JC5
-title: the killed leader comes back; it leads again only when it has what was sent and acknowledged without it
+title: the killed leader restarts; it leads again only after it has caught up
 system: outbox-jetstream
 tags: [slow]
 steps:

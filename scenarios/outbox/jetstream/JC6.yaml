@@ -1,10 +1,10 @@
 scenario: JC6
-title: a leader without a majority acknowledges nothing; M1 is put off, and sent when there is one again
+title: a leader without a majority acknowledges nothing; M1 is postponed, and sent when the majority is back
 system: outbox-jetstream
 clock: moving
 tags: [slow]
 limits:
-  - "Whether the lonely leader kept M1 shows only when it has a majority; how often M1 is put off until then varies."
+  - "Whether the isolated leader kept M1 shows only once the majority is back; the number of retries varies."
 steps:
   - start: {program: node, as: [n1, n2, n3]}
   - run: {program: set-up, args: {replicas: 3, window: 2m}}

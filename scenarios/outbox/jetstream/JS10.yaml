@@ -1,5 +1,5 @@
 scenario: JS10
-title: the consumer ends itself between its commit and its ack; M1 comes again after AckWait, and is known
+title: the consumer exits between its commit and its ack; after AckWait, the redelivery is detected as a duplicate
 system: outbox-jetstream
 variant: crash-after-booking
 steps:

@@ -1,5 +1,5 @@
 scenario: JS2
-title: the publisher is killed between PubAck and mark; inside the duplicate window the broker drops the repetition
+title: the publisher is killed between PubAck and mark; inside the duplicate window the broker drops the duplicate
 system: outbox-jetstream
 steps:
   - start: {program: broker}

@@ -1,5 +1,5 @@
 scenario: JS4-before
-title: the consumer is killed between inbox and ledger; M1 comes again after AckWait, and is booked
+title: the consumer is killed between inbox and ledger; M1 is redelivered after AckWait, and is booked
 system: outbox-jetstream
 steps:
   - start: {program: broker}

@@ -1,5 +1,5 @@
 scenario: JS4
-title: the consumer is killed between its commit and its ack; M1 comes again after AckWait, and is known
+title: the consumer is killed between its commit and its ack; after AckWait, the redelivery is detected as a duplicate
 system: outbox-jetstream
 steps:
   - start: {program: broker}

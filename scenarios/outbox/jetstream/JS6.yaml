@@ -1,5 +1,5 @@
 scenario: JS6
-title: the broker is killed between the consumer's commit and its ack; M1 comes again, and is known
+title: the broker is killed between the consumer's commit and its ack; the redelivery is detected as a duplicate
 system: outbox-jetstream
 steps:
   - start: {program: broker}

@@ -1,5 +1,5 @@
 scenario: JS7
-title: no broker is there; the message is put off, and sent when there is one
+title: the broker is down; the message is postponed, and sent once the broker is up
 system: outbox-jetstream
 steps:
   - start: {program: broker}

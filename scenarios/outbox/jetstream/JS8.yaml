@@ -1,8 +1,8 @@
 scenario: JS8
-title: M1 comes again with amount 99; outside the window a dead letter at once, inside it the broker swallows it
+title: M1 is resent with amount 99; inside the window the broker drops it, outside it becomes a dead letter
 system: outbox-jetstream
 limits:
-  - "The broker compares message ids and no payloads: a conflict inside its duplicate window is never delivered."
+  - "The broker compares message ids, not payloads: a conflict inside its duplicate window is never delivered."
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {window: 100ms}}

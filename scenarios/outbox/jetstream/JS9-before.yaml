@@ -1,5 +1,5 @@
 scenario: JS9-before
-title: the publisher ends itself just before it publishes; the broker has nothing, M1 stays unsent
+title: the publisher exits just before it publishes; the broker has nothing, M1 stays unsent
 system: outbox-jetstream
 variant: crash-before-publish
 steps:

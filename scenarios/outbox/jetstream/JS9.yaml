@@ -1,5 +1,5 @@
 scenario: JS9
-title: the publisher ends itself between PubAck and mark, twice; the broker knows the repetition, M1 stays unsent
+title: the publisher exits between PubAck and mark, twice; the broker detects the duplicate, M1 stays unsent
 system: outbox-jetstream
 variant: crash-after-pub-ack
 steps:

@@ -1,6 +1,5 @@
-# The outbox and inbox pipeline over NATS JetStream: the queue in a database is replaced by a broker, a
-# process of its own on a file store. The broker's clock is real: windows are short, and waiting is for
-# conditions that the broker tells.
+# The outbox and inbox pipeline, with a NATS JetStream broker instead of the SQL queue. The broker runs on the real
+# clock, so windows are short, and scenarios wait for conditions that the broker reports.
 system: outbox-jetstream
 title: the same pipeline, with a broker's own acknowledgements
 clock: frozen
@@ -9,7 +8,7 @@ pre_fix: {JS4: known-by-delivery}
 databases:
   sender: {schema: ../../../examples/outbox/schema/sender.sql}
   receiver: {schema: ../../../examples/outbox/schema/receiver.sql}
-  # What the broker says of itself, written down by a process that has no part in the pipeline.
+  # The broker's status, recorded by a process outside the pipeline.
   observed: {schema: ../../../examples/outbox/schema/observed.sql}
 
 programs:
@@ -18,8 +17,7 @@ programs:
     command: [broker, "--store=${scratch}/store", "--address-file=${scratch}/brokers/broker"]
     ready: {line: BROKER READY}
     databases: []
-  # One of three that are a cluster: n1, n2 and n3, as the worker is called. Clients go to the first
-  # of them that answers.
+  # One node of a cluster of three. Name the worker n1, n2 or n3. Clients use the first node that responds.
   node:
     build: {go: ./examples/outbox/cmd/broker}
     command:
@@ -55,7 +53,7 @@ programs:
     args: {timeout: {type: duration, default: 30s}}
     env: {SENDER_URL: "${sender.url}", NATS_URLS: "${scratch}/brokers"}
     databases: [sender]
-  # The same, and it goes on: a message that was put off is tried again.
+  # Keeps running, so it retries postponed messages.
   publisher:
     build: {go: ./examples/outbox/cmd/outbox}
     command: [outbox, publish, --transport=jetstream, --poll=100ms]
@@ -80,7 +78,7 @@ programs:
     command: [outbox, outlast]
     env: {NATS_URLS: "${scratch}/brokers"}
     databases: []
-  # Asks the broker, and writes its answer down.
+  # Records the broker's status.
   status:
     build: {go: ./examples/outbox/cmd/outbox}
     command: [outbox, status, --record]
@@ -98,13 +96,13 @@ facts:
   ledger:
     database: receiver
     sql: "select account, trim_scale(amount) as amount from ledger order by account"
-  # The broker's latest answer.
+  # The latest recorded status.
   broker:
     database: observed
     sql: |
       select messages, pending, ack_pending, dead from broker_status
        order by observation desc limit 1
-  # Who answers in a cluster, as of then.
+  # The cluster's leaders in that status.
   leaders:
     database: observed
     sql: |

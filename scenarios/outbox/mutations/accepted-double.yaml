@@ -1,6 +1,6 @@
 mutation: accepted-double
 system: outbox
-title: an accepted contract is written a second time, under another id and with a message of its own
+title: an accepted contract is written a second time, under another id
 edit:
   package: ./examples/outbox
   function: insertContract

@@ -1,6 +1,6 @@
 mutation: ack-of-nothing
 system: outbox
-title: a delivery that is done is put off for a year, and not acknowledged
+title: a delivery that is done is postponed for a year, and not acknowledged
 edit:
   package: ./examples/outbox
   function: (*queued).Ack

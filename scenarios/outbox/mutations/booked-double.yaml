@@ -1,6 +1,6 @@
 mutation: booked-double
 system: outbox
-title: each amount is booked twice over
+title: each amount is doubled in the ledger
 edit:
   package: ./examples/outbox
   function: (*Inbox).addToLedger

@@ -1,6 +1,6 @@
 mutation: booked-is-buried
 system: outbox
-title: what was booked is buried with the dead letters, in place of being acknowledged
+title: a booked delivery becomes a dead letter instead of being acknowledged
 edit:
   package: ./examples/outbox
   function: (*Consumer).Handle

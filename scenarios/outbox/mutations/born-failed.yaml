@@ -1,6 +1,6 @@
 mutation: born-failed
 system: outbox
-title: a message counts as failed once before anybody has tried to send it
+title: a new message starts with one failure
 edit:
   package: ./examples/outbox
   function: insertMessage

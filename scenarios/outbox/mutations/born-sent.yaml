@@ -1,6 +1,6 @@
 mutation: born-sent
 system: outbox
-title: a message counts as sent from its acceptance on, so nobody ever sends it
+title: a new message is already marked sent, so it is never sent
 edit:
   package: ./examples/outbox
   function: insertMessage

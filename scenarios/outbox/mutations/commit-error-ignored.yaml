@@ -1,6 +1,6 @@
 mutation: commit-error-ignored
 system: outbox
-title: a COMMIT that fails is taken for one that was done, so what it should have kept is lost
+title: COMMIT errors are ignored, so data is lost
 edits:
   - package: ./examples/outbox
     function: (*Sender).accept

@@ -1,6 +1,6 @@
 mutation: commit-not-awaited
 system: outbox
-title: synchronous_commit is off, so what was committed is lost when the server is killed
+title: synchronous_commit is off, so commits are lost when the server is killed
 edit:
   package: ./examples/program
   function: connect

@@ -1,6 +1,6 @@
 mutation: conflict-not-checked
 system: outbox
-title: a message that comes again with another payload is taken for the same
+title: a known message id with a different payload counts as a duplicate
 edit:
   package: ./examples/outbox
   function: (*Inbox).lookUp

@@ -1,6 +1,6 @@
 mutation: conflict-retried
 system: outbox
-title: a payload conflict is put off as if another attempt could mend it
+title: a payload conflict is retried instead of buried
 edit:
   package: ./examples/outbox
   function: (*Consumer).fail

@@ -1,6 +1,6 @@
 mutation: contract-before-message
 system: outbox
-title: the contract is committed before its message, so a crash between tells nobody of it
+title: the contract is committed before its message, so a crash between the two loses the message
 edit:
   package: ./examples/outbox
   function: (*Sender).accept

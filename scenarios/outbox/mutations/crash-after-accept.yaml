@@ -1,6 +1,6 @@
 mutation: crash-after-accept
 system: outbox
-title: the sender ends with status 73 right after contract and message were committed
+title: the sender exits with status 73 right after contract and message were committed
 edit:
   package: ./examples/outbox
   function: (*Sender).accept

@@ -1,6 +1,6 @@
 mutation: crash-after-queue-commit
 system: outbox
-title: the publisher ends with status 73 after the queue's commit, before it marks the message sent
+title: the publisher exits with status 73 after the queue's commit, before it marks the message sent
 edit:
   package: ./examples/outbox
   function: (*Publisher).PublishOnce

@@ -1,6 +1,6 @@
 mutation: crash-before-accept
 system: outbox
-title: the sender ends with status 73 just before it would commit contract and message
+title: the sender exits with status 73 just before it would commit contract and message
 edit:
   package: ./examples/outbox
   function: (*Sender).accept

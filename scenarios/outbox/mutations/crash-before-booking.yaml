@@ -1,6 +1,6 @@
 mutation: crash-before-booking
 system: outbox
-title: the consumer ends with status 73 just before it would commit inbox and ledger
+title: the consumer exits with status 73 just before it would commit inbox and ledger
 edit:
   package: ./examples/outbox
   function: (*Inbox).book

@@ -1,6 +1,6 @@
 mutation: crash-before-queue-commit
 system: outbox
-title: the publisher ends with status 73 just before it would commit the delivery
+title: the publisher exits with status 73 just before it would commit the delivery
 edit:
   package: ./examples/outbox
   function: (*Queue).Send

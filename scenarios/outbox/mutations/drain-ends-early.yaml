@@ -1,6 +1,6 @@
 mutation: drain-ends-early
 system: outbox
-title: publishers and consumers that are to go on until nothing is due end after one message
+title: "--drain stops after one message"
 edit:
   package: ./examples/outbox/cmd/outbox
   function: loop

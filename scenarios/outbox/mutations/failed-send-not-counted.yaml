@@ -1,6 +1,6 @@
 mutation: failed-send-not-counted
 system: outbox
-title: a message that could not be sent rests, and nobody counts how often it failed
+title: a failed send is postponed but not counted
 edit:
   package: ./examples/outbox
   function: (*unsent).putOff

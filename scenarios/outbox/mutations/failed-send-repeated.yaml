@@ -1,6 +1,6 @@
 mutation: failed-send-repeated
 system: outbox
-title: a send that failed is tried again at once, and nobody looks at what came of it
+title: a failed send is retried at once, and the result is ignored
 edit:
   package: ./examples/outbox
   function: (*Publisher).send

@@ -1,6 +1,6 @@
 mutation: failure-not-counted
 system: outbox
-title: a delivery that failed is put off without counting it, so it is never given up
+title: a delivery's failures are not counted, so it is never buried
 edit:
   package: ./examples/outbox
   function: (*queued).PutOff

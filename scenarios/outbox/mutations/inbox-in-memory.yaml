@@ -1,6 +1,6 @@
 mutation: inbox-in-memory
 system: outbox
-title: what was processed is remembered by the process alone, so a restart books it again
+title: the inbox is only in memory, so a message is booked again after a restart
 edits:
   - package: ./examples/outbox
     function: Inbox

@@ -1,6 +1,6 @@
 mutation: known-by-delivery
 system: outbox
-title: a message is known by the id of its delivery, which is another one when it comes again
+title: the inbox deduplicates by delivery id, which changes with each delivery
 edit:
   package: ./examples/outbox
   function: (*queued).Message

@@ -1,6 +1,6 @@
 mutation: lock-ends-before-mark
 system: outbox
-title: the lock on a message ends when it is sent, before it is marked
+title: a message is unlocked before it is sent and marked
 edit:
   package: ./examples/outbox
   function: (*Publisher).PublishOnce

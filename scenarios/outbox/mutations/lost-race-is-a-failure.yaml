@@ -1,6 +1,6 @@
 mutation: lost-race-is-a-failure
 system: outbox
-title: a consumer that lost the insert to another does not look again, and counts a failure
+title: a consumer that loses the race to insert counts a failure instead of rereading
 edit:
   package: ./examples/outbox
   function: (*Inbox).Receive

@@ -1,6 +1,6 @@
 mutation: mark-before-send
 system: outbox
-title: a message is marked sent before it is sent, so a crash between the two loses it for ever
+title: a message is marked sent before it is sent, so a crash between the two loses it forever
 edits:
   - package: ./examples/outbox
     function: (*Publisher).PublishOnce

@@ -1,6 +1,6 @@
 mutation: mark-of-nothing
 system: outbox
-title: a message that was sent is put off for a year, and not marked
+title: a message that was sent is postponed for a year, and not marked
 edit:
   package: ./examples/outbox
   function: (*unsent).markSent

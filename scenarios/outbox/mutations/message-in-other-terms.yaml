@@ -1,6 +1,6 @@
 mutation: message-in-other-terms
 system: outbox
-title: a message is known by its contract's id, not by its own, and tells of the amount in cents
+title: a message has its contract's id, and its amount is in cents
 edit:
   package: ./examples/outbox
   function: insertMessage

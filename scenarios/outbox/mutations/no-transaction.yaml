@@ -1,6 +1,6 @@
 mutation: no-transaction
 system: outbox
-title: each statement is committed by itself, so what a crash cuts short is there by half
+title: each statement commits separately, so a crash leaves partial writes
 edit:
   package: ./examples/outbox
   function: begin

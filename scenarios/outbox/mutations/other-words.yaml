@@ -1,6 +1,6 @@
 mutation: other-words
 system: outbox
-title: the commands tell what they do in other words than those agreed on
+title: the commands print in the wrong format
 edits:
   - package: ./examples/outbox
     function: Settings.say

@@ -1,6 +1,6 @@
 mutation: put-off-is-gone
 system: outbox
-title: a delivery that is put off is out of the way for good, and no dead letter either
+title: a postponed delivery is dropped without a dead letter
 edit:
   package: ./examples/outbox
   function: (*queued).PutOff

@@ -1,6 +1,6 @@
 mutation: redriven-before-noted
 system: outbox
-title: a redriven delivery is committed before its letter is marked; a crash between doubles it
+title: a redriven delivery is committed before its letter is marked; a crash in between doubles it
 edit:
   package: ./examples/outbox
   function: (*Queue).Redrive

@@ -1,6 +1,6 @@
 mutation: redriven-twice
 system: outbox
-title: a dead letter that was sent again stays with those to be sent
+title: a dead letter can be redriven more than once
 edit:
   package: ./examples/outbox
   function: lockLetters

@@ -1,6 +1,6 @@
 mutation: remembered-double
 system: outbox
-title: a message is remembered under its own id and under another
+title: the inbox stores each message under two ids
 edit:
   package: ./examples/outbox
   function: (*Inbox).remember

@@ -1,6 +1,6 @@
 mutation: repetition-writes-again
 system: outbox
-title: an acceptance that is repeated resets the message that was there
+title: accepting a contract again resets its message
 edit:
   package: ./examples/outbox
   function: (*Sender).accept

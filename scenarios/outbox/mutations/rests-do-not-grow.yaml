@@ -1,6 +1,6 @@
 mutation: rests-do-not-grow
 system: outbox
-title: each rest after a failure is as short as the first
+title: the backoff doesn't grow
 edit:
   package: ./examples/outbox
   function: Settings.delay

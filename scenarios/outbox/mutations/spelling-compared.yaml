@@ -1,6 +1,6 @@
 mutation: spelling-compared
 system: outbox
-title: a payload in another spelling is taken for another payload
+title: a payload with different formatting counts as a conflict
 edit:
   package: ./examples/outbox
   function: (*Inbox).lookUp

@@ -1,6 +1,6 @@
 mutation: told-too-early
 system: outbox
-title: a step is told of before its COMMIT, as if it were done
+title: a step is printed as done before its COMMIT
 edits:
   - package: ./examples/outbox
     function: (*Publisher).PublishOnce

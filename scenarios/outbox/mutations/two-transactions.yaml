@@ -1,6 +1,6 @@
 mutation: two-transactions
 system: outbox
-title: the inbox row is committed before the booking, so a crash between leaves it unbooked for ever
+title: the inbox row is committed before the booking, so a crash in between leaves it unbooked forever
 edit:
   package: ./examples/outbox
   function: (*Inbox).book

@@ -1,6 +1,6 @@
 mutation: unreadable-retried
 system: outbox
-title: a payload that nobody can read is put off like one that may be booked later
+title: an unreadable payload is retried instead of buried
 edit:
   package: ./examples/outbox
   function: (*Consumer).fail

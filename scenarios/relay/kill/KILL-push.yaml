@@ -1,5 +1,5 @@
 scenario: KILL-push
-title: killed at any turn of pushing three events; pushed again, each is in the queue once
+title: killed at any query while pushing three events; after a second push, each is queued once
 system: relay
 tags: [slow]
 matrix:

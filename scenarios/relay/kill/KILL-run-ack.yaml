@@ -1,5 +1,5 @@
 scenario: KILL-run-ack
-title: killed at any turn of taking an ACK in; the same one is unacked in the end
+title: killed at any query while recording an ACK; the same item always stays unacked
 system: relay
 tags: [slow]
 matrix:

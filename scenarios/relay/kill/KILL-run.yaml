@@ -1,5 +1,5 @@
 scenario: KILL-run
-title: killed at any claim or call of delivering three events; the same one is unacked in the end
+title: killed at any claim or call while delivering three events; the same item always stays unacked
 system: relay
 tags: [slow]
 matrix:

@@ -1,6 +1,6 @@
 mutation: ack-by-asking-ignored
 system: relay
-title: the sink is asked for a late ACK, and what it answers is not taken in
+title: collect ignores the ACKs that it gets
 edit:
   package: ./examples/relay
   function: (*Courier).Collect

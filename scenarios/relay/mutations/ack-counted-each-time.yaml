@@ -1,6 +1,6 @@
 mutation: ack-counted-each-time
 system: relay
-title: a repeated ACK is taken for a first one, and counted again
+title: a repeated ACK is counted as a new one
 edits:
   - package: ./examples/relay
     function: ackOne

@@ -1,6 +1,6 @@
 mutation: acked-not-counted
 system: relay
-title: a first ACK takes its item out of the unacked ones, and is not counted
+title: an ACK marks its item but is not counted
 edit:
   package: ./examples/relay
   function: ackOne

@@ -1,6 +1,6 @@
 mutation: bad-events-are-well
 system: relay
-title: health passes over events that nobody can read
+title: health ignores malformed events
 edit:
   package: ./examples/relay
   function: isError

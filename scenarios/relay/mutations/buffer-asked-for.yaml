@@ -1,6 +1,6 @@
 mutation: buffer-asked-for
 system: relay
-title: the account goes by the send buffer that was asked for, not by the one that there is
+title: the relay uses the requested send buffer size instead of the effective one
 edit:
   package: ./examples/relay
   function: SendBuffer.capacity

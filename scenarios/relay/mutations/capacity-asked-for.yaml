@@ -1,6 +1,6 @@
 mutation: capacity-asked-for
 system: relay
-title: the account goes by the capacity that was asked for, not by the one in effect
+title: the relay uses the requested capacity instead of the effective one
 edit:
   package: ./examples/relay
   function: (*Intake).capacity

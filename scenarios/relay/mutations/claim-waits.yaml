@@ -1,6 +1,6 @@
 mutation: claim-waits
 system: relay
-title: a claim waits for the item that another relay is claiming, in place of passing it over
+title: a claim waits for a locked item instead of skipping it
 edit:
   package: ./examples/relay
   function: claimIn

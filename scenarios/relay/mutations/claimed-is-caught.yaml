@@ -1,6 +1,6 @@
 mutation: claimed-is-caught
 system: relay
-title: an item is taken out of the unacked ones when it is claimed, before it is sent
+title: an item is marked acked when it is claimed, before it is sent
 edit:
   package: ./examples/relay
   function: claimIn

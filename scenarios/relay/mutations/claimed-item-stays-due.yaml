@@ -1,6 +1,6 @@
 mutation: claimed-item-stays-due
 system: relay
-title: an item that is being delivered is due all the while, and is delivered again
+title: a claimed item stays due, and is delivered again
 edit:
   package: ./examples/relay
   function: claimIn

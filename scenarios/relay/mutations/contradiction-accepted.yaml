@@ -1,6 +1,6 @@
 mutation: contradiction-accepted
 system: relay
-title: a contract that asks for more capacity than is in effect is worked by
+title: the relay accepts a contract whose requested capacity exceeds the effective one
 edit:
   package: ./examples/relay
   function: (*Contract).fill

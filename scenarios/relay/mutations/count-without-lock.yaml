@@ -1,6 +1,6 @@
 mutation: count-without-lock
 system: relay
-title: a tenant's unacked items are counted without its lock, so two relays see the same room
+title: a tenant's unacked items are counted without its lock, so two relays take the same slot
 edit:
   package: ./examples/relay
   function: lockAndCount

@@ -1,6 +1,6 @@
 mutation: delivered-is-acked
 system: relay
-title: each ACK counts as a delivery, also of what was never sent
+title: each ACK counts as a delivery, even if the item was never sent
 edit:
   package: ./examples/relay
   function: ackOne

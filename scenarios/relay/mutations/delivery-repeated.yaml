@@ -1,6 +1,6 @@
 mutation: delivery-repeated
 system: relay
-title: a delivery that got no answer is made once more at once, which nobody counts
+title: a delivery without a reply is retried at once, and the retry is not counted
 edit:
   package: ./examples/relay
   function: (*Sink).call

@@ -1,6 +1,6 @@
 mutation: drops-are-well
 system: relay
-title: health passes over what the queue dropped
+title: health ignores dropped events
 edit:
   package: ./examples/relay
   function: Judge

@@ -1,6 +1,6 @@
 mutation: every-ack-is-repeated
 system: relay
-title: the ACKs of an answer are all counted as repetitions
+title: every ACK is counted as a repeat
 edit:
   package: ./examples/relay
   function: takeACKs

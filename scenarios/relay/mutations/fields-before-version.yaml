@@ -1,6 +1,6 @@
 mutation: fields-before-version
 system: relay
-title: an event with two faults is counted under the second
+title: fields are checked before the version
 edit:
   package: ./examples/relay
   function: (*event).validate

@@ -1,6 +1,6 @@
 mutation: gate-without-stop
 system: relay
-title: a tenant over its limit is noted, and its events are passed on all the same
+title: events over a tenant's limit are counted, but still forwarded
 edit:
   package: ./examples/relay
   function: (*Intake).admit

@@ -1,6 +1,6 @@
 mutation: id-per-delivery
 system: relay
-title: each delivery of an item has an id of its own, so the sink takes a repetition for news
+title: each delivery has a new id, so the sink can't detect redeliveries
 edit:
   package: ./examples/relay
   function: claimIn

@@ -1,6 +1,6 @@
 mutation: limit-not-judged
 system: relay
-title: health does not hold the unacked items of a tenant against its limit
+title: health doesn't check the limit on unacked items
 edit:
   package: ./examples/relay
   function: Judge

@@ -1,6 +1,6 @@
 mutation: mismatch-is-well
 system: relay
-title: health passes over a queue of another capacity
+title: health ignores a capacity mismatch
 edit:
   package: ./examples/relay
   function: Judge

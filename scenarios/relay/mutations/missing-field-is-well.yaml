@@ -1,6 +1,6 @@
 mutation: missing-field-is-well
 system: relay
-title: health passes over events that lack a field
+title: health ignores events that lack a field
 edit:
   package: ./examples/relay
   function: Judge

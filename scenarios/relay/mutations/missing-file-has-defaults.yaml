@@ -1,6 +1,6 @@
 mutation: missing-file-has-defaults
 system: relay
-title: defaults take the place of a contract file that is missing
+title: a missing contract file falls back to defaults
 edit:
   package: ./examples/relay
   function: readSettings

@@ -1,6 +1,6 @@
 mutation: never-parked
 system: relay
-title: an item that the sink refuses for good is delivered for ever
+title: a permanently refused item is redelivered forever
 edit:
   package: ./examples/relay
   function: (*Courier).noteProblem

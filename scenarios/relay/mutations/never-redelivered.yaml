@@ -1,6 +1,6 @@
 mutation: never-redelivered
 system: relay
-title: what has been claimed is never due again, and an item whose ACK was lost stays behind
+title: a claimed item is never due again, so it is stuck if its ACK is lost
 edit:
   package: ./examples/relay
   function: claimIn

@@ -1,6 +1,6 @@
 mutation: new-item-waits
 system: relay
-title: a new item is due only when its redelivery would be, and nothing is delivered at once
+title: a new item is not due until after a delay
 edit:
   package: ./examples/relay
   function: writeItem

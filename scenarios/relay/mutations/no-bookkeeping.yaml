@@ -1,8 +1,7 @@
-# Several rules at once that decide nothing, until a report is made: whatever is held and killed by
-# then, it is there to be held.
+# These edits don't affect control flow before the report, so scenarios still reach their breakpoints.
 mutation: no-bookkeeping
 system: relay
-title: items go by other ids, counts and words are wrong, and a report takes what is unacked for caught
+title: item ids, counts and output are wrong, and a report treats unacked items as acked
 edits:
   - package: ./examples/relay
     function: (*event).id

@@ -1,6 +1,6 @@
 mutation: no-capacity-accepted
 system: relay
-title: a capacity of 0 bytes passes for one, and a queue is made that takes next to nothing
+title: a capacity of 0 is accepted, and creates a queue of 1 byte
 edits:
   - package: ./examples/relay
     function: (*settings).positive

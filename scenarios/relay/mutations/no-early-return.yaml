@@ -1,6 +1,6 @@
 mutation: no-early-return
 system: relay
-title: an event that fails validation is counted as refused, and goes on into the queue all the same
+title: an invalid event is counted as refused, but still queued
 edit:
   package: ./examples/relay
   function: (*Intake).admit

@@ -1,6 +1,6 @@
 mutation: no-fields-accepted
 system: relay
-title: an empty list of required fields passes, and every event has them all
+title: an empty list of required fields is accepted
 edits:
   - package: ./examples/relay
     function: readSettings

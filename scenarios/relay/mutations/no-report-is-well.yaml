@@ -1,6 +1,6 @@
 mutation: no-report-is-well
 system: relay
-title: health ends with 0 when there is no report to judge
+title: health exits with 0 when there is no report to judge
 edit:
   package: ./examples/relay/cmd/relay
   function: tell

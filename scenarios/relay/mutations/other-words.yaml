@@ -1,6 +1,6 @@
 mutation: other-words
 system: relay
-title: relay and probe tell what they find in other words than those agreed on
+title: the relay and the probe print in the wrong format
 edits:
   - package: ./examples/relay/cmd/relay
     function: printDelivery

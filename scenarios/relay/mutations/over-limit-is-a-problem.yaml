@@ -1,6 +1,6 @@
 mutation: over-limit-is-a-problem
 system: relay
-title: a compliant refusal over the limit makes the relay degraded
+title: a normal refusal at the limit marks the relay as degraded
 edit:
   package: ./examples/relay
   function: isError

@@ -1,6 +1,6 @@
 mutation: parked-is-well
 system: relay
-title: health passes over items that wait for a person
+title: health ignores parked items
 edit:
   package: ./examples/relay
   function: Judge

@@ -1,6 +1,6 @@
 mutation: parked-item-stays-due
 system: relay
-title: an item that is left to a person is delivered again
+title: a parked item is delivered again
 edit:
   package: ./examples/relay
   function: (*Courier).noteProblem

@@ -1,6 +1,6 @@
 mutation: prefix-is-the-name
 system: relay
-title: a required field is looked for by its prefix as its whole name
+title: a required prefix must match the whole field name
 edit:
   package: ./examples/relay
   function: (*event).hasPrefix

@@ -1,6 +1,6 @@
 mutation: probe-accepts-contradiction
 system: relay
-title: the probe judges by a contract that contradicts itself
+title: the probe accepts a contradictory contract
 edit:
   package: ./examples/relay/cmd/probe
   function: readTerms

@@ -1,6 +1,6 @@
 mutation: probe-needs-no-topology
 system: relay
-title: the probe passes over a contract file that is missing
+title: the probe ignores a missing contract file
 edit:
   package: ./examples/relay/cmd/probe
   function: readPairs

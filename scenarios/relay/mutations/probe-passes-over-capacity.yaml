@@ -1,6 +1,6 @@
 mutation: probe-passes-over-capacity
 system: relay
-title: the probe does not hold the queue that there is against the contract
+title: the probe doesn't check the queue's capacity against the contract
 edit:
   package: ./examples/relay/cmd/probe
   function: (*seen).countRecords

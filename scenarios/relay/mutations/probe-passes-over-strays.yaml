@@ -1,6 +1,6 @@
 mutation: probe-passes-over-strays
 system: relay
-title: the probe passes over ACKs of items that nobody sent
+title: the probe ignores ACKs for unknown items
 edit:
   package: ./examples/relay/cmd/probe
   function: (*seen).compareSink

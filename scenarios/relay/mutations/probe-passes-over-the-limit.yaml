@@ -1,6 +1,6 @@
 mutation: probe-passes-over-the-limit
 system: relay
-title: the probe does not hold the unacked items of a tenant against its limit
+title: the probe doesn't check the limit on unacked items
 edit:
   package: ./examples/relay/cmd/probe
   function: (*seen).countRecords

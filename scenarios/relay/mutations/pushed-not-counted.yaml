@@ -1,6 +1,6 @@
 mutation: pushed-not-counted
 system: relay
-title: what became of an event is counted, and not that it was offered
+title: offered events are not counted
 edit:
   package: ./examples/relay
   function: (*Intake).Push

@@ -1,6 +1,6 @@
 mutation: queue-follows-the-contract
 system: relay
-title: another contract changes the capacity of the queue that there is, unnoticed
+title: a new contract silently changes the queue's capacity
 edit:
   package: ./examples/relay
   function: makeQueue

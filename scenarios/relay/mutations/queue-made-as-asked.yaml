@@ -1,6 +1,6 @@
 mutation: queue-made-as-asked
 system: relay
-title: the queue is made with the capacity asked for, not with the one in effect
+title: the queue is created with the requested capacity instead of the effective one
 edit:
   package: ./examples/relay
   function: OpenIntake

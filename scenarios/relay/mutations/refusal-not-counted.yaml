@@ -1,6 +1,6 @@
 mutation: refusal-not-counted
 system: relay
-title: an event is refused, and nothing keeps why
+title: refusals are not counted
 edit:
   package: ./examples/relay
   function: (*Intake).Push

@@ -1,6 +1,6 @@
 mutation: repetition-not-known
 system: relay
-title: an event that was there already is written again
+title: a duplicate event is written again
 edit:
   package: ./examples/relay
   function: findEarlier

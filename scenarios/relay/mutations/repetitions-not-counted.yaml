@@ -1,6 +1,6 @@
 mutation: repetitions-not-counted
 system: relay
-title: a repeated ACK leaves no trace in the account
+title: repeated ACKs are not counted
 edit:
   package: ./examples/relay
   function: ackOne

@@ -1,6 +1,6 @@
 mutation: report-out-of-turn
 system: relay
-title: relays do not take turns at their report, so older figures replace newer ones
+title: reports are written without a lock, so older figures replace newer ones
 edit:
   package: ./examples/relay
   function: WriteReport

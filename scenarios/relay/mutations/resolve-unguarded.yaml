@@ -1,6 +1,6 @@
 mutation: resolve-unguarded
 system: relay
-title: an item that is not parked is resolved all the same
+title: an item can be resolved without being parked
 edit:
   package: ./examples/relay
   function: Resolve

@@ -1,6 +1,6 @@
 mutation: sent-is-caught
 system: relay
-title: what was sent counts as acknowledged, whatever the sink answers
+title: a sent item counts as acked, whatever the sink replies
 edit:
   package: ./examples/relay
   function: (*Courier).RunOnce

@@ -1,6 +1,6 @@
 mutation: stray-ack-is-well
 system: relay
-title: health does not hold what the sink has said against what is acked
+title: health doesn't compare sink_received with acked
 edit:
   package: ./examples/relay
   function: Judge

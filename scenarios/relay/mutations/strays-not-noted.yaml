@@ -1,6 +1,6 @@
 mutation: strays-not-noted
 system: relay
-title: the ACK of an item that was never sent is passed over in silence
+title: an ACK for an unknown item is silently ignored
 edit:
   package: ./examples/relay
   function: takeStrays

@@ -1,6 +1,6 @@
 mutation: unacked-by-difference
 system: relay
-title: what is unacked is the difference of two sequence numbers
+title: the unacked count is computed from two sequence numbers
 edit:
   package: ./examples/relay
   function: lockAndCount

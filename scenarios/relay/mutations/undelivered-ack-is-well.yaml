@@ -1,6 +1,6 @@
 mutation: undelivered-ack-is-well
 system: relay
-title: health does not hold ACKs against deliveries
+title: health doesn't compare ACKs with deliveries
 edit:
   package: ./examples/relay
   function: Judge

@@ -1,7 +1,7 @@
 unfailed:
   - scenario: [KILL, R7]
     check: first ended
-    why: that the relay was killed is the harness's doing, and shown by its own tests (harness/process)
+    why: lostreply kills the relay, and its own tests cover that (harness/process)
   - scenario: "KILL-*"
     check: first ended
-    why: that the relay was killed is the harness's doing, and shown by its own tests (harness/process)
+    why: lostreply kills the relay, and its own tests cover that (harness/process)

@@ -1,6 +1,6 @@
 mutation: unknown-tenant-accepted
 system: relay
-title: events of a tenant that the contract does not name are let in
+title: events from unknown tenants are admitted
 edit:
   package: ./examples/relay
   function: readEvent

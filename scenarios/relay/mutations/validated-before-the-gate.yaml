@@ -1,6 +1,6 @@
 mutation: validated-before-the-gate
 system: relay
-title: an event is held against the contract before its tenant against the limit
+title: an event is validated before its tenant's limit is checked
 edit:
   package: ./examples/relay
   function: (*Intake).admit

@@ -1,6 +1,6 @@
 mutation: write-result-ignored
 system: relay
-title: what the queue's write returns is thrown away; what was offered is counted as written
+title: the write's result is ignored, so dropped events count as written
 edit:
   package: ./examples/relay
   function: (*Intake).write

@@ -1,6 +1,6 @@
 mutation: wrong-version-is-well
 system: relay
-title: health passes over events of a wrong version
+title: health ignores events with the wrong version
 edit:
   package: ./examples/relay
   function: Judge

@@ -1,6 +1,6 @@
 mutation: ack-before-booking
 system: outbox-jetstream
-title: a delivery is acknowledged before it is booked, so a crash between the two loses it for ever
+title: a delivery is acknowledged before it is booked, so a crash between the two loses it forever
 edits:
   - package: ./examples/outbox
     function: (*Consumer).Handle

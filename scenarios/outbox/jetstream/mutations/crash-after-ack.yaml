@@ -1,6 +1,6 @@
 mutation: crash-after-ack
 system: outbox-jetstream
-title: the consumer ends with status 73 right after the broker has confirmed its acknowledgement
+title: the consumer exits with status 73 right after the broker has confirmed its acknowledgement
 edit:
   package: ./examples/outbox/jetstream
   function: (*delivery).Ack

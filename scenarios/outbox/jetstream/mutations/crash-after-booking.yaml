@@ -1,6 +1,6 @@
 mutation: crash-after-booking
 system: outbox-jetstream
-title: the consumer ends with status 73 after inbox and ledger were committed, before it acknowledges
+title: the consumer exits with status 73 after inbox and ledger were committed, before it acknowledges
 edit:
   package: ./examples/outbox
   function: (*Inbox).book

@@ -1,6 +1,6 @@
 mutation: crash-after-pub-ack
 system: outbox-jetstream
-title: the publisher ends with status 73 after the broker's PubAck, before it marks the message sent
+title: the publisher exits with status 73 after the broker's PubAck, before it marks the message sent
 edit:
   package: ./examples/outbox
   function: (*Publisher).PublishOnce

@@ -1,6 +1,6 @@
 mutation: crash-before-publish
 system: outbox-jetstream
-title: the publisher ends with status 73 just before it would give the message to the broker
+title: the publisher exits with status 73 just before it would give the message to the broker
 edit:
   package: ./examples/outbox/jetstream
   function: (*Connection).Send

@@ -1,6 +1,6 @@
 mutation: known-by-delivery
 system: outbox-jetstream
-title: a message is known by its place at the broker, which is another one when it comes again
+title: the inbox deduplicates by delivery id, which changes with each delivery
 edit:
   package: ./examples/outbox/jetstream
   function: (*delivery).Message

@@ -1,6 +1,6 @@
 mutation: more-sent-than-taken
 system: outbox-jetstream
-title: each message is sent three times, which the broker can't know, and a consumer ends after one
+title: each message is sent three times without deduplication, and a consumer exits after one
 edits:
   - package: ./examples/outbox/jetstream
     function: (*Connection).Send

@@ -1,6 +1,6 @@
 mutation: never-acknowledged
 system: outbox-jetstream
-title: the broker is never told that a delivery is done, and nobody waits for what it still expects
+title: the consumer sends no acks, and doesn't wait for unacknowledged messages
 edits:
   - package: ./examples/outbox/jetstream
     function: (*delivery).Ack

@@ -1,7 +1,7 @@
-# Several rules at once that decide nothing: whatever happens to a cluster, it goes on as without them.
+# These edits don't affect control flow, so every scenario still runs all its steps.
 mutation: no-bookkeeping
 system: outbox-jetstream
-title: messages are sent too often and in other terms, taken in twos and never ended, and a follower is told of as the leader
+title: messages are duplicated, altered, taken in pairs and never acked, and status names a follower as the leader
 edits:
   - package: ./examples/outbox
     function: insertMessage

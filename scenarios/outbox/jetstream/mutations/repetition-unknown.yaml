@@ -1,6 +1,6 @@
 mutation: repetition-unknown
 system: outbox-jetstream
-title: a message has another id for the broker at each attempt, so the broker knows no repetition
+title: each attempt has a new message id, so the broker can't detect duplicates
 edits:
   - package: ./examples/outbox/jetstream
     function: (*Connection).Send

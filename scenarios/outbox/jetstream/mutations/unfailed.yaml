@@ -1,16 +1,16 @@
 unfailed:
   - scenario: [JS2, JS3, JS4, JS4-before]
     check: [publish ended, consume ended]
-    why: that a worker was killed is the harness's doing, shown by its own tests (harness/process)
+    why: lostreply kills the worker, and its own tests cover that (harness/process)
   - scenario: JS9
     check: [inbox, ledger]
-    why: nobody could have booked by then, as no consumer was started
+    why: no consumer has started yet
   - scenario: JS10
     check: bookings by the second consumer
-    why: JS4 is the same with a kill from outside, and there it is seen failing
+    why: a mutation fails the same check in JS4, which uses a kill step
   - scenario: [JC2, JC3, JC4]
     check: [publish ended, n1 ended]
-    why: that a worker was killed is the harness's doing, shown by its own tests (harness/process)
+    why: lostreply kills the worker, and its own tests cover that (harness/process)
   - scenario: JC2
     check: [the next leader's answer ack_pending, the next leader's answer dead]
-    why: nobody could have taken or buried it by then, as no consumer was started
+    why: no consumer has started yet

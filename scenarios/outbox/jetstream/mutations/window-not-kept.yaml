@@ -1,6 +1,6 @@
 mutation: window-not-kept
 system: outbox-jetstream
-title: the broker is set up with a window of an hour, and nobody waits for its end
+title: the duplicate window is an hour, and outlast doesn't wait for it
 edits:
   - package: ./examples/outbox/jetstream
     function: (*Connection).Setup
