@@ -1,4 +1,4 @@
-# House rules that a linter has. The others are in docs/house_test.go.
+# Project rules that a linter can check. The others are in docs/house_test.go.
 version: "2"
 linters:
   default: none
@@ -8,7 +8,7 @@ linters:
       forbid:
         - pattern: ^time\.(Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
           msg: wait for an event or a condition, with clock.WithDeadline or clock.Until
-    misspell: {ignore-rules: [wrok]} # an example of one
+    misspell: {ignore-rules: [wrok]} # a deliberate typo
     revive:
       rules:
         - name: exported

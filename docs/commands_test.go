@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/testinput"
 )
 
-// binary is the harness, built once for all tests of the package.
+// binary is the path of lostreply, built once for all tests.
 var binary string
 
 func TestMain(m *testing.M) {
@@ -25,13 +25,13 @@ func TestMain(m *testing.M) {
 	}
 	binary = filepath.Join(folder, "lostreply")
 	status := m.Run()
-	_ = os.RemoveAll(folder) // what is left of it is in the folder for temporary files
+	_ = os.RemoveAll(folder) // best effort
 	os.Exit(status)
 }
 
 var build sync.Once
 
-// command builds the harness and returns its path.
+// command builds lostreply and returns its path.
 func command(t *testing.T) string {
 	t.Helper()
 	build.Do(func() {
@@ -49,7 +49,7 @@ func command(t *testing.T) string {
 
 var longFlag = regexp.MustCompile(`(?m)^\s+(?:-\w, +)?--([a-z-]+)`)
 
-// flagsOf are the flags of a command word, as its own help lists them.
+// flagsOf returns the flags in a subcommand's help.
 func flagsOf(t *testing.T, word string) []string {
 	t.Helper()
 	out, err := exec.Command(command(t), word, "--help").Output()
@@ -67,7 +67,7 @@ func flagsOf(t *testing.T, word string) []string {
 
 var helpCommand = regexp.MustCompile(`(?m)^  ([a-z]+)(?: [[<].*)?$`)
 
-// commandsOf are the command words, as the help lists them.
+// commandsOf returns the subcommands in the help.
 func commandsOf(t *testing.T) []string {
 	t.Helper()
 	out, err := exec.Command(command(t), "--help").Output()
@@ -87,7 +87,7 @@ func commandsOf(t *testing.T) []string {
 
 var commandRow = regexp.MustCompile("(?m)^\\| `([a-z]+)(?: [^`]*)?` \\|")
 
-// TestCommandsTable demands a row for each command; its flags are in its help.
+// Every subcommand needs a row. Flags are documented in --help.
 func TestCommandsTable(t *testing.T) {
 	table, _, _ := strings.Cut(read(t, "docs", "COMMANDS.md"), "\n## ")
 	var listed []string
@@ -99,7 +99,7 @@ func TestCommandsTable(t *testing.T) {
 	}
 }
 
-// TestCommandLines looks up what the blocks of commands name: command words, flags, files.
+// The subcommands, flags and files in shell examples must exist.
 func TestCommandLines(t *testing.T) {
 	root, words, flags := moduleRoot(t), commandsOf(t), map[string][]string{}
 	for _, word := range words {
@@ -119,7 +119,7 @@ func TestCommandLines(t *testing.T) {
 	}
 }
 
-// wrongLine says what a line of a block names that is not there.
+// wrongLine reports an unknown subcommand, flag or file in a command line.
 func wrongLine(root string, flags map[string][]string, line string) string {
 	fields := strings.Fields(line)
 	if len(fields) == 0 || fields[0] != "./run.sh" {
@@ -158,7 +158,7 @@ func TestExitStatuses(t *testing.T) {
 	}
 }
 
-// actionlint tells what GitHub would refuse, or would take for something else, in a workflow.
+// actionlint lints a GitHub workflow.
 func actionlint(t *testing.T, workflow string) (said string, sound bool) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "go", "tool", "actionlint", "-no-color",
@@ -168,8 +168,7 @@ func actionlint(t *testing.T, workflow string) (said string, sound bool) {
 	return string(out), err == nil
 }
 
-// TestWorkflows checks the project's own workflow and those that the pages show; and that the checker
-// finds what is wrong.
+// TestWorkflows lints our workflow and those in the docs. It also checks that actionlint catches mistakes.
 func TestWorkflows(t *testing.T) {
 	own := read(t, ".github/workflows/ci.yml")
 	workflows := map[string]string{"ci.yml": own}

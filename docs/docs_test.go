@@ -1,6 +1,5 @@
-// Package docs keeps the documentation true: what can be generated is generated from the code and
-// compared, and what is written by hand is run, or looked up in the tree. After a change of the
-// language, `go test ./docs -update` writes the generated pages anew.
+// Package docs tests the documentation. It compares generated pages with the code, runs the examples, and checks
+// references. After changing the YAML language, regenerate the pages with `go test ./docs -update`.
 package docs
 
 import (
@@ -36,7 +35,7 @@ func read(t *testing.T, elements ...string) string {
 	return string(content)
 }
 
-// generated compares a page with what it should hold, or writes it.
+// generated compares a page with want. With -update, it writes the page.
 func generated(t *testing.T, page string, want []byte) {
 	t.Helper()
 	name := filepath.Join(moduleRoot(t), filepath.FromSlash(page))
@@ -77,12 +76,12 @@ func firstDifference(got, want string) (line int, old, fresh string) {
 
 // block is one fenced block of a page.
 type block struct {
-	info string // what stands behind the fence: "yaml scenario"
+	info string // the info string, such as "yaml scenario"
 	text string
-	line int // of its first line
+	line int // where the block starts
 }
 
-// blocks are the fenced blocks of a page, in order.
+// blocks returns a page's fenced blocks, in order.
 func blocks(page string) []block {
 	var found []block
 	var open *block
@@ -101,7 +100,7 @@ func blocks(page string) []block {
 	return found
 }
 
-// blocksOf are the blocks of a page with one kind of fence; that there is none is an error.
+// blocksOf returns the blocks with this info string. It fails the test if there are none.
 func blocksOf(t *testing.T, page, text, info string) []block {
 	t.Helper()
 	var found []block
@@ -125,7 +124,7 @@ var (
 	nameInCode = regexp.MustCompile("`([a-z]+)\\.([A-Z][A-Za-z]+)`")
 )
 
-// TestLinks follows every link within the project, and looks up every path that is named.
+// Every internal link and every path in the docs must exist.
 func TestLinks(t *testing.T) {
 	root := moduleRoot(t)
 	for _, page := range pages(t) {
@@ -157,7 +156,7 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// anchors are the headings of a page as a link names them.
+// anchors returns the link anchors of a page's headings.
 func anchors(text string) map[string]bool {
 	known := map[string]bool{}
 	for _, match := range heading.FindAllStringSubmatch(withoutBlocks(text), -1) {
@@ -167,7 +166,6 @@ func anchors(text string) map[string]bool {
 	return known
 }
 
-// withoutBlocks is a page without its fenced blocks.
 func withoutBlocks(text string) string {
 	var kept []string
 	inside := false
@@ -181,14 +179,14 @@ func withoutBlocks(text string) string {
 	return strings.Join(kept, "\n")
 }
 
-// TestNamesInCode looks up every Go name that a page gives as `package.Name`.
+// Every `package.Name` in the docs must exist.
 func TestNamesInCode(t *testing.T) {
 	for _, page := range pages(t) {
 		text := withoutBlocks(read(t, filepath.FromSlash(page)))
 		for _, match := range nameInCode.FindAllStringSubmatch(text, -1) {
 			folder, found := packageFolder(t, match[1])
 			if !found {
-				continue // a name of somebody else's package
+				continue // not one of our packages
 			}
 			declared := regexp.MustCompile(`(?m)^(?:func (?:\([^)]*\) )?|type |\t|var |const )` +
 				match[2] + `\b`)
@@ -223,7 +221,7 @@ var (
 	proofByScript = regexp.MustCompile("`([a-z-]+\\.txtar)`(?: \\(([^)]+)\\))?")
 )
 
-// TestFalseGreensAreProved demands of each row that it names tests of the tree, or says `open`.
+// Each row must name existing tests, or say `open`.
 func TestFalseGreensAreProved(t *testing.T) {
 	const page = "docs/FALSE-GREENS.md"
 	_, table, found := strings.Cut(read(t, filepath.FromSlash(page)), "|---|---|---|\n")
@@ -265,7 +263,6 @@ func TestFalseGreensAreProved(t *testing.T) {
 	t.Logf("%d of %d rows are open", open, rows)
 }
 
-// packageFolder finds the folder of a package of the project by its name.
 func packageFolder(t *testing.T, name string) (string, bool) {
 	t.Helper()
 	for _, parent := range []string{"harness", "harness/network", "harness/proxy", "examples", "."} {

@@ -1,6 +1,6 @@
 package docs
 
-// The rules of this project that no linter has. The others are in .golangci.yml.
+// Project rules that no linter checks. The others are in .golangci.yml.
 
 import (
 	"bytes"
@@ -13,10 +13,10 @@ import (
 	"testing"
 )
 
-// layers are the packages of the module, from the top down. A package imports only from lines below
-// its own. Folders below a package belong to it.
+// layers lists the module's packages, top down. A package may import only from lower layers. Subfolders count as part
+// of their package.
 var layers = []string{
-	"dispatcher examples", // under test: they import none of the others, and no other imports them
+	"dispatcher examples", // programs under test: no imports to or from other layers
 	"cmd/lostreply",
 	"harness/try",
 	"harness",
@@ -32,7 +32,7 @@ var layers = []string{
 	"harness/fault harness/yaml harness/upgrade harness/testinput",
 }
 
-// placeOf finds the package of the layers that a folder belongs to, and its line.
+// placeOf returns the layer and package that a folder belongs to.
 func placeOf(folder string) (layer int, owner string) {
 	for i, line := range layers {
 		for _, name := range strings.Fields(line) {
@@ -57,7 +57,7 @@ func TestImportsGoOneWay(t *testing.T) {
 			upper, importer := placeOf(from)
 			lower, owner := placeOf(to)
 			switch {
-			case to == imported, importer == owner && owner != "": // another module's, or its own
+			case to == imported, importer == owner && owner != "": // another module, or the same package
 			case importer == "" || owner == "":
 				t.Errorf("%s imports %s, and one is in no layer: add it to the layers here", from, to)
 			case upper != lower && (upper == 0 || lower == 0):
@@ -69,7 +69,7 @@ func TestImportsGoOneWay(t *testing.T) {
 	}
 }
 
-// home is a path into somebody's home folder.
+// home matches a path in a home directory.
 var home = regexp.MustCompile(`(?m)(^|[\s"'=(:\x60])/(root|home/[a-z]\w*|Users/\w+)/.*`)
 
 func TestNoPathsOfOneMachine(t *testing.T) {
@@ -81,7 +81,7 @@ func TestNoPathsOfOneMachine(t *testing.T) {
 			return err
 		case entry.IsDir() && slices.Contains(notOurs, entry.Name()):
 			return fs.SkipDir
-		case !entry.Type().IsRegular() || name == ".git": // a file in a work tree
+		case !entry.Type().IsRegular() || name == ".git": // .git is a file in a worktree
 			return nil
 		}
 		content, err := fs.ReadFile(module, name)

@@ -19,7 +19,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// renamed are the types whose words are not those of their Go names: NamedEvent is "named event".
+// renamed overrides display names. By default they follow the Go name: NamedEvent is "named event".
 var renamed = map[reflect.Type]string{
 	reflect.TypeFor[scenario.System]():   "system file",
 	reflect.TypeFor[scenario.Scenario](): "scenario file",
@@ -30,7 +30,7 @@ var renamed = map[reflect.Type]string{
 
 var innerCapital = regexp.MustCompile(`([a-z])([A-Z])`)
 
-// wordsOf are the words by which tables and headings call a type.
+// wordsOf returns a type's name in tables and headings.
 func wordsOf(t reflect.Type) string {
 	if words, known := renamed[t]; known {
 		return words
@@ -38,7 +38,7 @@ func wordsOf(t reflect.Type) string {
 	return strings.ToLower(innerCapital.ReplaceAllString(t.Name(), "$1 $2"))
 }
 
-// worded are the types that decode themselves, or that another section describes.
+// worded names the types that decode themselves or are described in another section.
 var worded = map[reflect.Type]string{
 	reflect.TypeFor[time.Duration]():     "duration",
 	reflect.TypeFor[yaml.Text]():         "text",
@@ -55,11 +55,11 @@ var worded = map[reflect.Type]string{
 	reflect.TypeFor[step.Order]():        "list of names or [schedule entries](#schedule-entry)",
 }
 
-// reference writes tables from the tags of the types that decode the files.
+// reference generates tables from the struct tags of the YAML types.
 type reference struct {
 	t       *testing.T
-	known   map[string]reflect.Type // every struct that a file can hold, by its words
-	order   []string                // of known, as they were met
+	known   map[string]reflect.Type // all YAML structs, by display name
+	order   []string                // keys of known, in discovery order
 	tabled  map[string]bool
 	leftOut map[reflect.Type]bool
 }
@@ -90,10 +90,10 @@ func TestLanguageReference(t *testing.T) {
 	generated(t, "docs/LANGUAGE.md", []byte(strings.Join(lines, "\n")))
 }
 
-// unbroken is what stays on one line: a word, a link, or code.
+// unbroken matches text that must not wrap: a word, link or code span.
 var unbroken = regexp.MustCompile("(?:`[^`]*`|\\[[^\\]]*\\]|[^\\s`\\[])+")
 
-// folded breaks a long line of a list or a paragraph.
+// folded wraps a long list item or paragraph.
 func folded(line string) string {
 	if utf8.RuneCountInString(line) <= 120 {
 		return line
@@ -117,7 +117,7 @@ func folded(line string) string {
 	return text
 }
 
-// newReference finds every struct that the kinds of file can hold.
+// newReference collects all structs reachable from the file types.
 func newReference(t *testing.T) *reference {
 	r := &reference{t: t, known: map[string]reflect.Type{}, tabled: map[string]bool{}}
 	for _, root := range []reflect.Type{
@@ -133,7 +133,7 @@ func newReference(t *testing.T) *reference {
 	return r
 }
 
-// meet notes a struct, and the structs that it holds.
+// meet registers a struct and its nested structs.
 func (r *reference) meet(t reflect.Type) {
 	words := wordsOf(t)
 	if r.known[words] == nil {
@@ -155,7 +155,7 @@ func journalCounts() []string {
 	return names
 }
 
-// named is the table of the type that is called by these words.
+// named returns the table for the type with this display name.
 func (r *reference) named(words string) (string, error) {
 	t, known := r.known[words]
 	if !known {
@@ -166,7 +166,7 @@ func (r *reference) named(words string) (string, error) {
 	return r.table(t), nil
 }
 
-// rest has a section for each type that the template has no table of.
+// rest returns a section for each type that the template leaves out.
 func (r *reference) rest() string {
 	var text strings.Builder
 	for _, words := range r.order {
@@ -181,10 +181,10 @@ func (r *reference) rest() string {
 	return "# Other parts\n\n" + text.String()
 }
 
-// steps has a section for each kind of step.
+// steps returns a section for each kind of step.
 func (r *reference) steps() string {
 	var text strings.Builder
-	printed := map[string]string{} // the first step with a table
+	printed := map[string]string{} // table -> first step that has it
 	r.leftOut = map[reflect.Type]bool{
 		reflect.TypeFor[scenario.Subject](): true, reflect.TypeFor[scenario.Comparison](): true,
 	}
@@ -259,12 +259,12 @@ func (r *reference) rows(t reflect.Type) (rows, groups []string) {
 	return rows, groups
 }
 
-// code marks what is written as it is.
+// code puts placeholders in backticks.
 func code(text string) string { return placeholder.ReplaceAllString(text, "`$0`") }
 
 var placeholder = regexp.MustCompile(`\$\{[^}]*\}`)
 
-// value says what a field takes.
+// value describes a field's type.
 func (r *reference) value(t reflect.Type, tag reflect.StructTag) string {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()

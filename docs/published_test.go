@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/step"
 )
 
-// publishedKinds are the kinds of published bugs, by the tags that their scenarios have.
+// publishedKinds groups published bugs by scenario tag.
 var publishedKinds = []struct{ tag, heading string }{
 	{"lost-reply", "A lost reply"},
 	{"stale-holder", "A stale holder"},
@@ -23,7 +23,7 @@ var publishedKinds = []struct{ tag, heading string }{
 	{"unlocked-migration", "An unlocked migration"},
 }
 
-// publicReport is what the first line of such a scenario says.
+// publicReport matches the issue link on a scenario's first line.
 var publicReport = regexp.MustCompile(`^# (https://github\.com/(\S+)/(?:issues|pull)/(\d+)): (.+)\n`)
 
 // TestPublishedBugs writes examples/published/README.md from the scenarios there.
@@ -74,8 +74,8 @@ func TestPublishedBugs(t *testing.T) {
 	generated(t, folder+"/README.md", []byte(strings.TrimSpace(page)+"\n"))
 }
 
-// drawPublished draws a bug whose picture is missing, or is called as the scenario was once. It is one run's: what
-// a library does on the side comes in another order each time.
+// drawPublished redraws a picture only if it is missing or its title is outdated. Pictures can't be compared, because
+// the order of a library's background work varies.
 func drawPublished(t *testing.T, picture string, s *scenario.Scenario) {
 	drawn, err := os.ReadFile(picture)
 	if err == nil && strings.Contains(string(drawn), html.EscapeString(s.Title)) {

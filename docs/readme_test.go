@@ -10,8 +10,7 @@ import (
 	"testing"
 )
 
-// TestFirstScreen runs the command of the first screen in a project like the one that it is about, and compares what
-// is printed.
+// TestFirstScreen runs the README's first command in a matching project, and compares the output.
 func TestFirstScreen(t *testing.T) {
 	readme := read(t, "README.md")
 	said := blocksOf(t, "README.md", readme, "sh")[0]
@@ -19,7 +18,7 @@ func TestFirstScreen(t *testing.T) {
 	write(t, filepath.Join(project, "package.json"), "{}")
 	standIn(t, "examples/charge")
 	out, status := shell(t, filepath.Dir(project), said.text)
-	if status != 1 { // it found something
+	if status != 1 { // 1 means a finding
 		t.Fatalf("README.md's first command ends with exit status %d:\n%s", status, out)
 	}
 	if want, got := sameEachTime(blocksOf(t, "README.md", readme, "")[0].text), sameEachTime(out); want != got {
@@ -27,7 +26,7 @@ func TestFirstScreen(t *testing.T) {
 	}
 }
 
-// shell runs commands of a page, and gives their standard output and exit status.
+// shell runs commands from a page and returns their stdout and exit status.
 func shell(t *testing.T, folder, commands string) (out string, status int) {
 	t.Helper()
 	lostreply := strings.NewReplacer("../lostreply/run.sh", command(t), "./run.sh", command(t))
@@ -47,7 +46,7 @@ func sameEachTime(text string) string {
 	return strings.TrimSpace(eachTime.ReplaceAllString(text, "…"))
 }
 
-// TestPicture draws the picture of the first screen anew, by the command that its scenario names.
+// TestPicture redraws the README's picture with the documented command.
 func TestPicture(t *testing.T) {
 	drawn := filepath.Join(t.TempDir(), "drawn.svg")
 	run := exec.Command(command(t), "show", "examples/charge/charged-twice.yaml", "--out", drawn)
@@ -65,7 +64,7 @@ func TestPicture(t *testing.T) {
 	}
 }
 
-// standIn puts a program into PATH in the place of npm.
+// standIn puts a fake npm on PATH.
 func standIn(t *testing.T, program string) {
 	t.Helper()
 	commands := t.TempDir()
@@ -77,7 +76,7 @@ func standIn(t *testing.T, program string) {
 	t.Setenv("PATH", commands+string(filepath.ListSeparator)+os.Getenv("PATH"))
 }
 
-// TestGuide runs the scenarios of the guide, in a project with a stand-in for its npm.
+// TestGuide runs the guide's scenarios with a fake npm.
 func TestGuide(t *testing.T) {
 	const page = "docs/SCENARIOS.md"
 	guide, project := read(t, page), t.TempDir()
@@ -103,7 +102,7 @@ func TestGuide(t *testing.T) {
 	}
 }
 
-// pages are README.md and what is in docs.
+// pages lists README.md and the pages in docs.
 func pages(t *testing.T) []string {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Join(moduleRoot(t), "docs"))
@@ -124,7 +123,7 @@ var (
 	explained = regexp.MustCompile("(?m)^- `(\\S+)`: ")
 )
 
-// TestDependencies demands a line for each module that go.mod requires directly, and for no others.
+// The docs must list exactly the direct dependencies in go.mod.
 func TestDependencies(t *testing.T) {
 	missing, known := map[string]bool{}, map[string]bool{}
 	for _, match := range module.FindAllStringSubmatch(read(t, "go.mod"), -1) {

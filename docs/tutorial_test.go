@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// TestTutorial runs each command of the tutorial, and looks for each line that it shows.
+// TestTutorial runs the tutorial's commands and checks the output that it shows.
 func TestTutorial(t *testing.T) {
 	beside := t.TempDir()
 	if err := os.Symlink(moduleRoot(t), filepath.Join(beside, "lostreply")); err != nil {

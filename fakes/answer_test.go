@@ -92,7 +92,7 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 		expectAnswer(t, charge(`{"sum":1,"to":"a"}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`)
 		expectAnswer(t, charge(`{"sum":2,"to":"a"}`), status,
 			`{"error":{"message":"the key k1 was used before, for another request"}}`+"\n")
-		expectAnswer(t, charge(`{"to":"a", "sum":1}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`) // the same fields in another order
+		expectAnswer(t, charge(`{"to":"a", "sum":1}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`) // reordered fields
 		expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 2, Effects: 1})
 	}
 }

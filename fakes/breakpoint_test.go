@@ -19,7 +19,7 @@ func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
 		s.awaitReached(policy.breakpoint)
 		s.expectStoppedAt(phase, fakes.OutcomePending)
 		s.resolve(policy.breakpoint, fault.Target.Release)
-		s.awaitDone(policy.breakpoint) // then the journal has the call, even before the caller has the answer
+		s.awaitDone(policy.breakpoint) // the call is now in the journal, even if the caller has no reply yet
 		record := s.onlyRecord()
 		if !record.Accepted || phase == fault.Reply && record.Outcome != fakes.OutcomeAnswered {
 			t.Errorf("released at %s: %+v", phase, record)
@@ -47,7 +47,7 @@ func TestABreakpointStopsOnlyItsOwnCall(t *testing.T) {
 	expectAnswer(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
 	call := s.begin("POST", "/send", `{"ref":"task-1"}`)
 	s.awaitReached(policy.breakpoint)
-	// Meanwhile, another call of the same worker goes on.
+	// Meanwhile, the same worker's other calls get through.
 	expectAnswer(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0001"}`)
 	s.resolve(policy.breakpoint, fault.Target.Release)
 	expectAnswer(t, call.result(), 200, `{"id":"sms-msg-0002"}`)
@@ -127,7 +127,7 @@ func TestADeadWorkersHeldRequestDoesNotArrive(t *testing.T) {
 	s.gate.MarkDead("a", 1)
 	s.awaitDone(policy.breakpoint)
 	late := s.begin("POST", "/send", "{}", "Idempotency-Key", "k2")
-	call.hangUp() // and until then, the worker must see nothing, not even the end of its connection
+	call.hangUp() // until now, the worker must see nothing, not even a closed connection
 	late.hangUp()
 	s.settle()
 	s.expectStoppedAt(fault.Request, "")
@@ -146,7 +146,7 @@ func TestADeadWorkersAcceptedRequestStaysAccepted(t *testing.T) {
 	s.awaitReached(policy.breakpoint)
 	s.gate.MarkDead("a", 1)
 	s.awaitOutcome(fakes.OutcomeAbandoned)
-	call.hangUp() // and until then, the worker must see nothing, not even the end of its connection
+	call.hangUp() // until now, the worker must see nothing, not even a closed connection
 	s.settle()
 	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeAbandoned {
 		t.Errorf("record %+v", record)

@@ -55,7 +55,7 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 	}
 }
 
-// Clients in JavaScript decode only what must be encoded: a question mark would stay %3F.
+// JavaScript clients decode only mandatory escapes, so an escaped "?" would stay %3F.
 func TestTheMessageOfARefusedGRPCCallIsReadByEachClient(t *testing.T) {
 	t.Parallel()
 	s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}",

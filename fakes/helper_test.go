@@ -19,11 +19,11 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// patience bounds every wait in these tests. Only a test that fails waits so long.
+// patience is the timeout for every wait. Only a failing test reaches it.
 const patience = 20 * time.Second
 
-// The services of these tests, as in system.yaml. Push has idempotency keys. Sms has no keys, but a program can query
-// what was sent.
+// Service definitions, as in system.yaml. push has idempotency keys. sms has none, but can be queried for sent
+// messages.
 const (
 	push = `calls:
   send: {post: /send, key: Idempotency-Key, answer: {body: '{"id":"${id}","replayed":${replayed}}'}}`
@@ -32,7 +32,7 @@ const (
   query: {get: /messages, ref: ref, answer: {body: '{"ref":"${ref}","count":${count},"ids":${ids}}'}}`
 )
 
-// holdAt is a policy that stops the first event with a name and a phase.
+// holdAt is a policy that holds the first event with this name and phase.
 type holdAt struct {
 	name       string
 	phase      fault.Phase
@@ -52,7 +52,6 @@ func (h *holdAt) Decide(e fault.Event) *fault.Breakpoint {
 	return h.breakpoint
 }
 
-// holdNothing is a policy that stops no event.
 type holdNothing struct{}
 
 func (holdNothing) Decide(fault.Event) *fault.Breakpoint { return nil }
@@ -62,12 +61,12 @@ type testService struct {
 	*fakes.Service
 	t      *testing.T
 	gate   *fault.Gate
-	url    string // of server
+	url    string // the server's
 	server *fakes.Server
 	open   network.Shared
 }
 
-// connect makes a server for an incarnation of a worker, and listens for it.
+// connect starts a server for one incarnation of a worker.
 func (s *testService) connect(worker string, incarnation int) (url string, server *fakes.Server) {
 	s.t.Helper()
 	server, err := s.NewServer(worker, incarnation)
@@ -81,7 +80,7 @@ func (s *testService) connect(worker string, incarnation int) (url string, serve
 	return "http://" + address, server
 }
 
-// trySettle waits until all calls that were sent before have ended.
+// trySettle waits for all calls sent so far to finish.
 func (s *testService) trySettle(ctx context.Context) error {
 	return errors.Join(s.open.CatchUp(), s.server.Settle(ctx))
 }
@@ -154,7 +153,7 @@ func newRequest(t *testing.T, method, url, body string, headers ...string) *http
 	return request
 }
 
-// call makes one call, and waits for its answer.
+// call makes one call and waits for the reply.
 func (s *testService) call(method, path, body string, headers ...string) result {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
@@ -178,7 +177,7 @@ func (s *testService) query(ref string) result {
 	return s.call("GET", "/messages?ref="+ref, "")
 }
 
-// openCall is a call that runs while the test does something else.
+// openCall is a call running in the background.
 type openCall struct {
 	t    *testing.T
 	done chan result
@@ -208,7 +207,7 @@ func (p *openCall) result() result {
 	}
 }
 
-// hangUp closes the caller's connection before there is an answer.
+// hangUp closes the caller's connection before the reply arrives.
 func (p *openCall) hangUp() {
 	p.t.Helper()
 	p.quit()
@@ -250,7 +249,7 @@ func (s *testService) awaitDone(breakpoint *fault.Breakpoint) {
 	}
 }
 
-// await waits until the journal has a wanted record.
+// await waits for a matching journal record.
 func (s *testService) await(what string, wanted func(fakes.Record) bool) fakes.Record {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
@@ -284,7 +283,7 @@ func (s *testService) settle() {
 	}
 }
 
-// onlyRecord returns the journal's record, and fails if there are more or none.
+// onlyRecord fails unless the journal has exactly one record.
 func (s *testService) onlyRecord() fakes.Record {
 	s.t.Helper()
 	journal := s.Journal()
@@ -294,8 +293,8 @@ func (s *testService) onlyRecord() fakes.Record {
 	return journal[0]
 }
 
-// expectStoppedAt checks the journal after the only call was stopped at a phase. At its request, it must have no
-// record. At its reply, it must be accepted, and have the outcome.
+// expectStoppedAt checks the journal after a fault on the only call. A lost request leaves no record. A lost reply
+// leaves an accepted record with this outcome.
 func (s *testService) expectStoppedAt(phase fault.Phase, outcome string) {
 	s.t.Helper()
 	if phase == fault.Request {
@@ -309,7 +308,7 @@ func (s *testService) expectStoppedAt(phase fault.Phase, outcome string) {
 	}
 }
 
-// together runs a function n times at once, and waits until all have ended.
+// together runs n copies of a function concurrently and waits for them.
 func together(n int, run func(i int)) {
 	var all sync.WaitGroup
 	for i := range n {

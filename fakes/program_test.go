@@ -16,8 +16,8 @@ import (
 	"lostreply/harness/network"
 )
 
-// connectToProgram connects worker a to another program, which is the handler. It returns the worker's end of the
-// connection, and a reader of what the worker gets.
+// connectToProgram connects worker a to a program served by handler. It returns the worker's end of the connection and
+// a reader for the replies.
 func connectToProgram(
 	t *testing.T, gate *fault.Gate, handler http.HandlerFunc,
 ) (worker net.Conn, answers *bufio.Reader, program *httptest.Server) {
@@ -108,7 +108,7 @@ func TestAStreamOfEventsReachesTheWorkerAtOnce(t *testing.T) {
 		close(hungUp)
 	})
 	fmt.Fprint(worker, "GET /events HTTP/1.1\r\nHost: billing\r\n\r\n")
-	for _, end := range []string{"\r\n", "data: first\n"} { // of the headers, and of the first event
+	for _, end := range []string{"\r\n", "data: first\n"} { // end of the headers, then the first event
 		for line := ""; line != end; {
 			var err error
 			if line, err = answers.ReadString('\n'); err != nil {

@@ -28,7 +28,7 @@ func TestFiftyCallersAtOnce(t *testing.T) {
 		urls[i], _ = s.connect(fmt.Sprintf("w%02d", i), 1)
 	}
 	together(callers, func(i int) {
-		client := &http.Client{Transport: &http.Transport{}} // which reuses its connection
+		client := &http.Client{Transport: &http.Transport{}} // reuses its connection
 		defer client.CloseIdleConnections()
 		for call := range calls {
 			request, err := http.NewRequest("POST", urls[i]+"/send", strings.NewReader("{}"))
@@ -106,7 +106,7 @@ func TestSettleWaitsForCallsSentJustBeforeTheEnd(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if i%2 == 0 { // a killed process resets a connection on which it had something left to read
+		if i%2 == 0 { // a killed process resets connections that have unread data
 			if err := conn.(*net.TCPConn).SetLinger(0); err != nil {
 				t.Fatal(err)
 			}
@@ -172,7 +172,7 @@ func TestCloseLeavesNothingRunning(t *testing.T) {
 	if got := hanging.result(); got.err == nil {
 		t.Errorf("got %+v", got)
 	}
-	// The goroutine of a connection still runs for a moment after it has reported the end.
+	// A connection's goroutine runs briefly after it reports that it is done.
 	ctx, cancel := clock.WithDeadline(t.Context(), patience)
 	defer cancel()
 	ended := func(context.Context) (bool, error) { return goroutinesOfFakes() == "", nil }
@@ -195,8 +195,7 @@ func goroutinesOfFakes() string {
 	return strings.Join(serving, "\n\n")
 }
 
-// callerVariable is an environment variable with a URL. It turns the test binary into a worker that makes one call to
-// it.
+// callerVariable names an environment variable. If set, the test binary acts as a worker that calls that URL once.
 const callerVariable = "FAKES_TEST_CALL"
 
 func TestMain(m *testing.M) {

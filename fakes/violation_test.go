@@ -68,7 +68,7 @@ func TestARefIsAFieldOrAHeader(t *testing.T) {
 	}
 }
 
-// raw sends bytes on a new connection, and returns the whole answer.
+// raw sends bytes on a new connection and returns the whole reply.
 func (s *testService) raw(text string) string {
 	s.t.Helper()
 	conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
@@ -126,12 +126,12 @@ func TestAnIncompleteCallIsNoRequest(t *testing.T) {
 		record.Accepted || record.Violation != "" {
 		t.Errorf("record %+v", record)
 	}
-	// Incomplete headers are an incomplete call too. A connection without a byte is no call.
+	// Truncated headers also count as an incomplete call. An empty connection does not.
 	s.raw(head)
 	s.raw("")
 	s.settle()
 	expectTotals(t, s.Totals(), fakes.Totals{Strays: 2})
-	// The same call is a request if it is complete.
+	// Once complete, the same call counts as a request.
 	if got := s.raw(head + "Connection: close\r\nContent-Length: 5\r\n\r\n12345"); got == "" {
 		t.Error("no answer")
 	}

@@ -117,7 +117,7 @@ programs:
 	test := func() string {
 		cmd := exec.CommandContext(t.Context(), "go", "test", "-mod=mod", ".")
 		cmd.Dir = folder
-		out, _ := cmd.CombinedOutput() // it says whether it passed
+		out, _ := cmd.CombinedOutput() // the output shows the result
 		return string(out)
 	}
 	if out := test(); !strings.HasPrefix(out, "ok") {

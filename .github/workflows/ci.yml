@@ -1,4 +1,4 @@
-# What a change must pass: .ci/run. A release (a tag), or whoever starts it by hand, gets .ci/long too.
+# Every change runs .ci/run. Tags and manual runs also run .ci/long.
 name: ci
 on:
   push: {branches: [main], tags: ["*"]}
@@ -16,13 +16,13 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with: {go-version-file: go.mod}
-      # PostgreSQL's binaries, the first initdb, and what npm installed.
+      # PostgreSQL binaries, initdb's output and npm packages.
       - uses: actions/cache@v4
         with:
           path: ~/.cache/lostreply
           key: lostreply-${{ runner.os }}-${{ hashFiles('go.sum') }}
           restore-keys: lostreply-${{ runner.os }}-
-      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # lets workers have networks of their own
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows private networks
       - run: sudo apt-get update && sudo apt-get install -y redis-server
       - run: .ci/run
         timeout-minutes: 30

@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// A name stands for a statement, whatever values it is sent with: some drivers write them into it.
+// Some drivers inline values into the SQL. The statement's name must not depend on them.
 func TestBlockNamesStatementsNotValues(t *testing.T) {
 	for what, c := range map[string]struct {
 		sent     []postgres.Statement

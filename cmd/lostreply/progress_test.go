@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestOverviewShowsTheFailure has more running scenarios than a terminal has room for.
+// The failure stays visible when more scenarios are running than fit in the terminal.
 func TestOverviewShowsTheFailure(t *testing.T) {
 	all := overview{all: 9, ended: 2, failure: "P1, push effects: expected 1, was 2"}
 	all.running = []string{"KILL[event=commit,nth=2,phase=reply]", "KILL[event=commit,nth=3,phase=request]"}

@@ -15,8 +15,8 @@ import (
 	"lostreply/harness/testinput"
 )
 
-// TestPackages installs what is built for this machine as a user does, in a folder without the repository, and runs
-// it. It needs npm, pip and psql: .ci/run runs it, and `go test ./...` leaves it out.
+// TestPackages installs this platform's packages outside the repository, as a user would, and runs them. It needs npm,
+// pip and psql, so .ci/run runs it but `go test ./...` does not.
 func TestPackages(t *testing.T) {
 	if err := testinput.Look(filepath.Join("..", "..")); err != nil {
 		t.Fatal(err)

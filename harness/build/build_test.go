@@ -48,7 +48,7 @@ func rewrite(t *testing.T, root, file, old, new string) {
 	}
 }
 
-// says builds a program as a new run does, and returns what it prints, and whether the cache did not have it.
+// says builds and runs a program with a new Builder. built reports a cache miss.
 func says(t *testing.T, cache string, program build.Program, mutation *scenario.Mutation) (text, binary string, built bool) {
 	t.Helper()
 	builder := build.Builder{CacheDir: cache}
@@ -63,7 +63,7 @@ func says(t *testing.T, cache string, program build.Program, mutation *scenario.
 	return strings.TrimSpace(string(output)), binary, built
 }
 
-// TestWhatIsBuilt builds one program again and again. Each row changes the source, or builds with a mutation.
+// Each row changes the source or applies a mutation, then rebuilds the same program.
 func TestWhatIsBuilt(t *testing.T) {
 	cache, program := t.TempDir(), build.Program{Root: checkout(t), Package: courier}
 	const clean = "STALE parcel 1 X row fragile"
@@ -145,7 +145,7 @@ func TestWhatCanNotBeBuilt(t *testing.T) {
 	}
 }
 
-// A go command that never ends must end with the run, and its children too.
+// Canceling the run must kill a hung go command and its children.
 func TestCancelEndsTheToolchain(t *testing.T) {
 	folder := t.TempDir()
 	started := filepath.Join(folder, "started")

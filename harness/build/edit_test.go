@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// mutation is a mutation with this edit, which is YAML.
+// mutation returns a mutation with this YAML edit.
 func mutation(t *testing.T, edit string) *scenario.Mutation {
 	t.Helper()
 	text := "mutation: broken\nsystem: post\ntitle: a test\nfails: [{scenario: A, check: b}]\n" + edit

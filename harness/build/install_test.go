@@ -25,7 +25,7 @@ import (
 type registry struct {
 	*httptest.Server
 	archives map[string][]byte
-	fetched  atomic.Int64 // archives that were asked for
+	fetched  atomic.Int64 // number of downloads
 }
 
 func newRegistry(t *testing.T) *registry {
@@ -74,7 +74,7 @@ func (r *registry) serve(w http.ResponseWriter, request *http.Request) {
 		strings.Join(versions, ", "))
 }
 
-// archive is the package as npm publishes it. It has a script that would create a file.
+// archive returns the package's npm tarball. Its install script would create a file.
 func archive(t *testing.T, version string) []byte {
 	t.Helper()
 	var content bytes.Buffer
@@ -106,7 +106,7 @@ func TestPackagesAreInstalledOnceForAll(t *testing.T) {
 		go func() {
 			defer all.Done()
 			var err error
-			installer := build.Installer{CacheDir: cache} // as if each were a process of its own
+			installer := build.Installer{CacheDir: cache} // simulates separate processes
 			folders[i], err = installer.Install(context.Background(), map[string]string{"tiny": "1.0.0"})
 			if err != nil {
 				t.Error(err)

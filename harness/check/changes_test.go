@@ -38,7 +38,7 @@ func TestChanges(t *testing.T) {
 	}
 }
 
-// TestChangesKeepElementsApart makes sure that an element with several lines stays one element.
+// A multi-line element must stay one element.
 func TestChangesKeepElementsApart(t *testing.T) {
 	got := check.Changes([]string{"a\nb"}, []string{"a", "b"})
 	if d := cmp.Diff([]string{`- a\nb`, "+ a", "+ b"}, got); d != "" {

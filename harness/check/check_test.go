@@ -30,7 +30,7 @@ func runCases(t *testing.T, cases []comparisonCase) {
 	}
 }
 
-// printed is the text of lines, each with its explanation below.
+// printed renders each line with its explanation below.
 func printed(lines []check.Line) string {
 	var text strings.Builder
 	for _, line := range lines {

@@ -54,7 +54,7 @@ func TestEverythingEqualsItself(t *testing.T) {
 	})
 }
 
-// Two values that print alike are equal: no failed line may say (expected=X, actual=X).
+// A failed check must never print (expected=X, actual=X).
 func TestWhatPrintsAlikeIsEqual(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		expected, actual := anyValue().Draw(t, "expected"), anyValue().Draw(t, "actual")

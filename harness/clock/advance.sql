@@ -1,5 +1,4 @@
--- Adds a row that is $1 microseconds further ahead than the latest one. Its time is at least a microsecond later: so two
--- advances never have the same key.
+-- Advances the clock by $1 microseconds. `since` is the primary key, so it grows by at least a microsecond.
 INSERT INTO lostreply.clock (since, frozen_at, ahead)
 SELECT greatest(pg_catalog.lostreply_real_clock_timestamp(), since + interval '1 microsecond'),
        frozen_at,

@@ -1,7 +1,6 @@
--- Makes the times in all rows older by the setting lostreply.by. A program may write its own clock's times as a text in
--- ISO 8601, or as a number of s, ms, us or ns since 1970: a number within a year of now counts as such a time. Columns of
--- unique indexes and partition keys stay as they are. So do rows that are locked: a program is working on them, and has
--- read their times already.
+-- Moves all timestamps back by the setting lostreply.by. This includes ISO 8601 text, and numbers that are within a
+-- year of now as Unix time in s, ms, us or ns. Columns in unique indexes, foreign keys and partition keys are skipped.
+-- So are locked rows: a program is working on them and has already read their times.
 DO $$
 DECLARE
   aged record;

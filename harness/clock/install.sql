@@ -1,17 +1,16 @@
--- The movable clock of one database. It is installed before any schema is loaded: defaults, views
--- and functions refer to a function by its identity, so what they call now() has to be this one.
+-- A database's movable clock. It must be installed before the schema: defaults, views and functions bind to now() by
+-- OID, so they would keep calling the original.
 --
--- The four functions of PostgreSQL's documentation, section 9.9.5, are renamed and replaced. The
--- replacements keep volatility, parallel safety and cost, so that plans stay what they were: an
--- index is still used for "due_at <= now()". They are in pg_catalog, so every search_path sees them.
+-- The four time functions (PostgreSQL manual, section 9.9.5) are renamed and replaced. The replacements keep their
+-- volatility, parallel safety and cost, so plans don't change: "due_at <= now()" still uses an index. They are in
+-- pg_catalog, so every search_path sees them.
 SET LOCAL allow_system_table_mods = on;
 
 CREATE SCHEMA lostreply;
 GRANT USAGE ON SCHEMA lostreply TO PUBLIC;
 
--- One row for each time the clock was set or advanced: from the real instant `since` on, the clock
--- shows `frozen_at` (or real time, where that is null) plus `ahead`. A transaction keeps the row
--- that its own beginning falls under, so an advance never moves its now() under its feet.
+-- One row per change of the clock. From the real time `since`, the clock shows `frozen_at` (real time if null) plus
+-- `ahead`. A transaction uses the row in effect when it began, so an advance never changes its now().
 CREATE TABLE lostreply.clock (
     since     timestamptz PRIMARY KEY,
     frozen_at timestamptz,

@@ -17,14 +17,14 @@ import (
 	"lostreply/harness/clock"
 )
 
-// serveVariable is for a second process of this test binary. It starts a server in the base that the variable
-// names, prints the server's pid and URL, and runs until it is killed.
+// serveVariable makes a child test process start a server in the given directory, print its pid and URL, and run until
+// killed.
 const serveVariable = "LOSTREPLY_TEST_SERVE"
 
 func TestServeUntilKilled(t *testing.T) {
 	base := os.Getenv(serveVariable)
 	if base == "" {
-		return // it is for TestNothingSurvivesTheHarness to start
+		return // only runs as a child of TestNothingSurvivesTheHarness
 	}
 	server, err := Start(t.Context(), realBinaries(t), StartOptions{Base: base})
 	if err != nil {
@@ -32,7 +32,7 @@ func TestServeUntilKilled(t *testing.T) {
 	}
 	fmt.Printf("serving %d %s\n", server.Pid(), server.ConnString("postgres"))
 	<-t.Context().Done()
-	runtime.KeepAlive(server) // otherwise the garbage collector closes its files, and so frees its lock
+	runtime.KeepAlive(server) // otherwise the garbage collector closes its files, releasing the lock
 }
 
 // shortDir is a temporary directory with a path that is short enough for a socket.
@@ -93,7 +93,7 @@ func TestNothingSurvivesTheHarness(t *testing.T) {
 	if err := harness.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = harness.Wait() // it was killed: an error is its wait status
+	_ = harness.Wait() // "signal: killed"
 	mustEnd(t, postmaster, backend)
 	swept, err := SweepStale(t.Context(), base)
 	if err != nil || len(swept) != 1 {
@@ -115,7 +115,7 @@ func TestSweepEndsAServerThatOutlivedItsHarness(t *testing.T) {
 		t.Fatal(err)
 	}
 	pids := []int{server.Pid(), int(conn.PgConn().PID())}
-	if err := server.dir.lock.Unlock(); err != nil { // as if its harness had died
+	if err := server.dir.lock.Unlock(); err != nil { // as if lostreply had died
 		t.Fatal(err)
 	}
 	swept, err := SweepStale(t.Context(), base)

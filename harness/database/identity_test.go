@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// In a container, `docker run --user 1234` gives no account, and initdb wants one. Root may be the only user there.
+// initdb needs a passwd entry, which `docker run --user 1234` lacks. Root may also be a container's only user.
 func TestAUserWhoIsAloneHasAServer(t *testing.T) {
 	if isAlone() {
 		who, err := chooseIdentity()

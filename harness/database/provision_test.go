@@ -25,7 +25,7 @@ func realBinaries(t *testing.T) Binaries {
 	return binaries
 }
 
-// linkingSource makes links to existing binaries in place of a download, and counts how often.
+// linkingSource links to existing binaries instead of downloading, and counts fetches.
 func linkingSource(real Binaries, fetched *atomic.Int32) source {
 	return source{name: "the test's source", key: "test", fix: "none",
 		find: func(_ context.Context, dir string) (string, error) {
@@ -78,7 +78,7 @@ func TestAHalfFilledCacheIsNotUsed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, program := range []string{"postgres", "initdb"} { // cut short
+	for _, program := range []string{"postgres", "initdb"} { // truncated
 		if err := os.WriteFile(filepath.Join(bin, program), []byte("\x7fELF"), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -96,7 +96,7 @@ func TestAHalfFilledCacheIsNotUsed(t *testing.T) {
 	}
 }
 
-// The cache first removes what was used longest ago.
+// The cache evicts the least recently used entries.
 func TestBinariesAreMarkedAsUsedWhenARunEnds(t *testing.T) {
 	options := Options{CacheDir: t.TempDir(),
 		sources: []source{linkingSource(realBinaries(t), new(atomic.Int32))}}
@@ -153,7 +153,7 @@ func TestNoSourceIsOneErrorThatSaysWhatToDo(t *testing.T) {
 	}
 }
 
-// The client's own words say what to do.
+// The client's own message explains the failure.
 func TestTheErrorQuotesTheClientOfConda(t *testing.T) {
 	folder := t.TempDir()
 	mamba := "#!/bin/sh\nprintf 'critical libmamba\\nno such host' >&2\nexit 1\n"

@@ -69,7 +69,7 @@ func TestCrashAndRestartKeepWhatWasCommitted(t *testing.T) {
 	}
 	url := server.ConnString(database)
 	ends := []func(context.Context) error{server.Crash, server.Stop, server.Crash,
-		func(context.Context) error { return nil }} // and a restart of a running server
+		func(context.Context) error { return nil }} // also restart a running server
 	for number, end := range ends {
 		conn := databasetest.Connect(t, url)
 		_, err := conn.Exec(t.Context(), "INSERT INTO note VALUES ($1)", fmt.Sprint("committed ", number))

@@ -15,7 +15,7 @@ import (
 
 var mail = &scenario.System{Name: yaml.Text{Value: "mail"}}
 
-// ran is a run of scenario A with these entries in its result.
+// ran returns a run of scenario A with these result entries.
 func ran(own bool, entries ...report.Entry) mutation.Run {
 	s := &scenario.Scenario{ID: yaml.Text{Value: "A"}, Under: mail}
 	return mutation.Run{Scenario: s, Own: own, Result: report.Result{Entries: entries}}
@@ -31,7 +31,7 @@ func witness(name string, verdict check.Verdict) report.Entry {
 	return entry
 }
 
-// brokenDown is a run of scenario A with a check that has failed. The worker printed a line, and got an SQLSTATE.
+// brokenDown returns a failed run of scenario A, in which the worker printed a line and got an SQLSTATE.
 func brokenDown(printed, sqlState string) mutation.Run {
 	run := ran(false, line("sent", check.Fail))
 	run.Result.Workers = []report.Worker{{Name: "w", Lines: []string{"last lines of worker w:", printed}}}
@@ -102,7 +102,7 @@ func TestAWitnessMustFailAgainstTheCleanBuild(t *testing.T) {
 	}
 }
 
-// If a worker must print two texts, each is a check of its own.
+// Each text that a worker must print is a separate check.
 func TestEachTextIsACheck(t *testing.T) {
 	claim := func(text string, verdict check.Verdict) report.Entry {
 		entry := line("w prints", verdict)

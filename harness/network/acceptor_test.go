@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// After the process had no free descriptor, the connection that it could not accept is not lost.
+// Running out of file descriptors must not lose the pending connection.
 func TestAnAcceptorGoesOnAfterAFailure(t *testing.T) {
 	socket, address, err := listenLocally()
 	if err != nil {

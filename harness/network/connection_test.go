@@ -9,8 +9,7 @@ import (
 	"lostreply/harness/network/trust"
 )
 
-// Older clients, such as those for mail, don't name the host in their TLS handshake. They still want a certificate for
-// the name that they looked up.
+// Older clients, such as mail clients, send no SNI. They still expect a certificate for the name that they resolved.
 func TestAClientWithoutServerNameGetsTheRightCertificate(t *testing.T) {
 	authority, err := trust.NewAuthority()
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// beClient is an environment variable. It makes the test binary a program that connects to these targets.
+// beClient names an environment variable. If set, the test binary connects to the targets in it.
 const beClient = "BE_CLIENT"
 
 func TestMain(m *testing.M) {
@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// connectTo serves port 3000, connects to each target, and prints the answers.
+// connectTo serves port 3000, connects to each target, and prints the replies.
 func connectTo(targets []string) {
 	own, err := net.Listen("tcp4", "0.0.0.0:3000")
 	if err != nil {
@@ -58,7 +58,7 @@ func connectTo(targets []string) {
 	}
 }
 
-// tell is a Protocol that answers with the host and port that the program wanted to reach.
+// tell is a Protocol that replies with the connection's original destination.
 func tell(c *Connection) bool {
 	fmt.Fprintf(c, "lostreply as %s:%d", c.Host, c.Port)
 	_ = c.Close()
@@ -90,7 +90,7 @@ func privateNetwork(t *testing.T, serve Protocol, localhost ...uint16) *Private 
 	return own
 }
 
-// connect runs the test binary in a network, as a program that connects to targets. It returns what that prints.
+// connect runs the test binary in a network as a client of targets, and returns its output.
 func connect(t *testing.T, in *Private, targets ...string) string {
 	t.Helper()
 	return run(t, in, []string{beClient + "=" + strings.Join(targets, " ")}, "/proc/self/exe")
@@ -174,7 +174,7 @@ func TestNothingGetsOut(t *testing.T) {
 
 func TestAServerOfAWorkerIsReachedFromOutside(t *testing.T) {
 	networks := make(chan *Private, 1)
-	in := privateNetwork(t, func(c *Connection) bool { // copies the answer of the worker's own server
+	in := privateNetwork(t, func(c *Connection) bool { // relays the reply of the worker's own server
 		defer c.Close()
 		server, err := (<-networks).Dial(context.Background(), "127.0.0.1:3000")
 		if err != nil {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// A network is used again for the next worker. Private.Has finds what a worker has left behind, to end it. It must not
-// find the next worker.
+// Networks are reused. Private.Has finds a worker's leftover processes for killing, so it must not match the next
+// worker.
 func TestTheNextWorkerIsNotInThePreviousNetwork(t *testing.T) {
 	maker := openMaker(t)
 	before, err := maker.Network(nil, tell)

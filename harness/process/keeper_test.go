@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/process"
 )
 
-// harnessRole makes a second process of the test binary play lostreply. It holds a directory: see playHarness.
+// harnessRole makes a child test process act as lostreply. Its value is a directory: see playHarness.
 const harnessRole = "TEST_HARNESS"
 
 // playHarness starts a keeper and workers, prints the pids of their processes, and waits until it is killed.
@@ -34,7 +34,7 @@ func playHarness(directory string) {
 				Args: []string{"-c", script}, Env: process.Environment(nil),
 				Marker: process.Marker(filepath.Base(directory), "w", number)})
 		}
-		for count := 0; count < 2 && err == nil; { // the pids, as they come
+		for count := 0; count < 2 && err == nil; { // print pids as they arrive
 			err = worker.WaitLine(context.Background(), func(process.Line) bool { return len(worker.Lines()) > count })
 			fmt.Println(worker.Lines()[count].Text)
 			count++
@@ -47,7 +47,7 @@ func playHarness(directory string) {
 	select {}
 }
 
-// The harness is killed when it has printed 1, 3 or all 6 pids.
+// lostreply is killed after printing 1, 3 or all 6 pids.
 func TestNothingSurvivesAKilledHarness(t *testing.T) {
 	for _, count := range []int{1, 3, 6} {
 		directory := filepath.Join(t.TempDir(), fmt.Sprintf("run-%d-%d", os.Getpid(), count))
@@ -98,7 +98,7 @@ func killHarness(t *testing.T, directory string, count int) (known []int) {
 	return known
 }
 
-// marked finds the processes with a marker of the run, without the package's own code.
+// marked finds processes with the run's marker, without using the code under test.
 func marked(t *testing.T, run string) (left []int) {
 	t.Helper()
 	files, err := filepath.Glob("/proc/[0-9]*/environ")

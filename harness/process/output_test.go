@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/process"
 )
 
-// A stack trace is longer than what a message shows, and most of its frames are in libraries.
+// A stack trace is too long for a message, and most of its frames are in libraries.
 func TestLastLinesHaveTheErrorAndTheProgramsOwnFrames(t *testing.T) {
 	for runtime, test := range map[string]struct{ printed, shown string }{
 		"Node.js": {`up

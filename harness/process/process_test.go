@@ -19,7 +19,7 @@ import (
 	"lostreply/harness/process"
 )
 
-// spawnerRole is for a second process of the test binary: see playSpawner.
+// spawnerRole makes a child test process run playSpawner.
 const spawnerRole = "TEST_SPAWNER"
 
 func TestMain(m *testing.M) {
@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// playSpawner is a worker that starts programs without end.
+// playSpawner is a worker that keeps starting programs.
 func playSpawner() {
 	fmt.Println("spawning")
 	for range 3 {
@@ -117,7 +117,7 @@ func waitLine(t *testing.T, g *process.Group, prefix string) (rest string) {
 	return rest
 }
 
-// pidOf reads a pid that a program printed behind prefix.
+// pidOf reads the pid that a program printed after prefix.
 func pidOf(t *testing.T, g *process.Group, prefix string) int {
 	t.Helper()
 	var pid int

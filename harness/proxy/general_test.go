@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/proxy"
 )
 
-// speaking are requests in several protocols, each with its first text.
+// speaking has requests in several protocols, each with its first readable text.
 var speaking = []struct{ name, sent, want string }{
 	{"MySQL's query", "\x1b\x00\x00\x00\x03INSERT INTO `orders` VALUES (7)", "INSERT INTO `orders` VALUES (7)"},
 	{"MySQL's login", "\x85\xa2\xbf\x01\x00\x00\x00\x01\x21" +

@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/proxy"
 )
 
-// packets are the packets with these bodies. The first one gets a number, and each other one the next.
+// packets frames bodies as MySQL packets, numbered from first.
 func packets(first byte, bodies ...string) string {
 	var text strings.Builder
 	for i, body := range bodies {
@@ -21,7 +21,7 @@ const (
 	eof           = "\xfe\x00\x00\x02\x00"
 	more          = "\xfe\x00\x00\x0a\x00" // another result follows
 	fine          = "\x00\x01\x07\x02\x00\x00\x00"
-	prepared      = "\x00\x05\x00\x00\x00\x01\x00\x02\x00\x00\x00\x00" // number 5: a column, and two parameters
+	prepared      = "\x00\x05\x00\x00\x00\x01\x00\x02\x00\x00\x00\x00" // statement 5: one column, two parameters
 )
 
 func TestMySQLIsReadAsItsClientsMeanIt(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"lostreply/harness/proxy"
 )
 
-// server keeps each command, and answers that it is done.
+// server records and acknowledges each command.
 type server struct {
 	mutex sync.Mutex
 	got   []string
@@ -58,7 +58,7 @@ func (s *server) serve(conn net.Conn) {
 	}
 }
 
-// pair are the two ends of a connection.
+// pair returns both ends of a connection.
 func pair(t *testing.T) (one, other net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("unix", filepath.Join(t.TempDir(), "socket"))
@@ -156,7 +156,7 @@ func (w *world) apply(held string, do func(fault.Target)) {
 	}
 }
 
-// try is apply for a fault that may have no effect. The error says why.
+// try is like apply, but returns an error if the fault had no effect.
 func (w *world) try(held string, do func(fault.Target)) error {
 	w.Helper()
 	breakpoint := w.breakpoints[held]
@@ -176,7 +176,7 @@ func (w *world) try(held string, do func(fault.Target)) error {
 	return breakpoint.Failure()
 }
 
-// got ends the worker, and checks which commands the server has got.
+// got disconnects the worker and checks which commands the server received.
 func (w *world) got(want string) {
 	w.Helper()
 	_ = w.worker.Close()

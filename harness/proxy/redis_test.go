@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/proxy"
 )
 
-// command is a command as clients send it.
+// command encodes a command in RESP.
 func command(words ...string) string {
 	text := fmt.Sprintf("*%d\r\n", len(words))
 	for _, word := range words {
@@ -17,7 +17,7 @@ func command(words ...string) string {
 	return text
 }
 
-// dialogue are commands with Redis's replies, and what follow says about them.
+// dialogue has commands, Redis's replies, and the expected output of follow.
 var dialogue = []struct{ name, sent, said, want string }{
 	{"a list that has work", command("BLPOP", "jobs", "5"), "*2\r\n$4\r\njobs\r\n$1\r\n7\r\n", "blpop jobs waits"},
 	{"a list that has none", command("BLPOP", "jobs", "5"), "*-1\r\n", "blpop jobs waits, empty"},
@@ -61,7 +61,7 @@ func TestRedisIsReadAsItsClientsMeanIt(t *testing.T) {
 	}
 }
 
-// cut removes the next message from a text. Next reads it.
+// cut parses one message with next and removes it from text.
 func cut(t *testing.T, text *string, pieces bool, next func([]byte) (int, error)) {
 	t.Helper()
 	size, err := 0, error(nil)

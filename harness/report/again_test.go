@@ -6,7 +6,7 @@ import (
 	"lostreply/harness/report"
 )
 
-// TestAgain makes sure that the command has every flag that can change the result.
+// The rerun command must include every flag that can change the result.
 func TestAgain(t *testing.T) {
 	one := report.Result{Scenario: "a", File: "s/a.yaml"}
 	cell := report.Result{Scenario: "a[n=1]", File: "s/a b.yaml"}

@@ -17,7 +17,7 @@ func turnOf(phase fault.Phase, name string, nth int) fault.Event {
 	}
 }
 
-// lookAgain is a look for work that finds nothing, in a transaction. Its COMMIT is idle at both phases.
+// lookAgain is an empty poll in a transaction. Its COMMIT is idle at both phases.
 func lookAgain(nth int) []fault.Event {
 	return []fault.Event{
 		turnOf(fault.Request, "take", nth), turnOf(fault.Reply, "take", 0),
@@ -25,8 +25,8 @@ func lookAgain(nth int) []fault.Event {
 	}
 }
 
-// expectTaken makes sure that the evidence of a poller has only the events of the job that it took. A quiet one, which
-// still ran at the last check, was held at the job's COMMIT.
+// expectTaken checks that a poller's evidence has only the events of its job. With quiet, the poller was held at the
+// job's COMMIT and was still running at the last check.
 func expectTaken(t *testing.T, quiet bool, history []fault.Event) {
 	t.Helper()
 	r := report.Result{History: history, Workers: []report.Worker{{Name: "w", Incarnation: 1, Quiet: quiet}}}
@@ -39,8 +39,7 @@ func expectTaken(t *testing.T, quiet bool, history []fault.Event) {
 	}
 }
 
-// TestEvidenceOfEmptyLooks makes sure that evidence does not depend on how many times a poller found nothing, or on
-// what it was doing when it was killed.
+// Evidence must not depend on the number of empty polls, or on what the poller was doing when it was killed.
 func TestEvidenceOfEmptyLooks(t *testing.T) {
 	history := []fault.Event{
 		turnOf(fault.Request, "take", 1), turnOf(fault.Reply, "take", 1),
@@ -54,8 +53,7 @@ func TestEvidenceOfEmptyLooks(t *testing.T) {
 	}
 }
 
-// TestEvidenceOfLateWork makes sure that evidence does not depend on how many times a poller looked before there was
-// work, even if nobody named the event with which it looks.
+// Evidence must not depend on the number of polls before work arrived, even if the poll is not a named event.
 func TestEvidenceOfLateWork(t *testing.T) {
 	var before []fault.Event
 	for range 3 {
@@ -67,8 +65,7 @@ func TestEvidenceOfLateWork(t *testing.T) {
 	}
 }
 
-// TestEvidenceOfUnfinishedWork makes sure that evidence does not depend on how far a worker got after its last
-// breakpoint.
+// Evidence must not depend on how far a worker got after its last breakpoint.
 func TestEvidenceOfUnfinishedWork(t *testing.T) {
 	history := []fault.Event{
 		turnOf(fault.Request, "take", 1), turnOf(fault.Reply, "take", 1),

@@ -41,7 +41,7 @@ func TestFileHasNoColours(t *testing.T) {
 	}
 }
 
-// TestShortReportShowsTheDifference has a difference below more equal lines than a short report has room for.
+// The difference comes after more equal lines than fit in a short report.
 func TestShortReportShowsTheDifference(t *testing.T) {
 	long := strings.Repeat("paid, ", 40)
 	line := check.Line{
@@ -54,7 +54,7 @@ func TestShortReportShowsTheDifference(t *testing.T) {
 	}
 }
 
-// TestPictureSaysHowAVariantFails has a check that passes because it must fail.
+// The check passes because its failure is expected.
 func TestPictureSaysHowAVariantFails(t *testing.T) {
 	const variant, name = "got-9.6.0", "shop effects"
 	fails := check.Line{Verdict: check.Pass, Name: name, Exposes: report.FailsAt(variant, name), Expected: "1", Actual: "2"}
@@ -64,7 +64,7 @@ func TestPictureSaysHowAVariantFails(t *testing.T) {
 	}
 }
 
-// TestTroubleIsTold makes sure that no format looks like a success if lostreply had trouble.
+// No format may look like a pass if lostreply had trouble.
 func TestTroubleIsTold(t *testing.T) {
 	end := report.End{Trouble: "no PostgreSQL:\nnothing worked"}
 	for format, want := range map[string]string{
@@ -85,7 +85,7 @@ func TestTroubleIsTold(t *testing.T) {
 	}
 }
 
-// TestARunCutShortIsNoPass makes sure that a run with missing scenarios does not look like a pass in any format.
+// No format may look like a pass if some scenarios did not run.
 func TestARunCutShortIsNoPass(t *testing.T) {
 	looksPassed := map[string]func(text string) bool{
 		"junit": func(text string) bool { return !strings.Contains(text, "<error") },
@@ -107,7 +107,7 @@ func TestARunCutShortIsNoPass(t *testing.T) {
 	}
 }
 
-// TestJSONKeepsItsSchema validates a report, and makes sure that the schema refuses wrong ones.
+// The schema must accept a real report and reject invalid ones.
 func TestJSONKeepsItsSchema(t *testing.T) {
 	schema := compiled(t)
 	text := written(t, "json", sampleEnd, sample()...)
@@ -159,7 +159,6 @@ func validate(t *testing.T, schema *jsonschema.Schema, text string) error {
 	return schema.Validate(document)
 }
 
-// TestAWriterThatFailsIsAnError makes sure that a report that could not be written is no success.
 func TestAWriterThatFailsIsAnError(t *testing.T) {
 	for _, format := range report.Formats() {
 		reporter := format.New(full{}, report.Options{})
@@ -175,10 +174,9 @@ var errFull = errors.New("no space left")
 // full is a writer to a full disk.
 type full struct{}
 
-// Write always fails.
 func (full) Write([]byte) (int, error) { return 0, errFull }
 
-// TestUnknownFormat makes sure that the error lists the valid formats.
+// The error must list the valid formats.
 func TestUnknownFormat(t *testing.T) {
 	_, err := report.FormatNamed("junti")
 	const want = `unknown format "junti": did you mean "junit"? ` +
@@ -188,7 +186,6 @@ func TestUnknownFormat(t *testing.T) {
 	}
 }
 
-// TestSchemaHasEachField makes sure that the schema knows every field that a result can have.
 func TestSchemaHasEachField(t *testing.T) {
 	var schema struct {
 		Defs map[string]struct{ Properties map[string]any } `json:"$defs"`

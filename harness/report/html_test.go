@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/report"
 )
 
-// TestHTMLShowsDifferences makes sure that the page marks differences, and shows failed scenarios first.
+// The page must highlight differences and list failed scenarios first.
 func TestHTMLShowsDifferences(t *testing.T) {
 	bad := failed()
 	bad.Entries[0].Line.Difference = []string{"- expected, + actual:", "- at 1: <a>", "+ at 1: b"}

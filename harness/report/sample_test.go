@@ -37,7 +37,7 @@ func golden(t *testing.T, name, text string) {
 	}
 }
 
-// written is the report of these results in one format.
+// written renders results in one format.
 func written(t *testing.T, format string, end report.End, results ...report.Result) string {
 	t.Helper()
 	found, err := report.FormatNamed(format)
@@ -49,7 +49,7 @@ func written(t *testing.T, format string, end report.End, results ...report.Resu
 	return closed(t, &out, reporter, end, results...)
 }
 
-// closed gives the results to a reporter, closes the reporter, and returns the text.
+// closed feeds results to a reporter, closes it, and returns its output.
 func closed(
 	t *testing.T, out *strings.Builder, reporter report.Reporter, end report.End, results ...report.Result,
 ) string {

@@ -15,8 +15,8 @@ steps: [run: {program: work}]
 expect: [check: {worker: work, ended: {exit: 0}}]
 `
 
-// load loads a scenario and its system. More is added to the system file, command to the program's command, and
-// line to the scenario.
+// load loads a scenario and its system. It adds `more` to the system file, `command` to the program's command, and
+// `line` to the scenario.
 func load(t *testing.T, more, command, line string) (*scenario.Suite, error) {
 	t.Helper()
 	return scenario.Load(step.All(), folderOf(t,

@@ -17,8 +17,8 @@ programs:
   ready: {command: [sh], ready: {line: is up}}
 `
 
-// A worker that goes on may print a line after the check for it. There is no such danger if the check waits, or if the
-// worker is held, stopped or has ended.
+// A running worker may print a line just after the check for it. There is no race if the check waits, or if the worker
+// is held, stopped or has exited.
 func TestALineThatMayComeLater(t *testing.T) {
 	const line = "  - check: {worker: w, line: up}\n"
 	for steps, warned := range map[string]bool{

@@ -41,8 +41,7 @@ expect:
 `
 }
 
-// Each value of a matrix gives a scenario, also if it is a list or a mapping. Two values with the same name are a
-// mistake.
+// Each matrix value yields a scenario, even a list or a mapping. Duplicate names are an error.
 func TestEveryValueOfAMatrixIsACase(t *testing.T) {
 	load := func(values string) (string, error) {
 		suite, err := scenario.Load(step.All(), folderOf(t, "system.yaml", soundSystem, "m.yaml", scenarioWith("m",
@@ -74,8 +73,7 @@ func TestEveryValueOfAMatrixIsACase(t *testing.T) {
 	}
 }
 
-// One mistake must not hide others, whether it is a scenario's name or a key. A mistake that only follows from
-// another one must not be reported.
+// An error in a scenario's name or in a key must not hide other errors. Follow-on errors must not be reported.
 func TestOneMistakeHidesNoOther(t *testing.T) {
 	system := strings.NewReplacer("{push:", "{sms: {hots: x}, push:",
 		"[sh]", `["${psuh.url}"], folders: .`).Replace(soundSystem)
@@ -96,7 +94,7 @@ func TestOneMistakeHidesNoOther(t *testing.T) {
 	}
 }
 
-// A file that a user names twice is loaded once.
+// Even if it is given twice.
 func TestAFileIsLoadedOnce(t *testing.T) {
 	folder := folderOf(t, "system.yaml", soundSystem, "a.yaml", scenarioWith("a", ""))
 	t.Chdir(folder)
@@ -106,8 +104,8 @@ func TestAFileIsLoadedOnce(t *testing.T) {
 	}
 }
 
-// Another program's file beside a system file gives one problem, which says what to do. A file that may be a
-// scenario gives all its mistakes instead.
+// An unrelated file beside system.yaml gets a single error, with advice. A file that may be a scenario gets all its
+// errors.
 func TestAnotherProgramsFileGivesOneProblem(t *testing.T) {
 	const advice = "Put system.yaml and the scenarios into a folder of their own"
 	for name, text := range map[string]string{

@@ -25,8 +25,7 @@ steps: [{run: {program: work}}]
 expect: [{check: {fact: letters, rows: [[1]]}}]
 `
 
-// The version of a scenario must change if the scenario or its system file does or checks something else, and only
-// then.
+// A scenario's version must change only when an edit to it or its system file changes what it does or checks.
 func TestVersion(t *testing.T) {
 	versionWith := func(old, new string) string {
 		t.Helper()

@@ -19,26 +19,26 @@ import (
 	"lostreply/harness/testinput"
 )
 
-// patience bounds every wait of these tests; none of them is meant to need it.
+// patience is the timeout for every wait. Only a failing test reaches it.
 const patience = 2 * time.Minute
 
-// outcome is what one call of the command came to.
+// outcome is the result of running lostreply once.
 type outcome struct {
 	arguments      []string
 	stdout, stderr string
 	status         int
 }
 
-// callersDatabase is where a worker would end up if it got anything of its caller's environment.
+// callersDatabase stands for the user's real database. It must not leak to a worker.
 const callersDatabase = "DATABASE_URL=postgres://caller:secret@203.0.113.1:1/real"
 
-// calledBy is how the command is told that run.sh called it.
+// calledBy tells lostreply that run.sh started it.
 const calledBy = "LOSTREPLY_COMMAND=./run.sh"
 
-// lookAtSources lets the test cache know what the command was built from, and what it reads.
+// lookAtSources makes Go's test cache depend on lostreply's sources and input files.
 var lookAtSources = sync.OnceValue(func() error { return testinput.Look("../..") })
 
-// command is the command under test, in the environment of somebody who has a real database.
+// command prepares lostreply with the environment of a user who has a real database.
 func command(ctx context.Context, arguments ...string) *exec.Cmd {
 	if err := lookAtSources(); err != nil {
 		panic(err)
@@ -48,7 +48,7 @@ func command(ctx context.Context, arguments ...string) *exec.Cmd {
 	return cmd
 }
 
-// call runs the command to its end.
+// call runs lostreply until it exits.
 func call(t *testing.T, arguments ...string) outcome {
 	t.Helper()
 	ctx, cancel := clock.WithDeadline(t.Context(), patience)
@@ -66,7 +66,7 @@ func call(t *testing.T, arguments ...string) outcome {
 	}
 }
 
-// expectStatus stops the test, showing all, when the command did not exit as it should.
+// expectStatus fails the test with the full output if the exit status differs.
 func (o outcome) expectStatus(t *testing.T, status int) outcome {
 	t.Helper()
 	if o.status != status {
@@ -75,7 +75,7 @@ func (o outcome) expectStatus(t *testing.T, status int) outcome {
 	return o
 }
 
-// String is the outcome as a failure shows it.
+// String formats the outcome for a test failure.
 func (o outcome) String() string {
 	text := fmt.Sprintf("$ lostreply %s\n%s", strings.Join(o.arguments, " "), o.stdout)
 	if o.stderr != "" {
@@ -84,7 +84,7 @@ func (o outcome) String() string {
 	return text + fmt.Sprintf("--- exit %d\n", o.status)
 }
 
-// unpack lays out the files of an archive of testdata for a test that a script can't be.
+// unpack extracts a testdata archive, for tests that can't be written as scripts.
 func unpack(t *testing.T, name string) (folder string) {
 	t.Helper()
 	archive, err := txtar.ParseFile(filepath.Join("testdata", name+".txtar"))

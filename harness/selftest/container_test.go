@@ -12,13 +12,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// containerGuard is the environment variable that has this program become a container without an outside
-// network. It holds the file that is to be its resolv.conf; a container of its own has one.
+// containerGuard names an environment variable that makes the test binary simulate a container with no network. Its
+// value is the file to use as resolv.conf.
 const containerGuard = "SELFTEST_CONTAINER"
 
-// containerMain makes the container of the namespaces in which this program was started, gives all rights
-// up, which is more than `docker run --network none` does, and goes on as the command. In any other process
-// it does nothing.
+// containerMain sets up the container in this process's namespaces, drops all capabilities (stricter than `docker run
+// --network none`), and execs lostreply. It does nothing unless containerGuard is set.
 func containerMain() {
 	resolver, inside := os.LookupEnv(containerGuard)
 	if !inside {
@@ -42,14 +41,14 @@ func containerMain() {
 	panic(err)
 }
 
-// runInContainer runs unchanged workers where no private networks can be made.
+// runInContainer runs unmodified workers where private networks are unavailable.
 func runInContainer(t *testing.T, resolver string) (output string, status int) {
 	t.Helper()
 	lostreply := command(t.Context(), "run", filepath.Join(unpack(t, "container"), "strangers.yaml"))
 	inside := exec.Command("/proc/self/exe")
 	inside.Args = lostreply.Args
 	inside.Env = append(lostreply.Env, containerGuard+"="+resolver)
-	const account = 1 // that every machine has: PostgreSQL's initdb wants one
+	const account = 1 // exists on every machine; initdb needs an account
 	inside.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  unix.CLONE_NEWUSER | unix.CLONE_NEWNET | unix.CLONE_NEWNS,
 		UidMappings: []syscall.SysProcIDMap{{ContainerID: account, HostID: os.Getuid(), Size: 1}},

@@ -17,44 +17,41 @@ import (
 	"lostreply/harness/clock"
 )
 
-// waiting is a call of the command whose last scenario waits, for a worker that never ends.
+// waiting is a lostreply process whose last scenario waits for a worker that never exits.
 type waiting struct {
 	*exec.Cmd
 	mark   string // an argument of its worker, unique to the test
-	folder string // where its server keeps its data
+	folder string // its server's data directory
 	stdout watched
 	stderr watched
 }
 
-// watched is an output that can be looked at while it is written.
+// watched is a buffer that is safe for concurrent use.
 type watched struct {
 	mutex sync.Mutex
 	text  bytes.Buffer
 }
 
-// Write keeps what is written.
 func (w *watched) Write(bytes []byte) (int, error) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return w.text.Write(bytes)
 }
 
-// String is what was written so far.
 func (w *watched) String() string {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return w.text.String()
 }
 
-// startWaiting writes a system whose second scenario waits for ever, with a database, and starts
-// the command on it, with these arguments besides. It returns when the first is reported and the
-// second waits.
+// startWaiting runs lostreply, with extra arguments, on a system with a database and two scenarios. It returns once the
+// first is reported and the second is blocked.
 func startWaiting(t *testing.T, arguments ...string) *waiting {
 	t.Helper()
 	return startWaitingWith(t, nil, arguments...)
 }
 
-// startWaitingWith is startWaiting, with variables in the command's environment.
+// startWaitingWith is startWaiting with extra environment variables.
 func startWaitingWith(t *testing.T, environment []string, arguments ...string) *waiting {
 	t.Helper()
 	folder := t.TempDir()
@@ -99,7 +96,7 @@ steps:
 	return w
 }
 
-// until waits for a condition that announces itself to nobody.
+// until polls a condition.
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
 	ctx, cancel := clock.WithDeadline(t.Context(), patience)
@@ -110,7 +107,7 @@ func until(t *testing.T, what string, condition func() bool) {
 	}
 }
 
-// processesWith lists the processes whose command line holds a text.
+// processesWith lists the processes whose command line contains text.
 func processesWith(t *testing.T, text string) []string {
 	t.Helper()
 	files, err := filepath.Glob("/proc/[0-9]*/cmdline")
@@ -127,7 +124,7 @@ func processesWith(t *testing.T, text string) []string {
 	return found
 }
 
-// runFolder is where the server of a command keeps its data: it says so in its command line.
+// runFolder finds the server's data directory from its command line.
 func (w *waiting) runFolder(t *testing.T) string {
 	t.Helper()
 	for _, pid := range descendants(t, w.Process.Pid) {
@@ -143,7 +140,6 @@ func (w *waiting) runFolder(t *testing.T) string {
 	return ""
 }
 
-// descendants lists the processes below one, by their parents.
 func descendants(t *testing.T, root int) []int {
 	t.Helper()
 	files, err := filepath.Glob("/proc/[0-9]*/stat")
@@ -171,7 +167,7 @@ func descendants(t *testing.T, root int) []int {
 	return found
 }
 
-// expectGone makes sure that nothing of a run is left: no process, no directory.
+// expectGone checks that a run left no process or directory behind.
 func (w *waiting) expectGone(t *testing.T, runFolder string) {
 	t.Helper()
 	until(t, "its worker is gone", func() bool { return len(processesWith(t, w.mark)) == 0 })
@@ -182,8 +178,7 @@ func (w *waiting) expectGone(t *testing.T, runFolder string) {
 	})
 }
 
-// TestInterrupt presses Ctrl-C while a scenario waits: what ran so far is told, the summary comes
-// last, and nothing stays behind.
+// After Ctrl-C, lostreply reports the results so far, prints the summary last, and cleans up.
 func TestInterrupt(t *testing.T) {
 	t.Parallel()
 	w := startWaiting(t)
@@ -214,8 +209,7 @@ func TestInterrupt(t *testing.T) {
 	w.expectGone(t, runFolder)
 }
 
-// TestKillOfTheHarness kills the harness itself: nobody can clean up in its place but what it
-// started for that.
+// If lostreply itself is killed, the keeper must clean up.
 func TestKillOfTheHarness(t *testing.T) {
 	t.Parallel()
 	w := startWaiting(t)
@@ -230,7 +224,6 @@ func TestKillOfTheHarness(t *testing.T) {
 	w.expectGone(t, runFolder)
 }
 
-// TestABuildEndsWithAKilledHarness kills the harness while the toolchain works for it.
 func TestABuildEndsWithAKilledHarness(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
@@ -252,7 +245,7 @@ func TestABuildEndsWithAKilledHarness(t *testing.T) {
 	until(t, "the toolchain is gone", func() bool { return len(processesWith(t, endless)) == 0 })
 }
 
-// TestTwoRunsSideBySide runs two of one checkout at once: neither sees the other.
+// Two concurrent runs from one checkout must not interfere.
 func TestTwoRunsSideBySide(t *testing.T) {
 	t.Parallel()
 	first, second := startWaiting(t), startWaiting(t)

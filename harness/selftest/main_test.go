@@ -1,7 +1,6 @@
-// Package selftest tests the harness from outside: the command is built once and run on small
-// systems of its own, below testdata, and what it prints and how it exits is compared with
-// committed text. Each refusal is shown in both directions: the lie is caught, and the honest twin
-// beside it passes.
+// Package selftest tests lostreply end to end. It builds the binary once, runs it on the small systems in testdata, and
+// compares output and exit status with golden text. Each guard is tested both ways: the bad case is caught, and a
+// similar good case passes.
 package selftest
 
 import (
@@ -18,10 +17,9 @@ import (
 	"lostreply/harness/process"
 )
 
-// update writes the golden files instead of comparing with them.
 var update = flag.Bool("update", false, "write the golden files")
 
-// binary is the command under test; it is set once, by TestMain.
+// binary is the path of lostreply, set by TestMain.
 var binary string
 
 func TestMain(m *testing.M) {
@@ -29,7 +27,7 @@ func TestMain(m *testing.M) {
 	network.SpawnerMain()
 	containerMain()
 	flag.Parse()
-	// Much of what runs here waits: for a worker that never ends, or for a deadline.
+	// These tests mostly wait, so run more of them than there are cores.
 	err := flag.Set("test.parallel", strconv.Itoa(4*runtime.GOMAXPROCS(0)))
 	if err != nil {
 		panic(err)
@@ -55,7 +53,7 @@ func buildAndRun(m *testing.M) (status int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("build the command: %w\n%s", err, output)
 	}
-	// The workers of the scenarios are found there, too.
+	// The scenarios' workers are in the same folder.
 	path := folder + string(os.PathListSeparator) + os.Getenv("PATH")
 	if err := os.Setenv("PATH", path); err != nil {
 		return 0, err

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// TestOthersStayOutside tries, as another user of the machine, whatever a run listens at.
+// Another user of the machine must not be able to use a run's ports or sockets.
 func TestOthersStayOutside(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []string{"private", "shared"} {
@@ -49,8 +49,8 @@ func TestOthersStayOutside(t *testing.T) {
 	}
 }
 
-// listenersOf are the TCP ports and unix sockets at which a process and those below it listen, on the
-// machine: not those in private networks.
+// listenersOf returns the TCP ports and unix sockets on which a process and its descendants listen, outside private
+// networks.
 func listenersOf(t *testing.T, process int) (ports []int, sockets []string) {
 	t.Helper()
 	held := map[string]bool{}
@@ -72,7 +72,7 @@ func listenersOf(t *testing.T, process int) (ports []int, sockets []string) {
 			}
 		}
 	}
-	for _, table := range []string{"tcp", "tcp6"} { // proc_net(5), and so below
+	for _, table := range []string{"tcp", "tcp6"} { // see proc_net(5) for the formats
 		read(table, 9, func(fields []string) {
 			if listens := fields[3] == "0A"; listens {
 				port, _ := strconv.ParseUint(fields[1][strings.LastIndexByte(fields[1], ':')+1:], 16, 16)
@@ -88,8 +88,8 @@ func listenersOf(t *testing.T, process int) (ports []int, sockets []string) {
 	return ports, sockets
 }
 
-// lets tells whether another user gets through to a unix socket. Root tries it as nobody; an ordinary
-// user can't be another, and looks at what the folders above let others do.
+// lets reports whether another user can reach a unix socket. Root tries it as user nobody. Ordinary users can't, so
+// they check the permissions of the parent directories.
 func lets(t *testing.T, socket string) bool {
 	t.Helper()
 	if os.Getuid() != 0 {
@@ -105,7 +105,7 @@ func lets(t *testing.T, socket string) bool {
 	}
 	result := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked: the thread alone is nobody, and ends with this goroutine
+		runtime.LockOSThread() // never unlocked, so the thread that becomes user nobody dies with this goroutine
 		const nobody = 65534
 		for _, change := range []uintptr{unix.SYS_SETGROUPS, unix.SYS_SETRESGID, unix.SYS_SETRESUID} {
 			arguments := [3]uintptr{nobody, nobody, nobody}

@@ -14,13 +14,12 @@ import (
 	"lostreply/harness/step"
 )
 
-// faults are the steps that scenarios are about.
+// faults are the steps that inject a fault.
 var faults = []string{
 	"blackhole", "database", "fail", "kill", "refuse", "sever", "signal", "stop", "terminate",
 }
 
-// TestEveryScenarioSeesItsFault runs the scenarios with builds in which a fault does nothing and says that it
-// is done. None may pass.
+// TestEveryScenarioSeesItsFault runs the scenarios with builds in which a fault is a no-op. None may pass.
 func TestEveryScenarioSeesItsFault(t *testing.T) {
 	if os.Getenv("LOSTREPLY_TEST") != "long" {
 		t.Skip("it takes LOSTREPLY_TEST=long")
@@ -44,7 +43,7 @@ func TestEveryScenarioSeesItsFault(t *testing.T) {
 	}
 }
 
-// usedBy are the files of the scenarios that have a step, without those that run only when they are named.
+// usedBy returns the scenario files that use a kind of step, except those that run only on request.
 func usedBy(suite *scenario.Suite, kind string) []string {
 	var files []string
 	for _, s := range suite.Scenarios {
@@ -65,7 +64,7 @@ func runPretending(t *testing.T, fault string, files []string) []report.Result {
 		t.Fatalf("build: %v\n%s", err, output)
 	}
 	run := exec.Command(pretending, append([]string{"run", "--format", "json", "--out", folder}, files...)...)
-	output, _ := run.CombinedOutput() // it does not pass
+	output, _ := run.CombinedOutput() // expected to fail
 	text, err := os.ReadFile(filepath.Join(folder, "report.json"))
 	if err != nil {
 		t.Fatalf("%v\n%s", err, output)

@@ -11,8 +11,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// TestSchema judges files by the schema that the command prints, as an editor does: it accepts each
-// that ships, and refuses mistakes of form.
+// TestSchema validates files against the printed schema, as an editor would. Our own files must pass, and malformed
+// ones must fail.
 func TestSchema(t *testing.T) {
 	t.Parallel()
 	document, err := jsonschema.UnmarshalJSON(strings.NewReader(

@@ -16,14 +16,14 @@ import (
 	"lostreply/harness/testinput"
 )
 
-// TestScripts runs each archive of testdata: a script on top, and below it the files that it needs
-// and what is to be printed. A script knows these commands besides those of testscript:
+// TestScripts runs each archive in testdata: a script, followed by its input files and expected output. Scripts can use
+// these commands in addition to testscript's:
 //
-//	lostreply ARGUMENTS          must end with status 0
-//	exits N lostreply ARGUMENTS  must end with status N
-//	says TEXT                    the last one printed this
+//	lostreply ARGUMENTS          must exit with status 0
+//	exits N lostreply ARGUMENTS  must exit with status N
+//	says TEXT                    the last command must have printed TEXT
 //
-// With -update, what `cmp` compares is written into the archive.
+// -update rewrites the expected output of each `cmp`.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	if err := lookAtSources(); err != nil {
@@ -65,7 +65,7 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// runCommand runs the command, and keeps what it prints without what varies.
+// runCommand runs lostreply and records its normalized output.
 func runCommand(ts *testscript.TestScript, want int, arguments []string) {
 	status := 0
 	var exit *exec.ExitError
@@ -91,8 +91,8 @@ func says(ts *testscript.TestScript, not bool, texts []string) {
 	}
 }
 
-// varying is what differs from run to run and from machine to machine, and what stands for it.
-// What a run says of its surroundings (which PostgreSQL it found) is left out.
+// varying has replacements for output that differs between runs or machines. Notes about the environment, such as which
+// PostgreSQL was found, are dropped.
 var varying = []struct {
 	pattern *regexp.Regexp
 	instead string
@@ -110,7 +110,7 @@ var varying = []struct {
 	{regexp.MustCompile(`\S*/builds/[^ "]*/probe\b`), "BUILT/probe"},
 }
 
-// normal is a text without what varies.
+// normal replaces the parts of text that vary.
 func normal(ts *testscript.TestScript, text string) string {
 	work := ts.Getenv("WORK")
 	text = strings.NewReplacer(work+"/", "", work, "$WORK", ts.Getenv("REPOSITORY"), "$REPOSITORY").

@@ -18,8 +18,7 @@ import (
 // secret is in the environment of these tests, and in no file.
 const secret = "sk_live-51H8xAbCdEfGh"
 
-// private opens what scenarios share, with workers that have the environment of this test, and loads
-// the only scenario of an archive.
+// private opens the shared fixture and loads an archive's only scenario. Workers inherit this test's environment.
 func private(t *testing.T, archive, file string) (*fixture.Shared, *scenario.Scenario) {
 	t.Helper()
 	t.Setenv("STRIPE_SECRET_KEY", secret)
@@ -41,7 +40,7 @@ func private(t *testing.T, archive, file string) (*fixture.Shared, *scenario.Sce
 	return in, suite.Scenarios[0]
 }
 
-// expectConcealed fails where a text holds the secret, or any ten characters of it.
+// expectConcealed fails if text contains any ten consecutive characters of the secret.
 func expectConcealed(t *testing.T, where, text string) {
 	t.Helper()
 	for from := range len(secret) - 9 {
@@ -80,7 +79,7 @@ func TestNoReportShowsASecretOfTheCaller(t *testing.T) {
 		}
 		expectConcealed(t, format.Name, out.String())
 	}
-	// What was compared are the real values, and a reader knows what was there.
+	// Checks compare the real value, but reports show the variable's name.
 	for _, want := range []string{
 		"ok   push ref", "ok   tell prints", "FAIL letters (expected=[], actual=[$STRIPE_SECRET_KEY])",
 	} {

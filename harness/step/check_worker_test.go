@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/process"
 )
 
-// The order in which lostreply reads a worker's two streams varies. Checks must see the same lines all the same.
+// stdout and stderr may be read in either order. Checks must not depend on that.
 func TestTextsAreInTheSameOrderWhicheverStreamWasReadFirst(t *testing.T) {
 	out := func(text string) process.Line { return process.Line{Stream: process.Stdout, Text: text} }
 	failed := process.Line{Stream: process.Stderr, Text: "failed"}

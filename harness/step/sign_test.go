@@ -36,7 +36,7 @@ func TestSign(t *testing.T) {
 	}
 }
 
-// TestTheSameBodyHasTheSameID makes sure that a worker can know a webhook that comes again, and only that.
+// Workers deduplicate webhooks by ID, so only a redelivery may have the same one.
 func TestTheSameBodyHasTheSameID(t *testing.T) {
 	t.Parallel()
 	id := func(body string, at int64) string {

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/story"
 )
 
-// call is one phase of a worker's nth call of a name.
+// call returns one phase of a worker's nth call with this name.
 func call(phase fault.Phase, label, name string, nth int) fault.Event {
 	return fault.Event{
 		Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: phase, Label: label, Names: []string{name},
@@ -38,7 +38,7 @@ func expectStory(t *testing.T, run story.Run, want ...string) {
 
 const charge, look = "POST /v1/payment_intents", "GET /v1/customers"
 
-// A call that only reads has a line if a step held it. The line before it keeps its outcome.
+// A read-only call gets a line if it was held. The previous line keeps its outcome.
 func TestHeldRead(t *testing.T) {
 	calls := []story.Call{record("a"), {Name: "crm.find", Worker: "w", Incarnation: 1, Service: "CRM", Accepted: true}}
 	history := []fault.Event{
@@ -113,7 +113,7 @@ func TestSeveralLostCalls(t *testing.T) {
 	)
 }
 
-// An event that has no line without a fault has one with it.
+// An event that is normally hidden gets a line if a fault hits it.
 func TestFaultWhereNothingIsTold(t *testing.T) {
 	for text, e := range map[string]fault.Event{
 		"calls billing":                   {Kind: fault.PeerCall, Label: "POST /charge", Names: []string{"billing"}},
@@ -130,7 +130,7 @@ func TestFaultWhereNothingIsTold(t *testing.T) {
 	}
 }
 
-// The text for a statement that saves nothing doesn't speak of saving.
+// A statement that writes nothing must not be described as saving.
 func TestHeldBegin(t *testing.T) {
 	begin := fault.Event{
 		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "BEGIN", Names: []string{"begin"},
@@ -143,7 +143,7 @@ func TestHeldBegin(t *testing.T) {
 	)
 }
 
-// Changes that were rolled back are missing from the line of the next transaction, too.
+// Rolled-back changes must not appear in the next transaction's line.
 func TestRollback(t *testing.T) {
 	query := func(label, notSaved string, open bool) fault.Event {
 		return fault.Event{
@@ -159,7 +159,7 @@ func TestRollback(t *testing.T) {
 	)
 }
 
-// A click on a line of a report shows each of its events once.
+// Clicking a line in a report must show each event only once.
 func TestFormatRawsideTransactionIsOneEvent(t *testing.T) {
 	insert := fault.Event{
 		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "insert jobs",
@@ -170,7 +170,7 @@ func TestFormatRawsideTransactionIsOneEvent(t *testing.T) {
 	}
 }
 
-// A worker that ended without an error has a line only if it has no other, and got an error.
+// A clean exit gets a line only if the worker got an error and has no other line.
 func TestEndOfAWorkerThatSavedNothing(t *testing.T) {
 	exit := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply}
 	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, NotSaved: "23505"}

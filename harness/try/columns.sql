@@ -1,4 +1,4 @@
--- All columns of the user's tables, with all that is needed to add a row.
+-- Lists the columns of the user's tables, with the details needed to insert a row.
 select format('%s%I', case when n.nspname = 'public' then '' else quote_ident(n.nspname) || '.' end, t.relname) as table,
        quote_ident(c.attname) as column,
        y.typcategory::text as category,

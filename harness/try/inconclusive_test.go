@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// TestAskingWhatIsDoneIsUnclear has a worker that sends a mail twice, and asks something before.
+// The worker queries the service, and then sends a mail twice.
 func TestAskingWhatIsDoneIsUnclear(t *testing.T) {
 	t.Parallel()
 	post := fakes.Record{Kind: fakes.RequestRecord, Call: "email", Method: "POST", Path: "/email", Fields: map[string]any{

@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// ordered are the events of a worker that sends an order, up to the lost reply.
+// ordered has the events of a worker that sends an order, up to the lost reply.
 var ordered = []fault.Event{
 	{Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: fault.Request, Label: "POST /orders"},
 	{Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: fault.Reply, Label: "POST /orders"},

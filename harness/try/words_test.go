@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// TestWhy has a worker that marks an order, and then sends a mail by a service that has no ready-made fake.
+// The worker marks an order, then sends a mail through a service with no built-in fake.
 func TestWhy(t *testing.T) {
 	t.Parallel()
 	var mail scenario.Service

@@ -16,8 +16,8 @@ import (
 
 var update = flag.Bool("update", false, "write what each file becomes into the archive")
 
-// TestRewrite compares each NAME.old of the archives, rewritten, with NAME.new. The result must be the same with
-// the old and the new system file, and must need no further change.
+// TestRewrite upgrades each NAME.old in the archives and compares it with NAME.new. The upgrade must be idempotent, and
+// give the same result with the old and the new system file.
 func TestRewrite(t *testing.T) {
 	archives, err := filepath.Glob("testdata/*.txtar")
 	if err != nil || len(archives) == 0 {

@@ -12,7 +12,6 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// readTestdata reads a file beside the tests.
 func readTestdata(t *testing.T, name string) []byte {
 	t.Helper()
 	source, err := os.ReadFile(filepath.Join("testdata", name))

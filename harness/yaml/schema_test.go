@@ -48,7 +48,7 @@ func instance(t *testing.T, source string) any {
 	return decoded
 }
 
-// judge tells whether Decode accepts a file. The schema must agree.
+// judge reports whether Decode accepts a file. The schema must agree.
 func judge(t *testing.T, schema *jsonschema.Schema, source string) (accepted bool) {
 	t.Helper()
 	decoding := yaml.Load("f", []byte(source), new(sample)).Err()

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// load decodes a source that must hold no mistake.
+// load decodes source, which must be valid.
 func load[T any](t *testing.T, source string) T {
 	t.Helper()
 	var target T

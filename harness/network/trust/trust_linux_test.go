@@ -21,10 +21,10 @@ import (
 	"lostreply/harness/network/trust"
 )
 
-// errand makes the test binary a program that calls services, and knows nothing of lostreply.
+// errand configures the test binary as a client that is unaware of lostreply.
 type errand struct {
 	Mounts  []trust.Bundle
-	Address string // every connection goes there
+	Address string // target of all connections
 	URLs    []string
 }
 

@@ -6,7 +6,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// A part can do as much as the statement that does most.
+// A part has the highest access level of its statements.
 func TestAccessOfAPart(t *testing.T) {
 	t.Parallel()
 	reader := newReader(nil, nil)

@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// rowAt is what the row of stopAtCommit is while the COMMIT is held at each phase.
+// rowAt is the value of stopAtCommit's row while the COMMIT is held at each phase.
 var rowAt = map[fault.Phase]int{fault.Request: 0, fault.Reply: 1}
 
 // stopped is a worker that has changed a row and waits for its COMMIT, which is held.
@@ -132,7 +132,7 @@ func TestACommitCanBeDoneAndReportedAsFailed(t *testing.T) {
 	s.exec(t, s.worker, "update counter set n = n + $1", 5)
 }
 
-// After a failure within a transaction, worker and server agree that it is aborted, as after a real one.
+// After an injected error, worker and server must both see the transaction as aborted.
 func TestAFailedStatementAbortsItsTransaction(t *testing.T) {
 	modes := []pgx.QueryExecMode{pgx.QueryExecModeSimpleProtocol, pgx.QueryExecModeExec,
 		pgx.QueryExecModeCacheStatement}

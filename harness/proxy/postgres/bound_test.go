@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/proxy/postgres"
 )
 
-// After WatchBound, parameters are seen in whatever format the driver sends them.
+// WatchBound must see parameters in any wire format.
 func TestBoundValuesAreSeen(t *testing.T) {
 	id := pgtype.UUID{Bytes: [16]byte{0xab, 15: 1}, Valid: true}
 	at := time.Date(2031, 2, 3, 4, 5, 6, 789_000_000, time.UTC)

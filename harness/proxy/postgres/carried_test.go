@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// When the gate says that a fault is done, the worker's socket has its effect already. Nobody needs to wait for it.
+// Once the gate reports a fault as done, its effect must already be visible on the worker's socket.
 func TestAFaultHasItsEffectWhenItIsDone(t *testing.T) {
 	const silence, end, failure, reply = "silence", "end", "an error", "a reply"
 	for _, c := range []struct {
@@ -84,7 +84,7 @@ func (b *bench) carry(t testing.TB, breakpoint *fault.Breakpoint, does fault.Fau
 	}
 }
 
-// peek is what can be read from a socket now: nothing, bytes, or its end. It does not wait.
+// peek returns a socket's pending bytes or EOF, without blocking.
 func peek(t *testing.T, socket net.Conn) (held string, end error) {
 	t.Helper()
 	raw, err := socket.(*net.TCPConn).SyscallConn()

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/network"
 )
 
-// Many drivers ask for a statement's columns only once. Later answers have nothing but binary rows.
+// Many drivers describe a statement only once. Later replies contain only binary rows.
 func TestColumnsAreKnownOfAStatementThatWasDescribedBefore(t *testing.T) {
 	const columns = "T_\x01balance_\x00\x00\x00\x00\x00\x00\x00\x00\x00\x17\x00\x04\xff\xff\xff\xff"
 	for what, first := range map[string][2][]byte{
@@ -39,7 +39,7 @@ type nothingHeld struct{}
 
 func (nothingHeld) Decide(fault.Event) *fault.Breakpoint { return nil }
 
-// nowhere is a connection that throws away what is written to it.
+// nowhere is a connection that discards writes.
 type nowhere struct{ net.Conn }
 
 func (nowhere) Write(bytes []byte) (int, error) { return len(bytes), nil }

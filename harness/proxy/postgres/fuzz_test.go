@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// FuzzRoundTrips checks that roundTrips neither panics nor grows, whatever the worker and the server say, and in
-// whatever order.
+// No sequence of worker and server messages may make roundTrips panic or grow.
 func FuzzRoundTrips(f *testing.F) {
 	f.Add(append(message("Qbegin; update t set a = 1; commit_"), message("S")...),
 		append(message("CBEGIN_"), message("ZT")...), byte(0))

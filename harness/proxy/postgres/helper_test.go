@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 	databasetest.Main(m)
 }
 
-// patience bounds the waits of a test. Only a test that fails waits this long.
+// patience is the timeout for every wait. Only a failing test reaches it.
 const patience = time.Minute
 
 // breakpoints is a policy that holds the events at these addresses.
@@ -53,7 +53,7 @@ type bench struct {
 	harness  *pgx.Conn // a connection that does not go through the proxy
 }
 
-// open makes a bench. At the test's end, it closes the listener as after a worker's death.
+// open creates a bench. Cleanup closes the listener as if the worker had died.
 func open(t testing.TB, policy fault.Policy, change ...func(*postgres.Config)) *bench {
 	t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
@@ -133,7 +133,7 @@ func (b *bench) exec(t testing.TB, connection *pgx.Conn, sql string, arguments .
 	}
 }
 
-// value reads a number from the database, past the proxy.
+// value queries a number, bypassing the proxy.
 func (b *bench) value(t testing.TB, sql string, arguments ...any) (number int) {
 	t.Helper()
 	if err := b.harness.QueryRow(b.ctx, sql, arguments...).Scan(&number); err != nil {
@@ -142,7 +142,7 @@ func (b *bench) value(t testing.TB, sql string, arguments ...any) (number int) {
 	return number
 }
 
-// until waits until a query gives true, past the proxy.
+// until polls until a query returns true, bypassing the proxy.
 func (b *bench) until(t testing.TB, sql string, arguments ...any) {
 	t.Helper()
 	err := clock.Until(b.ctx, func(ctx context.Context) (held bool, err error) {
@@ -166,7 +166,6 @@ func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) fault.Event 
 	panic("unreachable")
 }
 
-// The faults of these tests.
 var (
 	closing   = fault.Fault{Name: "sever", Do: fault.Target.Sever}
 	silencing = fault.Fault{Name: "blackhole", Do: fault.Target.Blackhole}
@@ -217,7 +216,7 @@ func sqlState(err error) string {
 	return ""
 }
 
-// naming makes the statements with a label the named event `change`.
+// naming gives statements with this label the event name `change`.
 func naming(label string) func(*postgres.Config) {
 	return func(c *postgres.Config) { c.Namer = postgres.Names{{Name: "change", Label: label}} }
 }

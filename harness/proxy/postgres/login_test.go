@@ -93,7 +93,7 @@ func TestNobodyElseUsesAWorkersConnection(t *testing.T) {
 	}
 }
 
-// A client need not wait for the reply to its login before it asks something.
+// A client may send a query before its login is acknowledged.
 func TestWhatAClientSendsWithItsLoginIsNotLost(t *testing.T) {
 	b := open(t, nil)
 	conn, err := net.Dial("tcp", b.address)
@@ -157,7 +157,7 @@ func TestNewConnectionsAreRefusedUntilTheEventComes(t *testing.T) {
 	if refusal.Met() != 1 || refusal.Over() {
 		t.Errorf("met %d, over %t; expected 1 and false", refusal.Met(), refusal.Over())
 	}
-	b.exec(t, before, "begin") // an open connection goes on, and causes the event
+	b.exec(t, before, "begin") // an open connection still works, and triggers the event
 	b.exec(t, before, "notify news")
 	b.exec(t, before, "commit")
 	if !refusal.Over() {

@@ -46,7 +46,7 @@ func TestAnOpenLoginLeadsToTheScenariosDatabase(t *testing.T) {
 			t.Errorf("%s at %s has %q, %v; expected %q", each.who, each.rest, found, err, expected)
 		}
 	}
-	if err := b.as(t, "looks", "").Ping(b.ctx); err != nil { // as programs do that wait for the server
+	if err := b.as(t, "looks", "").Ping(b.ctx); err != nil { // like a program that waits for the server
 		t.Error(err)
 	}
 	for _, name := range []string{"billing?sslmode=prefer", "shop", "template1", b.database} {

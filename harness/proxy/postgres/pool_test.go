@@ -12,8 +12,7 @@ import (
 	"lostreply/harness/proxy/postgres"
 )
 
-// The round trips of a pool are counted together, over all its connections. While one of them is held, the others go
-// on.
+// Queries are numbered across all of a pool's connections. Holding one does not block the others.
 func TestAPoolsRoundTripsAreCountedByName(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
 	b := open(t, breakpoints{addressOf("change", 7, fault.Reply): breakpoint}, naming("update counter"))
@@ -59,7 +58,7 @@ func TestAPoolsRoundTripsAreCountedByName(t *testing.T) {
 	}
 }
 
-// A statement is the same named event however the driver sends it, with parameters as text or in binary.
+// A statement's event name does not depend on the query mode or the parameter format.
 func TestOneNameServesEveryWayOfSending(t *testing.T) {
 	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement,
 		pgx.QueryExecModeCacheDescribe, pgx.QueryExecModeDescribeExec, pgx.QueryExecModeExec} {

@@ -39,7 +39,7 @@ func (r raw) say(t *testing.T, messages ...pgproto3.FrontendMessage) {
 	}
 }
 
-// hears checks which messages come next, by their letters.
+// hears checks the type bytes of the next messages.
 func (r raw) hears(t *testing.T, expected string) {
 	t.Helper()
 	heard := ""

@@ -14,7 +14,7 @@ func replicating(how string) func(*pgx.ConnConfig) {
 	}
 }
 
-// The proxy copies a replication connection, and makes no events of it.
+// The proxy passes replication traffic through without events.
 func TestAReplicationConnectionIsLeftAlone(t *testing.T) {
 	for _, how := range []string{"database", "true"} {
 		b := open(t, nil)

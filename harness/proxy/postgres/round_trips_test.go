@@ -12,14 +12,14 @@ import (
 	"lostreply/harness/network"
 )
 
-// message makes a message of its letter and its body. In the body, "_" stands for a zero byte.
+// message frames a type byte and a body. In the body, "_" stands for a zero byte.
 func message(letters string) []byte {
 	header := binary.BigEndian.AppendUint32([]byte{letters[0]}, uint32(len(letters)+3))
 	return append(header, strings.ReplaceAll(letters[1:], "_", "\x00")...)
 }
 
-// sequence judges messages, one a line: ">" begins the worker's, and "<" the server's. It returns their letters, each
-// with a mark for its verdict: nothing withholds, + passes, ? asks the gate, - drops, ! replaces.
+// sequence feeds in one message per line: ">" from the worker, "<" from the server. It returns each type byte with its
+// verdict: no mark for withheld, + passed, ? sent to the gate, - dropped, ! replaced.
 func (t *roundTrips) sequence(lines string) string {
 	var said []string
 	for line := range strings.SplitSeq(strings.TrimSpace(lines), "\n") {
@@ -89,7 +89,7 @@ func TestRoundTrips(t *testing.T) {
 	}
 }
 
-// If the server has not done a round trip, no fault can lose it.
+// If a query had no effect, losing its reply proves nothing.
 func TestWhatIsUndone(t *testing.T) {
 	const insert, commit = ">P_insert into t values (1)___\n>B______\n>E_____\n",
 		">P_commit___\n>B______\n>E_____\n"
@@ -144,7 +144,6 @@ func TestAPartFailsBehindOneThatIsFlushed(t *testing.T) {
 	}
 }
 
-// The network may deliver bytes in any pieces. The messages must be the same.
 func TestMessagesDoNotDependOnHowBytesArrive(t *testing.T) {
 	var stream []byte
 	for i := range 50 {

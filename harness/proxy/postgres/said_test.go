@@ -17,7 +17,7 @@ func TestARoundTripTellsItsSQLAndWhatCameBack(t *testing.T) {
 	for _, c := range []struct {
 		sql        string
 		arguments  []any
-		asked, got string // what is asked after the SQL itself
+		asked, got string // asked is the text after the SQL
 	}{
 		{types, []any{42, "2026-01-02 03:04:05Z", "6ba7b810-9dad-11d1-80b4-00c04fd430c8", `{"a": 12345678901234567890}`,
 			"1.50", []int{1, 2}, nil, []byte{0, 255}},
@@ -39,7 +39,7 @@ func TestARoundTripTellsItsSQLAndWhatCameBack(t *testing.T) {
 	} {
 		worker := b.connect(t)
 		for _, when := range []string{"prepared for it", "prepared before"} {
-			_, _ = worker.Exec(b.ctx, c.sql, c.arguments...) // one is to fail
+			_, _ = worker.Exec(b.ctx, c.sql, c.arguments...) // one case fails on purpose
 			history := fault.FormatRaw(b.gate.History())
 			if asked := history[len(history)-2].Asked; asked != c.sql+c.asked {
 				t.Errorf("%s: asked\n%s\nwant\n%s", when, asked, c.sql+c.asked)

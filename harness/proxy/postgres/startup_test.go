@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/network/trust"
 )
 
-// A client may leave during its login: a worker is killed, a driver gives up, or somebody only checks the port. That
-// must not make the run inconclusive.
+// A client may disconnect during login: a killed worker, a driver timeout or a port probe. That must not make the run
+// inconclusive.
 func TestAClientThatLeavesDuringItsLoginIsNoTrouble(t *testing.T) {
 	authority, err := trust.NewAuthority()
 	if err != nil {

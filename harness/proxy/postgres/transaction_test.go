@@ -36,7 +36,7 @@ var drivers = map[string]func(t *testing.T, b *bench, worker *pgx.Conn, statemen
 	},
 }
 
-// pipeline sends all statements without waiting for answers. End ends each of them.
+// pipeline sends all statements without waiting for replies, calling end after each.
 func pipeline(
 	t *testing.T, b *bench, worker *pgx.Conn, statements []string, end func(*pgconn.Pipeline) error,
 ) {
@@ -65,11 +65,11 @@ func TestACommitIsAnEventIfItsTransactionWrote(t *testing.T) {
 	for name, send := range drivers {
 		for _, c := range []struct {
 			does   string
-			commit string // how the COMMIT is in the history
+			commit string // the COMMIT's history entry
 		}{
 			{"select version()", ""},
 			{"select id from job", ""},
-			{"savepoint a; insert into job values (3); rollback to a", "commit"}, // the server has given it an id, so it counts
+			{"savepoint a; insert into job values (3); rollback to a", "commit"}, // it has a transaction id, so it counts
 			{"update job set state = 'done' where id = 1", "commit"},
 			{"select add()", "commit"},
 			{"select add(); commit; begin; select version()", "commit"}, // only the first COMMIT
@@ -83,7 +83,7 @@ func TestACommitIsAnEventIfItsTransactionWrote(t *testing.T) {
 			{"insert into numbered (key) values ('a') on conflict do nothing; select add()", "commit"},
 		} {
 			worker := b.connect(t)
-			b.exec(t, b.harness, "checkpoint") // then the next number of a sequence gives a transaction an id
+			b.exec(t, b.harness, "checkpoint") // makes the next nextval assign a transaction id
 			before := len(b.gate.History())
 			statements := append([]string{"begin"}, strings.Split(c.does, "; ")...)
 			send(t, b, worker, append(statements, "commit"))
@@ -98,7 +98,7 @@ func TestAnInsertThatFindsItsRowIsNoWrite(t *testing.T) {
 	b := open(t, nil)
 	b.exec(t, b.harness, `create table numbered (id int generated always as identity, key text unique);
 		insert into numbered (key) values ('a')`)
-	b.exec(t, b.harness, "checkpoint") // then the next number of a sequence gives a transaction an id
+	b.exec(t, b.harness, "checkpoint") // makes the next nextval assign a transaction id
 	worker := b.connect(t)
 	for _, statement := range []string{
 		"begin", "insert into numbered (key) values ('a') on conflict do nothing", "select from numbered", "commit",
@@ -110,7 +110,7 @@ func TestAnInsertThatFindsItsRowIsNoWrite(t *testing.T) {
 	}
 }
 
-// commits are the COMMITs in the history after its first events.
+// commits lists the history's COMMITs, skipping the first `after` events.
 func commits(b *bench, after int) string {
 	var got []string
 	for _, e := range b.gate.History()[after:] {

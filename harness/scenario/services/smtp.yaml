@@ -1,4 +1,4 @@
-# Mail, RFC 5321, whatever server it is sent to. Each command is a call, and its code of refusal a status:
+# SMTP (RFC 5321), for any host. Each command is a call. To reject one, give its reply code as the status:
 #   smtp.to: [{ref: gone@example.com, answer: {status: 550}}]
 host: [":25", ":465", ":587", ":1025", ":2525"]
 calls:

@@ -1,10 +1,10 @@
-# Stripe, https://docs.stripe.com/api. A key belongs to one request: with other parameters it is refused
+# Stripe, https://docs.stripe.com/api. It rejects a key that is reused with different parameters
 # (https://docs.stripe.com/api/idempotent_requests).
 host: api.stripe.com
 key: {header: Idempotency-Key, reused: 400}
 calls:
   customer: {post: /v1/customers, id: cus_, answer: {body: {object: customer}}}
-  # Money moves at `pay`, `confirm`, `capture`, `charge`, `refund`, `transfer` and `payout`.
+  # Money moves at `pay`, `confirm`, `capture`, `charge`, `refund`, `transfer`, `payout` and `pay_invoice`.
   pay:
     post: /v1/payment_intents
     with: {confirm: true}
@@ -47,7 +47,7 @@ calls:
     post: /v1/checkout/sessions
     id: cs_
     answer: {body: {object: checkout.session, status: open, url: "https://checkout.stripe.com/c/pay/${id}"}}
-  # Everything else of the API.
+  # The rest of the API.
   action: {post: "/v1/{kind}/{id}/*"}
   update: {post: "/v1/{kind}/{id}"}
   create: {post: "/v1/{kind}", id: obj_}

@@ -1,5 +1,5 @@
-# Twilio, https://www.twilio.com/docs/usage/api. It has no idempotency keys: a message that is asked for
-# twice goes out twice.
+# Twilio, https://www.twilio.com/docs/usage/api.
+# It has no idempotency keys: a repeated request sends a second message.
 host: ["*.twilio.com"]
 calls:
   message:

@@ -1,6 +1,5 @@
-# Web Push, RFC 8030. A message needs a TTL (section 5.2), and one with the Topic of an earlier one takes its
-# place (section 5.4). Its ref is the subscription. One that is gone is scripted in the scenario, with 404
-# when it has expired (section 7.3), or 410:
+# Web Push, RFC 8030. A message needs a TTL (section 5.2), and replaces an earlier one with the same Topic (section
+# 5.4). Its ref is the subscription. To simulate a dead subscription, script a 404 (expired, section 7.3) or a 410:
 #   webpush.push: [{ref: SUBSCRIPTION, accept: false, answer: {status: 410}}]
 host:
   - fcm.googleapis.com

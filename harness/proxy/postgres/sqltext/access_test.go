@@ -6,7 +6,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// TestEffects checks what each statement can do at most. An unknown function can do anything.
+// An unknown function is assumed to be able to do anything.
 func TestEffects(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]fault.Access{

@@ -35,7 +35,7 @@ func TestTimesThatRowsAreFoundBy(t *testing.T) {
 	}
 }
 
-// A condition with an equal time finds one known row. One with an equal day finds the rows that are due.
+// Equality on a timestamp finds one known row. Equality on a date finds the rows that are due.
 func TestEqualTimes(t *testing.T) {
 	is := func(string) bool { return true }
 	if sqltext.FindsRowsBy("update job set n = 1 where locked_at = $1", is) {

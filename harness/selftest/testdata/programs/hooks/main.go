@@ -1,12 +1,12 @@
-// Command hooks takes webhooks at each address that its flag --at names, and answers when it has done its
-// part. It is the worker of the tests of `send`.
+// Command hooks is the worker for the tests of `send`. It receives webhooks at each --at address, and replies after
+// handling them.
 //
-//	POST /webhooks  sends the statement of --book to $DATABASE_URL, with the body as $1
-//	POST /later     answers first, and does that then; where it fails, again a second later
-//	POST /stuck     never answers
-//	POST /die       ends in the middle of it
-//	/lost           leads to /webhooks
-//	any other path  answers with the request as it came
+//	POST /webhooks  runs the --book statement on $DATABASE_URL, with the body as $1
+//	POST /later     replies first, then runs it; retries a second later on failure
+//	POST /stuck     never replies
+//	POST /die       exits mid-request
+//	/lost           redirects to /webhooks
+//	any other path  echoes the request
 package main
 
 import (

@@ -1,8 +1,7 @@
-// Command listener sends the letters of a table when the database tells it of new ones, by LISTEN on a connection of
-// its own. When that connection breaks, it makes another, and looks at once for what came meanwhile. It asks now and
-// then whether the connection still lives.
+// Command listener sends letters from a table when it is notified on a dedicated LISTEN connection, which it pings
+// periodically. If the connection breaks, it reconnects and polls for missed letters.
 //
-// Flags make it go wrong: with --deaf it does not connect again, and with --trusting it never asks.
+// Flags add bugs: with --deaf it never reconnects, and with --trusting it never pings.
 package main
 
 import (
@@ -16,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// patience is how long the listener hears nothing before it asks, and how long it then waits for the answer.
+// patience is both the idle time before a ping and the ping's timeout.
 const patience = time.Second
 
 func main() {
@@ -62,7 +61,7 @@ func listen(ctx context.Context, sender *pgx.Conn, trusting bool) error {
 	}
 }
 
-// hear returns when there is a letter.
+// hear waits for a notification.
 func hear(ctx context.Context, ears *pgx.Conn, trusting bool) error {
 	for {
 		within, cancel := ctx, context.CancelFunc(func() {})

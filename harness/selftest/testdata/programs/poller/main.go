@@ -1,19 +1,27 @@
-// Command poller sends letters, one after the other and without end: it takes one for a minute,
-// calls $SERVICE_URL/send with its number as the key, and marks it. It ends by itself only when
-// something is wrong with its database.
+// Command poller sends letters in a loop: it leases one for a minute, calls $SERVICE_URL/send with its id as the key,
+// and marks it as sent. It exits only on a database error.
 //
-// Flags make it go wrong: --tries bounds how often a letter is taken; with --taken=wait or
-// --taken=refuse it begins only when no letter is taken, and waits for that or ends. With --forgetful each
-// attempt has a key of its own. With --listed it asks $SERVICE_URL/letters for new ones. With --hasty it sends a
-// letter again at once, by another key, when no answer comes. With --newest it looks only for letters with a higher
-// number than those that it has seen.
+// These flags add bugs:
 //
-// With --alive=call or --alive=words it says before each look that it lives: by a call with a number, or in other words
-// each time. With --counted it counts letters, and takes one only if there are some.
+//	--tries         limits how often a letter is leased
+//	--taken=wait    waits at startup until no letter is leased
+//	--taken=refuse  exits at startup if a letter is leased
+//	--forgetful     uses a new key for each attempt
+//	--hasty         retries at once with another key if there is no reply
+//	--newest        polls only for ids above the highest so far
 //
-// Others make it another good worker. With --taken=tell it tells $ALERT_URL of letters that are taken when it
-// begins, and ends if nobody hears it. With --asks it asks $SERVICE_URL/send first whether a letter is sent. With
-// --serve it takes letters by POST at port 3000, sends them at once, and looks every few seconds for those left.
+// These change how it polls:
+//
+//	--listed       fetches new letters from $SERVICE_URL/letters
+//	--counted      counts letters, and leases one only if there are any
+//	--alive=call   sends a numbered heartbeat call before each poll
+//	--alive=words  sends a heartbeat with different text each time
+//
+// These give other correct workers:
+//
+//	--taken=tell  reports leased letters to $ALERT_URL at startup, and exits if that fails
+//	--asks        first asks $SERVICE_URL/send whether the letter was sent
+//	--serve       accepts letters by POST on port 3000, sends them at once, and retries every few seconds
 package main
 
 import (
@@ -79,10 +87,10 @@ func main() {
 	os.Exit(1)
 }
 
-// attempt is what a key has besides the letter's number.
+// attempt is added to the letter's id to form the key.
 var attempt string
 
-// hasty, newest and asks are flags, seen the highest number so far.
+// hasty, newest and asks are flags. seen is the highest id so far.
 var (
 	hasty, newest, asks bool
 	seen                int
@@ -108,10 +116,10 @@ func begin(ctx context.Context, database *pgx.Conn, taken string) (bool, error) 
 	return false, nil
 }
 
-// looks is how often it has looked for letters.
+// looks counts the polls.
 var looks int
 
-// live says that it lives.
+// live sends a heartbeat.
 func live(ctx context.Context, database *pgx.Conn, how string) error {
 	looks++
 	switch how {
@@ -119,7 +127,7 @@ func live(ctx context.Context, database *pgx.Conn, how string) error {
 		says := strings.NewReader(fmt.Sprintf(`{"looks":%d}`, looks))
 		answer, err := http.Post(os.Getenv("SERVICE_URL")+"/alive", "application/json", says)
 		if err != nil {
-			return nil // it is said again with the next look
+			return nil // the next poll sends another
 		}
 		return answer.Body.Close()
 	case "words":
@@ -156,13 +164,13 @@ func once(ctx context.Context, database *pgx.Conn, tries int) error {
 	}
 	if err != nil {
 		fmt.Println("poller:", err)
-		return nil // it is tried again when its minute is over
+		return nil // retried when the lease expires
 	}
 	_, err = database.Exec(ctx, "update letter set state = 'sent' where id = $1", id)
 	return err
 }
 
-// serve takes letters in, and sends them; its timer, those that are left. It notes no times.
+// serve accepts and sends letters. A timer retries unsent ones. It stores no timestamps.
 func serve(ctx context.Context) error {
 	work := func(adds string) error {
 		database, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
@@ -199,7 +207,7 @@ func serve(ctx context.Context) error {
 	}))
 }
 
-// list takes new letters in, each once.
+// list imports each new letter once.
 func list(ctx context.Context, database *pgx.Conn) error {
 	answer, err := http.Get(os.Getenv("SERVICE_URL") + "/letters")
 	if err != nil {

@@ -1,40 +1,37 @@
-// Command probe does, one after the other, what its flag says: it is the worker of the harness's own
-// tests. It waits for nothing but what it is told to wait for, and never for time.
+// Command probe is the scriptable worker for lostreply's own tests. It never sleeps, and waits only when an action says
+// so.
 //
-// The flag --do holds actions, parted by " | ":
+// It runs the actions in --do, separated by " | ":
 //
-//	print WORDS    prints a line
-//	sql STATEMENT  sends a statement to $DATABASE_URL, or to $URL_NAME after: on NAME
-//	fails STATEMENT  sends one that the server must refuse, and goes on
-//	flush STATEMENTS  sends them in one pipeline, parted by ";", reads their answers, and only then
-//	               sends the Sync
-//	now STATEMENT  the same, with this machine's time as $1
-//	written STATEMENT  the same, with the time written into the statement
-//	stubborn STATEMENT  sends it, and again by a new connection when that was lost, as some drivers do;
-//	               three times at most
-//	job STATEMENTS  sends them one after the other, parted by ";", and does all of it again by a new
-//	               connection when that was lost, once
-//	endlessly STATEMENT  sends it again and again; or several in turn, with a ; between them
-//	on NAME        sends what follows to the database at $NAME_URL
-//	again          what follows is sent by a new connection
-//	call REF       calls $SERVICE_URL/send about REF, with REF as its key, and prints the status
-//	keyless REF    the same without a key
-//	ask REF        asks $SERVICE_URL/messages about REF, and prints the answer
-//	to NAME        calls go to $NAME_URL from here on
-//	toss           sends a statement thirty-two times, one of two by chance
-//	serve          answers HTTP at $PORT from here on, with $ANSWER
-//	serve STATEMENT  the same, and sends the statement to $DATABASE_URL for each POST
-//	greet          says hello to whoever connects at $PORT from here on, and then what it is told
-//	greet once     the same to one guest, and waits until that has gone
-//	meet ADDRESS   connects there, waits for a greeting, says "it is me", and prints the answer
-//	mail ADDRESS   sends a mail by mail.example:25, once more if that fails, and prints how it went
-//	rpc ADDRESS METHOD ID  calls it by gRPC, once more if it is UNAVAILABLE, and prints the answer
-//	env NAME       prints what the variable holds
-//	catch          SIGTERM does not end it from here on
-//	leave          waits for a SIGTERM that was caught, and ends with status 0
-//	quit           SIGTERM ends it with status 0 from here on, whatever it is at
-//	exit STATUS    ends with this status
-//	block          waits for ever
+//	print WORDS            prints a line
+//	sql STATEMENT          runs a statement on $DATABASE_URL
+//	fails STATEMENT        like sql, but expects an error
+//	flush STATEMENTS       pipelines them (separated by ";"), and reads the replies before sending Sync
+//	now STATEMENT          like sql, with the machine's time as $1
+//	written STATEMENT      like now, but inlines the time
+//	stubborn STATEMENT     like sql, but reconnects and retries as some drivers do; three attempts at most
+//	job STATEMENTS         runs them in order; if the connection is lost, reconnects and starts over once
+//	endlessly STATEMENTS   runs them in a loop
+//	on NAME                switches to the database at $NAME_URL
+//	again                  switches to a new connection
+//	call REF               calls $SERVICE_URL/send with REF as ref and key, and prints the status
+//	keyless REF            like call, without a key
+//	ask REF                queries $SERVICE_URL/messages for REF, and prints the reply
+//	to NAME                switches to the service at $NAME_URL
+//	toss                   runs 32 statements, each picked at random from two
+//	serve                  starts an HTTP server on $PORT that replies with $ANSWER
+//	serve STATEMENT        like serve, and runs the statement for each POST
+//	greet                  starts a TCP server on $PORT that says hello, then echoes
+//	greet once             like greet for one client, and waits until it disconnects
+//	meet ADDRESS           connects, waits for a greeting, says "it is me", and prints the reply
+//	mail ADDRESS           sends a mail through mail.example:25, retries once, and prints the result
+//	rpc ADDRESS METHOD ID  makes a gRPC call, retries once on UNAVAILABLE, and prints the reply
+//	env NAME               prints an environment variable
+//	catch                  catches SIGTERM from now on
+//	leave                  waits for a caught SIGTERM, then exits with status 0
+//	quit                   from now on, exits with status 0 as soon as SIGTERM arrives
+//	exit STATUS            exits with this status
+//	block                  blocks forever
 package main
 
 import (
@@ -276,7 +273,7 @@ func (p *probe) ask(ref string) error {
 	return answer(request)
 }
 
-// answer prints the result of a call. That nothing came is an answer too.
+// answer prints the result of a call, even if there was no reply.
 func answer(request *http.Request) error {
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {

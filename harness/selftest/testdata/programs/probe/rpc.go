@@ -14,11 +14,11 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
-// again has gRPC's client call a second time where a service was not there.
+// again makes the gRPC client retry once on UNAVAILABLE.
 const again = `{"methodConfig": [{"name": [{}], "retryPolicy": {"maxAttempts": 2, "initialBackoff": "0.01s",
 	"maxBackoff": "0.01s", "backoffMultiplier": 1, "retryableStatusCodes": ["UNAVAILABLE"]}}]}`
 
-// rpc calls a method of a service at address, with an id in a message that is compressed.
+// rpc calls a method at address, with id in a compressed message.
 func rpc(address, method, id string) error {
 	as := insecure.NewCredentials()
 	if strings.HasSuffix(address, ":443") {
