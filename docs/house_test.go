@@ -72,7 +72,7 @@ func TestImportsGoOneWay(t *testing.T) {
 // home matches a path in a home directory.
 var home = regexp.MustCompile(`(?m)(^|[\s"'=(:\x60])/(root|home/[a-z]\w*|Users/\w+)/.*`)
 
-func TestNoPathsOfOneMachine(t *testing.T) {
+func TestNoMachineSpecificPaths(t *testing.T) {
 	module := os.DirFS("..")
 	notOurs := []string{".git", ".cache", "bin", "out", "node_modules"}
 	err := fs.WalkDir(module, ".", func(name string, entry fs.DirEntry, err error) error {

@@ -305,7 +305,7 @@ func (r *reference) words(t reflect.Type) string {
 	return t.String()
 }
 
-func TestSchemaIsThatOfTheCode(t *testing.T) {
+func TestSchemaIsUpToDate(t *testing.T) {
 	schema, err := scenario.Schema("all", step.All())
 	if err != nil {
 		t.Fatal(err)

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// TestFirstScreen runs the README's first command in a matching project, and compares the output.
-func TestFirstScreen(t *testing.T) {
+// TestReadmeExample runs the README's first command in a matching project, and compares the output.
+func TestReadmeExample(t *testing.T) {
 	readme := read(t, "README.md")
 	said := blocksOf(t, "README.md", readme, "sh")[0]
 	project := filepath.Join(t.TempDir(), "shop")

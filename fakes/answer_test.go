@@ -97,7 +97,7 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 	}
 }
 
-func TestACallIsTheFirstThatFits(t *testing.T) {
+func TestFirstMatchingCallWins(t *testing.T) {
 	s := newTestService(t, "api", `calls:
   pay: {post: /v1/intents, with: {confirm: true, card.kind: visa}}
   intent: {post: /v1/intents}

@@ -63,7 +63,7 @@ func TestAHeldReplyHasTheStateBeforeTheBreakpoint(t *testing.T) {
 	expectAnswer(t, call.result(), 200, `{"ref":"task-1","count":0,"ids":[]}`)
 }
 
-func TestSeverEndsTheConnectionWithoutAnAnswer(t *testing.T) {
+func TestSeverClosesTheConnectionWithoutAReply(t *testing.T) {
 	for _, phase := range fault.Phases() {
 		policy := newHoldAt("push.send", phase)
 		s := newTestService(t, "push", push, "", policy)
@@ -171,7 +171,7 @@ func TestClosingDropsHeldRequests(t *testing.T) {
 	}
 }
 
-func TestTheHistoryHasWholeCallsWithoutLogins(t *testing.T) {
+func TestHistoryHasWholeCallsWithoutCredentials(t *testing.T) {
 	s := newTestService(t, "push", push, "", nil)
 	s.call("POST", "/send?now=1", `{"to":"me"}`, "Idempotency-Key", "k",
 		"Authorization", "Bearer 12345678", "Cookie", "a=1")

@@ -56,7 +56,7 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 }
 
 // JavaScript clients decode only mandatory escapes, so an escaped "?" would stay %3F.
-func TestTheMessageOfARefusedGRPCCallIsReadByEachClient(t *testing.T) {
+func TestGRPCErrorMessageIsMinimallyEscaped(t *testing.T) {
 	t.Parallel()
 	s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}",
 		`charge: [{accept: false, answer: {status: UNAVAILABLE, body: "100% büsy, sorry?"}}]`, nil)

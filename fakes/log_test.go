@@ -32,7 +32,7 @@ func readLog(t *testing.T, s *testService) logged {
 	return log
 }
 
-func TestTheLogHasTheJournalButNotItsOwnReaders(t *testing.T) {
+func TestReadingTheLogIsNotJournaled(t *testing.T) {
 	s := newTestService(t, "push", push+"\nlog: /log", `send:
   - {request: 2, accept: false, answer: {status: 422, body: "no"}}
   - {request: 3, answer: reset}`, nil)
@@ -60,7 +60,7 @@ func TestTheLogHasTheJournalButNotItsOwnReaders(t *testing.T) {
 	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 2, Effects: 2})
 }
 
-func TestALostAnswerIsInTheJournal(t *testing.T) {
+func TestALostReplyIsInTheJournal(t *testing.T) {
 	breakpoint := newHoldAt("push.send", fault.Reply)
 	s := newTestService(t, "push", push, "", breakpoint)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k1")

@@ -114,7 +114,7 @@ func TestBytesThatAreNotHTTPAreAViolation(t *testing.T) {
 	}
 }
 
-func TestAnIncompleteCallIsNoRequest(t *testing.T) {
+func TestIncompleteCallIsNotARequest(t *testing.T) {
 	s := newTestService(t, "push", push, "", nil)
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nIdempotency-Key: k\r\n"
 	if got := s.raw(head + "Content-Length: 5\r\n\r\n12"); got != "" {

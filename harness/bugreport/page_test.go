@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestAPageGivesItsFilesBack(t *testing.T) {
+func TestPageFilesRoundTrip(t *testing.T) {
 	lines := rapid.SliceOf(rapid.SampledFrom([]string{"x\n", "```\n", "````sh\n", "### `a`\n", "\n", "    y `z`\n"}))
 	rapid.Check(t, func(t *rapid.T) {
 		files := []File{

@@ -64,7 +64,7 @@ func says(t *testing.T, cache string, program build.Program, mutation *scenario.
 }
 
 // Each row changes the source or applies a mutation, then rebuilds the same program.
-func TestWhatIsBuilt(t *testing.T) {
+func TestBuildCache(t *testing.T) {
 	cache, program := t.TempDir(), build.Program{Root: checkout(t), Package: courier}
 	const clean = "STALE parcel 1 X row fragile"
 	var first string
@@ -119,7 +119,7 @@ func TestSettingsDecideWhatIsBuilt(t *testing.T) {
 	}
 }
 
-func TestWhatCanNotBeBuilt(t *testing.T) {
+func TestBuildErrors(t *testing.T) {
 	root := checkout(t)
 	for _, row := range []struct {
 		name, pattern, want string

@@ -95,7 +95,7 @@ func archive(t *testing.T, version string) []byte {
 	return content.Bytes()
 }
 
-func TestPackagesAreInstalledOnceForAll(t *testing.T) {
+func TestConcurrentInstallsFetchOnce(t *testing.T) {
 	served := newRegistry(t)
 	cache := t.TempDir()
 	const at = 6
@@ -153,7 +153,7 @@ func holds(t *testing.T, folder, want string) {
 
 // Install returns Unmet if the machine lacks something, but not if the version does not exist. After a failure,
 // the next call must install the packages.
-func TestWhatCanNotBeInstalled(t *testing.T) {
+func TestInstallErrors(t *testing.T) {
 	cache, path := t.TempDir(), os.Getenv("PATH")
 	installer := build.Installer{CacheDir: cache}
 	for _, c := range []struct {

@@ -55,7 +55,7 @@ func TestEverythingEqualsItself(t *testing.T) {
 }
 
 // A failed check must never print (expected=X, actual=X).
-func TestWhatPrintsAlikeIsEqual(t *testing.T) {
+func TestValuesThatPrintAlikeAreEqual(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		expected, actual := anyValue().Draw(t, "expected"), anyValue().Draw(t, "actual")
 		if check.Text(expected) == check.Text(actual) && !check.Equal(expected, actual) {

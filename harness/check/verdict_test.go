@@ -124,7 +124,7 @@ func TestText(t *testing.T) {
 	}
 }
 
-func TestLongTextsShowWhereTheyPart(t *testing.T) {
+func TestLongTextsShowWhereTheyDiffer(t *testing.T) {
 	before, after := strings.Repeat("a", 500), strings.Repeat("b", 500)
 	lines := check.Compare("body", tableOf("v", []any{before + "X" + after}),
 		expecting(check.Row{{Key: "v", Value: before + "Y" + after}}))

@@ -35,7 +35,7 @@ func instant(t *testing.T, conn *pgx.Conn, expression string) time.Time {
 var functions = []string{"now()", "transaction_timestamp()", "statement_timestamp()",
 	"clock_timestamp()", "pg_catalog.now()"}
 
-func TestFrozenClockStandsStillButForAdvance(t *testing.T) {
+func TestFrozenClockMovesOnlyOnAdvance(t *testing.T) {
 	conn := databasetest.Connect(t, databasetest.Database(t, ""))
 	if err := clock.Start(t.Context(), conn, clock.Frozen); err != nil {
 		t.Fatal(err)

@@ -63,7 +63,7 @@ func templateOn(t *testing.T, server *database.Server, kind database.Clock) stri
 	return template
 }
 
-func TestClonesAreFreshAndApart(t *testing.T) {
+func TestClonesAreFreshAndIsolated(t *testing.T) {
 	server := databasetest.Start(t)
 	template := templateOn(t, server, database.MovableClock)
 	var making sync.WaitGroup
@@ -114,7 +114,7 @@ func TestAFailedLoadLeavesNoDatabase(t *testing.T) {
 	}
 }
 
-func TestRealClockHasNoMovableOne(t *testing.T) {
+func TestRealClockInstallsNoMovableClock(t *testing.T) {
 	server := databasetest.Start(t)
 	template := templateOn(t, server, database.RealClock)
 	database, err := server.Clone(t.Context(), template)

@@ -24,7 +24,7 @@ const serveVariable = "LOSTREPLY_TEST_SERVE"
 func TestServeUntilKilled(t *testing.T) {
 	base := os.Getenv(serveVariable)
 	if base == "" {
-		return // only runs as a child of TestNothingSurvivesTheHarness
+		return // only runs as a child of TestServerDiesWithLostreply
 	}
 	server, err := Start(t.Context(), realBinaries(t), StartOptions{Base: base})
 	if err != nil {
@@ -62,7 +62,7 @@ func mustEnd(t *testing.T, pids ...int) {
 	}
 }
 
-func TestNothingSurvivesTheHarness(t *testing.T) {
+func TestServerDiesWithLostreply(t *testing.T) {
 	base := shortDir(t)
 	harness := exec.Command(os.Args[0], "-test.run=^TestServeUntilKilled$", "-test.v")
 	harness.Env = append(os.Environ(), serveVariable+"="+base)
@@ -104,7 +104,7 @@ func TestNothingSurvivesTheHarness(t *testing.T) {
 	}
 }
 
-func TestSweepEndsAServerThatOutlivedItsHarness(t *testing.T) {
+func TestSweepKillsAnOrphanedServer(t *testing.T) {
 	base := shortDir(t)
 	server, err := Start(t.Context(), realBinaries(t), StartOptions{Base: base})
 	if err != nil {
@@ -158,7 +158,7 @@ func TestARunThatIsJustEndingIsNotSwept(t *testing.T) {
 }
 
 // Another run's directory may disappear after SweepStale has listed it.
-func TestARunThatHasJustEndedIsNothingToSweep(t *testing.T) {
+func TestSweepIgnoresAVanishedRun(t *testing.T) {
 	line, err := sweepRun(t.Context(), filepath.Join(t.TempDir(), runPrefix+"gone"))
 	if line != "" || err != nil {
 		t.Errorf("got %q and %v", line, err)

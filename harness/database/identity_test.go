@@ -8,7 +8,7 @@ import (
 )
 
 // initdb needs a passwd entry, which `docker run --user 1234` lacks. Root may also be a container's only user.
-func TestAUserWhoIsAloneHasAServer(t *testing.T) {
+func TestServerStartsInASingleUserContainer(t *testing.T) {
 	if isAlone() {
 		who, err := chooseIdentity()
 		if err == nil {

@@ -131,7 +131,7 @@ func TestTheNextSourceIsTried(t *testing.T) {
 	}
 }
 
-func TestNoSourceIsOneErrorThatSaysWhatToDo(t *testing.T) {
+func TestAllSourcesFailingGivesOneError(t *testing.T) {
 	cache := t.TempDir()
 	_, err := Provision(t.Context(), Options{CacheDir: cache,
 		sources: []source{failingSource("download"), failingSource("package")}})
@@ -154,7 +154,7 @@ func TestNoSourceIsOneErrorThatSaysWhatToDo(t *testing.T) {
 }
 
 // The client's own message explains the failure.
-func TestTheErrorQuotesTheClientOfConda(t *testing.T) {
+func TestErrorQuotesCondaOutput(t *testing.T) {
 	folder := t.TempDir()
 	mamba := "#!/bin/sh\nprintf 'critical libmamba\\nno such host' >&2\nexit 1\n"
 	if err := os.WriteFile(filepath.Join(folder, "mamba"), []byte(mamba), 0o755); err != nil {
@@ -204,7 +204,7 @@ func TestOldOrStrangeProgramsAreRefused(t *testing.T) {
 	}
 }
 
-func TestEveryVersionThatASystemCanAskForHasItsRelease(t *testing.T) {
+func TestEverySupportedVersionHasARelease(t *testing.T) {
 	for major := 14; major <= scenario.NewestPostgres; major++ {
 		if release := (Options{Major: major}).release(); !strings.HasPrefix(release, fmt.Sprint(major, ".")) {
 			t.Errorf("PostgreSQL %d is %q", major, release)
@@ -212,7 +212,7 @@ func TestEveryVersionThatASystemCanAskForHasItsRelease(t *testing.T) {
 	}
 }
 
-func TestAnotherVersionIsNamed(t *testing.T) {
+func TestDescribeMentionsANonDefaultVersion(t *testing.T) {
 	usual := describe(Binaries{Version: "16.14", Source: "here"})
 	other := describe(Binaries{Version: "15.8", Source: "here"})
 	if usual != "PostgreSQL 16.14 from here" ||

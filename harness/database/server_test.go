@@ -38,7 +38,7 @@ func TestServerAnswersAndEnds(t *testing.T) {
 	}
 }
 
-func TestServerTakesTheConnectionsAskedFor(t *testing.T) {
+func TestServerAllowsTheRequestedConnections(t *testing.T) {
 	for _, asked := range []int{0, 10, 300} {
 		options := database.StartOptions{Connections: asked}
 		server, err := database.Start(t.Context(), databasetest.Binaries(t), options)
@@ -144,7 +144,7 @@ func TestAServerThatCannotStartSaysWhy(t *testing.T) {
 	}
 }
 
-func TestAStalePidFileOfSomebodyElsesProcessIsNoObstacle(t *testing.T) {
+func TestStalePidFileWithAReusedPidIsIgnored(t *testing.T) {
 	server := databasetest.Own(t)
 	if err := server.Crash(t.Context()); err != nil {
 		t.Fatal(err)

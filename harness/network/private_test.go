@@ -120,7 +120,7 @@ func run(t *testing.T, in *Private, environment []string, command ...string) str
 	return string(said)
 }
 
-func TestEveryAddressLeadsHere(t *testing.T) {
+func TestEveryAddressIsIntercepted(t *testing.T) {
 	in := privateNetwork(t, tell, 5432)
 	for target, expected := range map[string]string{
 		"api.stripe.com:99":      "lostreply as api.stripe.com:99",

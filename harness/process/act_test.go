@@ -59,7 +59,7 @@ func TestKillThatKilledNothing(t *testing.T) {
 	}
 }
 
-func TestKillDoesNotTakeAForeignSigkillForItsOwn(t *testing.T) {
+func TestKillDoesNotCountAnExternalSigkill(t *testing.T) {
 	g := shell(t, "kill -KILL $$")
 	waitEnded(t, g)
 	if err := g.Kill(limit(t)); !errors.Is(err, process.ErrAlreadyEnded) {
@@ -67,7 +67,7 @@ func TestKillDoesNotTakeAForeignSigkillForItsOwn(t *testing.T) {
 	}
 }
 
-func TestKillOfAnEndedLeaderEndsAndNamesItsLeftovers(t *testing.T) {
+func TestKillAfterLeaderExitKillsAndReportsLeftovers(t *testing.T) {
 	g := shell(t, `sleep 1001 & echo "child $!"; exit 7`)
 	child := pidOf(t, g, "child ")
 	<-g.LeaderEnded()

@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/process"
 )
 
-func TestAWorkerInheritsWhatLeadsNowhereElse(t *testing.T) {
+func TestInheritedEnvironmentDropsDatabasesAndProxies(t *testing.T) {
 	for name, value := range map[string]string{
 		"STRIPE_SECRET_KEY": "sk", "SSH_AUTH_SOCK": "/run/agent", "GOPROXY": "off", "PG_URL": "mine",
 		"DATABASE_URL": "postgres://real", "PGHOSTADDR": "203.0.113.1", "PWD": "/elsewhere",

@@ -48,7 +48,7 @@ func playHarness(directory string) {
 }
 
 // lostreply is killed after printing 1, 3 or all 6 pids.
-func TestNothingSurvivesAKilledHarness(t *testing.T) {
+func TestWorkersDieWithLostreply(t *testing.T) {
 	for _, count := range []int{1, 3, 6} {
 		directory := filepath.Join(t.TempDir(), fmt.Sprintf("run-%d-%d", os.Getpid(), count))
 		if err := os.MkdirAll(filepath.Join(directory, "data", "deep"), 0o755); err != nil {
@@ -116,7 +116,7 @@ func marked(t *testing.T, run string) (left []int) {
 	return left
 }
 
-func TestKeeperNamesWhatIsLeftAtClose(t *testing.T) {
+func TestKeeperReportsLeftoversAtClose(t *testing.T) {
 	spec := specOf("sh", "-c", `sleep 1004 & echo up; wait`)
 	keeper, err := process.StartKeeper(runOf(spec))
 	if err != nil {

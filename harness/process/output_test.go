@@ -80,7 +80,7 @@ created by net/http.(*Server).Serve in goroutine 1
 	}
 }
 
-func TestOutputWithoutALastLineEnd(t *testing.T) {
+func TestOutputWithoutATrailingNewline(t *testing.T) {
 	g := shell(t, `printf 'one\ntwo\r\n\nthree'`)
 	waitEnded(t, g)
 	var texts []string
@@ -94,7 +94,7 @@ func TestOutputWithoutALastLineEnd(t *testing.T) {
 
 // The worker writes each number to its standard output, and then to a pipe. When the test reads the pipe, Lines
 // must have the number.
-func TestLinesAreThereBeforeWhatFollowsThem(t *testing.T) {
+func TestLinesIncludesAllOutputSoFar(t *testing.T) {
 	folder := t.TempDir()
 	var ends []*os.File
 	for _, name := range []string{"ask", "told"} {
@@ -133,7 +133,7 @@ func TestOutputIsDrainedAfterAKill(t *testing.T) {
 	}
 }
 
-func TestOfAFloodTheEndIsKept(t *testing.T) {
+func TestHugeOutputKeepsItsTail(t *testing.T) {
 	g := shell(t, `seq 1 400000; head -c 3000000 /dev/zero | tr '\0' x; printf '\n\377\nend'`)
 	waitEnded(t, g)
 	lines := g.Lines()

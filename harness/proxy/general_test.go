@@ -35,7 +35,7 @@ func TestTheFirstTextIsTheLabel(t *testing.T) {
 	}
 }
 
-func TestARequestEndsWithItsAnswer(t *testing.T) {
+func TestARequestEndsWithItsReply(t *testing.T) {
 	speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
 	greeting, _, _ := speaks.Reply([]byte("hello"), nil)
 	first, _, _ := speaks.Request([]byte("insert"))
@@ -48,7 +48,7 @@ func TestARequestEndsWithItsAnswer(t *testing.T) {
 	}
 }
 
-func TestEncryptedConnectionsAndHTTP2AreNoEvents(t *testing.T) {
+func TestEncryptedConnectionsAndHTTP2HaveNoEvents(t *testing.T) {
 	for _, sent := range []string{"\x16\x03\x01\x00\xf4\x01", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"} {
 		speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
 		if asked, _, err := speaks.Request([]byte(sent)); err == nil {

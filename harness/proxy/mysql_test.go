@@ -24,7 +24,7 @@ const (
 	prepared      = "\x00\x05\x00\x00\x00\x01\x00\x02\x00\x00\x00\x00" // statement 5: one column, two parameters
 )
 
-func TestMySQLIsReadAsItsClientsMeanIt(t *testing.T) {
+func TestMySQLParsing(t *testing.T) {
 	login, brief := packets(1, "\x05\xa2\x3f\x00shop"), packets(1, "\x05\xa2\x3f\x01shop")
 	for _, each := range []struct{ name, sent, said, want string }{
 		{"rows", login + packets(0, "\x03select a from jobs"), packets(1, "\x01", "a", eof, "\x011", "\x012", eof),
@@ -49,7 +49,7 @@ func TestMySQLIsReadAsItsClientsMeanIt(t *testing.T) {
 	}
 }
 
-func TestMySQLThatIsEncryptedIsNoEvent(t *testing.T) {
+func TestEncryptedMySQLHasNoEvents(t *testing.T) {
 	speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower)
 	wants := packets(1, "\x05\xaa\x3f\x00\x00\x00\x00\x01")
 	if asked, size, err := speaks.Request([]byte(wants)); size != len(wants) || !asked.NoEvent || err != nil {

@@ -245,7 +245,7 @@ func TestAFailureKeepsItsPlaceInAPipeline(t *testing.T) {
 	w.got("get a,PING,get c")
 }
 
-func TestAFailedSubscriptionBringsNoWork(t *testing.T) {
+func TestFailedSubscriptionDoesNotCountAsWaiting(t *testing.T) {
 	w := connect(t, "subscribe#1 request")
 	w.says("subscribe jobs")
 	w.apply("subscribe#1 request", func(held fault.Target) { held.Fail("NOPERM") })
@@ -265,7 +265,7 @@ func TestARequestCannotFailOnceItsServerHasGone(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeReadIsCopied(t *testing.T) {
+func TestUnparsableBytesPassThrough(t *testing.T) {
 	w := connect(t)
 	if _, err := io.WriteString(w.worker, "*x\r\nhello there\r\n"); err != nil {
 		t.Fatal(err)
@@ -277,14 +277,14 @@ func TestWhatCannotBeReadIsCopied(t *testing.T) {
 	}
 }
 
-func TestEachPasswordIsRight(t *testing.T) {
+func TestAnyPasswordIsAccepted(t *testing.T) {
 	w := connect(t)
 	w.says("AUTH secret", "auth app secret", "HELLO 3 AUTH app auth SETNAME w", "HELLO 3", "get a")
 	w.hears("+AUTH", "+AUTH", "+HELLO", "+HELLO 3 done", "+get a done")
 	w.got("AUTH default any,AUTH default any,HELLO 3 AUTH default auth SETNAME w,HELLO 3,get a")
 }
 
-func TestTheNumberedDatabasesAreOne(t *testing.T) {
+func TestSelectAlwaysUsesDatabaseZero(t *testing.T) {
 	w := connect(t)
 	w.says("SELECT 1", "get a")
 	w.hears("+SELECT", "+get a done")

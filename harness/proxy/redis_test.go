@@ -51,7 +51,7 @@ var dialogue = []struct{ name, sent, said, want string }{
 	{"a script that says what it does", command("EVAL", "-- Reserves a seat for a guest.\nreturn 1", "0"), ":0\r\n", "reserves a seat for"},
 }
 
-func TestRedisIsReadAsItsClientsMeanIt(t *testing.T) {
+func TestRedisParsing(t *testing.T) {
 	for _, each := range dialogue {
 		for _, pieces := range []bool{false, true} { // all at once, or byte by byte
 			if got := follow(t, new(proxy.Redis).Connection(), each.sent, each.said, pieces); got != each.want {

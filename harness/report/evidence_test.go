@@ -40,7 +40,7 @@ func expectTaken(t *testing.T, quiet bool, history []fault.Event) {
 }
 
 // Evidence must not depend on the number of empty polls, or on what the poller was doing when it was killed.
-func TestEvidenceOfEmptyLooks(t *testing.T) {
+func TestEvidenceIgnoresEmptyPolls(t *testing.T) {
 	history := []fault.Event{
 		turnOf(fault.Request, "take", 1), turnOf(fault.Reply, "take", 1),
 		turnOf(fault.Request, "commit", 1), turnOf(fault.Reply, "commit", 1),

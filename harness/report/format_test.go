@@ -65,7 +65,7 @@ func TestPictureSaysHowAVariantFails(t *testing.T) {
 }
 
 // No format may look like a pass if lostreply had trouble.
-func TestTroubleIsTold(t *testing.T) {
+func TestTroubleIsReported(t *testing.T) {
 	end := report.End{Trouble: "no PostgreSQL:\nnothing worked"}
 	for format, want := range map[string]string{
 		"html":   "<h2>Trouble of lostreply</h2>",
@@ -86,7 +86,7 @@ func TestTroubleIsTold(t *testing.T) {
 }
 
 // No format may look like a pass if some scenarios did not run.
-func TestARunCutShortIsNoPass(t *testing.T) {
+func TestIncompleteRunDoesNotPass(t *testing.T) {
 	looksPassed := map[string]func(text string) bool{
 		"junit": func(text string) bool { return !strings.Contains(text, "<error") },
 		"json": func(text string) bool {
@@ -108,7 +108,7 @@ func TestARunCutShortIsNoPass(t *testing.T) {
 }
 
 // The schema must accept a real report and reject invalid ones.
-func TestJSONKeepsItsSchema(t *testing.T) {
+func TestJSONMatchesItsSchema(t *testing.T) {
 	schema := compiled(t)
 	text := written(t, "json", sampleEnd, sample()...)
 	if err := validate(t, schema, text); err != nil {

@@ -24,7 +24,7 @@ func load(t *testing.T, more, command, line string) (*scenario.Suite, error) {
 		"a.yaml", strings.Replace(postCase, "system: post\n", "system: post\n"+line, 1)))
 }
 
-func TestMistakesInWhatIsInstalledAreFoundAtLoad(t *testing.T) {
+func TestInstallSettingsAreValidatedAtLoad(t *testing.T) {
 	for _, row := range []struct{ name, more, command, line, says string }{
 		{"all is well", "needs: {commands: [sh]}\n" +
 			"install: {npm: {pg: 8.16.3, \"@scope/a\": 1.0.0-rc.1}}\n",

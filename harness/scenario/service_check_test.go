@@ -22,7 +22,7 @@ func expectProblems(t *testing.T, found yaml.Problems, want ...string) {
 	}
 }
 
-func TestEveryServiceIsRight(t *testing.T) {
+func TestBuiltInServicesAreValid(t *testing.T) {
 	for _, name := range scenario.ReadyMadeNames() {
 		t.Run(name, func(t *testing.T) {
 			service := scenario.ReadyMade(name)

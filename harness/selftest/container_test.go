@@ -62,7 +62,7 @@ func runInContainer(t *testing.T, resolver string) (output string, status int) {
 	return string(text), inside.ProcessState.ExitCode()
 }
 
-func TestAContainerWithoutAnOutsideIsAPrivateNetwork(t *testing.T) {
+func TestOfflineContainerServesAsPrivateNetwork(t *testing.T) {
 	t.Parallel()
 	resolver := filepath.Join(t.TempDir(), "resolv.conf")
 	const before = "nameserver 203.0.113.1\n"
@@ -75,7 +75,7 @@ func TestAContainerWithoutAnOutsideIsAPrivateNetwork(t *testing.T) {
 	}
 }
 
-func TestOneLineSaysWhatAllowsPrivateNetworks(t *testing.T) {
+func TestHintOnEnablingPrivateNetworks(t *testing.T) {
 	t.Parallel()
 	output, status := runInContainer(t, "")
 	const line = "\nprograms share the machine's network: only administrators may make private networks here: " +

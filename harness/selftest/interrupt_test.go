@@ -210,7 +210,7 @@ func TestInterrupt(t *testing.T) {
 }
 
 // If lostreply itself is killed, the keeper must clean up.
-func TestKillOfTheHarness(t *testing.T) {
+func TestCleanupAfterLostreplyIsKilled(t *testing.T) {
 	t.Parallel()
 	w := startWaiting(t)
 	runFolder := w.runFolder(t)
@@ -224,7 +224,7 @@ func TestKillOfTheHarness(t *testing.T) {
 	w.expectGone(t, runFolder)
 }
 
-func TestABuildEndsWithAKilledHarness(t *testing.T) {
+func TestBuildDiesWithLostreply(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	endless := filepath.Join(folder, "endless") // nobody ever writes to it
@@ -234,7 +234,7 @@ func TestABuildEndsWithAKilledHarness(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	harness := command(t.Context(), "run", filepath.Join(unpack(t, "teeth"), "heavy.yaml"))
+	harness := command(t.Context(), "run", filepath.Join(unpack(t, "check-coverage"), "heavy.yaml"))
 	harness.Env = append(harness.Env, "PATH="+folder+":"+os.Getenv("PATH"), "XDG_CACHE_HOME="+folder)
 	if err := harness.Start(); err != nil {
 		t.Fatal(err)

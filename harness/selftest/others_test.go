@@ -15,7 +15,7 @@ import (
 )
 
 // Another user of the machine must not be able to use a run's ports or sockets.
-func TestOthersStayOutside(t *testing.T) {
+func TestOtherUsersHaveNoAccess(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []string{"private", "shared"} {
 		t.Run(mode, func(t *testing.T) {

@@ -52,7 +52,7 @@ func TestSchema(t *testing.T) {
 	if count < 100 {
 		t.Errorf("only %d files were judged", count)
 	}
-	bad := unpack(t, "bad")
+	bad := unpack(t, "invalid-files")
 	for _, name := range []string{
 		"unknown-key", "wrong-type", "missing-key", "bad-id", "unknown-step",
 		"text", "no-steps", "script", "contracts/system", "unknown-system-key/system", "types/system",

@@ -114,7 +114,7 @@ func TestSeveralLostCalls(t *testing.T) {
 }
 
 // An event that is normally hidden gets a line if a fault hits it.
-func TestFaultWhereNothingIsTold(t *testing.T) {
+func TestFaultOnAHiddenEvent(t *testing.T) {
 	for text, e := range map[string]fault.Event{
 		"calls billing":                   {Kind: fault.PeerCall, Label: "POST /charge", Names: []string{"billing"}},
 		"sends update jobs to PostgreSQL": {Kind: fault.Query, Label: "update jobs", Idle: true},
@@ -160,7 +160,7 @@ func TestRollback(t *testing.T) {
 }
 
 // Clicking a line in a report must show each event only once.
-func TestFormatRawsideTransactionIsOneEvent(t *testing.T) {
+func TestWriteOutsideTransactionIsOneEvent(t *testing.T) {
 	insert := fault.Event{
 		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "insert jobs",
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // The worker queries the service, and then sends a mail twice.
-func TestAskingWhatIsDoneIsUnclear(t *testing.T) {
+func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 	t.Parallel()
 	post := fakes.Record{Kind: fakes.RequestRecord, Call: "email", Method: "POST", Path: "/email", Fields: map[string]any{
 		"Tag": "receipt-1", "Count": "1", "customer": "cus_17",

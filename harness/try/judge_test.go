@@ -68,7 +68,7 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-func TestARepeatBeforeAnythingElseIsAtOnce(t *testing.T) {
+func TestImmediateRetryIsDetected(t *testing.T) {
 	t.Parallel()
 	looks := fault.Event{
 		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "select jobs", Idle: true,
@@ -89,7 +89,7 @@ func TestARepeatBeforeAnythingElseIsAtOnce(t *testing.T) {
 	}
 }
 
-func TestAWorkerThatDoesNothingMoreAndDoesNotEndHangs(t *testing.T) {
+func TestSilentWorkerThatNeverExitsCountsAsHung(t *testing.T) {
 	t.Parallel()
 	reads := fault.Event{
 		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "select jobs", Access: fault.Reads,
@@ -122,7 +122,7 @@ func TestExactlyOnceTrustsTheKeysOfReadyMadeServices(t *testing.T) {
 	}
 }
 
-func TestAJobThatSaysFailedAfterItsChargeIsLostAlthoughLaterCallsAreMissing(t *testing.T) {
+func TestChargedButFailedJobIsLostEvenWithoutLaterCalls(t *testing.T) {
 	t.Parallel()
 	shop := &trial{table: "orders", unit: "order", loaded: &scenario.System{}}
 	shop.normal.expected = []expectation{

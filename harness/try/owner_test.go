@@ -2,7 +2,7 @@ package try
 
 import "testing"
 
-func TestATestOfAnotherCrashStays(t *testing.T) {
+func TestScenarioForAnotherCrashIsNotReplaced(t *testing.T) {
 	t.Parallel()
 	of := func(event string) string {
 		return signed("# DONE TWICE\n", "steps:\n  - breakpoint: {worker: w, event: "+event+"}\n")

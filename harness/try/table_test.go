@@ -2,7 +2,7 @@ package try
 
 import "testing"
 
-func TestORMsWriteTheNamesOfTablesInTheirWay(t *testing.T) {
+func TestTableNamesAsORMsSpellThem(t *testing.T) {
 	t.Parallel()
 	for inLabel, want := range map[string]bool{"public.Order": true, "Order": true, "order": false, "shop.Order": false} {
 		if isCalled(`"Order"`, inLabel) != want {

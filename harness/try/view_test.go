@@ -6,7 +6,7 @@ import (
 	"lostreply/harness/check"
 )
 
-func TestATableOfWhoRunsTellsNothingOfTheWork(t *testing.T) {
+func TestWorkerRegistryTableIsIgnored(t *testing.T) {
 	t.Parallel()
 	with := func(states ...any) *run {
 		rows := make([][]any, len(states))

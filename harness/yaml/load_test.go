@@ -21,7 +21,7 @@ func readTestdata(t *testing.T, name string) []byte {
 	return source
 }
 
-func TestEveryMistakeOfAFileIsToldAtOnce(t *testing.T) {
+func TestAllErrorsInAFileAreReportedTogether(t *testing.T) {
 	problems := yaml.Load("mistakes.yaml", readTestdata(t, "mistakes.yaml"), new(sample))
 	want := string(readTestdata(t, "mistakes.txt"))
 	if diff := cmp.Diff(want, problems.Error()+"\n"); diff != "" {
@@ -91,7 +91,7 @@ func TestFormIsCheckedBeforeContent(t *testing.T) {
 	}
 }
 
-func TestWhatLooksLikeABadFormIsAccepted(t *testing.T) {
+func TestUnusualButValidYAMLIsAccepted(t *testing.T) {
 	for _, source := range []string{
 		"a: |\n  x\n  \ty\n", "\ufeffa: 1\n", "a: 1\r\nb:\r\n  c: 1\r\n", "---\na: 1\n...\n", "yes: 1\ny: 2\n",
 	} {

@@ -6,7 +6,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-func TestProblemsAreToldInOrderAndOnce(t *testing.T) {
+func TestProblemsAreSortedAndDeduplicated(t *testing.T) {
 	at := func(line, column int) yaml.Position {
 		return yaml.Position{File: "a.yaml", Line: line, Column: column}
 	}

@@ -116,7 +116,7 @@ func TestAPlaceholderStandsForAScalar(t *testing.T) {
 	}
 }
 
-func TestTheSchemaTellsWhatTheTagsTell(t *testing.T) {
+func TestSchemaReflectsStructTags(t *testing.T) {
 	type program struct {
 		Build string        `key:"build,required" doc:"How <it> is built." pattern:"^[a-z]+$"`
 		Lease time.Duration `key:"lease"`

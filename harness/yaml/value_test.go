@@ -45,7 +45,7 @@ func TestAValueKeepsWhatWasWritten(t *testing.T) {
 	}
 }
 
-func TestANullThatIsWrittenIsGiven(t *testing.T) {
+func TestExplicitNullCountsAsGiven(t *testing.T) {
 	type row struct {
 		Value   yaml.Value  `key:"value"`
 		Pointer *yaml.Value `key:"pointer"`

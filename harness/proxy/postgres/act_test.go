@@ -42,7 +42,7 @@ func stopAtCommit(t *testing.T, phase fault.Phase) stopped {
 
 func (s stopped) count(t *testing.T) int { return s.value(t, "select n from counter") }
 
-func TestTheRequestOfACommitIsBeforeItAndItsReplyAfter(t *testing.T) {
+func TestCommitTakesEffectBetweenRequestAndReply(t *testing.T) {
 	for phase, expected := range rowAt {
 		s := stopAtCommit(t, phase)
 		if n := s.count(t); n != expected {

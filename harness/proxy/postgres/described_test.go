@@ -10,7 +10,7 @@ import (
 )
 
 // Many drivers describe a statement only once. Later replies contain only binary rows.
-func TestColumnsAreKnownOfAStatementThatWasDescribedBefore(t *testing.T) {
+func TestDescribedColumnsAreRemembered(t *testing.T) {
 	const columns = "T_\x01balance_\x00\x00\x00\x00\x00\x00\x00\x00\x00\x17\x00\x04\xff\xff\xff\xff"
 	for what, first := range map[string][2][]byte{
 		"with its Parse": {all("Ps_select balance___", "DSs_", "S"), all("1", "t__", columns+"__", "ZI")},

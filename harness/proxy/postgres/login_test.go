@@ -94,7 +94,7 @@ func TestNobodyElseUsesAWorkersConnection(t *testing.T) {
 }
 
 // A client may send a query before its login is acknowledged.
-func TestWhatAClientSendsWithItsLoginIsNotLost(t *testing.T) {
+func TestQuerySentWithLoginIsNotLost(t *testing.T) {
 	b := open(t, nil)
 	conn, err := net.Dial("tcp", b.address)
 	if err != nil {

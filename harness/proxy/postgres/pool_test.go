@@ -59,7 +59,7 @@ func TestAPoolsRoundTripsAreCountedByName(t *testing.T) {
 }
 
 // A statement's event name does not depend on the query mode or the parameter format.
-func TestOneNameServesEveryWayOfSending(t *testing.T) {
+func TestEventNameIsTheSameInEveryQueryMode(t *testing.T) {
 	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement,
 		pgx.QueryExecModeCacheDescribe, pgx.QueryExecModeDescribeExec, pgx.QueryExecModeExec} {
 		b := open(t, nil, func(c *postgres.Config) {
@@ -80,7 +80,7 @@ func TestOneNameServesEveryWayOfSending(t *testing.T) {
 }
 
 // If a driver writes values into its statements, there are no parameters to compare.
-func TestAnEventByParametersThatAreNotBoundIsUndecided(t *testing.T) {
+func TestParameterMatchIsUndecidedForInlinedValues(t *testing.T) {
 	b := open(t, nil, func(c *postgres.Config) {
 		c.Namer = postgres.Names{{Name: "seven", Label: "update counter", Params: map[int]string{1: "7"}}}
 	})

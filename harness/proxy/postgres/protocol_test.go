@@ -95,7 +95,7 @@ request (select copied)
 reply (select copied) SELECT 1`)
 }
 
-func TestWhatIsNoRoundTrip(t *testing.T) {
+func TestMessagesThatAreNotRoundTrips(t *testing.T) {
 	b := open(t, nil, func(c *postgres.Config) { c.Ignore = []string{"SELECT  1;"} })
 	worker := b.connect(t)
 	if err := worker.Ping(b.ctx); err != nil {
@@ -194,7 +194,7 @@ request commit#1 (commit)
 reply commit#1 (commit) COMMIT (T>I)`)
 }
 
-func TestErrorsAreToldBySQLState(t *testing.T) {
+func TestErrorsAreRecordedBySQLState(t *testing.T) {
 	b := open(t, nil)
 	worker := b.connect(t)
 	if _, err := worker.Exec(b.ctx, "select 1/0"); sqlState(err) != "22012" {

@@ -90,7 +90,7 @@ func TestRoundTrips(t *testing.T) {
 }
 
 // If a query had no effect, losing its reply proves nothing.
-func TestWhatIsUndone(t *testing.T) {
+func TestQueriesThatSavedNothing(t *testing.T) {
 	const insert, commit = ">P_insert into t values (1)___\n>B______\n>E_____\n",
 		">P_commit___\n>B______\n>E_____\n"
 	for _, c := range []struct{ what, lines, undone string }{
@@ -131,7 +131,7 @@ func TestAFailedPartIsSkippedUntilItsSync(t *testing.T) {
 	}
 }
 
-func TestAPartFailsBehindOneThatIsFlushed(t *testing.T) {
+func TestFailingAPartAfterAFlushedPart(t *testing.T) {
 	roundTrips := newRoundTrips(newReader(nil, nil))
 	roundTrips.sequence(">P_select 1___\n>B______\n>E_____\n>H")
 	for f := range frames(all("B______", "E_____")) {

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-func TestARoundTripTellsItsSQLAndWhatCameBack(t *testing.T) {
+func TestRoundTripRecordsSQLAndResult(t *testing.T) {
 	b := open(t, nil)
 	b.exec(t, b.connect(t), "create table task (id int primary key, note text)")
 	b.exec(t, b.connect(t), "insert into task values (1)")

@@ -13,7 +13,7 @@ import (
 
 // A client may disconnect during login: a killed worker, a driver timeout or a port probe. That must not make the run
 // inconclusive.
-func TestAClientThatLeavesDuringItsLoginIsNoTrouble(t *testing.T) {
+func TestDisconnectDuringLoginIsHarmless(t *testing.T) {
 	authority, err := trust.NewAuthority()
 	if err != nil {
 		t.Fatal(err)

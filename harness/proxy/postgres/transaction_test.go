@@ -69,7 +69,7 @@ func TestACommitIsAnEventIfItsTransactionWrote(t *testing.T) {
 		}{
 			{"select version()", ""},
 			{"select id from job", ""},
-			{"savepoint a; insert into job values (3); rollback to a", "commit"}, // it has a transaction id, so it counts
+			{"savepoint a; insert into job values (3); rollback to a", "commit"}, // it has a transaction id
 			{"update job set state = 'done' where id = 1", "commit"},
 			{"select add()", "commit"},
 			{"select add(); commit; begin; select version()", "commit"}, // only the first COMMIT
@@ -94,7 +94,7 @@ func TestACommitIsAnEventIfItsTransactionWrote(t *testing.T) {
 	}
 }
 
-func TestAnInsertThatFindsItsRowIsNoWrite(t *testing.T) {
+func TestConflictingInsertIsNotAWrite(t *testing.T) {
 	b := open(t, nil)
 	b.exec(t, b.harness, `create table numbered (id int generated always as identity, key text unique);
 		insert into numbered (key) values ('a')`)

@@ -8,7 +8,7 @@ import (
 )
 
 // A time in a condition decides which rows are found. A time that is written or returned does not.
-func TestTimesThatRowsAreFoundBy(t *testing.T) {
+func TestTimesInConditions(t *testing.T) {
 	for sql, want := range map[string]bool{
 		"select id from job where run_at <= %s limit 1":                                                   true,
 		"update job set locked_at = now() where locked_at < %s - interval '5 min' returning id":           true,
@@ -67,7 +67,7 @@ func TestEquations(t *testing.T) {
 }
 
 // Only a statement that compares a lease's time can find that it has expired.
-func TestColumnsThatRowsAreFoundBy(t *testing.T) {
+func TestColumnsInConditions(t *testing.T) {
 	for sql, want := range map[string]bool{
 		"update job set locked_at = now() where state = 'new' or job.locked_at < now() - interval '5 min'":             true,
 		"with j as (select id from job where run_at < now()) update job set locked_at = now() from j":                  false,
