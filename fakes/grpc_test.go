@@ -55,8 +55,8 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 	}
 }
 
-// Clients in JavaScript decode only what must be encoded: a question mark would stay %3F.
-func TestTheMessageOfARefusedGRPCCallIsReadByEachClient(t *testing.T) {
+// JavaScript clients decode only mandatory escapes, so an escaped "?" would stay %3F.
+func TestGRPCErrorMessageIsMinimallyEscaped(t *testing.T) {
 	t.Parallel()
 	s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}",
 		`charge: [{accept: false, answer: {status: UNAVAILABLE, body: "100% büsy, sorry?"}}]`, nil)

@@ -25,7 +25,7 @@ import (
 type registry struct {
 	*httptest.Server
 	archives map[string][]byte
-	fetched  atomic.Int64 // archives that were asked for
+	fetched  atomic.Int64 // number of downloads
 }
 
 func newRegistry(t *testing.T) *registry {
@@ -74,7 +74,7 @@ func (r *registry) serve(w http.ResponseWriter, request *http.Request) {
 		strings.Join(versions, ", "))
 }
 
-// archive is the package as npm publishes it. It has a script that would create a file.
+// archive returns the package's npm tarball. Its install script would create a file.
 func archive(t *testing.T, version string) []byte {
 	t.Helper()
 	var content bytes.Buffer
@@ -95,7 +95,7 @@ func archive(t *testing.T, version string) []byte {
 	return content.Bytes()
 }
 
-func TestPackagesAreInstalledOnceForAll(t *testing.T) {
+func TestConcurrentInstallsFetchOnce(t *testing.T) {
 	served := newRegistry(t)
 	cache := t.TempDir()
 	const at = 6
@@ -106,7 +106,7 @@ func TestPackagesAreInstalledOnceForAll(t *testing.T) {
 		go func() {
 			defer all.Done()
 			var err error
-			installer := build.Installer{CacheDir: cache} // as if each were a process of its own
+			installer := build.Installer{CacheDir: cache} // simulates separate processes
 			folders[i], err = installer.Install(context.Background(), map[string]string{"tiny": "1.0.0"})
 			if err != nil {
 				t.Error(err)
@@ -153,7 +153,7 @@ func holds(t *testing.T, folder, want string) {
 
 // Install returns Unmet if the machine lacks something, but not if the version does not exist. After a failure,
 // the next call must install the packages.
-func TestWhatCanNotBeInstalled(t *testing.T) {
+func TestInstallErrors(t *testing.T) {
 	cache, path := t.TempDir(), os.Getenv("PATH")
 	installer := build.Installer{CacheDir: cache}
 	for _, c := range []struct {

@@ -17,14 +17,14 @@ import (
 	"lostreply/harness/clock"
 )
 
-// serveVariable is for a second process of this test binary. It starts a server in the base that the variable
-// names, prints the server's pid and URL, and runs until it is killed.
+// serveVariable makes a child test process start a server in the given directory, print its pid and URL, and run until
+// killed.
 const serveVariable = "LOSTREPLY_TEST_SERVE"
 
 func TestServeUntilKilled(t *testing.T) {
 	base := os.Getenv(serveVariable)
 	if base == "" {
-		return // it is for TestNothingSurvivesTheHarness to start
+		return // only runs as a child of TestServerDiesWithLostreply
 	}
 	server, err := Start(t.Context(), realBinaries(t), StartOptions{Base: base})
 	if err != nil {
@@ -32,7 +32,7 @@ func TestServeUntilKilled(t *testing.T) {
 	}
 	fmt.Printf("serving %d %s\n", server.Pid(), server.ConnString("postgres"))
 	<-t.Context().Done()
-	runtime.KeepAlive(server) // otherwise the garbage collector closes its files, and so frees its lock
+	runtime.KeepAlive(server) // otherwise the garbage collector closes its files, releasing the lock
 }
 
 // shortDir is a temporary directory with a path that is short enough for a socket.
@@ -62,7 +62,7 @@ func mustEnd(t *testing.T, pids ...int) {
 	}
 }
 
-func TestNothingSurvivesTheHarness(t *testing.T) {
+func TestServerDiesWithLostreply(t *testing.T) {
 	base := shortDir(t)
 	harness := exec.Command(os.Args[0], "-test.run=^TestServeUntilKilled$", "-test.v")
 	harness.Env = append(os.Environ(), serveVariable+"="+base)
@@ -93,7 +93,7 @@ func TestNothingSurvivesTheHarness(t *testing.T) {
 	if err := harness.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = harness.Wait() // it was killed: an error is its wait status
+	_ = harness.Wait() // "signal: killed"
 	mustEnd(t, postmaster, backend)
 	swept, err := SweepStale(t.Context(), base)
 	if err != nil || len(swept) != 1 {
@@ -104,7 +104,7 @@ func TestNothingSurvivesTheHarness(t *testing.T) {
 	}
 }
 
-func TestSweepEndsAServerThatOutlivedItsHarness(t *testing.T) {
+func TestSweepKillsAnOrphanedServer(t *testing.T) {
 	base := shortDir(t)
 	server, err := Start(t.Context(), realBinaries(t), StartOptions{Base: base})
 	if err != nil {
@@ -115,7 +115,7 @@ func TestSweepEndsAServerThatOutlivedItsHarness(t *testing.T) {
 		t.Fatal(err)
 	}
 	pids := []int{server.Pid(), int(conn.PgConn().PID())}
-	if err := server.dir.lock.Unlock(); err != nil { // as if its harness had died
+	if err := server.dir.lock.Unlock(); err != nil { // as if lostreply had died
 		t.Fatal(err)
 	}
 	swept, err := SweepStale(t.Context(), base)
@@ -158,7 +158,7 @@ func TestARunThatIsJustEndingIsNotSwept(t *testing.T) {
 }
 
 // Another run's directory may disappear after SweepStale has listed it.
-func TestARunThatHasJustEndedIsNothingToSweep(t *testing.T) {
+func TestSweepIgnoresAVanishedRun(t *testing.T) {
 	line, err := sweepRun(t.Context(), filepath.Join(t.TempDir(), runPrefix+"gone"))
 	if line != "" || err != nil {
 		t.Errorf("got %q and %v", line, err)

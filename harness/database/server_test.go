@@ -38,7 +38,7 @@ func TestServerAnswersAndEnds(t *testing.T) {
 	}
 }
 
-func TestServerTakesTheConnectionsAskedFor(t *testing.T) {
+func TestServerAllowsTheRequestedConnections(t *testing.T) {
 	for _, asked := range []int{0, 10, 300} {
 		options := database.StartOptions{Connections: asked}
 		server, err := database.Start(t.Context(), databasetest.Binaries(t), options)
@@ -69,7 +69,7 @@ func TestCrashAndRestartKeepWhatWasCommitted(t *testing.T) {
 	}
 	url := server.ConnString(database)
 	ends := []func(context.Context) error{server.Crash, server.Stop, server.Crash,
-		func(context.Context) error { return nil }} // and a restart of a running server
+		func(context.Context) error { return nil }} // also restart a running server
 	for number, end := range ends {
 		conn := databasetest.Connect(t, url)
 		_, err := conn.Exec(t.Context(), "INSERT INTO note VALUES ($1)", fmt.Sprint("committed ", number))
@@ -144,7 +144,7 @@ func TestAServerThatCannotStartSaysWhy(t *testing.T) {
 	}
 }
 
-func TestAStalePidFileOfSomebodyElsesProcessIsNoObstacle(t *testing.T) {
+func TestStalePidFileWithAReusedPidIsIgnored(t *testing.T) {
 	server := databasetest.Own(t)
 	if err := server.Crash(t.Context()); err != nil {
 		t.Fatal(err)

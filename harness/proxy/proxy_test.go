@@ -19,7 +19,7 @@ import (
 	"lostreply/harness/proxy"
 )
 
-// server keeps each command, and answers that it is done.
+// server records and acknowledges each command.
 type server struct {
 	mutex sync.Mutex
 	got   []string
@@ -58,7 +58,7 @@ func (s *server) serve(conn net.Conn) {
 	}
 }
 
-// pair are the two ends of a connection.
+// pair returns both ends of a connection.
 func pair(t *testing.T) (one, other net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("unix", filepath.Join(t.TempDir(), "socket"))
@@ -156,7 +156,7 @@ func (w *world) apply(held string, do func(fault.Target)) {
 	}
 }
 
-// try is apply for a fault that may have no effect. The error says why.
+// try is like apply, but returns an error if the fault had no effect.
 func (w *world) try(held string, do func(fault.Target)) error {
 	w.Helper()
 	breakpoint := w.breakpoints[held]
@@ -176,7 +176,7 @@ func (w *world) try(held string, do func(fault.Target)) error {
 	return breakpoint.Failure()
 }
 
-// got ends the worker, and checks which commands the server has got.
+// got disconnects the worker and checks which commands the server received.
 func (w *world) got(want string) {
 	w.Helper()
 	_ = w.worker.Close()
@@ -245,7 +245,7 @@ func TestAFailureKeepsItsPlaceInAPipeline(t *testing.T) {
 	w.got("get a,PING,get c")
 }
 
-func TestAFailedSubscriptionBringsNoWork(t *testing.T) {
+func TestFailedSubscriptionDoesNotCountAsWaiting(t *testing.T) {
 	w := connect(t, "subscribe#1 request")
 	w.says("subscribe jobs")
 	w.apply("subscribe#1 request", func(held fault.Target) { held.Fail("NOPERM") })
@@ -265,7 +265,7 @@ func TestARequestCannotFailOnceItsServerHasGone(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeReadIsCopied(t *testing.T) {
+func TestUnparsableBytesPassThrough(t *testing.T) {
 	w := connect(t)
 	if _, err := io.WriteString(w.worker, "*x\r\nhello there\r\n"); err != nil {
 		t.Fatal(err)
@@ -277,14 +277,14 @@ func TestWhatCannotBeReadIsCopied(t *testing.T) {
 	}
 }
 
-func TestEachPasswordIsRight(t *testing.T) {
+func TestAnyPasswordIsAccepted(t *testing.T) {
 	w := connect(t)
 	w.says("AUTH secret", "auth app secret", "HELLO 3 AUTH app auth SETNAME w", "HELLO 3", "get a")
 	w.hears("+AUTH", "+AUTH", "+HELLO", "+HELLO 3 done", "+get a done")
 	w.got("AUTH default any,AUTH default any,HELLO 3 AUTH default auth SETNAME w,HELLO 3,get a")
 }
 
-func TestTheNumberedDatabasesAreOne(t *testing.T) {
+func TestSelectAlwaysUsesDatabaseZero(t *testing.T) {
 	w := connect(t)
 	w.says("SELECT 1", "get a")
 	w.hears("+SELECT", "+get a done")

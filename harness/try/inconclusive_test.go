@@ -8,8 +8,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// TestAskingWhatIsDoneIsUnclear has a worker that sends a mail twice, and asks something before.
-func TestAskingWhatIsDoneIsUnclear(t *testing.T) {
+// The worker queries the service, and then sends a mail twice.
+func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 	t.Parallel()
 	post := fakes.Record{Kind: fakes.RequestRecord, Call: "email", Method: "POST", Path: "/email", Fields: map[string]any{
 		"Tag": "receipt-1", "Count": "1", "customer": "cus_17",
