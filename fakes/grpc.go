@@ -64,7 +64,7 @@ func (c *call) unpack(sent []byte, compression string) (string, error) {
 	}
 	read := dynamicpb.NewMessage(c.procedure.Input())
 	if proto.Unmarshal(message, read) != nil {
-		return "", fmt.Errorf("the message is no %s", c.procedure.Input().FullName())
+		return "", fmt.Errorf("the message is not a valid %s", c.procedure.Input().FullName())
 	}
 	text, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(read)
 	if err != nil {
@@ -100,10 +100,10 @@ func (a *answer) pack(of *call) error {
 		}
 		if err != nil {
 			_, why, _ := strings.Cut(err.Error(), "): ") // before that are a position, and spaces at random
-			return fmt.Errorf("the answer is no %s: %s", of.procedure.Output().FullName(), why)
+			return fmt.Errorf("the answer is not a valid %s: %s", of.procedure.Output().FullName(), why)
 		}
 	case string(a.body) != "{}":
-		return errors.New("the answer's message type is unknown: name the .proto file in system.yaml, by `proto: FILE`")
+		return errors.New("the answer's message type is unknown: name the .proto file in system.yaml, with `proto: FILE`")
 	}
 	a.message = binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
 	a.message = append(a.message, message...)

@@ -83,7 +83,7 @@ func (c *Service) noteRefusal(by workerID, line string, incomplete bool) {
 		c.record(by, call{kind: StrayRecord, incomplete: true})
 		return
 	}
-	stray := call{kind: StrayRecord, violation: "what was sent is no HTTP/1.1 call; answered: " + line}
+	stray := call{kind: StrayRecord, violation: "the request is not valid HTTP/1.1; replied: " + line}
 	number, _ := c.record(by, stray)
 	status := 0
 	if words := strings.Fields(line); len(words) > 1 {

@@ -125,4 +125,4 @@ func (s *mailSession) handleCommand(command, ref string, fields map[string]any) 
 }
 
 // errNoAnswer ends a command after its connection was closed. The SMTP server can't send it any more.
-var errNoAnswer = errors.New("the connection was closed without an answer")
+var errNoAnswer = errors.New("the connection was closed without a reply")

@@ -41,7 +41,7 @@ func rawMessage(firstLine string, header http.Header, body []byte) fault.Text {
 	}
 	shown := fault.Cut(body, fault.MaxShownBytes)
 	if !utf8.ValidString(shown) {
-		shown = fmt.Sprintf("(%d bytes that are no text)", len(body))
+		shown = fmt.Sprintf("(%d bytes of binary data)", len(body))
 	}
 	return fault.Text(fault.Cut(text.String()+"\n"+shown, fault.MaxShownBytes))
 }

@@ -55,7 +55,7 @@ func (c *Service) NewServer(worker string, incarnation int) (*Server, error) {
 		return nil, fmt.Errorf("service %s: connect %s: %w", c.name, own, ErrClosed)
 	}
 	if c.servers[own] != nil {
-		return nil, fmt.Errorf("service %s: %s is connected already", c.name, own)
+		return nil, fmt.Errorf("service %s: %s is already connected", c.name, own)
 	}
 	c.servers[own] = newServer("service "+c.name, c, c.gate, own)
 	return c.servers[own], nil
@@ -132,7 +132,7 @@ func (s *Server) waitUntilEmpty(ctx context.Context) error {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return fmt.Errorf("%d of its connections and calls are still open (a process of it runs, "+
+			return fmt.Errorf("%d of its connections and calls are still open (one of its processes is still running, "+
 				"or a call is held): %w", open, context.Cause(ctx))
 		}
 	}

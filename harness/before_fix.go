@@ -31,7 +31,7 @@ func ShowsItsBug(r report.Result, s *scenario.Scenario) error {
 	for _, failure := range expected {
 		isNamed := failure.Scenario.Value == s.ID.Value || failure.Scenario.Value == s.Name()
 		if isNamed && !slices.Contains(failed, failure.Check.Value) {
-			return fmt.Errorf("%s against %s fails, but not at %q, which the variant says (%s): it "+
+			return fmt.Errorf("%s against %s fails, but not at %q, as the variant expects (%s): it "+
 				"failed at %q", r.Scenario, r.Variant, failure.Check.Value, failure.At, failed)
 		}
 	}

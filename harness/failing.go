@@ -26,7 +26,7 @@ func expectFailures(r *report.Result, s *scenario.Scenario) {
 			line.Verdict = check.Pass
 		case check.Pass:
 			line.Verdict = check.Fail
-			line.Why = "the variant says that this check must fail, and it holds"
+			line.Why = "the variant says that this check must fail, but it passed"
 		}
 	}
 	for _, name := range s.Failing {

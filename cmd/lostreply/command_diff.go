@@ -10,7 +10,7 @@ import (
 // diffCommand shows what changed between two evidences.
 type diffCommand struct {
 	Old string `arg:"" help:"Evidence file, or folder of evidence. With html: a folder of saved results."`
-	New string `arg:"" help:"The same, for the other side."`
+	New string `arg:"" help:"The file or folder to compare it with."`
 
 	Format string `enum:"text,html" default:"text" help:"text, or html: a page with two pictures of each scenario that changed. It compares folders that --out wrote."`
 }

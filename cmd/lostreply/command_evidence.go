@@ -158,7 +158,7 @@ func (e *evidenceRun) take(r report.Result) {
 // page writes or compares SUMMARY.md.
 func (e *evidenceRun) page() {
 	if e.command.Write && len(e.failing)+len(e.trouble) > 0 {
-		fmt.Printf("%s is left as it is: not everything passes\n", summaryFile)
+		fmt.Printf("%s was not updated: some scenarios did not pass\n", summaryFile)
 		return
 	}
 	e.file(summaryFile, "", report.Page(e.results), func(old, new []byte) []string {

@@ -15,7 +15,7 @@ import (
 type lintCommand struct {
 	selection `embed:""`
 	Strict    bool `help:"Exit 1 when there are warnings."`
-	Fix       bool `help:"First rewrite files that are in an old form."`
+	Fix       bool `help:"First rewrite files that use old syntax."`
 }
 
 // Run is called by the command line.

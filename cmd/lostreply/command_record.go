@@ -17,7 +17,7 @@ import (
 type recordCommand struct {
 	System   string   `arg:"" help:"A system by name, its folder or system.yaml, or a scenario file."`
 	Programs []string `name:"run" help:"A program and its arguments, in this order: 'create user=u1 event=e1'. Default: every program that needs no argument." placeholder:"'PROGRAM NAME=VALUE…'" sep:"none"`
-	SQL      []string `help:"SQL that is run first, in the only database." placeholder:"TEXT" sep:"none"`
+	SQL      []string `help:"SQL to run first, in the only database." placeholder:"TEXT" sep:"none"`
 	Write    bool     `help:"Write a system.yaml and a scenario without faults, as try does. Give the worker's command instead of a system: record --write 'npm run worker'."`
 	Setup    string   `help:"With --write: the command that makes the tables." placeholder:"COMMAND"`
 }
@@ -79,7 +79,7 @@ func (c *recordCommand) load() (*scenario.System, *scenario.Scenario, error) {
 		return nil, nil, usageError{err}
 	}
 	if len(c.Programs) > 0 || len(c.SQL) > 0 {
-		return nil, nil, usageError{errors.New("a scenario file says what to run: leave out --run and --sql")}
+		return nil, nil, usageError{errors.New("a scenario file already says what to run: leave out --run and --sql")}
 	}
 	return suite.Scenarios[0].Under, suite.Scenarios[0], nil
 }

@@ -18,7 +18,7 @@ import (
 type reportCommand struct {
 	Name         string `arg:"" help:"A scenario's file, or its name."`
 	surroundings `embed:""`
-	Runs         int    `help:"How many times it runs, to see how often it fails." default:"5" placeholder:"N"`
+	Runs         int    `help:"How many times to run it, to see how often it fails." default:"5" placeholder:"N"`
 	Out          string `help:"The page's file. Default: the scenario's name, with .md." placeholder:"FILE" type:"path"`
 }
 
@@ -35,7 +35,7 @@ func (c *reportCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if len(chosen.scenarios) != 1 || c.Runs < 1 {
-		return usageError{errors.New("a report is about one scenario, and --runs is 1 or more: name the scenario's file")}
+		return usageError{errors.New("name exactly one scenario file, and set --runs to 1 or more")}
 	}
 	reported := chosen.scenarios[0]
 	if c.Variant != "" {

@@ -22,7 +22,7 @@ import (
 
 // surroundings are the flags of every command that runs scenarios.
 type surroundings struct {
-	Parallel int    `help:"How many scenarios run at once. Default, and 0: twice the cores." placeholder:"N"`
+	Parallel int    `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
 	Variant  string `help:"Run against this build of the system: a mutation, or a variant of its system.yaml." placeholder:"NAME"`
 	Keep     bool   `help:"Keep the databases at the end, say how to connect, and wait for Ctrl-C. It needs a terminal."`
 	keeping  bool   // the results are saved
@@ -93,7 +93,7 @@ func (c *runCommand) notes(chosen selected, left int, summary check.Summary) []s
 			counted(len(chosen.scenarios)/c.Repeat, "scenario")))
 	}
 	if len(chosen.leftOut) > 0 {
-		notes = append(notes, fmt.Sprintf("%d left out (%s), tagged slow: name their path or --tag",
+		notes = append(notes, fmt.Sprintf("%d left out (%s), tagged slow: to run them, give their path or --tag",
 			len(chosen.leftOut), byScenario(chosen.leftOut)))
 	}
 	return notes
@@ -180,8 +180,8 @@ func waitForInterrupt(ctx context.Context, in *fixture.Shared) {
 		fmt.Fprintln(os.Stderr, "--keep: there is no database to keep")
 		return
 	case os.Getenv("CI") != "" || !term.IsTerminal(int(os.Stdin.Fd())):
-		fmt.Fprintln(os.Stderr, "--keep keeps nothing here: the server ends with this run, and without a "+
-			"terminal, nobody can press Ctrl-C to end it later")
+		fmt.Fprintln(os.Stderr, "--keep needs a terminal, to wait for Ctrl-C: the server stops when this "+
+			"run ends")
 		return
 	}
 	fmt.Fprintln(os.Stderr, "kept, until Ctrl-C:")

@@ -26,7 +26,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if len(chosen.scenarios) != 1 {
-		return usageError{fmt.Errorf("a picture shows one scenario, and these are %d: name one file, or one by --run",
+		return usageError{fmt.Errorf("a picture shows one scenario, but %d are selected: name one file, or pick one with --run",
 			len(chosen.scenarios))}
 	}
 	var shown report.Result

@@ -45,7 +45,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true") // the fake fills them in as JSON
 	for call, body := range c.Answer {
 		if !json.Valid([]byte(filled.Replace(body))) {
-			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: names and texts need double quotes",
+			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes",
 				call, body)}
 		}
 	}
@@ -170,10 +170,10 @@ func printSummary(r try.Report, interrupted bool) {
 		if r.Repeats[service] > 1 {
 			times = fmt.Sprintf("%d times", r.Repeats[service])
 		}
-		fmt.Printf("   %s %s was asked again with the same key, and did it once.\n", times, service)
+		fmt.Printf("   %s %s got a repeat with the same key, and ignored it.\n", times, service)
 	}
 	if mayIgnoreKeys && len(r.Findings) == 0 {
-		fmt.Println("   That is \"at least once\". Does a service ignore such keys? Add --exactly-once")
+		fmt.Println("   That is \"at least once\". If the real service doesn't honour keys, add --exactly-once")
 	}
 	if len(r.NotTested) > 0 {
 		fmt.Printf("   Not tested: %s\n", strings.Join(r.NotTested, ", "))

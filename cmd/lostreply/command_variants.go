@@ -18,7 +18,7 @@ type variantsCommand struct {
 	Match    string   `name:"run" help:"Only variants whose SYSTEM/NAME matches this regular expression." placeholder:"REGEX"`
 	Tag      []string `help:"Only scenarios with one of these tags, and the variants that they catch." placeholder:"TAG"`
 	Full     bool     `help:"Run every scenario of the system against each variant. It shows every check that a variant breaks, and wrong excuses."`
-	Parallel int      `help:"How many scenarios run at once. Default, and 0: twice the cores." placeholder:"N"`
+	Parallel int      `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
 	Out      string   `help:"Also write the table to variants.html in this folder." placeholder:"DIR" type:"path"`
 }
 
@@ -95,7 +95,7 @@ func (w *variantsRun) takeClean(each mutation.Run) {
 	}
 	w.cleanRuns++
 	if each.Result.Verdict != check.Pass {
-		fmt.Println("the system as it stands does not pass:")
+		fmt.Println("the unchanged system does not pass:")
 		report.NewText(os.Stdout).Result(each.Result)
 	}
 }

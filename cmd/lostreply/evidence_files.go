@@ -63,12 +63,12 @@ func (c *evidenceCommand) toWrite(source string) string {
 // conclude prints the summary, and returns the exit status.
 func (e *evidenceRun) conclude(reported int) error {
 	for _, path := range e.stale {
-		fmt.Printf("STALE %s: no scenario gives this evidence any more: delete it\n", path)
+		fmt.Printf("STALE %s: no scenario produces this evidence any more: delete it\n", path)
 	}
 	if e.command.Write {
 		fmt.Printf("wrote the evidence of %s\n", counted(reported-len(e.failing), "scenario"))
 		if len(e.failing) > 0 {
-			fmt.Printf("NOT WRITTEN, as it fails: %s: fix that and write again; to keep a failure for "+
+			fmt.Printf("NOT WRITTEN, because it fails: %s: fix that and write again; to keep a failure for "+
 				"comparison, write it elsewhere with --into DIR\n", strings.Join(e.failing, ", "))
 		}
 	} else {

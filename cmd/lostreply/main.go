@@ -23,7 +23,7 @@ import (
 
 // commands is the command line: one field for each command word.
 type commands struct {
-	Try      tryCommand      `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write nothing."`
+	Try      tryCommand      `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
 	Run      runCommand      `cmd:"" default:"withargs" help:"Run scenarios: all, or these files and folders. This is the default."`
 	Show     showCommand     `cmd:"" help:"Run one scenario and draw what happened, as SVG or Mermaid."`
 	Report   reportCommand   `cmd:"" help:"Write a failing scenario as one Markdown page that can be run, for the maintainers of a library."`
@@ -31,8 +31,8 @@ type commands struct {
 	Lint     lintCommand     `cmd:"" help:"Check files without running anything."`
 	Schema   schemaCommand   `cmd:"" help:"Print the JSON Schema of files, or of the JSON report."`
 	Record   recordCommand   `cmd:"" help:"Run a system once, print its events, and propose names for them."`
-	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare their evidence with the committed one, or write it."`
-	Diff     diffCommand     `cmd:"" help:"Show what changed between two evidences: verdicts first."`
+	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare their evidence with the committed files, or write it."`
+	Diff     diffCommand     `cmd:"" help:"Show what changed between two sets of evidence, verdicts first."`
 	Variants variantsCommand `cmd:"" help:"Run each mutation, and each variant that says what it breaks, against the checks that must catch it."`
 
 	Version kong.VersionFlag `help:"Print the version."`
@@ -79,9 +79,9 @@ func execute(ctx context.Context, arguments []string) int {
 		kong.Name(commandName()),
 		kong.Vars{"version": "lostreply " + version},
 		kong.Description("Fault injection for programs that keep work in PostgreSQL and deliver it "+
-			"elsewhere.\nWithout a command word it means run. Exit status: 0 all passed; 1 a check "+
-			"failed; 2 usage or scenario error, nothing ran; 3 inconclusive, or trouble of "+
-			"lostreply; 130 interrupted."),
+			"elsewhere.\nThe default command is run. Exit status: 0 all passed; 1 a check "+
+			"failed; 2 usage or scenario error, nothing ran; 3 inconclusive, or an error "+
+			"in lostreply; 130 interrupted."),
 		kong.UsageOnError(),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.KindMapper(reflect.Int, kong.MapperFunc(wholeNumber)),

@@ -64,8 +64,8 @@ func (o output) open(options report.Options) (*reports, error) {
 		}
 	}
 	if len(formats) > 1 && o.Out == "" {
-		return nil, usageError{fmt.Errorf("--format %s: several formats are files: say with "+
-			"--out DIR where they go", strings.Join(o.Format, ","))}
+		return nil, usageError{fmt.Errorf("--format %s: several formats need a folder for "+
+			"their files: add --out DIR", strings.Join(o.Format, ","))}
 	}
 	if err := outWritable(o.Out); err != nil {
 		return nil, usageError{err}
@@ -100,7 +100,7 @@ func writable(folder string) error {
 		return nil
 	}
 	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return fmt.Errorf("the folder can't be made: %w; name another", err)
+		return fmt.Errorf("can't create the folder: %w; name another", err)
 	}
 	probe, err := os.CreateTemp(folder, ".lostreply-*")
 	var refused *os.PathError
@@ -108,7 +108,7 @@ func writable(folder string) error {
 		err = refused.Err // without the name of the temporary file
 	}
 	if err != nil {
-		return fmt.Errorf("nothing can be written there: %w; name another folder", err)
+		return fmt.Errorf("can't write there: %w; name another folder", err)
 	}
 	return errors.Join(probe.Close(), os.Remove(probe.Name()))
 }

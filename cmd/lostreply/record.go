@@ -61,7 +61,7 @@ type invocation struct {
 func parseInvocation(system *scenario.System, text string) (invocation, error) {
 	words := strings.Fields(text)
 	if len(words) == 0 {
-		return invocation{}, fmt.Errorf("a run names a program: %s",
+		return invocation{}, fmt.Errorf("name one of the programs: %s",
 			strings.Join(system.Programs.Names(), ", "))
 	}
 	program, known := system.Programs.Get(words[0])
@@ -164,7 +164,7 @@ func (r recording) byWorker() []string {
 			}
 		}
 		if worker.Quiet {
-			lines = append(lines, "  it goes on: the recording ended when it had nothing more to do")
+			lines = append(lines, "  still running: the recording ended when it had nothing more to do")
 		}
 	}
 	return lines

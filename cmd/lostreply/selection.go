@@ -112,7 +112,7 @@ func loadPlace(path string) (string, *scenario.Suite, error) {
 	folder, name, notNamed := placeOf(path)
 	if notNamed != nil || name == "" {
 		if file := fileOf(path); file != "" {
-			return path, nil, fmt.Errorf("no file or folder %s, but a scenario of that name: --run %s, "+
+			return path, nil, fmt.Errorf("no file or folder %s, but a scenario has that name: use --run %s, "+
 				"or %s", path, path, file)
 		}
 		return path, nil, errors.Join(err, notNamed)
@@ -217,7 +217,7 @@ func (s selection) narrow(chosen *selected) error {
 	if s.Match != "" {
 		pattern, err := regexp.Compile(s.Match)
 		if err != nil {
-			return usageError{fmt.Errorf("--run is no regular expression: %w", err)}
+			return usageError{fmt.Errorf("--run is not a regular expression: %w", err)}
 		}
 		chosen.keep(func(each *scenario.Scenario) bool { return pattern.MatchString(each.Name()) })
 	}
@@ -231,7 +231,7 @@ func (s selection) narrow(chosen *selected) error {
 		return err
 	}
 	if len(chosen.scenarios) == 0 {
-		return usageError{fmt.Errorf("%w selected: a run of nothing is no pass%s%s",
+		return usageError{fmt.Errorf("%w selected, so nothing was tested%s%s",
 			scenario.ErrNothingSelected, leftOutNote(chosen.leftOut), s.tagNote(tags))}
 	}
 	return nil
@@ -357,5 +357,5 @@ func leftOutNote(names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (%d left out, tagged slow: name their path or --tag)", len(names))
+	return fmt.Sprintf(" (%d left out, tagged slow: to run them, give their path or --tag)", len(names))
 }

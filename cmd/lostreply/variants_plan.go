@@ -36,7 +36,7 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 	}
 	pattern, err := regexp.Compile(c.Match)
 	if err != nil {
-		return nil, usageError{fmt.Errorf("--run is no regular expression: %w", err)}
+		return nil, usageError{fmt.Errorf("--run is not a regular expression: %w", err)}
 	}
 	plan := &variantsPlan{
 		lists: map[string][]scenario.Excuse{}, complete: c.Match == "" && len(named) == 0,
@@ -84,7 +84,7 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 
 // noVariant says why there is nothing to run, with an example of a name.
 func noVariant(match string, labels []string) error {
-	text := "no variant selected: a matrix of nothing is no pass"
+	text := "no variant selected, so nothing was tested"
 	if len(labels) > 0 {
 		text += fmt.Sprintf("; --run %s matches none of %s, which are named like %s", match,
 			counted(len(labels), "variant"), labels[0])
@@ -145,7 +145,7 @@ func (p *variantsPlan) note() string {
 	if len(left) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("note %d left out (%s): --tag slow demands the same of their checks\n",
+	return fmt.Sprintf("note %d left out (%s): use --tag slow to cover their checks\n",
 		len(left), byScenario(left))
 }
 
@@ -264,7 +264,7 @@ func variantsOf(
 	byName = map[string]*scenario.Mutation{}
 	for _, bug := range mutations {
 		if bug.System.Value != system.Name.Value {
-			return nil, nil, fmt.Errorf("%s: a mutation of %s in the folder of %s", bug.System.At,
+			return nil, nil, fmt.Errorf("%s: the mutation is for system %s, but is in the folder of %s", bug.System.At,
 				bug.System.Value, system.Name.Value)
 		}
 		byName[bug.Name.Value] = bug

@@ -57,7 +57,7 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 			return err
 		}
 		if size += len(text); size > mostBytes {
-			return fmt.Errorf("%s holds more than %d KB, which is too much for a report: write a small program that "+
+			return fmt.Errorf("%s contains more than %d KB, which is too much for a report: write a small program that "+
 				"fails in the same way, in a folder of its own", root, mostBytes>>10)
 		}
 		name, err := filepath.Rel(root, path)

@@ -35,15 +35,15 @@ func (p Page) Markdown(name string) string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
 	write("# %s\n", p.Title)
-	write("This test fails in %d of %d runs. It loses a reply, or ends a program, at one exact place:\n", p.Times, p.Runs)
+	write("This test fails in %d of %d runs. It loses a reply, or kills a program, at one exact point:\n", p.Times, p.Runs)
 	write("```text\n%s\n```\n", strings.Join(p.Story, "\n"))
 	write("```mermaid\n%s\n```\n", strings.TrimSpace(p.Picture))
 	write("With %s.\n", strings.Join(p.Versions, ", "))
 	if len(p.Built) > 0 {
-		write("`lostreply lint %s` unpacks it. Build `%s` there, as its program is not in here.\n", name,
+		write("`lostreply lint %s` unpacks it. Build `%s` there: its program is not included.\n", name,
 			strings.Join(p.Built, "` and `"))
 	}
-	write("`lostreply %s` runs it again. All that it takes is here:", name)
+	write("`lostreply %s` runs it again. These are all the files it needs:", name)
 	for _, file := range p.Files {
 		fence, language := fenceFor(file.Text), strings.TrimPrefix(filepath.Ext(file.Name), ".")
 		write("\n### `%s`\n\n%s%s\n%s%s", file.Name, fence, language, file.Text, fence)
@@ -95,19 +95,19 @@ func Unpack(name string) (scenario string, err error) {
 	}
 	files := Files(string(page))
 	if len(files) == 0 {
-		return "", fmt.Errorf("%s holds no scenario: `lostreply report` writes pages that do", name)
+		return "", fmt.Errorf("%s contains no scenario: use a page written by `lostreply report`", name)
 	}
 	folder, scenario := strings.TrimSuffix(name, filepath.Ext(name)), ""
 	for _, file := range files {
 		if !filepath.IsLocal(file.Name) || hidden.MatchString(file.Name) {
-			return "", fmt.Errorf("%s has a file %q, which no report has", name, file.Name)
+			return "", fmt.Errorf("%s has a file %q, which is not allowed in a report", name, file.Name)
 		}
 		if scenario == "" && strings.Contains("\n"+file.Text, "\nscenario: ") {
 			scenario = filepath.Join(folder, filepath.FromSlash(file.Name))
 		}
 	}
 	if scenario == "" || hidden.MatchString(filepath.Base(folder)) {
-		return "", fmt.Errorf("%s holds no scenario: `lostreply report` writes pages that do", name)
+		return "", fmt.Errorf("%s contains no scenario: use a page written by `lostreply report`", name)
 	}
 	if _, err := os.Lstat(folder); err == nil {
 		return scenario, compare(folder, name, files)

@@ -164,7 +164,7 @@ func (b *Builder) goCommand(ctx context.Context, program Program, arguments ...s
 	case errors.Is(err, exec.ErrNotFound):
 		return nil, errors.New("there is no go command in PATH: install Go (https://go.dev/dl)")
 	case errors.As(err, &exit):
-		return nil, fmt.Errorf("the toolchain refuses it:\n%s", indented(words.String()))
+		return nil, fmt.Errorf("the go command failed:\n%s", indented(words.String()))
 	}
 	return output.Bytes(), err
 }

@@ -64,7 +64,7 @@ func applyEdit(root string, edit scenario.Edit, edited map[string]*source) (*sou
 	file := declared.file
 	found := patternOf(edit.Code.Old.Value).FindAllStringIndex(declared.text(), -1)
 	if len(found) != 1 {
-		return nil, nil, fmt.Errorf("the old code is there %d times, and must be there once (%s)", len(found),
+		return nil, nil, fmt.Errorf("the old code occurs %d times, but must occur exactly once (%s)", len(found),
 			file.place(declared.start))
 	}
 	start, end := declared.start+found[0][0], declared.start+found[0][1]
@@ -73,7 +73,7 @@ func applyEdit(root string, edit scenario.Edit, edited map[string]*source) (*sou
 		return nil, nil, errors.New("old and new are the same: the edit changes nothing")
 	}
 	if _, err := format.Source(content); err != nil {
-		return nil, nil, fmt.Errorf("the edited file %s is not Go: %w", file.name, err)
+		return nil, nil, fmt.Errorf("the edited file %s is not valid Go: %w", file.name, err)
 	}
 	return file, content, nil
 }

@@ -38,7 +38,7 @@ type Installer struct {
 func (i *Installer) Install(ctx context.Context, packages map[string]string) (string, error) {
 	within, err := filepath.Abs(i.CacheDir)
 	if err != nil {
-		return "", fmt.Errorf("where is the cache %s? %w", i.CacheDir, err)
+		return "", fmt.Errorf("locate the cache %s: %w", i.CacheDir, err)
 	}
 	key := installKey(packages)
 	folder := filepath.Join(within, "npm", key)
@@ -47,7 +47,7 @@ func (i *Installer) Install(ctx context.Context, packages map[string]string) (st
 	}
 	for _, name := range []string{"npm", "locks", "scratch"} {
 		if err := os.MkdirAll(filepath.Join(within, name), 0o755); err != nil {
-			return "", fmt.Errorf("make the cache of packages: %w", err)
+			return "", fmt.Errorf("create the package cache: %w", err)
 		}
 	}
 	unlock, err := cache.Lock(ctx, filepath.Join(within, "locks", key))

@@ -33,7 +33,7 @@ func FindPython(ctx context.Context, environment, modules []string) (string, err
 	for _, candidate := range []string{"python3", systemPython} {
 		path, err := exec.LookPath(candidate)
 		if err != nil {
-			tried = append(tried, candidate+" is not there")
+			tried = append(tried, candidate+" does not exist")
 			continue
 		}
 		lacks, err := lacksModule(ctx, environment, path, modules)

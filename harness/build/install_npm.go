@@ -50,7 +50,7 @@ func npmInstall(ctx context.Context, folder string, packages map[string]string) 
 			"it must reach the registry once; later runs use the cache",
 			packageList(packages), unreachable.FindString(said))}
 	case errors.As(err, &exit):
-		return fmt.Errorf("npm install %s: it refuses:\n%s", packageList(packages), indented(said))
+		return fmt.Errorf("npm install %s failed:\n%s", packageList(packages), indented(said))
 	default:
 		return fmt.Errorf("npm install %s: %w", packageList(packages), err)
 	}

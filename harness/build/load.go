@@ -19,7 +19,7 @@ func LoadMutations(folder string) ([]*scenario.Mutation, error) {
 		return nil, err
 	}
 	if len(files) == 0 {
-		return nil, fmt.Errorf("no mutations in %s: it holds no *.yaml", folder)
+		return nil, fmt.Errorf("no mutations in %s: it contains no *.yaml", folder)
 	}
 	var (
 		mutations []*scenario.Mutation
@@ -66,7 +66,7 @@ func LoadMutation(folder, name string) (*scenario.Mutation, error) {
 	}
 	advice := "there are " + strings.Join(names, ", ")
 	if len(names) == 0 {
-		advice = "the folder holds none"
+		advice = "the folder contains none"
 	} else if near, ok := yaml.Nearest(name, names); ok {
 		advice = "did you mean " + near + "?"
 	}
@@ -112,7 +112,7 @@ func loadMutation(file string) (*scenario.Mutation, yaml.Problems) {
 	}
 	if name := mutationName(file); mutation.Name.Value != name {
 		problems = append(problems, yaml.Problem{At: mutation.Name.At, Message: fmt.Sprintf(
-			"the mutation is called %s and its file %s: give both one name",
+			"the mutation is called %s and its file %s: give both the same name",
 			mutation.Name.Value, filepath.Base(file))})
 	}
 	return mutation, problems

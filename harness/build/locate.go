@@ -69,7 +69,7 @@ func readPackage(root, folder string, edited map[string]*source) ([]*source, err
 		})
 	}
 	if len(files) == 0 {
-		return nil, fmt.Errorf("package %s holds no Go files", folder)
+		return nil, fmt.Errorf("package %s contains no Go files", folder)
 	}
 	return files, nil
 }

@@ -39,7 +39,7 @@ func Use(folder string) (release func() error, err error) {
 		err = PrivateFolder(folder, 0o700) // programs in it are run
 	}
 	if err != nil {
-		return nil, fmt.Errorf("make the cache: %w; name another place with XDG_CACHE_HOME", err)
+		return nil, fmt.Errorf("create the cache: %w; set XDG_CACHE_HOME to another folder", err)
 	}
 	lock := flock.New(folder, flock.SetFlag(os.O_RDONLY))
 	if err := lock.RLock(); err != nil { // it waits while another process removes entries
@@ -53,7 +53,7 @@ func Use(folder string) (release func() error, err error) {
 			err = errors.Join(err, failure)
 		}
 		if err != nil {
-			return fmt.Errorf("keep the cache %s small: %w", folder, err)
+			return fmt.Errorf("prune the cache %s: %w", folder, err)
 		}
 		return nil
 	}, nil
@@ -71,7 +71,7 @@ func PrivateFolder(path string, mode os.FileMode) error {
 	}
 	owner, known := info.Sys().(*syscall.Stat_t)
 	if !info.IsDir() || !known || int(owner.Uid) != os.Geteuid() || info.Mode().Perm()&0o022 != 0 {
-		return fmt.Errorf("%s is there, and is not a folder that only uid %d can write", path,
+		return fmt.Errorf("%s exists, but is not a folder that only uid %d can write", path,
 			os.Geteuid())
 	}
 	return nil

@@ -71,7 +71,7 @@ func differences(expected, actual []string, equal func(i, j int) bool) (patch []
 }
 
 // anotherOrder is said of rows that differ only in their order.
-const anotherOrder = "the same rows in another order; does the query say `order by`?"
+const anotherOrder = "the same rows in another order; does the query have `order by`?"
 
 // atMost shortens a long list, and says how many lines are left out.
 func atMost(lines []string, what string) []string {

@@ -11,7 +11,7 @@ import (
 func CompareClaim(worker, text string, lines []string) Line {
 	name := named(worker, "prints")
 	if strings.TrimSpace(text) == "" {
-		return undecided(name, Text(text), "", "an empty text is in every line")
+		return undecided(name, Text(text), "", "an empty string matches every line")
 	}
 	for _, line := range lines {
 		if containsWords(line, text) {
@@ -35,10 +35,10 @@ func CompareClaim(worker, text string, lines []string) Line {
 func CompareClaimCount(workers, text string, lines []string, expected Amount) Line {
 	name := named(workers, "prints "+Text(text))
 	if strings.TrimSpace(text) == "" {
-		return undecided(name, expected.String(), "", "an empty text is in every line")
+		return undecided(name, expected.String(), "", "an empty string matches every line")
 	}
 	if len(lines) == 0 {
-		line := undecided(name, expected.String(), "no output", "there was no line to judge")
+		line := undecided(name, expected.String(), "no output", "there was no line to check")
 		line.Claim = true
 		return line
 	}

@@ -50,7 +50,7 @@ func Compare(subject string, table Table, expectation Expectation) []Line {
 
 func compare(subject string, table Table, expectation Expectation) []Line {
 	if expectation.Comparison == nil {
-		return []Line{undecided(subject, "", "", "the check compares with nothing")}
+		return []Line{undecided(subject, "", "", "the check has no comparison")}
 	}
 	if trouble := table.trouble(); trouble != "" {
 		line := undecided(subject, expectation.Comparison.Keyword(), "unreadable", trouble)
@@ -80,14 +80,14 @@ func compare(subject string, table Table, expectation Expectation) []Line {
 func provesNothing(table Table, expectation Expectation) string {
 	if of := expectation.Of; of != nil {
 		if of.Table.empty() {
-			return fmt.Sprintf("%s is empty, so nothing could have been seen", of.Name)
+			return fmt.Sprintf("%s is empty, so the check proves nothing", of.Name)
 		}
 		return ""
 	}
 	if expectation.Exposes == "" || !table.empty() {
 		return ""
 	}
-	return "nothing was seen, and nothing is no witness: name with `of` the rows that must exist"
+	return "an empty result proves nothing: use `of` to name the rows that must exist"
 }
 
 // joined makes one line of all lines of a check, for a negative control.

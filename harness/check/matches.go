@@ -24,7 +24,7 @@ func (m Matches) judge(subject string, table Table) []Line {
 		return []Line{undecided(name, expected, "no such column", trouble)}
 	}
 	if len(values) == 0 {
-		return []Line{undecided(name, expected, "no rows", "there was no value to judge")}
+		return []Line{undecided(name, expected, "no rows", "there was no value to check")}
 	}
 	var others []string
 	for i, value := range values {

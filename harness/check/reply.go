@@ -28,7 +28,7 @@ func CompareStatus(worker, request string, expected, actual int, body string) Li
 func CompareReply(worker, text, body string) Line {
 	name := named(worker, "replies")
 	if strings.TrimSpace(text) == "" {
-		return undecided(name, Text(text), "", "an empty text is in every reply")
+		return undecided(name, Text(text), "", "an empty string matches every reply")
 	}
 	line := judged(name, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
 	line.Claim, line.Difference = true, nil

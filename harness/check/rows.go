@@ -17,7 +17,7 @@ func (r Rows) judge(subject string, table Table) []Line {
 	expected := bracketed(rowTexts(r))
 	matchers, trouble := r.matchers(table)
 	if trouble != "" {
-		return []Line{undecided(subject, expected, "rows of other columns", trouble)}
+		return []Line{undecided(subject, expected, "rows with different columns", trouble)}
 	}
 	actual := r.formOf(table)
 	line := judged(subject, slices.EqualFunc(matchers, table.Rows, rowMatcher.matches), expected,
@@ -111,7 +111,7 @@ func (r Rows) matchers(table Table) ([]rowMatcher, string) {
 
 func matchNames(expected Map, table Table) (rowMatcher, string) {
 	if len(expected) == 0 {
-		return rowMatcher{}, "{} names no column, and so any row would do"
+		return rowMatcher{}, "{} names no column, so any row would match"
 	}
 	matcher := rowMatcher{pairs: expected}
 	for _, pair := range expected {
@@ -126,7 +126,7 @@ func matchNames(expected Map, table Table) (rowMatcher, string) {
 
 func matchPlaces(expected []any, table Table) (rowMatcher, string) {
 	if len(expected) != len(table.Columns) {
-		return rowMatcher{}, fmt.Sprintf("it lists %d values, and there are %d columns (%s)",
+		return rowMatcher{}, fmt.Sprintf("it lists %d values, but there are %d columns (%s)",
 			len(expected), len(table.Columns), strings.Join(table.Columns, ", "))
 	}
 	var matcher rowMatcher

@@ -29,7 +29,7 @@ func (s Since) judge(subject string, now Table) []Line {
 	name, expected := named(subject, s.Field), strings.Replace(s.Keyword(), "_", " ", 1)+" "+s.Step
 	then, trouble := s.Before.only(s.Field)
 	if !slices.Equal(s.Before.Columns, now.Columns) {
-		trouble = fmt.Sprintf("the columns were %s and are %s",
+		trouble = fmt.Sprintf("the columns were %s and are now %s",
 			strings.Join(s.Before.Columns, ", "), strings.Join(now.Columns, ", "))
 	}
 	if trouble != "" {
@@ -38,7 +38,7 @@ func (s Since) judge(subject string, now Table) []Line {
 	now, _ = now.only(s.Field)
 	if !s.Changed && then.empty() && now.empty() {
 		return []Line{undecided(name, expected, "no rows",
-			"there were no rows then and there are none now; `rows: []` expects that none come")}
+			"there were no rows then and there are none now; to expect no rows, use `rows: []`")}
 	}
 	equal := func(a, b []any) bool { return slices.EqualFunc(a, b, Equal) }
 	patch, same := differences(briefTexts(then.named()), briefTexts(now.named()), func(i, j int) bool {

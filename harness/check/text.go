@@ -154,7 +154,7 @@ func firstDifference(expected, actual string) []string {
 	for at < len(e) && at < len(a) && e[at] == a[at] {
 		at++
 	}
-	return []string{fmt.Sprintf("they part at character %d: expected %s, actual %s",
+	return []string{fmt.Sprintf("they differ at character %d: expected %s, actual %s",
 		at+1, around(e, at), around(a, at))}
 }
 

@@ -215,7 +215,7 @@ func mistaken(expected, actual any) string {
 			return "the value is null: write null without quotes"
 		}
 		if e, isText := expected.(string); isText && e == "" {
-			return "the value is null, which is not the empty text: write null"
+			return "the value is null, not an empty string: write null"
 		}
 	}
 	return ""

@@ -35,7 +35,7 @@ func (v *Verdict) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("read verdict %q: it is pass, fail or inconclusive", text)
+	return fmt.Errorf("read verdict %q: expected pass, fail or inconclusive", text)
 }
 
 // Worst is the verdict of a whole that has these parts. One failed part makes it fail. Otherwise, one inconclusive part

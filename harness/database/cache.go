@@ -28,7 +28,7 @@ func cachedBinaries(options Options, from source) string {
 func lockCache(ctx context.Context, cacheDir string) (unlock func(), err error) {
 	folder := cacheFolder(cacheDir)
 	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return nil, fmt.Errorf("make the cache of PostgreSQL: %w", err)
+		return nil, fmt.Errorf("create the PostgreSQL cache: %w", err)
 	}
 	unlock, err = cache.Lock(ctx, filepath.Join(folder, "lock"))
 	if err != nil {

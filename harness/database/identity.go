@@ -38,7 +38,7 @@ func chooseIdentity() (identity, error) {
 			return identity{&syscall.Credential{Uid: uid, Gid: uint32(group)}, !isRoot || isAlone()}, nil
 		}
 	}
-	return identity{}, errors.New("PostgreSQL runs only as an ordinary account, and this machine has none: add one (useradd)")
+	return identity{}, errors.New("PostgreSQL runs only as a non-root user, and this machine has none: add one (useradd)")
 }
 
 // isAlone tells whether this user namespace has no other user, as in some containers of ordinary users.

@@ -108,7 +108,7 @@ func initdb(binaries Binaries, who identity, dir runDir) error {
 			return err
 		}
 		if err := who.own(dir.data()); err != nil {
-			return fmt.Errorf("hand over %s: %w", dir.data(), err)
+			return fmt.Errorf("change the owner of %s: %w", dir.data(), err)
 		}
 		initdb, err := spawn(who, dir, syscall.SIGKILL, filepath.Join(binaries.Dir, "initdb"),
 			append(initdbArguments(locale), "--pgdata="+dir.data())...)

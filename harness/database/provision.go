@@ -131,7 +131,7 @@ func firstOf(ctx context.Context, options Options, sources []source) (Binaries, 
 		"  a directory of binaries: none was given\n"+
 		"    fix: set %s to the bin directory of PostgreSQL %d or later\n"+
 		"  the cache: nothing usable in %s\n"+
-		"    fix: it fills itself once one of the sources below works\n%s",
+		"    fix: it is filled once one of the sources below works\n%s",
 		DirectoryVariable, oldestMajor, options.CacheDir, strings.Join(tried, "\n"))
 }
 

@@ -66,7 +66,7 @@ func RunBase() (string, error) {
 		}
 		failures = append(failures, err)
 	}
-	return "", fmt.Errorf("no place for the data of a run: %w; make /dev/shm or /tmp writable",
+	return "", fmt.Errorf("no folder for the run's data: %w; make /dev/shm or /tmp writable",
 		errors.Join(failures...))
 }
 
@@ -134,7 +134,7 @@ func sweepRun(ctx context.Context, path string) (string, error) {
 		return "", dir.lock.Unlock() // the run has just removed its directory
 	}
 	if err != nil {
-		return "", fmt.Errorf("look at the left-over run %s: %w", path, err)
+		return "", fmt.Errorf("inspect the left-over run %s: %w", path, err)
 	}
 	if !free {
 		return "", nil

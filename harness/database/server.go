@@ -133,7 +133,7 @@ func (s *Server) launch(ctx context.Context) error {
 
 // awaitReady waits until the server accepts a connection, or has exited.
 func (s *Server) awaitReady(ctx context.Context, process *child) error {
-	last := errors.New("it has not said that it is ready")
+	last := errors.New("it is not ready yet")
 	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
 		if process.hasExited() {
 			return false, fmt.Errorf("postgres exited (%w); %s", process.err, process.lastLines())

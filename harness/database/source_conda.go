@@ -16,7 +16,7 @@ import (
 // condaSource installs PostgreSQL and its libraries from conda-forge.
 func condaSource(options Options) source {
 	conda := source{
-		name: "the package of conda-forge",
+		name: "the conda-forge package",
 		key:  "conda",
 		fix:  "install micromamba, or let it reach conda-forge",
 	}
@@ -37,7 +37,7 @@ func condaCreate(ctx context.Context, release, dir, final string) error {
 		client, err = exec.LookPath("mamba")
 	}
 	if err != nil {
-		return errors.New("there is neither micromamba nor mamba")
+		return errors.New("neither micromamba nor mamba is installed")
 	}
 	ctx, cancel := withFetchLimit(ctx)
 	defer cancel()

@@ -67,5 +67,5 @@ func newestInstalled(ctx context.Context, major int, dirs []string) (string, err
 	if len(failures) > 0 {
 		return "", errors.Join(failures...)
 	}
-	return "", errors.New("neither pg_config nor a usual directory names one")
+	return "", errors.New("not found by pg_config or in the usual directories")
 }

@@ -18,7 +18,7 @@ func librarySource(options Options) source {
 	return source{
 		name: "the library's download",
 		key:  "library",
-		fix:  "let this machine reach that repository; HTTPS_PROXY is heeded",
+		fix:  "let this machine reach that repository; HTTPS_PROXY is supported",
 		find: func(ctx context.Context, dir string) (string, error) {
 			options.Log("postgres: downloading PostgreSQL " + options.release())
 			ctx, cancel := withFetchLimit(ctx)
@@ -72,7 +72,7 @@ func libraryFetch(dir string, options Options) (err error) {
 	removeLibraryLogs()
 	runtime.KeepAlive(database) // until here it keeps its log open, which removeLibraryLogs looks for
 	if startError == nil {
-		return fmt.Errorf("the library started a server on no data: %w", database.Stop())
+		return fmt.Errorf("the library started a server without data: %w", database.Stop())
 	}
 	if _, err := os.Stat(filepath.Join(dir, "native", "bin", "postgres")); err != nil {
 		return startError

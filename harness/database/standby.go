@@ -78,7 +78,7 @@ func (s *Standby) CatchUp(ctx context.Context) error {
 		err = s.until(ctx, "SELECT pg_last_wal_replay_lsn() >= $1::text::pg_lsn", written)
 	}
 	if err != nil {
-		return fmt.Errorf("wait for the standby to have what its primary has: %w", err)
+		return fmt.Errorf("wait for the standby to catch up: %w", err)
 	}
 	return nil
 }
@@ -94,7 +94,7 @@ func (s *Standby) CutOff(ctx context.Context) error {
 			AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)`)
 	}
 	if err != nil {
-		return fmt.Errorf("cut the standby off: %w", err)
+		return fmt.Errorf("disconnect the standby: %w", err)
 	}
 	s.cutOff = true
 	return nil

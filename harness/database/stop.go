@@ -64,7 +64,7 @@ func (s *Server) crash(ctx context.Context) error {
 		select { // spawn waits for it
 		case <-running.exited:
 		case <-ctx.Done():
-			return fmt.Errorf("wait for the end of process %d: %w", postmaster, context.Cause(ctx))
+			return fmt.Errorf("wait for process %d to exit: %w", postmaster, context.Cause(ctx))
 		}
 	}
 	backends := slices.DeleteFunc(killed, func(pid int) bool { return pid == postmaster })

@@ -21,13 +21,13 @@ func breakdown(r report.Result) string {
 	for _, worker := range r.Workers {
 		at := slices.IndexFunc(worker.Lines, panicked.MatchString)
 		if at >= 0 {
-			return fmt.Sprintf("worker %s breaks down: %s", worker.Name,
+			return fmt.Sprintf("worker %s crashes: %s", worker.Name,
 				strings.TrimSpace(worker.Lines[at]))
 		}
 	}
 	for _, e := range r.History {
 		if strings.HasPrefix(e.NotSaved, refusedSQL) {
-			return fmt.Sprintf("the server refuses the SQL of worker %s: %s (%s)", e.Worker,
+			return fmt.Sprintf("the server rejects the SQL of worker %s: %s (%s)", e.Worker,
 				e.NotSaved, e.Label)
 		}
 	}

@@ -33,7 +33,7 @@ type outcomes struct {
 }
 
 // Clean is the name of the build without a mutation.
-const Clean = "the system as it stands"
+const Clean = "the unchanged system"
 
 // Add adds the result of a run against a build. Intended means that the scenario is meant for this build. Only
 // then are all checks in the result checks of the scenario. Other builds can cause further ones, such as one

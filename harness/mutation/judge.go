@@ -95,7 +95,7 @@ func (r *Row) judge(f scenario.Failure, run Run, clean *Coverage) {
 	}
 	switch known := clean.checksOf(run.Scenario); {
 	case len(shown) > 0 && !undecided:
-		r.worsen(Survived, fmt.Sprintf("%s: it holds (%s)", what, strings.Join(shown, "; ")))
+		r.worsen(Survived, fmt.Sprintf("%s: it passes (%s)", what, strings.Join(shown, "; ")))
 	case len(shown) == 0 && !slices.Contains(known, f.Check.Value) && len(known) > 0:
 		r.worsen(Trouble, fmt.Sprintf("%s: %s: %s", f.Check.At, run.Scenario.Name(),
 			yaml.Unknown("check", f.Check.Value, known)))
@@ -121,5 +121,5 @@ func firstTrouble(r report.Result) string {
 			return strings.Join(append([]string{entry.Text}, entry.Context...), "\n")
 		}
 	}
-	return "the scenario ended without it"
+	return "the scenario ended before this check"
 }

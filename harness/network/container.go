@@ -56,7 +56,7 @@ func OpenContainer(as *tls.Config) (*Container, error) {
 		err = os.WriteFile(resolverFile, []byte("nameserver 127.0.0.1\n"), 0o644)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("this container allows private networks to its root alone: start it with "+
+		return nil, fmt.Errorf("this container lets only root create private networks: start it with "+
 			"`--user root` (%w)", err)
 	}
 	go c.answer()

@@ -32,13 +32,13 @@ func explain(failure error) error {
 	// Only a container's filter of system calls forbids unshare(0). And only its AppArmor or SELinux forbids mounts to an
 	// administrator.
 	if unix.Unshare(0) != nil || isAdministrator() && errors.Is(failure, unix.EACCES) {
-		return errors.New("this container allows no private networks: start it by `docker run --privileged`, " +
+		return errors.New("this container allows no private networks: start it with `docker run --privileged`, " +
 			"or with `--network none`")
 	}
 	for _, each := range settings {
 		value, _ := os.ReadFile("/proc/sys/" + strings.ReplaceAll(each.name, ".", "/"))
 		if strings.TrimSpace(string(value)) == each.forbids && !isAdministrator() {
-			return fmt.Errorf("only administrators may make private networks here: `sudo sysctl -w %s=%s` lets everybody",
+			return fmt.Errorf("only administrators may make private networks here: `sudo sysctl -w %s=%s` allows it for all users",
 				each.name, each.allows)
 		}
 	}

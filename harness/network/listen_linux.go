@@ -119,8 +119,8 @@ func nextListen(raw syscall.RawConn) (request listenRequest, err error) {
 
 // After these errors, the program must do its listen(2) itself.
 var (
-	errOutOfReach = errors.New("the socket is out of reach")
-	errNoTCP      = errors.New("the socket is not for TCP")
+	errOutOfReach = errors.New("the socket is not accessible")
+	errNoTCP      = errors.New("not a TCP socket")
 )
 
 // listenFor does the listen(2) of a request on the program's own socket, and returns the port. If it fails with an

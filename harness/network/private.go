@@ -70,7 +70,7 @@ func (m *Maker) viewWith(covers []Cover) (*os.File, error) {
 	}
 	_, made, err := m.spawner.ask(order{Do: doView, Covers: slices.Concat(covers, m.covers)})
 	if err != nil {
-		return nil, fmt.Errorf("cover files of the machine: %w", err)
+		return nil, fmt.Errorf("mount over the machine's files: %w", err)
 	}
 	m.views[key] = made[0]
 	return made[0], nil

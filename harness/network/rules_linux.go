@@ -36,10 +36,10 @@ func makeNetwork(localhost []uint16) (made []*os.File, once bool, err error) {
 		}
 	}
 	if err := makeAllLocal(); err != nil {
-		return nil, false, fmt.Errorf("make every address the network's own: %w", err)
+		return nil, false, fmt.Errorf("make every address local: %w", err)
 	}
 	if err := makeRules(localhost); err != nil {
-		return nil, false, fmt.Errorf("set its rules, which takes `sudo modprobe -a nft_tproxy nft_socket`: %w", err)
+		return nil, false, fmt.Errorf("set its rules, which needs `sudo modprobe -a nft_tproxy nft_socket`: %w", err)
 	}
 	network, err := os.Open("/proc/thread-self/ns/net")
 	if err != nil {

@@ -95,7 +95,7 @@ func (s *spawner) ask(o order, with ...*os.File) (result, []*os.File, error) {
 	switch {
 	case err != nil:
 		on.close()
-		return result{}, nil, fmt.Errorf("the process that starts programs does not answer: %w", err)
+		return result{}, nil, fmt.Errorf("the spawner process does not reply: %w", err)
 	case given.Errno != 0:
 		err = &os.SyscallError{Syscall: given.Problem, Err: given.Errno}
 	case given.Problem != "":

@@ -26,7 +26,7 @@ var (
 	// ErrAlreadyEnded means that the leader had ended by itself, so there was nothing to kill, stop or signal.
 	ErrAlreadyEnded = errors.New("it had already ended by itself")
 	// ErrEnded is the error of WaitLine if the worker ended before it wrote the line.
-	ErrEnded = errors.New("it ended without the line")
+	ErrEnded = errors.New("it ended without printing the line")
 )
 
 // Ending is how a worker ended.

@@ -99,7 +99,7 @@ func (g *Group) AwaitSignal(ctx context.Context) error {
 	case <-g.leaderEnded:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%s does not end, though the signal has ended a process between its first one and others: %w",
+		return fmt.Errorf("%s does not end, though the signal ended one of its intermediate processes: %w",
 			g.spec.Name, context.Cause(ctx))
 	}
 }

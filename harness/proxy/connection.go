@@ -118,7 +118,7 @@ func (c *connection) forwardRequests() error {
 		c.mutex.Unlock()
 		switch {
 		case err != nil:
-			return c.carryRaw(&c.fromWorker, fmt.Errorf("worker %s said what can't be read: %w", c.listener.config.Worker, err))
+			return c.carryRaw(&c.fromWorker, fmt.Errorf("worker %s sent data that can't be parsed: %w", c.listener.config.Worker, err))
 		case size > 0:
 			err = c.askRequest(&asked, size)
 		default:
@@ -165,7 +165,7 @@ func (c *connection) forwardReplies() error {
 		c.mutex.Unlock()
 		switch {
 		case err != nil:
-			return c.carryRaw(&c.fromServer, fmt.Errorf("a server told worker %s what can't be read: %w",
+			return c.carryRaw(&c.fromServer, fmt.Errorf("a server sent worker %s data that can't be parsed: %w",
 				c.listener.config.Worker, err))
 		case size == 0:
 			if err = c.deliver(); err == nil {

@@ -25,7 +25,7 @@ func (g *general) Request(sent []byte) (Request, int, error) {
 	case bytes.HasPrefix(sent, []byte{0x16, 3}): // a TLS handshake: RFC 8446, section 5.1
 		return Request{}, 0, errors.New("it is encrypted")
 	case bytes.HasPrefix(sent, []byte("PRI * HTTP/2")): // RFC 9113, section 3.4
-		return Request{}, 0, errors.New("HTTP/2 asks many things at once")
+		return Request{}, 0, errors.New("HTTP/2 multiplexes requests")
 	case g.waiting:
 		return Request{NoEvent: true}, len(sent), nil
 	}

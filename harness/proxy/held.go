@@ -8,7 +8,7 @@ import (
 )
 
 // errNoFailure is the error of Fail for a protocol whose errors are not known.
-var errNoFailure = errors.New("nobody here knows how its server tells an error: use sever")
+var errNoFailure = errors.New("lostreply doesn't know this server's error format: use sever")
 
 // request is a request that the server has not seen. It implements fault.Target.
 type request struct {

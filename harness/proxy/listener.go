@@ -97,7 +97,7 @@ func (l *Listener) Close(ctx context.Context) error {
 		c.cut()
 	}
 	<-gone
-	return fmt.Errorf("a server is not done with what worker %s asked for: %w", l.config.Worker, context.Cause(ctx))
+	return fmt.Errorf("a server has not finished the requests of worker %s: %w", l.config.Worker, context.Cause(ctx))
 }
 
 func (l *Listener) connections() []*connection {
@@ -120,7 +120,7 @@ func (l *Listener) Open() (what string, waits bool) {
 		asked, waiting := c.waitingFor()
 		what, waits = cmp.Or(what, asked), waits || waiting
 		if !c.client.AllHandled() || !c.server.AllHandled() {
-			what = cmp.Or(what, "something that is on its way")
+			what = cmp.Or(what, "a message in flight")
 		}
 	}
 	return what, waits

@@ -54,7 +54,7 @@ var libraryScripts = []struct {
 	{`redis.call("DEL", KEYS[3]) == 0`, script{label: "done", says: "marks a task as done in Redis"}},
 	{`redis.call("ZADD", KEYS[3], ARGV[3], ARGV[1]) ~= 1`,
 		script{label: "markAsComplete", says: "marks a task as done in Redis"}},
-	{`redis.call("ZADD", KEYS[4], ARGV[3], ARGV[1])`, script{label: "retry", says: "puts a task off in Redis"}},
+	{`redis.call("ZADD", KEYS[4], ARGV[3], ARGV[1])`, script{label: "retry", says: "postpones a task in Redis"}},
 }
 
 // beginning is how much of a script is searched for that text, in bytes. Further down, many scripts have the same

@@ -55,7 +55,7 @@ func (r *resp) next(said []byte) (int, error) {
 				values++
 			}
 		default:
-			return 0, fmt.Errorf("%q begins no value", shorten(line))
+			return 0, fmt.Errorf("%q is not the start of a value", shorten(line))
 		}
 		r.at += size
 		r.left += values - 1
@@ -72,7 +72,7 @@ const longestLine = 64 << 10
 
 func tooLong(line []byte) error {
 	if len(line) > longestLine {
-		return fmt.Errorf("%q… has no end", shorten(line))
+		return fmt.Errorf("%q… is too long", shorten(line))
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func shorten(line []byte) []byte { return line[:min(len(line), 20)] }
 func number(line []byte) (int, error) {
 	length, err := strconv.Atoi(string(line[1:]))
 	if err != nil || length < -1 || length > 1<<30 {
-		return 0, fmt.Errorf("%q tells no length", shorten(line))
+		return 0, fmt.Errorf("%q is not a valid length", shorten(line))
 	}
 	return length, nil
 }

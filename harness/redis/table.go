@@ -20,7 +20,7 @@ import (
 // that read no data, such as PING: a check of their reply would prove nothing.
 func (s *Server) Read(ctx context.Context, command ...string) (check.Table, error) {
 	if !proxy.IsRedisRead(command[0]) {
-		return check.Table{}, fmt.Errorf("%s may change something, or reads no data", command[0])
+		return check.Table{}, fmt.Errorf("%s is not a read-only command that returns data", command[0])
 	}
 	var words []any
 	for _, word := range command {

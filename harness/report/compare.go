@@ -94,7 +94,7 @@ func saved(path string) ([]Result, error) {
 		}
 		var one Result
 		if err := json.Unmarshal(text, &one); err != nil || one.Scenario == "" {
-			return errors.Join(fmt.Errorf("%s is no saved result", file), err)
+			return errors.Join(fmt.Errorf("%s is not a saved result", file), err)
 		}
 		if slices.ContainsFunc(one.History, func(e fault.Event) bool { return !slices.Contains(fault.Phases(), e.Phase) }) {
 			return fmt.Errorf("%s was saved by another version of lostreply: run its scenario again", file)
@@ -103,7 +103,7 @@ func saved(path string) ([]Result, error) {
 		return nil
 	})
 	if err == nil && len(results) == 0 {
-		err = errors.New("it holds no saved result: `run --out DIR` writes them")
+		err = errors.New("it contains no saved result: `run --out DIR` writes them")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)

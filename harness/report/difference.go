@@ -134,7 +134,7 @@ func evidenceFiles(path string) (map[string][]byte, error) {
 		return err
 	})
 	if err == nil && len(files) == 0 {
-		err = errors.New("it holds no *.txt")
+		err = errors.New("it contains no *.txt")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read evidence folder %s: %w", path, err)
@@ -146,8 +146,8 @@ func evidenceFiles(path string) (map[string][]byte, error) {
 func readEvidence(file string) ([]byte, error) {
 	text, err := os.ReadFile(file) // also of a pipe: diff <(git show …) FILE
 	if err == nil && (!bytes.HasPrefix(text, []byte("CASE ")) || valueOf(text, "VERDICT") == "") {
-		err = fmt.Errorf("%s is no evidence, which begins with CASE and ends with VERDICT: "+
-			"lostreply evidence --write --into DIR writes it", file)
+		err = fmt.Errorf("%s is not an evidence file, which begins with CASE and ends with VERDICT: "+
+			"lostreply evidence --write --into DIR writes one", file)
 	}
 	return text, err
 }

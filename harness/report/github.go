@@ -53,7 +53,7 @@ func (a *annotations) Result(r Result) {
 // Close prints the trouble of the run, then the last line.
 func (a *annotations) Close(end End) error {
 	if end.Trouble != "" {
-		fmt.Fprintln(a.runner, workflowCommand("error", "", 0, "trouble of lostreply", end.Trouble))
+		fmt.Fprintln(a.runner, workflowCommand("error", "", 0, "error in lostreply", end.Trouble))
 	}
 	return a.Text.Close(end)
 }

@@ -86,10 +86,10 @@ func (j *junitXML) Close(end End) error {
 	switch {
 	case end.Trouble != "":
 		short = &junit.Result{
-			Type: "trouble", Message: "trouble of lostreply", Data: xmlText(end.Trouble),
+			Type: "trouble", Message: "error in lostreply", Data: xmlText(end.Trouble),
 		}
 	case end.NotRun > 0:
-		message := fmt.Sprintf("scenarios that were chosen and did not run: %d", end.NotRun)
+		message := fmt.Sprintf("scenarios that were selected but did not run: %d", end.NotRun)
 		short = &junit.Result{Type: "not run", Message: message}
 	}
 	if short != nil {

@@ -67,7 +67,7 @@ func (t *Text) Result(r Result) {
 	}
 	if r.Verdict != check.Pass && !t.Verbose {
 		t.lines(InShort(r))
-		fmt.Fprintf(t.out, "       run it again: %s   (with -v: all that is known)\n", t.Again.Of(r))
+		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.Again.Of(r))
 		return
 	}
 	if r.Verdict != check.Pass {

@@ -38,7 +38,7 @@ func (l *loader) checkPreFix(system *System) {
 	}
 	for _, entry := range system.PreFix.Entries {
 		if !slices.Contains(names, entry.Name) {
-			l.problems.addf(entry.At, "pre_fix: %s (of those without a variant)",
+			l.problems.addf(entry.At, "pre_fix: %s (only scenarios without a variant count)",
 				yaml.Unknown("scenario", entry.Name, slices.Compact(names)))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // Subject says what a check looks at.
 type Subject struct {
 	Fact    yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
-	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"What a service got, or one call of it: stripe, stripe.pay."`
+	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got: all, or by name: stripe, stripe.pay."`
 	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
 	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file that a worker wrote into ${scratch}."`
 	Field   string    `key:"field" doc:"The column for column, set and matches. Default: the only one."`
@@ -32,7 +32,7 @@ type Comparison struct {
 	ChangedSince   yaml.Text             `key:"changed_since" doc:"A check's name (as). The value must differ."`
 	Ended          *Ended                `key:"ended" doc:"How a worker ended."`
 	Event          yaml.Text             `key:"event" doc:"An event of the worker, with count."`
-	Line           *string               `key:"line" min:"1" doc:"A part of a line that the worker printed."`
+	Line           *string               `key:"line" min:"1" doc:"Part of a line that the worker printed."`
 }
 
 // Ended is how a worker ended: by a signal, with an exit status, or in any way.
@@ -101,10 +101,10 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		p.Problemf(at, "nothing is compared: give one of %s", comparisonsFor(ofWorker))
 		return
 	case slices.Equal(kinds, []string{"event"}):
-		p.Problemf(at, "event takes count: how many of them the worker had")
+		p.Problemf(at, "event needs count: how often the event must occur")
 		return
 	case len(kinds) > 1 && !(ofWorker && slices.Contains([]string{"count line", "count event"}, strings.Join(kinds, " "))):
-		p.Problemf(at, "more than one comparison (%s): make a check of each",
+		p.Problemf(at, "more than one comparison (%s): write one check for each",
 			strings.Join(kinds, ", "))
 		return
 	}
@@ -117,7 +117,7 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 	}
 	if comparison.Matches != nil {
 		if _, err := regexp.Compile(*comparison.Matches); err != nil {
-			p.Problemf(at, "matches is no regular expression: %v", err)
+			p.Problemf(at, "matches is not a regular expression: %v", err)
 		}
 	}
 	if comparison.Ended != nil {
@@ -156,7 +156,7 @@ func (p *Plan) subject(subject *Subject) {
 		p.started(name)
 	}
 	if path := subject.File.Value; path != "" && (!filepath.IsLocal(path) || len(Placeholders(path)) > 0) {
-		p.Problemf(subject.File.At, "a file is named by its path in ${scratch}, as in report.txt: "+
+		p.Problemf(subject.File.At, "give the file's path within ${scratch}, as in report.txt: "+
 			"elsewhere, an earlier run may have written it")
 	}
 }
@@ -171,7 +171,7 @@ func (p *Plan) rows(rows *yaml.Value) {
 		switch row.Data.(type) {
 		case []yaml.Value, yaml.Map[yaml.Value]:
 		default:
-			p.Problemf(row.At, "%s is no row: write a list of its values, or {column: value}", row)
+			p.Problemf(row.At, "%s is not a row: write a list of its values, or {column: value}", row)
 		}
 	}
 }

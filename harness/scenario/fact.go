@@ -20,7 +20,7 @@ func (s *System) checkFact(problems *problemList, entry yaml.Entry[Fact]) {
 			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
 		}
 		if s.Redis == nil {
-			problems.addf(fact.At, "fact %s is read from Redis, and the system has none: say redis: {} in it", entry.Name)
+			problems.addf(fact.At, "fact %s is read from Redis, but the system has none: add redis: {} to it", entry.Name)
 		}
 		return
 	}
@@ -42,8 +42,8 @@ func (s *System) checkFact(problems *problemList, entry yaml.Entry[Fact]) {
 	}
 	switch {
 	case statements == 0:
-		problems.addf(fact.At, "fact %s has no query: write what reads it, such as select …", entry.Name)
+		problems.addf(fact.At, "fact %s has no query: add one, such as select …", entry.Name)
 	case statements > 1:
-		problems.addf(fact.At, "fact %s has %d statements: make a fact of each", entry.Name, statements)
+		problems.addf(fact.At, "fact %s has %d statements: write one fact for each", entry.Name, statements)
 	}
 }

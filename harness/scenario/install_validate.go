@@ -22,11 +22,11 @@ func (i *Install) validate(problems *problemList) {
 	}
 	for _, entry := range i.NPM.Entries {
 		if !packageName.MatchString(entry.Name) {
-			problems.addf(entry.At, "%q can't be the name of an npm package", entry.Name)
+			problems.addf(entry.At, "%q is not a valid npm package name", entry.Name)
 		}
 		if version := entry.Value; !exactVersion.MatchString(version.Value) {
 			problems.addf(version.At, "npm package %s: expected one exact version such as 8.16.3, got %q: "+
-				"a range would be another program tomorrow", entry.Name, version.Value)
+				"a range can resolve to another version later", entry.Name, version.Value)
 		}
 	}
 }
@@ -36,7 +36,7 @@ func (n *Needs) validate(problems *problemList) {
 		return
 	}
 	if len(n.Commands)+len(n.Python) == 0 {
-		problems.addf(n.At, "needs names nothing: give commands or python")
+		problems.addf(n.At, "needs is empty: give commands or python")
 	}
 	for _, command := range n.Commands {
 		if command.Value == "" {
@@ -45,7 +45,7 @@ func (n *Needs) validate(problems *problemList) {
 	}
 	for _, module := range n.Python {
 		if !pythonModule.MatchString(module.Value) {
-			problems.addf(module.At, "%q can't be the name of a Python module", module.Value)
+			problems.addf(module.At, "%q is not a valid Python module name", module.Value)
 		}
 	}
 }
@@ -61,11 +61,11 @@ func (s *System) validateBuilds(problems *problemList) {
 	}
 	for _, entry := range s.Variants.Entries {
 		if strings.Contains(entry.Name, "/") {
-			problems.addf(entry.At, "%q can't be the name of a variant, as files are called by it: leave / out",
+			problems.addf(entry.At, "%q is not a valid variant name, because it is used in file names: remove the /",
 				entry.Name)
 		}
 		if slices.Contains(mutations, entry.Name) {
-			problems.addf(entry.At, "%s is the name of a mutation already: %s",
+			problems.addf(entry.At, "%s is already the name of a mutation: %s",
 				entry.Name, s.MutationsFolder())
 		}
 		entry.Value.Install.validate(problems)

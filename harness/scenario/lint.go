@@ -24,8 +24,8 @@ var probablyText = regexp.MustCompile(`^\S+ #\d|^.* .* #[^\s#]`)
 func cutOff(warnings *problemList, file string, node *yaml.Node) {
 	if node.Kind == yaml.ScalarNode && node.Style == 0 && probablyText.MatchString(node.Value+" "+node.LineComment) {
 		warnings.addf(yaml.Position{File: file, Line: node.Line, Column: node.Column},
-			"the text ends before %q, as a # after a blank begins a comment: quote the text if that belongs "+
-				"to it", node.LineComment)
+			"the text ends before %q, because a # after a space starts a comment: quote the text to keep the "+
+				"rest", node.LineComment)
 	}
 	for _, inner := range node.Content {
 		cutOff(warnings, file, inner)

@@ -91,7 +91,7 @@ func (l *loader) path(path string) error {
 		return fmt.Errorf("read folder %s: %w", path, err)
 	}
 	if len(files) == 0 {
-		return fmt.Errorf("%w in %s: it holds no *.yaml beside %s", ErrNothingSelected, path, SystemFile)
+		return fmt.Errorf("%w in %s: it contains no *.yaml beside %s", ErrNothingSelected, path, SystemFile)
 	}
 	l.folders = append(l.folders, path)
 	for _, file := range files {
@@ -197,14 +197,14 @@ func (l *loader) text(path string, source []byte) {
 	document, err := yaml.Parse(path, source)
 	if document != nil && !isScenario(document) {
 		l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1},
-			"no scenario: it has none of the keys %s; %s", strings.Join(everyScenarioHas, ", "), keepApart)
+			"not a scenario: it has none of the keys %s; %s", strings.Join(everyScenarioHas, ", "), keepApart)
 		return
 	}
 	var unreadable yaml.Problems
 	if document == nil && errors.As(err, &unreadable) &&
 		!strings.Contains(string(source), everyScenarioHas[0]+":") {
 		for _, each := range unreadable {
-			l.problems.addf(each.At, "%s. If it is no scenario: %s", each.Message, keepApart)
+			l.problems.addf(each.At, "%s. If it is not a scenario: %s", each.Message, keepApart)
 		}
 		return
 	}
@@ -235,9 +235,9 @@ var everyScenarioHas = []string{"scenario", "title", "system", "steps"}
 
 // keepApart is the advice if another program's YAML file is among the scenarios. lostreply doesn't just ignore such
 // a file, because it could be a scenario with mistakes.
-const keepApart = "every YAML file beside " + SystemFile + " and below is taken for one. Put " +
-	SystemFile + " and the scenarios into a folder of their own; `folder: ..` then has a program " +
-	"run in the folder above"
+const keepApart = "every YAML file beside " + SystemFile + " and below is read as a scenario. Put " +
+	SystemFile + " and the scenarios into a folder of their own; `folder: ..` then runs a " +
+	"program in the parent folder"
 
 // isScenario returns true if the document has at least one key that every scenario has.
 func isScenario(document *yaml.Document) bool {
@@ -286,7 +286,7 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	}
 	absolute, err := filepath.Abs(path)
 	if err != nil {
-		l.problems.addf(name.At, "where is %s? %v", path, err)
+		l.problems.addf(name.At, "can't locate %s: %v", path, err)
 		return nil
 	}
 	var seen []string

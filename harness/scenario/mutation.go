@@ -9,10 +9,10 @@ import (
 // program itself needs no switch for it.
 type Mutation struct {
 	At     yaml.Position `key:"-"`
-	Name   yaml.Text     `key:"mutation,required" doc:"The mutation's name, which is the file's, too."`
+	Name   yaml.Text     `key:"mutation,required" doc:"Its name. It must match the file name."`
 	System yaml.Text     `key:"system,required" doc:"The system's name."`
 	Title  string        `key:"title,required" doc:"One line: what is wrong."`
-	Edit   *Edit         `key:"edit" one:"change" doc:"The change of the source."`
+	Edit   *Edit         `key:"edit" one:"change" doc:"The change to the source."`
 	Edits  []Edit        `key:"edits" one:"change" min:"1" doc:"Several changes, in this order."`
 	Fails  []Failure     `key:"fails,required" min:"1" doc:"Checks that must fail with it."`
 	Also   []yaml.Text   `key:"also" doc:"More scenarios that variants runs against it. * stands for any text."`
@@ -32,8 +32,8 @@ type Edit struct {
 // Replacement is what an edit looks for and what it puts there.
 type Replacement struct {
 	At  yaml.Position `key:"-"`
-	Old yaml.Text     `key:"old,required" min:"1" doc:"The text now. It must be there exactly once."`
-	New yaml.Text     `key:"new,required" doc:"The text with the mutation."`
+	Old yaml.Text     `key:"old,required" min:"1" doc:"The text to replace. It must occur exactly once."`
+	New yaml.Text     `key:"new,required" doc:"The replacement."`
 }
 
 // Failure names a check that must fail. This proves that the scenarios notice the mutation.

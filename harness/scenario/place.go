@@ -55,12 +55,12 @@ func readPlace(text string) (Place, error) {
 	if colon := strings.LastIndexByte(text, ':'); colon >= 0 && strings.Count(text, ":") == 1 {
 		port, err := strconv.ParseUint(text[colon+1:], 10, 16)
 		if err != nil || port == 0 {
-			return Place{}, fmt.Errorf("%q is no port: expected a number up to 65535", text[colon+1:])
+			return Place{}, fmt.Errorf("%q is not a port: expected a number up to 65535", text[colon+1:])
 		}
 		p.Host, p.Port = p.Host[:colon], uint16(port)
 	}
 	if _, err := path.Match(p.Host, ""); err != nil {
-		return Place{}, fmt.Errorf("%q is no host", p.Host)
+		return Place{}, fmt.Errorf("%q is not a host", p.Host)
 	}
 	return p, nil
 }

@@ -28,7 +28,7 @@ func Expand(text string, values map[string]string) (string, error) {
 		name := match[2 : len(match)-1]
 		value, known := values[name]
 		if !known && missing == nil {
-			missing = fmt.Errorf("nothing is called ${%s} here", name)
+			missing = fmt.Errorf("${%s} is not defined here", name)
 		}
 		return value
 	})

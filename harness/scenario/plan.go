@@ -80,7 +80,7 @@ func (p *Plan) steps() {
 	}
 	for _, step := range p.Scenario.Expect {
 		if step.Kind != "check" && step.Kind != "note" && step.Kind != "" {
-			p.Problemf(step.At, "expect holds checks and notes only; %s belongs under steps", step.Kind)
+			p.Problemf(step.At, "expect takes only checks and notes; %s belongs under steps", step.Kind)
 			continue
 		}
 		p.step(step)
@@ -120,7 +120,7 @@ func (p *Plan) finish() {
 	case p.checks == 0:
 		p.Problemf(s.At, "the scenario checks nothing: add at least one check of a fact or a journal")
 	case p.facts == 0:
-		p.Problemf(s.At, "only what a worker prints is checked: "+
+		p.Problemf(s.At, "only a worker's output is checked: "+
 			"add a check of a fact, a journal, a file or how a worker ended")
 	}
 	p.System.checkVariant(p.problems, s.Variant)
@@ -190,7 +190,7 @@ func (p *Plan) MarkStarted(
 	if known, ok := p.System.checkProgram(p.problems, program); ok {
 		known.checkArguments(p.problems, at, program.Value, args)
 		if known.Sidecar {
-			p.Problemf(program.At, "program %s is a sidecar, and runs before the first step already", program.Value)
+			p.Problemf(program.At, "program %s is a sidecar, so it is already running", program.Value)
 		}
 	}
 	p.needs.programs[program.Value] = true

@@ -72,7 +72,7 @@ func (p *Plan) start(at yaml.Position, name yaml.Text, program string, goesOn bo
 	id := WorkerID{Worker: name.Value, Incarnation: 1}
 	if earlier := p.workers[name.Value]; earlier != nil {
 		if earlier.Alive && !earlier.Over && !earlier.Judged {
-			p.Problemf(name.At, "worker %s may still run: wait for it or kill it before it "+
+			p.Problemf(name.At, "worker %s may still be running: wait for it or kill it before it "+
 				"starts again", name.Value)
 		}
 		earlier.startedAgain = true
@@ -116,7 +116,7 @@ func (p *Plan) Worker(name string) *Worker { return p.workers[name] }
 func (p *Plan) started(name yaml.Text) *Worker {
 	worker := p.workers[name.Value]
 	if worker == nil && !p.unread {
-		p.Problemf(name.At, "%s (started by now)", yaml.Unknown("worker", name.Value, p.Names()))
+		p.Problemf(name.At, "%s (started before this step)", yaml.Unknown("worker", name.Value, p.Names()))
 	}
 	if worker != nil {
 		worker.isNamed = worker.isNamed || !waits[p.Kind]
@@ -128,7 +128,7 @@ func (p *Plan) started(name yaml.Text) *Worker {
 func (p *Plan) Living(name yaml.Text) *Worker {
 	worker := p.started(name)
 	if worker != nil && !worker.Alive {
-		p.Problemf(name.At, "worker %s has ended by now", name.Value)
+		p.Problemf(name.At, "worker %s has already ended", name.Value)
 		return nil
 	}
 	return worker
@@ -138,7 +138,7 @@ func (p *Plan) Living(name yaml.Text) *Worker {
 func (p *Plan) MustBeAbleToRun(name yaml.Text) *Worker {
 	worker := p.Living(name)
 	if worker != nil && worker.Stopped {
-		p.Problemf(name.At, "worker %s is stopped and can't go on: continue it first", name.Value)
+		p.Problemf(name.At, "worker %s is stopped: continue it first", name.Value)
 	}
 	return worker
 }
@@ -149,8 +149,8 @@ func (p *Plan) TellsTheEnd() { p.needs.toldEnd = true }
 // MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the present step can't.
 func (p *Plan) MustNotBeScheduled(name yaml.Text) {
 	if worker := p.workers[name.Value]; worker != nil && worker.Scheduled && worker.Alive {
-		p.Problemf(name.At, "worker %s is scheduled, so %s is not for it: its order says how far "+
-			"it goes (and kill ends it)", name.Value, p.Kind)
+		p.Problemf(name.At, "worker %s is scheduled, so %s can't act on it: use the schedule's "+
+			"order, or kill", name.Value, p.Kind)
 	}
 }
 
@@ -202,7 +202,7 @@ func (p *Plan) race(names Names) bool {
 			p.Problemf(name.At, "worker %s is named twice", name.Value)
 			return false
 		case worker.at != first.at:
-			p.Problemf(name.At, "workers %s and %s may differ, so they can't take each other's names: start them in one "+
+			p.Problemf(name.At, "workers %s and %s may differ, so they can't swap names: start them in one "+
 				"step, with as: [%[1]s, %[2]s]", names[0].Value, name.Value)
 			return false
 		case worker.isNamed:
@@ -245,7 +245,7 @@ func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoi
 		p.Problemf(at, "worker %s is not held: put a breakpoint before this fault", name.Value)
 		return nil
 	case len(matching) > 1:
-		p.Problemf(at, "worker %s is held %d times: say which event this is about",
+		p.Problemf(at, "worker %s is held %d times: choose one with event",
 			name.Value, len(matching))
 		return nil
 	}
@@ -316,7 +316,7 @@ func (p *Plan) CheckReachable(worker, event yaml.Text) {
 		p.Problemf(event.At, "worker %s has no commit: its program %s uses no database",
 			worker.Value, id.Program)
 	case isNamed && database != "" && !slices.Contains(uses, database):
-		p.Problemf(event.At, "event %s is of database %s, which the program %s of worker "+
+		p.Problemf(event.At, "event %s belongs to database %s, which the program %s of worker "+
 			"%s does not use", event.Value, database, id.Program, worker.Value)
 	}
 }

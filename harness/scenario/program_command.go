@@ -77,7 +77,7 @@ func (s *System) Lint() yaml.Problems {
 		switch needed := s.RequirementsOf(&entry.Value, "").Commands; {
 		case s.findsCommand(&entry.Value) || slices.Contains(needed, command.Value):
 		case strings.Contains(command.Value, "/"):
-			warnings.addf(command.At, "program %s: no program %s, seen from the folder %s that it runs in",
+			warnings.addf(command.At, "program %s: no program %s, relative to its working folder %s",
 				entry.Name, command.Value, filepath.Clean(s.Path(entry.Value.Folder.Value)))
 		default:
 			warnings.addf(command.At, "program %s: no command %s in PATH: install it; with "+
@@ -86,7 +86,7 @@ func (s *System) Lint() yaml.Problems {
 		}
 		for _, word := range entry.Value.Command {
 			if slices.Contains(operators, word.Value) {
-				warnings.addf(word.At, "program %s: only a shell knows what %s means, and none reads this command: "+
+				warnings.addf(word.At, "program %s: %s needs a shell, but the command runs without one: "+
 					"write [sh, -c, \"… %s …\"]", entry.Name, word.Value, word.Value)
 			}
 		}

@@ -25,7 +25,7 @@ func (c *Command) DecodeStrict(d *yaml.Context, node *yaml.Node) {
 		words = strings.Fields(words[0])
 	}
 	if len(words) == 0 {
-		d.Problem(node, "a command of Redis is missing, such as LLEN jobs")
+		d.Problem(node, "expected a Redis command, such as LLEN jobs")
 	}
 	*c = words
 }

@@ -22,12 +22,12 @@ type Scenario struct {
 	System   yaml.Text              `key:"system,required" doc:"The system's name."`
 	Variant  yaml.Text              `key:"variant" doc:"The mutation or variant that a negative control runs against."`
 	Clock    string                 `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
-	Deadline time.Duration          `key:"deadline" doc:"The longest that a step may take. Default: 30s."`
+	Deadline time.Duration          `key:"deadline" doc:"Time limit for each step. Default: 30s."`
 	Tags     []yaml.Text            `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
 	Limits   []string               `key:"limits" doc:"What the scenario does not prove."`
 	Matrix   yaml.Map[[]yaml.Value] `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
-	Services yaml.Map[[]Entry]      `key:"services" doc:"What happens to calls, by name (stripe.pay), if not the usual."`
-	Ends     string                 `key:"ends" enum:"now" doc:"now: judge at once. Default: when the workers are at rest."`
+	Services yaml.Map[[]Entry]      `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
+	Ends     string                 `key:"ends" enum:"now" doc:"now: check at once. Default: when the workers are at rest."`
 	Steps    []Step                 `key:"steps,required" doc:"What is done."`
 	Expect   []Step                 `key:"expect" doc:"Checks at the end, read in one snapshot."`
 

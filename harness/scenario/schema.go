@@ -21,7 +21,7 @@ func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 	case "mutation":
 		return yaml.Schema(Mutation{}, "lostreply mutation", "An edit that brings a bug back.", ""), nil
 	case "scenario":
-		return yaml.Schema(Scenario{}, "lostreply scenario", "What is done, and what must be seen.",
+		return yaml.Schema(Scenario{}, "lostreply scenario", "Steps, and their expected results.",
 			matrixPlaceholder, steps...), nil
 	case "system":
 		return yaml.Schema(System{}, "lostreply system",

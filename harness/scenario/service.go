@@ -9,7 +9,7 @@ type Service struct {
 	At    yaml.Position  `key:"-"`
 	Host  Places         `key:"host" doc:"Where programs call it."`
 	Key   *Key           `key:"key" doc:"The idempotency key of all calls but reads."`
-	Calls yaml.Map[Call] `key:"calls" keys:"names" doc:"What it can be asked for. The first that fits counts."`
+	Calls yaml.Map[Call] `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
 	Proto Proto          `key:"proto" doc:"The .proto file of a gRPC service."`
 	Log   string         `key:"log" doc:"Path at which a program can read the journal, as JSON."`
 }
@@ -18,16 +18,16 @@ type Service struct {
 // call of the same name in a ready-made service.
 type Call struct {
 	At      yaml.Position        `key:"-"`
-	Get     Strings              `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} stands for one part of a path, and * for any rest."`
+	Get     Strings              `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} matches one path segment, and * the rest."`
 	Post    Strings              `key:"post" most:"method" doc:"The same, for a POST."`
 	Put     Strings              `key:"put" most:"method" doc:"The same, for a PUT."`
 	Patch   Strings              `key:"patch" most:"method" doc:"The same, for a PATCH."`
 	Delete  Strings              `key:"delete" most:"method" doc:"The same, for a DELETE."`
-	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the call must have to fit, such as {confirm: true}. a.b is a field within a."`
-	Headers Strings              `key:"headers" doc:"Headers that it must have. Without them, it gets a 400 and the scenario fails."`
+	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
+	Headers Strings              `key:"headers" doc:"Required headers. Without them, the call gets a 400 and the scenario fails."`
 	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first answer again."`
 	Ref     string               `key:"ref" doc:"The field or header that names what the call is about. Default: id."`
-	ID      string               `key:"id" doc:"How the ids in its answers begin. Default: SERVICE-msg-."`
+	ID      string               `key:"id" doc:"Prefix of the ids in its replies. Default: SERVICE-msg-."`
 	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
 	Says    Strings              `key:"says" doc:"How reports describe it, such as [charges, charged]."`
 }
@@ -55,7 +55,7 @@ type Answer struct {
 	Silence  string           `key:"-"`
 	Status   Status           `key:"status" doc:"HTTP status, or gRPC status such as UNAVAILABLE. Default: 200."`
 	Headers  yaml.Map[string] `key:"headers" doc:"Headers, such as Retry-After."`
-	Body     yaml.Value       `key:"body" doc:"A text is the whole body. A mapping changes fields of the default answer."`
+	Body     yaml.Value       `key:"body" doc:"A string is the whole body. A mapping changes fields of the default answer."`
 	Truncate *int             `key:"truncate" most:"cut" min:"0" doc:"Close the connection after this many bytes of the body."`
 	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Send nothing more after this many bytes of the body."`
 }
@@ -67,6 +67,6 @@ type Entry struct {
 	Request int           `key:"request" min:"1" doc:"The nth such call, from 1. Default: all."`
 	Key     string        `key:"key" doc:"Calls with this idempotency key."`
 	Ref     string        `key:"ref" doc:"Calls about this ref."`
-	Accept  *bool         `key:"accept" doc:"Whether the service does what it is asked for. Required if the status is not 2xx. Default: true."`
+	Accept  *bool         `key:"accept" doc:"Whether the service carries out the call. Required if the status is not 2xx. Default: true."`
 	Answer  *Answer       `key:"answer" doc:"What the caller gets. Default: the call's usual answer."`
 }

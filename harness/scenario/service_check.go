@@ -30,7 +30,7 @@ func CheckService(service Service) yaml.Problems {
 			found.checkPath(call.At, path)
 			endpoint := method + " " + path
 			if first, is := taken[endpoint]; is {
-				found.addf(entry.At, "%s never comes: %s takes every %s", entry.Name, first, endpoint)
+				found.addf(entry.At, "%s is unreachable: %s matches every %s", entry.Name, first, endpoint)
 			}
 			if call.With.Len() == 0 {
 				taken[endpoint] = entry.Name
@@ -55,7 +55,7 @@ func (p *problemList) checkCall(call *Call) {
 
 func (p *problemList) checkHeader(at yaml.Position, name string) {
 	if !isToken(name) {
-		p.addf(at, "%q can't be the name of a header", name)
+		p.addf(at, "%q is not a valid header name", name)
 	}
 }
 
@@ -72,7 +72,7 @@ func (p *problemList) checkPath(at yaml.Position, path string) {
 	named := map[string]bool{}
 	for _, part := range openParts.FindAllString(path, -1) {
 		if name := strings.Trim(part, "{}"); part != "*" && (!openName.MatchString(name) || named[name]) {
-			p.addf(at, "path %q: %s must be a name of its own, such as {id}", path, part)
+			p.addf(at, "path %q: %s must be a unique name, such as {id}", path, part)
 		} else {
 			named[name] = true
 		}
@@ -92,7 +92,7 @@ func (p *problemList) checkAnswer(answer *Answer, names []string) {
 	at := answer.At
 	status := int(answer.Status)
 	if status != 0 && !answer.Status.OfGRPC() && (status < 200 || status > 599) { // below, none is final (RFC 9110, 15.2)
-		p.addf(at, "answer: status %d is not from 200 to 599", status)
+		p.addf(at, "answer: status %d is not between 200 and 599", status)
 	}
 	p.checkHeaders(answer, names)
 	body, whole := answer.Body.Data.(string)
@@ -118,11 +118,11 @@ func (p *problemList) checkHeaders(answer *Answer, names []string) {
 	for _, header := range answer.Headers.Entries {
 		switch canonical := http.CanonicalHeaderKey(header.Name); {
 		case !isToken(header.Name):
-			p.addf(header.At, "answer: %q can't be the name of a header", header.Name)
+			p.addf(header.At, "answer: %q is not a valid header name", header.Name)
 		case canonical == "Content-Length" || canonical == "Transfer-Encoding":
-			p.addf(header.At, "answer: header %s is the service's own; a wrong length is truncate or stall", canonical)
+			p.addf(header.At, "answer: header %s is set by the fake; to cut the body short, use truncate or stall", canonical)
 		case strings.ContainsAny(header.Value, "\r\n\x00"):
-			p.addf(header.At, "answer: header %s holds a line break", header.Name)
+			p.addf(header.At, "answer: header %s contains a line break", header.Name)
 		}
 		p.checkNames(yaml.Value{At: header.At, Data: header.Value}, names)
 	}

@@ -16,13 +16,13 @@ func CheckScript(call Call, script []Entry) yaml.Problems {
 			found.addf(entry.At, "the call has no key: give it one in system.yaml, such as key: Idempotency-Key")
 		}
 		if first := slices.IndexFunc(script[:i], func(earlier Entry) bool { return earlier.covers(entry) }); first >= 0 {
-			found.addf(entry.At, "no call can meet this entry: the entry at line %d takes them all",
+			found.addf(entry.At, "no call can reach this entry: the entry at line %d matches them all",
 				script[first].At.Line)
 		}
 		if !call.Reads() {
 			found.checkAcceptance(entry)
 		} else if entry.Accept != nil {
-			found.addf(entry.At, "this call does nothing that could be accepted: leave accept out")
+			found.addf(entry.At, "this call only reads: leave accept out")
 		}
 		if entry.Answer != nil && entry.Answer.Silence == "" {
 			names := answerNames()
@@ -46,10 +46,10 @@ func (p *problemList) checkAcceptance(entry *Entry) {
 	refuses := status != 0 && !IsSuccess(status)
 	switch {
 	case entry.Accept == nil && answers && refuses:
-		p.addf(entry.At, "say accept: true or accept: false: status %v does not tell whether the "+
-			"service did what it was asked for", entry.Answer.Status.Value())
+		p.addf(entry.At, "set accept: true or accept: false: status %v does not tell whether the "+
+			"service carried out the call", entry.Answer.Status.Value())
 	case entry.Accept != nil && !*entry.Accept && answers && !refuses && !body:
-		p.addf(entry.At, "accept: false needs an answer: a status that refuses, a body of its own, "+
+		p.addf(entry.At, "accept: false needs an answer: an error status, a body, "+
 			"hang or reset")
 	}
 }

@@ -13,7 +13,7 @@ import (
 func (p *Plan) CheckSignal(name yaml.Text) {
 	own := map[string]string{"KILL": "kill", "STOP": "stop", "CONT": "continue"}
 	if step := own[strings.TrimPrefix(name.Value, "SIG")]; step != "" {
-		p.Problemf(name.At, "%s has a step of its own, so that lostreply knows of it: write %s: {worker: …}",
+		p.Problemf(name.At, "%s has its own step: write %s: {worker: …}",
 			name.Value, step)
 		return
 	}
@@ -23,7 +23,7 @@ func (p *Plan) CheckSignal(name yaml.Text) {
 // signal reports a name that no signal has.
 func (p *Plan) signal(at yaml.Position, name string) {
 	if unix.SignalNum("SIG"+name) == 0 {
-		p.Problemf(at, "no signal is called %q: write it without SIG, such as TERM", name)
+		p.Problemf(at, "unknown signal %q: write it without SIG, such as TERM", name)
 	}
 }
 

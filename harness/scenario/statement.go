@@ -47,7 +47,7 @@ func CheckLabel(label string) error {
 		}
 	}
 	if verb, within := strings.CutPrefix(words[0], "with-"); within {
-		return knownCommand("verb behind with- in a label", verb, afterWith)
+		return knownCommand("verb after with- in a label", verb, afterWith)
 	}
 	return knownCommand("verb of a label", words[0], append([]string{"with"}, commands...))
 }
@@ -64,7 +64,7 @@ func knownCommand(what, verb string, valid []string) error {
 func (named *NamedEvent) checkStatement(problems *problemList, name string) {
 	if named.Label != "" {
 		if err := CheckLabel(named.Label); err != nil {
-			problems.addf(named.At, "event %s can never come: %v", name, err)
+			problems.addf(named.At, "event %s can never happen: %v", name, err)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (s *Status) DecodeStrict(d *yaml.Context, node *yaml.Node) {
 	}
 	var number int
 	if _, err := strconv.Atoi(node.Value); err != nil && node.Kind == yaml.ScalarNode {
-		d.Problem(node, "%s; or a status of HTTP, such as 503", yaml.Unknown("status", node.Value, refusals()))
+		d.Problem(node, "%s; or an HTTP status, such as 503", yaml.Unknown("status", node.Value, refusals()))
 	} else if d.Decode(node, &number) {
 		*s = Status(number)
 	}

@@ -47,7 +47,7 @@ type Database struct {
 	At        yaml.Position `key:"-"`
 	Schema    Names         `key:"schema" doc:"SQL files that make the schema, in this order: your own or a dump."`
 	Setup     []yaml.Text   `key:"setup" doc:"Programs that make the schema, such as your migrations, in this order."`
-	Ignore    []string      `key:"ignore" doc:"Statements that are no events, such as pings."`
+	Ignore    []string      `key:"ignore" doc:"Statements that are not events, such as pings."`
 	Places    Places        `key:"at" doc:"Where programs find it. Needed if a program uses several."`
 	Superuser bool          `key:"superuser" doc:"Log in as a superuser, not as the database's owner."`
 }
@@ -61,12 +61,12 @@ type Program struct {
 	Env       yaml.Map[yaml.Text] `key:"env" doc:"More environment variables."`
 	Databases *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
 	Folder    yaml.Text           `key:"folder" doc:"Where it runs. Default: this file's folder."`
-	Install   *Install            `key:"install" doc:"Packages that this program needs, too."`
-	Needs     *Needs              `key:"needs" doc:"What this program needs on the machine, too."`
-	Ready     *Ready              `key:"ready" doc:"What start waits for. Default: nothing; for a sidecar, until it listens at a port."`
+	Install   *Install            `key:"install" doc:"Extra packages for this program."`
+	Needs     *Needs              `key:"needs" doc:"Extra requirements of this program."`
+	Ready     *Ready              `key:"ready" doc:"What start waits for. Default: nothing; for a sidecar, until it listens on a port."`
 	Container *bool               `key:"container" doc:"Whether it runs in a container in production. Default: true. With false, signals reach all its processes, as with systemd."`
 	Host      Places              `key:"host" doc:"Its name for the other programs, such as billing for http://billing:3000."`
-	Sidecar   bool                `key:"sidecar" doc:"It only serves the others. It runs from before the first step until after the last, and has no events."`
+	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario, and has no events."`
 }
 
 // Build says how a program is built.
@@ -86,11 +86,11 @@ type Argument struct {
 // Ready says when a started worker is ready. Exactly one field is set.
 type Ready struct {
 	At    yaml.Position `key:"-"`
-	Line  string        `key:"line" one:"sign" min:"1" doc:"A part of a line that it prints."`
+	Line  string        `key:"line" one:"sign" min:"1" doc:"Part of a line that it prints."`
 	Event string        `key:"event" one:"sign" min:"1" doc:"An event of the worker."`
-	HTTP  yaml.Text     `key:"http" one:"sign" min:"1" doc:"A URL that answers with 2xx."`
+	HTTP  yaml.Text     `key:"http" one:"sign" min:"1" doc:"A URL that replies with 2xx."`
 	// Listens works only in a private network.
-	Listens bool `key:"listens" one:"sign" doc:"It listens at a port."`
+	Listens bool `key:"listens" one:"sign" doc:"It listens on a port."`
 }
 
 // NamedEvent gives a name to certain statements.
@@ -106,6 +106,6 @@ type NamedEvent struct {
 type Fact struct {
 	At       yaml.Position `key:"-"`
 	Database yaml.Text     `key:"database" doc:"The database. Default: the only one."`
-	SQL      string        `key:"sql" one:"query" min:"1" doc:"The query. Say order by, as rows are compared in order."`
+	SQL      string        `key:"sql" one:"query" min:"1" doc:"The query. Use order by: rows are compared in order."`
 	Redis    Command       `key:"redis" one:"query" doc:"Instead, a Redis command that reads, such as LLEN jobs."`
 }

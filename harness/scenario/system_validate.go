@@ -120,7 +120,7 @@ func (s *System) checkSetup(problems *problemList, database string, name yaml.Te
 		source, _, dotted := strings.Cut(known, ".")
 		hasValue := source == database || source == "args" || !dotted && known != ScratchName
 		if !hasValue && program.Refers(known) {
-			problems.addf(name.At, "program %s refers to ${%s}, which is not there while it sets up database %s: "+
+			problems.addf(name.At, "program %s refers to ${%s}, which is not available while it sets up database %s: "+
 				"give the set-up a program of its own", name.Value, known, database)
 		}
 	}
@@ -131,7 +131,7 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 	s.checkStart(problems, entry.Name, &program)
 	if program.Build != nil && len(program.Command) > 0 {
 		if built := path.Base(program.Build.Go.Value); program.Command[0].Value != built {
-			problems.addf(program.Command[0].At, "the command begins with the program that is built: "+
+			problems.addf(program.Command[0].At, "the command must begin with the built program: "+
 				"expected %s, got %s", built, program.Command[0].Value)
 		}
 	}
@@ -159,7 +159,7 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 		}
 	}
 	if len(program.Host) > 0 && s.CallsOf(entry.Name) == "" {
-		problems.addf(entry.At, "program %s is called by others, and an event has its name already: "+
+		problems.addf(entry.At, "program %s is called by others, but an event already has its name: "+
 			"rename one of them", entry.Name)
 	}
 }
@@ -168,10 +168,10 @@ func checkEnvironment(problems *problemList, env yaml.Map[yaml.Text], known []st
 	for _, variable := range env.Entries {
 		checkPlaceholders(problems, variable.Value.At, variable.Value.Value, known)
 		if variable.Name == "" || strings.Contains(variable.Name, "=") {
-			problems.addf(variable.At, "%q can't be the name of a variable", variable.Name)
+			problems.addf(variable.At, "%q is not a valid variable name", variable.Name)
 		}
 		if strings.HasPrefix(variable.Name, "LOSTREPLY_") {
-			problems.addf(variable.At, "names that begin with LOSTREPLY_ are the harness's own")
+			problems.addf(variable.At, "names that begin with LOSTREPLY_ are reserved")
 		}
 	}
 }
@@ -182,7 +182,7 @@ func (s *System) validateReady(problems *problemList, ready *Ready, known []stri
 	}
 	checkPlaceholders(problems, ready.HTTP.At, ready.HTTP.Value, known)
 	if url := ready.HTTP.Value; url != "" && !strings.HasPrefix(url, "${") && !strings.HasPrefix(url, "http") {
-		problems.addf(ready.HTTP.At, "%q is no URL: write http://%s", url, url)
+		problems.addf(ready.HTTP.At, "%q is not a URL: write http://%s", url, url)
 	}
 }
 

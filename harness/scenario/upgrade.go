@@ -42,11 +42,11 @@ func (f *fix) file(path string, source []byte, system *yaml.Node) {
 		return
 	}
 	for _, service := range upgrade.NoLongerRefused(source) {
-		path += fmt.Sprintf("\n  it failed at a call of %s that it did not list, and no longer does: add "+
+		path += fmt.Sprintf("\n  an unlisted call to %s no longer fails the scenario: add "+
 			"`check: {journal: %s, count: {requests: …}}`", service, service)
 	}
 	if upgrade.LookedOn(source) {
-		path += "\n  a check with `polls` used to look again while the workers went on, and now looks once: put " +
+		path += "\n  a check with `polls` used to retry while the workers ran, but now runs once: put " +
 			"`wait: {worker: …, rest: true}` before it"
 	}
 	f.files = append(f.files, path)

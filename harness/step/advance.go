@@ -17,12 +17,12 @@ type Advance struct {
 	At       yaml.Position `key:"-"`
 	Database yaml.Text     `key:"database" doc:"The database, or redis. Default: the only database, and Redis."`
 	By       time.Duration `key:"by,required" doc:"How far, such as 3001ms."`
-	Rows     bool          `key:"rows" doc:"Make the times in the rows older instead, for workers that use their own clock."`
+	Rows     bool          `key:"rows" doc:"Move timestamps in the tables back instead, for workers that use their own clock."`
 }
 
 // Doc is the step's line in the reference.
 func (*Advance) Doc() string {
-	return "Move a database's clock forward, so that leases and delays are over at once."
+	return "Move a database's clock forward, so that leases and delays expire at once."
 }
 
 // Plan checks that the clock can be moved.

@@ -18,7 +18,7 @@ import (
 // there instead. With Within, it goes on instead.
 type Await struct {
 	At     yaml.Position `key:"-"`
-	Within time.Duration `key:"within" doc:"Wait no longer than that, and go on. As the last step, it takes the place of the wait until all workers are at rest."`
+	Within time.Duration `key:"within" doc:"Wait at most this long, then go on. As the last step, it replaces the wait for workers to rest."`
 	scenario.Subject
 	scenario.Comparison
 }
@@ -84,7 +84,7 @@ func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, er
 // These errors end a wait before its deadline, because nothing can change the result any more.
 var (
 	errAllEnded     = errors.New("every worker has ended, and the comparison does not hold")
-	errSubjectEnded = errors.New("the worker that is looked at has ended, and the comparison does not hold")
+	errSubjectEnded = errors.New("the awaited worker has ended, and the comparison does not hold")
 )
 
 // nothingCanChange returns an error if waiting is useless: the subjects have ended, or all workers have ended and the

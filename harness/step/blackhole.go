@@ -13,7 +13,7 @@ type Blackhole struct{ Cut }
 
 // Doc is the step's line in the reference.
 func (*Blackhole) Doc() string {
-	return "Keep the connection of an event open, and say nothing more."
+	return "Keep an event's connection open, but let nothing through."
 }
 
 // Do silences the connection.

@@ -16,11 +16,11 @@ import (
 // until the event comes.
 type Breakpoint struct {
 	At     yaml.Position  `key:"-"`
-	Worker scenario.Names `key:"worker,required" doc:"The worker. Of several, the first that comes is held, and has the first name from then on."`
+	Worker scenario.Names `key:"worker,required" doc:"The worker. Of several, the first to arrive is held, and takes the first name."`
 	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, commit or exit."`
 	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
 	Phase  string         `key:"phase" enum:"request,reply" doc:"request: nothing is done yet; reply: it is done, and the worker does not know."`
-	Empty  bool           `key:"empty" doc:"Hold the first that matches no row, or the COMMIT after it."`
+	Empty  bool           `key:"empty" doc:"Hold the first query that matches no row, or the COMMIT after it."`
 	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The statement must fail with this SQLSTATE, or ROLLBACK. Otherwise, a failed one is inconclusive."`
 
 	breakpoint *scenario.Breakpoint
@@ -47,10 +47,10 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	}
 	if !exit && phase == "" {
 		p.Problemf(s.At,
-			"missing key \"phase\": request (not yet acted on) or reply (done, the worker not told)")
+			"missing key \"phase\": request (not yet acted on) or reply (done, but the worker does not know)")
 	}
 	if s.Fails != "" && phase != fault.Reply {
-		p.Problemf(s.At, "fails says how a query was answered: hold it at its reply")
+		p.Problemf(s.At, "fails is about a query's reply: use phase: reply")
 	}
 	if exit {
 		phase = fault.Reply
@@ -72,8 +72,8 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 // planCommit reports a COMMIT that could be in the wrong database.
 func (s *Breakpoint) planCommit(p *scenario.Plan) {
 	if uses := p.Databases(s.Worker[0]); len(uses) > 1 {
-		p.Problemf(s.At, "worker %s uses databases %s, and its first commit may be in any of them: say nth, or name the "+
-			"one that is meant under events of system.yaml, such as {database: %s, label: commit}", s.Worker[0].Value,
+		p.Problemf(s.At, "worker %s uses databases %s, and its first commit may be in any of them: add nth, or name the "+
+			"commit you mean under events in system.yaml, such as {database: %s, label: commit}", s.Worker[0].Value,
 			strings.Join(uses, ", "), uses[0])
 	}
 }
@@ -83,12 +83,12 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 	_, named := p.System.Events.Get(s.Event.Value)
 	switch {
 	case s.Nth > 0:
-		p.Problemf(s.At, "empty is the first that matches no row: leave nth out")
+		p.Problemf(s.At, "empty holds the first query that matches no row: leave nth out")
 	case s.Event.Value == fault.CommitName:
 	case !named && !scenario.IsStatementLabel(s.Event.Value):
 		p.Problemf(s.At, "empty is for statements and commit, and %s is neither", s.Event.Value)
 	case s.Phase == string(fault.Request):
-		p.Problemf(s.At, "whether a statement matches a row shows at its reply: hold it there")
+		p.Problemf(s.At, "only the reply shows whether a statement matched a row: use phase: reply")
 	}
 }
 
@@ -109,16 +109,16 @@ func (s *Breakpoint) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entr
 func (s *Breakpoint) unexpected(notSaved string) string {
 	switch {
 	case notSaved == "":
-		return fmt.Sprintf("it did not fail with %s: it is done", s.Fails)
+		return fmt.Sprintf("it did not fail with %s: it succeeded", s.Fails)
 	case notSaved == fault.AwaitsSync:
-		return "it is not committed yet. PostgreSQL answers this statement first, and commits later, so the worker has " +
+		return "it is not committed yet. PostgreSQL replies to this statement first, and commits later, so the worker has " +
 			"the reply before the commit"
 	case s.Fails != "":
 		return fmt.Sprintf("it failed with %s, not with %s", notSaved, s.Fails)
 	case notSaved == fault.RolledBack:
-		return "it was answered by ROLLBACK: its transaction had failed, so nothing was done that could " +
-			"be lost (if that is meant, say fails: ROLLBACK)"
+		return "its reply was ROLLBACK: its transaction had failed, so nothing was saved (if you " +
+			"expect that, add fails: ROLLBACK)"
 	}
-	return fmt.Sprintf("it failed with SQLSTATE %s, so nothing was done that could be lost (if that is "+
-		"meant, say fails: %q)", notSaved, notSaved)
+	return fmt.Sprintf("it failed with SQLSTATE %s, so nothing was saved (if you expect that, "+
+		"add fails: %q)", notSaved, notSaved)
 }

@@ -22,7 +22,7 @@ type Check struct {
 	At      yaml.Position `key:"-"`
 	Title   string        `key:"title" doc:"The line's title. Default: the subject's name."`
 	As      string        `key:"as" doc:"A name for unchanged_since and changed_since."`
-	Within  time.Duration `key:"within" doc:"Try again until it holds, for this long."`
+	Within  time.Duration `key:"within" doc:"Retry for this long, until it passes."`
 	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise nothing was proved."`
 	Exposes string        `key:"exposes" doc:"In a negative control, the damage that this check shows."`
 	scenario.Subject
@@ -31,7 +31,7 @@ type Check struct {
 
 // Doc is the step's line in the reference.
 func (*Check) Doc() string {
-	return "Compare a fact, a journal, a worker's end or a file with what is expected."
+	return "Compare a fact, a journal, a worker's exit or a file with what is expected."
 }
 
 // Patience is the time for which the check tries again.
@@ -184,7 +184,7 @@ func readFile(path string) (check.Table, error) {
 		return table, nil
 	}
 	if err == nil && !info.Mode().IsRegular() { // reading a pipe or a device may never end
-		return table, fixture.Inconclusive{Reason: filepath.Base(path) + " is no regular file, and is not read"}
+		return table, fixture.Inconclusive{Reason: filepath.Base(path) + " is not a regular file"}
 	}
 	var content []byte
 	if err == nil {

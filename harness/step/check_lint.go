@@ -13,8 +13,8 @@ import (
 // filled in, and one for a line that the worker may not have printed yet.
 func (s *Check) lint(p *scenario.Plan) {
 	if expectsNothing(&s.Comparison) && s.Of.Value == "" && s.Fact.Value != "" {
-		p.Warnf(s.At, "no row is expected of fact %s: say with of: which rows must exist, "+
-			"or the check holds for an empty database too", s.Fact.Value)
+		p.Warnf(s.At, "no row is expected of fact %s: use of: to name rows that must "+
+			"exist, or the check passes on an empty database too", s.Fact.Value)
 	}
 	for _, name := range scenario.Placeholders(fmt.Sprint(expected(&s.Comparison)...)) {
 		p.Warnf(s.At, "${%s} is not replaced in an expected value: only ${matrix.NAME} is", name)
@@ -33,8 +33,8 @@ func (s *Check) lint(p *scenario.Plan) {
 			program.Ready != nil && waited(program.Ready.Line)) {
 			continue
 		}
-		p.Warnf(s.At, "worker %s still runs, and only what it has printed by now is looked at: wait for "+
-			"the line before (wait: {worker: %s, line: …}) or give within", name.Value, name.Value)
+		p.Warnf(s.At, "worker %s is still running, so only its output so far is checked: wait for the "+
+			"line first (wait: {worker: %s, line: …}) or give within", name.Value, name.Value)
 	}
 }
 

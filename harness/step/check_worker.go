@@ -97,7 +97,7 @@ func claimed(worker *fixture.Worker, text string) check.Line {
 func inconclusiveIfCut(printed []process.Line, line check.Line) check.Line {
 	if slices.ContainsFunc(printed, func(each process.Line) bool { return each.Stream == process.Note }) {
 		line.Verdict = check.Inconclusive
-		line.Why = "more was printed than is kept, and what is missing could hold the text: print less, " +
+		line.Why = "the output was truncated, and the text may be in the dropped part: print less, " +
 			"or wait for the line (wait: {worker: …, line: …})"
 	}
 	return line

@@ -12,7 +12,7 @@ import (
 type Continue struct{ Target }
 
 // Doc is the step's line in the reference.
-func (*Continue) Doc() string { return "Let a stopped worker go on (SIGCONT)." }
+func (*Continue) Doc() string { return "Resume a stopped worker (SIGCONT)." }
 
 // Plan marks the worker as no longer stopped.
 func (s *Continue) Plan(p *scenario.Plan) {

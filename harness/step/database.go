@@ -63,19 +63,19 @@ func (s *Database) Plan(p *scenario.Plan) {
 	switch {
 	case s.Act != "detach" && s.Act != "promote":
 	case earlier.promoted[name]:
-		p.Problemf(s.At, "%s: the standby of database %s has taken over by then, and there is "+
+		p.Problemf(s.At, "%s: the standby of database %s has already taken over, and there is "+
 			"no other", s.Act, name)
 	case s.Act == "promote":
 		earlier.promoted[name] = true
 		delete(earlier.detached, name)
 	case earlier.detached[name] != nil:
-		p.Problemf(s.At, "detach: the standby of database %s is detached already", name)
+		p.Problemf(s.At, "detach: the standby of database %s is already detached", name)
 	default:
 		earlier.detached[name] = s
 		p.AtEnd(func() {
 			if earlier.detached[name] == s {
 				p.Problemf(s.At, "detach: no later step promotes the standby of database %s, so "+
-					"nothing can be seen of this: add `database: {name: %s, do: promote}`", name, name)
+					"this step has no effect: add `database: {name: %s, do: promote}`", name, name)
 			}
 		})
 	}

@@ -33,11 +33,11 @@ func awaitEnd(ctx context.Context, worker *fixture.Worker) error {
 	case <-ctx.Done():
 		reason := fmt.Sprintf("worker %s did not end: %v", worker.Name, context.Cause(ctx))
 		if left := worker.Leftovers(); len(left) > 0 {
-			reason += "; its first process did, but what it started keeps running: " +
+			reason += "; its first process did, but its children are still running: " +
 				strings.Join(left, " | ")
 		}
 		if worker.OnlyServed() {
-			reason += "; its processes did, but what it had asked for is not done"
+			reason += "; its processes did, but its requests have not finished"
 		}
 		return fixture.Inconclusive{Reason: reason, Seen: worker.Standing()}
 	}
@@ -51,7 +51,7 @@ func compareEnding(worker *fixture.Worker, wanted check.Ending) check.Line {
 		return line
 	}
 	if ended := worker.Ending(); ended.Wrapper && ended.Signal != "" && ended.Signal != "KILL" {
-		line.Why = fmt.Sprintf("the signal ended %s itself. To see how the program below it ended, start that program "+
+		line.Why = fmt.Sprintf("the signal ended %s itself. To see how its child program ended, start that program "+
 			"directly in command", worker.Command[0])
 	}
 	return line

@@ -58,7 +58,7 @@ func defaultAnswers(on *fixture.Fixture) []string {
 		}
 		last := journal[len(journal)-1]
 		if call, _ := service.Value.Calls.Get(last.Call); call.Answer == nil && last.Answer != "" {
-			lines = append(lines, fmt.Sprintf("%s answered %s; where a worker needs more, give the call an "+
+			lines = append(lines, fmt.Sprintf("%s answered %s; if a worker needs more, give the call an "+
 				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Answer)))
 		}
 	}

@@ -16,15 +16,15 @@ import (
 // Fail answers a held request with an error. The other side never gets the request.
 type Fail struct {
 	Fault
-	SQLState string `key:"sqlstate" one:"error" pattern:"^[0-9A-Z]{5}$" doc:"An error of PostgreSQL or MySQL, such as 40001."`
-	Code     string `key:"code" one:"error" pattern:"^[A-Za-z0-9_]+$" doc:"The error code of any other server: one word, such as READONLY of Redis."`
+	SQLState string `key:"sqlstate" one:"error" pattern:"^[0-9A-Z]{5}$" doc:"A PostgreSQL or MySQL error, such as 40001."`
+	Code     string `key:"code" one:"error" pattern:"^[A-Za-z0-9_]+$" doc:"The error code of any other server: one word, such as Redis's READONLY."`
 	// Status is checked by Plan.
 	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE."`
 }
 
 // Doc is the step's line in the reference.
 func (*Fail) Doc() string {
-	return "Answer a held request with an error, instead of forwarding it."
+	return "Reply to a held request with an error, instead of forwarding it."
 }
 
 // Plan checks that the event is held at its request, and that the error fits it.
@@ -34,10 +34,10 @@ func (s *Fail) Plan(p *scenario.Plan) {
 		return
 	}
 	if s.breakpoint.Address.Phase == fault.Reply {
-		p.Problemf(s.At, "fail answers instead of forwarding: hold it at its request")
+		p.Problemf(s.At, "fail works only on a request: use phase: request in the breakpoint")
 	}
 	if s.Status != 0 && !s.Status.OfGRPC() && (s.Status < 400 || s.Status > 599) {
-		p.Problemf(s.At, "status %d does not refuse a call: expected one from 400 to 599", s.Status)
+		p.Problemf(s.At, "status %d is not an error: expected one from 400 to 599", s.Status)
 	}
 	if s.isCall(p.System) != (s.Status != 0) || s.Code != "" && !hasOtherServer(p.System) {
 		p.Problemf(s.At, "fail takes sqlstate for SQL, code for another server such as Redis, and status for a call")

@@ -22,7 +22,7 @@ type Note struct {
 
 // Doc is the step's line in the reference.
 func (*Note) Doc() string {
-	return "Print a value without judging it, as it varies from run to run."
+	return "Print a value that varies between runs, without checking it."
 }
 
 // Plan checks that the system has the fact.

@@ -29,7 +29,7 @@ type RefusedUntil struct {
 
 // Doc is the step's line in the reference.
 func (*Refuse) Doc() string {
-	return "Refuse a worker's new connections to a database until an event comes."
+	return "Refuse a worker's new connections to a database until an event occurs."
 }
 
 // endingWorker returns the worker whose event ends the refusal.
@@ -60,13 +60,13 @@ func (s *Refuse) Plan(p *scenario.Plan) {
 		isRefused := ending.Value == s.Worker.Value
 		switch {
 		case !canStillAct(s.Worker.Value):
-			unreachable(p, s.Worker, "no connection of it can meet this")
+			unreachable(p, s.Worker, "there is no connection to refuse")
 		case isRefused && atRefusal[s.Worker.Value] == nil && needsDatabase(p, event, refused):
-			p.Problemf(s.Until.At, "nothing can end this: worker %s has no connection "+
-				"yet, so its %s can't come while they are refused; name an event of another worker, "+
+			p.Problemf(s.Until.At, "this refusal can never end: worker %s has no connection "+
+				"yet, so its %s can't happen while connections are refused; name an event of another worker, "+
 				"or exit", s.Worker.Value, event)
 		case !isRefused && !canStillAct(ending.Value):
-			unreachable(p, ending, "its "+event+" can't come")
+			unreachable(p, ending, "its "+event+" can't happen")
 		}
 	})
 }
@@ -77,7 +77,7 @@ func unreachable(p *scenario.Plan, name yaml.Text, consequence string) {
 		p.Problemf(name.At, "%s", yaml.Unknown("worker", name.Value, p.Names()))
 		return
 	}
-	p.Problemf(name.At, "worker %s has ended by now and is not started again: %s", name.Value, consequence)
+	p.Problemf(name.At, "worker %s has already ended and is not started again: %s", name.Value, consequence)
 }
 
 // needsDatabase returns true if the event can come only over a connection to the database.

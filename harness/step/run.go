@@ -20,7 +20,7 @@ type Run struct {
 }
 
 // Doc is the step's line in the reference.
-func (*Run) Doc() string { return "Run a program to its end." }
+func (*Run) Doc() string { return "Run a program until it exits." }
 
 // Plan marks the workers as ended.
 func (s *Run) Plan(p *scenario.Plan) {

@@ -17,8 +17,8 @@ import (
 // on, each of its events waits until the order lets it go on. The worker's last schedule step must let it end.
 type Schedule struct {
 	At    yaml.Position  `key:"-"`
-	Order Order          `key:"order" doc:"Who goes on: a worker's name for one event, or a mapping that says how far."`
-	Rest  scenario.Names `key:"rest" doc:"Workers that then go on to their end."`
+	Order Order          `key:"order" doc:"The turns: a worker's name for one event, or a mapping for more."`
+	Rest  scenario.Names `key:"rest" doc:"Workers that then run until they exit."`
 	Exit  int            `key:"exit" min:"0" max:"255" doc:"The exit status of workers that are not named under rest. Default: 0."`
 
 	ends []string // the workers whose last schedule step this is
@@ -27,7 +27,7 @@ type Schedule struct {
 // ScheduleEntry is one entry of an order: which worker goes on, and how far.
 type ScheduleEntry struct {
 	At     yaml.Position  `key:"-"`
-	Worker scenario.Names `key:"worker,required" doc:"The worker that goes on, or several, one after the other."`
+	Worker scenario.Names `key:"worker,required" doc:"The worker to run, or several in turn."`
 	Before yaml.Text      `key:"before" most:"limit" doc:"Until it is about to send this event. Default: one event."`
 	After  yaml.Text      `key:"after" most:"limit" doc:"Until it has the reply to this event, or has ended (exit). Default: one event."`
 }
@@ -68,7 +68,7 @@ func (*Schedule) Doc() string { return "Let workers take turns in a given order.
 // Plan checks the order, and marks the workers that must end in this step as ended.
 func (s *Schedule) Plan(p *scenario.Plan) {
 	if len(s.Order) == 0 && len(s.Rest) == 0 {
-		p.Problemf(s.At, "schedule: say who goes on, as order, or as rest")
+		p.Problemf(s.At, "schedule: give order, rest or both")
 	}
 	var names []string
 	ended := map[string]bool{}
@@ -113,7 +113,7 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 		return
 	}
 	if ended[name.Value] {
-		p.Problemf(name.At, "worker %s has come to its end earlier in this order", name.Value)
+		p.Problemf(name.At, "worker %s has ended earlier in this order", name.Value)
 	}
 	ended[name.Value] = e.After.Value == fault.ExitName
 	for _, event := range []yaml.Text{e.Before, e.After} {
@@ -122,8 +122,8 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 		}
 	}
 	if known, _ := p.System.Programs.Get(worker.Program); known.Ready != nil && known.Ready.Line == "" {
-		p.Problemf(name.At, "worker %s can't be scheduled: its program %s is ready by an "+
-			"event, which waits for the schedule", name.Value, worker.Program)
+		p.Problemf(name.At, "worker %s can't be scheduled: its program %s is ready only "+
+			"after an event, which the schedule would hold", name.Value, worker.Program)
 	}
 }
 
@@ -156,7 +156,7 @@ func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report
 	for _, name := range s.ends {
 		if !on.HasSettled(name) {
 			return entries, fixture.Inconclusive{
-				Reason: fmt.Sprintf("the order never lets worker %s come to its end", name),
+				Reason: fmt.Sprintf("the order never lets worker %s finish", name),
 				Seen:   on.WhereEachStands(),
 			}
 		}

@@ -85,12 +85,12 @@ func (s *Send) lint(p *scenario.Plan) {
 		return
 	}
 	if breakpoint, is := steps[next].Action.(*Breakpoint); is && slices.Contains(breakpoint.Worker.Values(), s.To.Value) {
-		p.Warnf(s.At, "the next step holds worker %s, which may not have answered by then: %s", s.To.Value, useAs)
+		p.Warnf(s.At, "the next step holds worker %s, which may not have replied by then: %s", s.To.Value, useAs)
 	}
 }
 
 // useAs is the advice for a step that waits for the reply of a held worker.
-const useAs = "give the request a name (as: NAME), and this step does not wait; wait: {reply: NAME} does so later"
+const useAs = "give the request a name (as: NAME), so that this step does not wait, and add wait: {reply: NAME} later"
 
 // aim reads the path or URL of the request.
 func (s *Send) aim(p *scenario.Plan, at yaml.Text) {
@@ -99,9 +99,9 @@ func (s *Send) aim(p *scenario.Plan, at yaml.Text) {
 	case err != nil:
 		p.Problemf(at.At, "%v", err)
 	case target.Scheme == "https":
-		p.Problemf(at.At, "requests are sent without TLS: write http://, and the port at which the worker listens")
+		p.Problemf(at.At, "requests are sent without TLS: write http://, and the port on which the worker listens")
 	case !strings.HasPrefix(target.Path, "/") || (target.Scheme == "http") != (target.Host != ""):
-		p.Problemf(at.At, "%q is no path such as /webhooks, and no URL such as http://localhost:3000/webhooks",
+		p.Problemf(at.At, "%q is neither a path such as /webhooks nor a URL such as http://localhost:3000/webhooks",
 			at.Value)
 	}
 	s.target = target
@@ -139,11 +139,11 @@ func (s *Send) register(p *scenario.Plan) {
 	own := &namedRequest{Send: s, to: worker.WorkerID}
 	all.named = append(all.named, own)
 	if s.Times > 1 {
-		p.Problemf(s.At, "times waits for each reply, and as waits for none: leave one of them out")
+		p.Problemf(s.At, "`times` waits for each reply, but `as` does not wait: leave one of them out")
 	}
 	p.AtEnd(func() {
 		if !own.awaited && (s.Status != 0 || len(s.Replies) > 0) {
-			p.Problemf(s.At, "no step looks at the reply: add wait: {reply: %s}, or leave out status and replies",
+			p.Problemf(s.At, "no step checks the reply: add wait: {reply: %s}, or leave out status and replies",
 				s.As.Value)
 		}
 	})
@@ -155,14 +155,14 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 	for _, each := range scenario.Kept[requests](p).named {
 		if each.As.Value == name.Value {
 			if each.awaited {
-				p.Problemf(name.At, "a step before this one has waited for the reply to %s", name.Value)
+				p.Problemf(name.At, "an earlier step already waited for the reply to %s", name.Value)
 			}
 			each.awaited = true
 			return each.Send
 		}
 		names = append(names, each.As.Value)
 	}
-	p.Problemf(name.At, "%s (sent by now, with as)", yaml.Unknown("request", name.Value, names))
+	p.Problemf(name.At, "%s (named with `as` in an earlier send)", yaml.Unknown("request", name.Value, names))
 	return nil
 }
 
@@ -234,7 +234,7 @@ func (s *Send) request() (*http.Request, error) {
 
 // checkReply waits for the reply, and checks its status and body.
 func (s *Send) checkReply(ctx context.Context, sent *fixture.Delivery) ([]report.Entry, error) {
-	remedy := "act on that first"
+	remedy := "release it or inject a fault first"
 	if s.As.Value == "" {
 		remedy = useAs
 	}

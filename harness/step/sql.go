@@ -78,7 +78,7 @@ func (s *SQL) changed(results []*pgconn.Result) error {
 		switch {
 		case s.Changes == nil && rows == 0:
 			return fixture.Inconclusive{Reason: fmt.Sprintf(
-				"sql: %s changed no row; if that is meant, say changes: 0", tag)}
+				"sql: %s changed no row; if you expect that, add changes: 0", tag)}
 		case s.Changes != nil && rows != int64(*s.Changes):
 			return fixture.Inconclusive{Reason: fmt.Sprintf(
 				"sql: %s changed %d rows, not %d", tag, rows, *s.Changes)}

@@ -28,7 +28,7 @@ func (s *Stop) Plan(p *scenario.Plan) {
 		return
 	}
 	if worker.Stopped {
-		p.Problemf(s.Worker.At, "worker %s is stopped already", s.Worker.Value)
+		p.Problemf(s.Worker.At, "worker %s is already stopped", s.Worker.Value)
 	}
 	worker.Held, worker.Stopped = nil, true
 }

@@ -18,8 +18,8 @@ import (
 type Wait struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker" one:"what" doc:"The worker, or several."`
-	Reply  yaml.Text      `key:"reply" one:"what" doc:"A request that send named: wait for its reply."`
-	Line   string         `key:"line" doc:"A part of a line to wait for. With an exit other than 0, the worker must have printed it when it ends."`
+	Reply  yaml.Text      `key:"reply" one:"what" doc:"Wait for the reply to this named send."`
+	Line   string         `key:"line" doc:"Part of a line to wait for. With an exit other than 0, the worker must have printed it by its exit."`
 	Exit   int            `key:"exit" min:"0" max:"255" doc:"The exit status that it must end with. Default: 0."`
 	Rest   bool           `key:"rest" doc:"Wait until it has nothing more to do: no open call or transaction, and no new work."`
 	// Recording ignores a worker that does not come to rest. What it did so far is enough.
@@ -60,7 +60,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 		return
 	}
 	if s.Rest && (s.Line != "" || s.Exit != 0) {
-		p.Problemf(s.At, "rest waits for no line and for no end: leave line and exit out")
+		p.Problemf(s.At, "rest can't be combined with line or exit: leave them out")
 	}
 	p.ExpectExit(s.At, s.Exit, s.Worker)
 	for _, name := range s.Worker {

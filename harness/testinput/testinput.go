@@ -39,7 +39,7 @@ func Look(folder string) error {
 		return nil // that it can't be opened is noted too
 	})
 	if err != nil {
-		return fmt.Errorf("look at the files of %s: %w", folder, err)
+		return fmt.Errorf("inspect the files of %s: %w", folder, err)
 	}
 	return nil
 }

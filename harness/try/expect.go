@@ -63,7 +63,7 @@ func (t *trial) expect(ctx context.Context) error {
 	t.system.services = slices.DeleteFunc(t.system.services, notCalled)
 	t.normal = t.newBaseline(&t.busy)
 	if len(t.normal.expected) == 0 {
-		return stop("nothing that your worker does comes out the same in two runs, so nothing can be compared")
+		return stop("two runs of your worker have no result in common, so there is nothing to compare")
 	}
 	return t.save()
 }
@@ -138,7 +138,7 @@ func (t *trial) findBaseline(ctx context.Context, in setting) (baseline, error) 
 		return baseline{}, err
 	}
 	if why := r.unended(); why != "" {
-		return baseline{}, stop("without any fault it does not come to rest: %s", why)
+		return baseline{}, stop("your worker does not come to rest, even without a fault: %s", why)
 	}
 	return t.newBaseline(&r), nil
 }

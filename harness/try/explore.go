@@ -100,12 +100,12 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 			if then.newWorker {
 				then.awaited = o.of
 				t.sayTimer.Do(func() {
-					t.say("some work is left: waiting up to %.0f s for a timer of your worker", longestTimer.Seconds())
+					t.say("some work is left: waiting up to %.0f s for a timer in your worker", longestTimer.Seconds())
 				})
 			}
 			then.newWorker = true
 		case len(causes) == mostWays-1:
-			o.verdict = verdict{kind: inconclusive, doubt: "its runs end in different ways"}
+			o.verdict = verdict{kind: inconclusive, doubt: "the result differs from run to run"}
 			return o, nil
 		default: // the next run has the check by which its scenario fails
 			causes[o.cause()] = true

@@ -41,8 +41,8 @@ func (t *trial) guessed(r *run, of string) string {
 				return r.Call == call && isAbout(record, r, service)
 			})
 			if about || !known {
-				return fmt.Sprintf("your worker asks %s by %s what is done already. So that the fake can tell it, "+
-					"add --answer '%s={\"FIELD\": ${count}}': FIELD is what your worker reads, ${count} how often it was done",
+				return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
+					"reply, add --answer '%s={\"FIELD\": ${count}}': FIELD is the field your worker reads, and ${count} is how often it was done",
 					t.current().ServiceName(service), question, question)
 			}
 		}

@@ -48,7 +48,7 @@ func (t *trial) findJob(quiet *run) error {
 	list, service := quiet.polledCall()
 	if list != "" && quiet.worksBy(list) {
 		t.unit = unitOf(list[strings.LastIndex(list, "/")+1:])
-		t.say("your worker looks for work by %s at %s", list, t.current().ServiceName(service))
+		t.say("your worker looks for work with %s at %s", list, t.current().ServiceName(service))
 		return nil
 	}
 	tables := tablesOf(quiet.columns)
@@ -70,11 +70,11 @@ func (t *trial) findJob(quiet *run) error {
 		return nil
 	}
 	if list != "" {
-		return stop("your worker looks for work by %s at %s, and the fake has none. Give an answer with some work:\n"+
+		return stop("your worker looks for work with %s at %s, but the fake has none. Give an answer with some work:\n"+
 			"  --answer '%s={\"…\": […]}'", list, t.current().ServiceName(service), list)
 	}
 	if t.system.redis {
-		return stop("your worker looks for work in Redis. Say what adds a job there:  --job 'COMMAND'")
+		return stop("your worker looks for work in Redis. Give a command that adds a job:  --job 'COMMAND'")
 	}
 	return stop("lostreply saw no query that looks for work. Say how to add a job:\n" +
 		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")

@@ -60,10 +60,10 @@ func (t *trial) judge(o *outcome, soon []expectation) verdict {
 		v = verdict{kind: inconclusive, doubt: why}
 	}
 	if o.doesHang() {
-		v = verdict{kind: hangs, sum: fmt.Sprintf("the %s does nothing more, and does not end", o.worker)}
+		v = verdict{kind: hangs, sum: fmt.Sprintf("the %s hangs and never exits", o.worker)}
 	}
 	if len(o.broken) > 0 && v.kind != twice && o.reached() {
-		v = verdict{kind: wontStart, sum: "every start from now on ends with an error"}
+		v = verdict{kind: wontStart, sum: "every later start fails with an error"}
 	}
 	if v.kind != nothing && v.kind != inconclusive {
 		if why := t.guessed(&o.run, v.of); why != "" {

@@ -28,7 +28,7 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 		}
 	}
 	if len(undone) > 0 {
-		t.Progress(len(all), len(all), "now again with more time where work was left undone")
+		t.Progress(len(all), len(all), "retrying with more time where work was left undone")
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(atOnce * runtime.NumCPU())
@@ -41,7 +41,7 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 				return err
 			}
 			if o == nil {
-				o = &outcome{verdict: verdict{kind: inconclusive, doubt: "it was interrupted before time had passed"}}
+				o = &outcome{verdict: verdict{kind: inconclusive, doubt: "it was interrupted before the retry with more time"}}
 			}
 			if key, failed := t.setAside(&o.run); o.isUndone() && key != "" && !failed {
 				o.verdict = verdict{kind: inconclusive, doubt: "the job waits in the Redis key " + key + ". lostreply can't move " +

@@ -107,7 +107,7 @@ func (t *trial) rowAdvice(trouble string) string {
 	for _, each := range t.job.sql {
 		statements = append(statements, givenValues.ReplaceAllString(each, " values (…)"))
 	}
-	return fmt.Sprintf("\nNo row could be made up for table %s. Say how to add one:\n  --job \"%s\"", t.table,
+	return fmt.Sprintf("\nlostreply could not generate a row for table %s. Say how to add one:\n  --job \"%s\"", t.table,
 		strings.Join(statements, "; "))
 }
 
@@ -118,7 +118,7 @@ func (t *trial) setupAdvice(lines []string) string {
 	if t.system.setup || !noTable.MatchString(strings.Join(lines, "\n")) {
 		return ""
 	}
-	return "\nThe database is empty. Say how its tables are made: --setup 'npm run migrate'"
+	return "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
 }
 
 // answerAdvice asks for the answer to a worker's last call, if the fake had to make one up.

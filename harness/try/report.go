@@ -76,7 +76,7 @@ func (t *trial) draw() (string, error) {
 	}
 	file, err := os.Create(name)
 	if err != nil {
-		return "", fmt.Errorf("draw what was found: %w", err)
+		return "", fmt.Errorf("draw the findings: %w", err)
 	}
 	html, err := report.FormatNamed("html")
 	if err == nil {
@@ -132,7 +132,7 @@ func (t *trial) write(o *outcome, comment string) (string, error) {
 		}
 		t.written[file] = true
 		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-			return file, fmt.Errorf("write what was found: %w", err)
+			return file, fmt.Errorf("write the findings: %w", err)
 		}
 		return file, nil
 	}

@@ -126,7 +126,7 @@ func (t *trial) play(ctx context.Context, a attack, then followUp) (r run, err e
 		system := t.current()
 		s, err := scenario.LoadText(step.All(), t.fileOf(name), []byte(text), system)
 		if err != nil {
-			return run{}, fmt.Errorf("a scenario that was written can't be read, which is a fault of lostreply: %w", err)
+			return run{}, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
 		}
 		s.Deadline, s.Signs = patience, t.quiet.signs()
 		if then.awaited != "" {

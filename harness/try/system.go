@@ -61,7 +61,7 @@ func (s *system) text() string {
 		}
 		write("  %s: {command: %s, folder: %s%s%s}", each.name, words(each.command), scalar(s.runs), more, each.environment())
 	}
-	write("\ndatabases:\n  # Made anew for each scenario. Your programs reach it wherever they look for theirs.")
+	write("\ndatabases:\n  # Created for each scenario. Your programs' database connections are redirected to it.")
 	if s.setup {
 		write("  main: {setup: [setup]}")
 	} else {
@@ -80,7 +80,7 @@ func (s *system) text() string {
 		write("\n# Called, but without a fake: not tested.\nignore: [%s]", strings.Join(s.ignored, ", "))
 	}
 	if len(s.facts) > 0 {
-		write("\n# What is left, as the scenarios check it.\nfacts:")
+		write("\n# The queries that the scenarios check.\nfacts:")
 	}
 	for _, each := range s.facts {
 		write("  %s: {%s}", each.name, each.reads)
@@ -131,7 +131,7 @@ func (s *system) save(folder string) (*scenario.System, error) {
 		return nil, fmt.Errorf("make the folder: %w", err)
 	}
 	if err := os.WriteFile(filepath.Join(folder, scenario.SystemFile), []byte(s.text()), 0o644); err != nil {
-		return nil, fmt.Errorf("write what is known: %w", err)
+		return nil, fmt.Errorf("write system.yaml: %w", err)
 	}
 	return scenario.LoadSystem(folder)
 }

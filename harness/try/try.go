@@ -182,7 +182,7 @@ func Run(ctx context.Context, in *fixture.Shared, options Options) (result Repor
 	if len(places) == 0 {
 		requests := ""
 		if hosts := t.hosts(); hosts != "" {
-			requests = "\nIt can send requests to " + hosts
+			requests = "\nA --job command can send requests to " + hosts
 		}
 		return Report{}, stop("your worker ignored the job. Add one that it handles: --job \"insert into …\"%s%s",
 			requests, t.busy.ofJob())
@@ -222,14 +222,14 @@ func Run(ctx context.Context, in *fixture.Shared, options Options) (result Repor
 func (t *trial) describe() error {
 	working, err := os.Getwd()
 	if err != nil {
-		return fmt.Errorf("where is the worker? %w", err)
+		return fmt.Errorf("locate the worker's folder: %w", err)
 	}
 	folder, err := filepath.Abs(t.Folder)
 	if err == nil {
 		t.system.runs, err = filepath.Rel(folder, working)
 	}
 	if err != nil {
-		return fmt.Errorf("where is the worker? %w", err)
+		return fmt.Errorf("locate the worker's folder: %w", err)
 	}
 	t.system.name = nameFrom(filepath.Base(working), "-")
 	if t.Setup != "" {

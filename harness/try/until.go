@@ -57,7 +57,7 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 		}
 		t.sayRestless.Do(func() {
 			t.say("your worker repeats `%s`: waiting up to %.0f s for it to end or to look for work.\n"+
-				"       If it never does, say what is true once the work is done:  --until 'select …'", repeated, patience.Seconds())
+				"       If it never does, give a query that is true once the work is done:  --until 'select …'", repeated, patience.Seconds())
 		})
 		return false
 	}}
@@ -87,7 +87,7 @@ func (r *run) readUntil(ctx context.Context, on *fixture.Fixture, until string) 
 	}
 	for _, row := range rows.Rows {
 		if is, boolean := row[0].(bool); !boolean || len(row) > 1 {
-			r.undone = fmt.Sprintf("it gives %v, and not true or false", row)
+			r.undone = fmt.Sprintf("it returns %v, not true or false", row)
 		} else if !is {
 			r.undone = "it is false"
 		}
@@ -100,8 +100,8 @@ func (t *trial) needsUntil(r *run, work job) error {
 	case t.Until != "" && !work.none() && r.undone != "":
 		return stop("--until is not true when your worker has done its work: %s", r.undone)
 	case t.Until == "" && r.restless != "":
-		return stop("your worker never comes to rest: it repeats `%s`, each time with something new.\n"+
-			"Say what is true once its work is done:\n  --until %s", r.restless, t.untilExample(r))
+		return stop("your worker never comes to rest: it repeats `%s`, each time with new data.\n"+
+			"Give a query that is true once its work is done:\n  --until %s", r.restless, t.untilExample(r))
 	}
 	return nil
 }

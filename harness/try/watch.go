@@ -173,7 +173,7 @@ func (r *run) trouble() string {
 			return strings.Join(append([]string{entry.Text}, entry.Context...), "\n")
 		}
 	}
-	return "it came to nothing"
+	return "the run had no result"
 }
 
 // polls matches the label of a statement that may look for work, and the table in it.

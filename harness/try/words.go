@@ -83,7 +83,7 @@ func (t *trial) headline(o *outcome) string {
 }
 
 // mailTwiceOrNever is true of every worker: it can only choose which of the two may happen.
-const mailTwiceOrNever = "a mail server can't tell that it is the same mail, so after a crash it is sent twice or never"
+const mailTwiceOrNever = "a mail server can't detect a repeat, so after a crash a mail is sent twice or never"
 
 // explain tells why it went wrong, and what to change; empty if no rule knows.
 func (t *trial) explain(o *outcome) (why, fix string) {
@@ -92,19 +92,19 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		unit = "job"
 	}
 	if o.overtakes && o.isUndone() {
-		return "a job has its number before it is committed, and the worker looks only for higher numbers than it has seen",
-			"look for what is not done yet, whatever its number"
+		return "a job gets its id before it is committed, and the worker looks only for higher ids than it has seen",
+			"look for all unfinished jobs, whatever their id"
 	}
 	if o.isRepeatedAtOnce() {
 		return "the reply was lost, and a client library or a driver repeated the request at once",
-			"let it repeat only what may be done twice: most have a setting for that, or a newer version"
+			"let it retry only idempotent requests: look for a setting, or a newer version"
 	}
 	service, _, _ := strings.Cut(o.of, ".")
 	shownAs := t.current().ServiceName(service)
 	call, isCall := t.current().Call(o.of)
 	if o.kind == lost && isCall && o.event == o.of && !o.kills && !o.twins {
-		return "the call failed, and the worker went on as if it had not",
-			"save the " + unit + " as done only if the call succeeds, and try it again later"
+		return "the call failed, but the worker ignored the error",
+			"save the " + unit + " as done only if the call succeeds, and otherwise retry later"
 	}
 	if o.kind == lost && o.server != "" && strings.Contains(o.event, "pop") && o.phase == fault.Reply {
 		return o.server + " removed the job when it handed it out, and the worker never got it",
@@ -112,15 +112,15 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	}
 	if o.kind == lost && service == scenario.MailName {
 		return mailTwiceOrNever,
-			"if a missing mail is worse than a second one, mark it as sent only afterwards; if not, delete this test"
+			"if a missing mail is worse than a second one, mark it as sent only after sending; if not, delete this test"
 	}
 	if o.kind == lost && isCall {
-		return "the " + unit + " is saved, and nothing in the database says that the call is still due",
-			"save with it that the call is due, do such work when the worker starts, and mark it as done only afterwards"
+		return "the " + unit + " is saved, but nothing in the database shows that the call is still pending",
+			"save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards"
 	}
 	if t.isMarked(o) {
-		return "the " + unit + " is marked before the work is done, and nothing looks for what a dead worker has left",
-			"look for what stays in this state too long, and do it again if that does no harm"
+		return "the " + unit + " is marked before the work is done, and nothing picks it up if the worker dies",
+			"find jobs that stay in this state too long, and retry them if that is safe"
 	}
 	accepted := o.run.accepted(o.of)
 	if o.kind != twice || len(accepted) < 2 {
@@ -131,20 +131,20 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	switch {
 	case o.twins && key == "" && accepted[0].Worker != accepted[1].Worker && !honoursKeys:
 		return "both workers took the same " + unit,
-			"take it in one statement that only one worker can win, such as select … for update skip locked"
+			"claim it in one statement that only one worker can win, such as select … for update skip locked"
 	case service == scenario.MailName:
 		return mailTwiceOrNever,
-			"if a second mail is worse than a missing one, mark it as sent before; if not, delete this test"
+			"if a second mail is worse than a missing one, mark it as sent before sending; if not, delete this test"
 	case key == "" && !honoursKeys:
 		return "nothing tells " + shownAs + " that it is the same call",
-			"if it takes idempotency keys, build one from the " + unit + "'s id; if not, ask it what is done before you " +
-				"call again"
+			"if it takes idempotency keys, build one from the " + unit + "'s id; if not, ask it whether the call " +
+				"succeeded before you retry"
 	case key == "":
-		return "the call has no idempotency key, so " + shownAs + " can't know that it is the same",
-			"send one that is built from the " + unit + "'s id"
+		return "the call has no idempotency key, so " + shownAs + " can't detect the repeat",
+			"send a key built from the " + unit + "'s id"
 	case key == nextKey:
 		return "the call was repeated with the same key, but with --exactly-once that counts as a second one",
-			"ask " + shownAs + " what is done before you call again"
+			"ask " + shownAs + " whether the call succeeded before you retry"
 	}
 	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", shownAs, t.noun(o.of)),
 		"build the key from the " + unit + "'s id, so each attempt sends the same one"

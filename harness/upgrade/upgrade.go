@@ -23,7 +23,7 @@ var all = []rewriting{
 	{"`recover` is gone: `try` needs none", recoverOf, removeRecover},
 	{
 		"`static`, `idle`, `polls`, the `command` of an event and the `text` of an edit are gone, " +
-			"as other words say the same; and the count `sends` is called `effects`",
+			"because other keys do the same; and the count `sends` is called `effects`",
 		editor(nextEdit).old, editor(nextEdit).rewrite,
 	},
 	{

@@ -232,7 +232,7 @@ func (c *Context) exclusive(node *yaml.Node, g group) {
 	}
 	for _, key := range found {
 		if key.Value != found[0].Value {
-			c.Problem(key, "%q can't stand beside %q: give %s", key.Value, found[0].Value, wanted)
+			c.Problem(key, "%q can't be combined with %q: give %s", key.Value, found[0].Value, wanted)
 		}
 	}
 }

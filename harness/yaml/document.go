@@ -123,8 +123,8 @@ func explainSyntax(err error, source []byte) (line int, message string) {
 		}
 	}
 	hints := []struct{ about, hint string }{
-		{"mapping values are not allowed", `quote a text that holds ": "`},
-		{"cannot start any token", "quote a text that begins with one of @ ` % or a tab"},
+		{"mapping values are not allowed", `quote text that contains ": "`},
+		{"cannot start any token", "quote text that begins with one of @ ` % or a tab"},
 		{"did not find expected key", "check the indentation of this line"},
 		{"did not find expected '-' indicator", "check the indentation of this line"},
 		{"could not find expected ':'", "write key: value, with a space after the colon"},

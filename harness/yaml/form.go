@@ -43,7 +43,7 @@ func refusal(node *yaml.Node) string {
 	default:
 		return ""
 	}
-	return what + " are not part of the language: write the value out"
+	return what + " are not supported: write the value out"
 }
 
 func (f *formCheck) checkKeys(node *yaml.Node) {
@@ -55,7 +55,7 @@ func (f *formCheck) checkKeys(node *yaml.Node) {
 			continue
 		}
 		if earlier, ok := first[key.Value]; ok {
-			f.problem(key, "duplicate key %s: it is given first on line %d",
+			f.problem(key, "duplicate key %s: first used on line %d",
 				quote(key.Value), earlier.Line)
 			continue
 		}
@@ -72,7 +72,7 @@ func keyRefusal(key *yaml.Node) string {
 	case key.Kind != yaml.ScalarNode:
 		return fmt.Sprintf("expected text as a key, got %s", describe(key))
 	case key.Tag == "!!merge":
-		return "merge keys are not part of the language: write the keys out"
+		return "merge keys are not supported: write the keys out"
 	}
 	switch kindOf(key) {
 	case textScalar, yesNoScalar:

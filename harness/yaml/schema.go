@@ -51,7 +51,7 @@ func Schema(root any, title, description, placeholder string, kinds ...Kind) []b
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	if err := encoder.Encode(schema); err != nil {
-		panic(fmt.Sprintf("yaml: a schema that is no JSON: %v", err))
+		panic(fmt.Sprintf("yaml: the schema is not valid JSON: %v", err))
 	}
 	return out.Bytes()
 }

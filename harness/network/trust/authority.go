@@ -76,7 +76,7 @@ func (a *Authority) Certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, e
 	}
 	address, _, err := net.SplitHostPort(hello.Conn.LocalAddr().String())
 	if err != nil {
-		return nil, fmt.Errorf("find the address that a client came to: %w", err)
+		return nil, fmt.Errorf("find the address that a client connected to: %w", err)
 	}
 	return a.For(address)
 }

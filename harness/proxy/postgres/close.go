@@ -37,7 +37,7 @@ func (l *Listener) Close(ctx context.Context) error {
 	}
 	<-gone
 	return fmt.Errorf("close the connections of worker %s to database %s: backends %v remain "+
-		"(at work, or the worker's sockets are still open in another process): %w",
+		"(still busy, or the worker's sockets are still open in another process): %w",
 		l.config.Worker, l.config.Database, remaining, err)
 }
 

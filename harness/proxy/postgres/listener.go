@@ -161,7 +161,7 @@ type Undecided struct {
 
 // String is the event with the reason.
 func (u Undecided) String() string {
-	return fmt.Sprintf("whether event %s came can't be told: %s", u.Event, u.Reason)
+	return fmt.Sprintf("can't tell whether event %s happened: %s", u.Event, u.Reason)
 }
 
 // Undecided are the named events that may have happened. So a breakpoint on one of them may have missed it, or stopped

@@ -34,7 +34,7 @@ func cut(bytes []byte) (frame, bool, error) {
 	const longest = 1<<30 - 1 // PostgreSQL's MaxAllocSize
 	length := binary.BigEndian.Uint32(bytes[1:headerSize])
 	if length < 4 || length > longest {
-		return frame{}, false, errNotProtocol{fmt.Sprintf("a message %q that says it is %d bytes long", bytes[0], length)}
+		return frame{}, false, errNotProtocol{fmt.Sprintf("a message %q that claims to be %d bytes long", bytes[0], length)}
 	}
 	if len(bytes) <= int(length) {
 		return frame{}, false, nil

@@ -57,7 +57,7 @@ type execution struct {
 
 // outOfSight is a statement whose text the proxy does not have: the worker prepared it with SQL's PREPARE.
 var outOfSight = &prepared{
-	text: "(a statement that was prepared out of sight)", script: &script{label: "execute", unseen: true},
+	text: "(a prepared statement whose text is unknown)", script: &script{label: "execute", unseen: true},
 }
 
 // newRoundTrips begins after the login.
@@ -238,8 +238,8 @@ func (t *roundTrips) namesWith(s *script, params []value) []string {
 			case equals:
 				names = append(names, match.Name)
 			case undecidable:
-				t.undecide(match.Name, fmt.Sprintf("the type of parameter $%d of %q is not one "+
-					"that can be compared (text, integer, uuid)", number, own.Label))
+				t.undecide(match.Name, fmt.Sprintf("the type of parameter $%d of %q can't be "+
+					"compared (only text, integer and uuid can)", number, own.Label))
 			}
 		}
 	}
@@ -255,8 +255,8 @@ func (t *roundTrips) undecideText(s *script) {
 	for _, own := range s.statements {
 		for _, match := range own.matches {
 			if len(match.Params) > 0 {
-				t.undecide(match.Name, fmt.Sprintf("it names parameters, and this driver writes their "+
-					"values into the statement (%s): name it by contains, value included", own.Label))
+				t.undecide(match.Name, fmt.Sprintf("it names parameters, but this driver writes their "+
+					"values into the statement (%s): use contains, and include the value", own.Label))
 			}
 		}
 	}
