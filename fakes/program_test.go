@@ -173,7 +173,7 @@ func TestTheHistoryHasWholeCallsToPrograms(t *testing.T) {
 		t.Errorf("asked\n%s", asked)
 	}
 	const got = "200 OK\nContent-Length: 2\nContent-Type: text/plain; charset=utf-8\nSet-Cookie: …\n\n" +
-		"(2 bytes that are no text)"
+		"(2 bytes of binary data)"
 	if history[1].Got != got {
 		t.Errorf("got\n%s\nwant\n%s", history[1].Got, got)
 	}

@@ -107,7 +107,7 @@ func TestBytesThatAreNotHTTPAreAViolation(t *testing.T) {
 			s.settle()
 			record := s.onlyRecord()
 			if record.Kind != fakes.StrayRecord || record.Status != wrong.status ||
-				!strings.HasPrefix(record.Violation, "what was sent is no HTTP/1.1 call") {
+				!strings.HasPrefix(record.Violation, "the request is not valid HTTP/1.1") {
 				t.Errorf("record %+v", record)
 			}
 		})

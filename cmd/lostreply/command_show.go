@@ -26,7 +26,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if len(chosen.scenarios) != 1 {
-		return usageError{fmt.Errorf("a picture shows one scenario, but %d are selected: name one file, or pick one with --run",
+		return usageError{fmt.Errorf("a picture shows one scenario, but %d are selected: name one file, or use --run",
 			len(chosen.scenarios))}
 	}
 	var shown report.Result

@@ -50,7 +50,8 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 		all = append(all, program)
 	}
 	if len(all) == 0 {
-		return nil, errors.New("give the command that starts your worker, such as: " + commandName() + " try 'npm run worker'" + choices())
+		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
+			" try 'npm run worker'" + choices())
 	}
 	if len(c.Commands) > 1 && !strings.Contains(strings.Join(c.Commands, ""), " ") {
 		if _, err := exec.LookPath(c.Commands[1]); err != nil {

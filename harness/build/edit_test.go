@@ -56,10 +56,11 @@ func TestApplyRefusals(t *testing.T) {
 	root := checkout(t)
 	for _, row := range []struct{ name, edit, want string }{
 		{"no match", edit("Finish", `token == "t2"`, "{"),
-			"the old code is there 0 times, and must be there once (delivery/finish.go:21)"},
-		{"two matches", edit("Twice", "n += budget", "n++"), "the old code is there 2 times"},
+			"the old code occurs 0 times, but must occur exactly once (delivery/finish.go:21)"},
+		{"two matches", edit("Twice", "n += budget", "n++"), "the old code occurs 2 times"},
 		{"no such function", edit("finish", "x", "y"), `unknown function "finish": did you mean "Finish"?`},
-		{"a broken edit", edit("Finish", `if state == "SENDING" &&`, "if ("), "the edited file delivery/finish.go is not Go: 23:"},
+		{"a broken edit", edit("Finish", `if state == "SENDING" &&`, "if ("),
+			"the edited file delivery/finish.go is not valid Go: 23:"},
 		{"an edit that changes nothing", edit("budget", "5", "5"), "the edit changes nothing"},
 		{"a package outside", strings.Replace(edit("F", "a", "b"), "./del", "../del", 1),
 			`package "../delivery" is not a directory below the module's root`},

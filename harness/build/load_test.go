@@ -80,7 +80,7 @@ func TestLoadMutationsReportsEveryMistake(t *testing.T) {
 	}
 	for _, want := range []string{
 		"finish-by-id.yml:1:11: a second mutation is called finish-by-id: the first is at ",
-		"misnamed.yaml:1:11: the mutation is called other and its file misnamed.yaml: give both one name",
+		"misnamed.yaml:1:11: the mutation is called other and its file misnamed.yaml: give both the same name",
 		"nothing.yaml:1:1: ", "both.yaml:", "kinds.yaml:7:3: ", "code", "harmless.yaml:8:8: ",
 		"broken.yaml:1:1: not YAML",
 	} {

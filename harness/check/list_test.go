@@ -38,7 +38,7 @@ FAIL attempts (expected=[A, B], actual=[B, A])
 		{"null is missing an outcome", "attempts", outcomes("TIMEOUT", nil),
 			expecting(column("TIMEOUT", "")), `
 FAIL attempts (expected=[TIMEOUT, ""], actual=[TIMEOUT, null])
-     the value is null, which is not the empty text: write null
+     the value is null, not an empty string: write null
      - expected, + actual:
        TIMEOUT
      - ""
@@ -115,7 +115,7 @@ FAIL tasks (expected=[{state: PENDING}, {state: SENT}, {state: FAILED}], ` +
 `},
 		{"order counts", "tasks", table, lists(state("FAILED"), state("SENT")), `
 FAIL tasks (expected=[{state: FAILED}, {state: SENT}], actual=[{state: SENT}, {state: FAILED}])
-     the same rows in another order; does the query say ` + "`order by`" + `?
+     the same rows in another order; does the query have ` + "`order by`" + `?
      - expected, + actual:
      + {state: SENT}
        {state: FAILED}
@@ -128,19 +128,19 @@ FAIL due (expected=[], actual=[{id: 7, at: 12:00}])
      + {id: 7, at: 12:00}
 `},
 		{"a list of another length", "tasks", table, lists([]any{int64(1)}), `
-INCONCLUSIVE tasks (expected=[[1]], actual=rows of other columns)
-     row 1: it lists 1 values, and there are 2 columns (id, state)
+INCONCLUSIVE tasks (expected=[[1]], actual=rows with different columns)
+     row 1: it lists 1 values, but there are 2 columns (id, state)
 `},
 		{"a misspelt column", "tasks", table, lists(check.Map{{Key: "sate", Value: "SENT"}}), `
-INCONCLUSIVE tasks (expected=[{sate: SENT}], actual=rows of other columns)
+INCONCLUSIVE tasks (expected=[{sate: SENT}], actual=rows with different columns)
      row 1: unknown column "sate": did you mean "state"? valid: id, state
 `},
 		{"a row without columns", "tasks", table, lists(check.Map{}), `
-INCONCLUSIVE tasks (expected=[{}], actual=rows of other columns)
-     row 1: {} names no column, and so any row would do
+INCONCLUSIVE tasks (expected=[{}], actual=rows with different columns)
+     row 1: {} names no column, so any row would match
 `},
 		{"no row at all", "tasks", table, lists("SENT"), `
-INCONCLUSIVE tasks (expected=[SENT], actual=rows of other columns)
+INCONCLUSIVE tasks (expected=[SENT], actual=rows with different columns)
      row 1: SENT is not a row: write a list of its values, or {column: value}
 `},
 	})

@@ -60,7 +60,7 @@ FAIL ids (expected=/^push/, actual=[push-msg-0026, sms-1])
 			"ok   ids (expected=/^1/, actual=17)\n"},
 		{"nothing to judge", "ids", outcomes(), pattern(`^1`), `
 INCONCLUSIVE ids (expected=/^1/, actual=no rows)
-     there was no value to judge
+     there was no value to check
 `},
 	})
 }

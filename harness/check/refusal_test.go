@@ -21,16 +21,16 @@ func TestOfRefusesVacuousCheck(t *testing.T) {
 			"ok   lost (expected=0, actual=0)\n"},
 		{"no rows exist", "lost", tableOf("id"), of(tableOf("id")), `
 INCONCLUSIVE lost (expected=0, actual=0)
-     orders is empty, so nothing could have been seen
+     orders is empty, so the check proves nothing
 `},
 		{"no rows exist, and the check would fail", "lost", tableOf("id", []any{int64(1)}),
 			of(tableOf("id")), `
 INCONCLUSIVE lost (expected=0, actual=1)
-     orders is empty, so nothing could have been seen
+     orders is empty, so the check proves nothing
 `},
 		{"nothing to compare with", "lost", tableOf("id"), check.Expectation{}, `
 INCONCLUSIVE lost
-     the check compares with nothing
+     the check has no comparison
 `},
 	})
 }
@@ -63,7 +63,7 @@ FAIL negative control did not expose: the resend went out twice ` +
 		{"the worker could not start: nothing is no witness", "sms", push(0, 0),
 			exposing(check.Totals{{Name: "effects", Number: exactly(0)}}, nil), `
 INCONCLUSIVE negative control exposes: the resend went out twice (expected=0, actual=0)
-     nothing was seen, and nothing is no witness: name with ` + "`of`" + ` the rows that must exist
+     an empty result proves nothing: use ` + "`of`" + ` to name the rows that must exist
 `},
 		{"an absence with its ground", "lost", tableOf("id"), exposing(check.Size(exactly(0)), orders),
 			"ok   negative control exposes: the resend went out twice (expected=0, actual=0)\n"},

@@ -87,7 +87,7 @@ FAIL t v (expected="null", actual=null)
 `},
 		{"null is not empty", "t", one(nil), row(""), `
 FAIL t v (expected="", actual=null)
-     the value is null, which is not the empty text: write null
+     the value is null, not an empty string: write null
 `},
 		{"null is null", "t", one(nil), row(nil), "ok   t v (expected=null, actual=null)\n"},
 		{"false is not null", "t", one(nil), row(false), "FAIL t v (expected=false, actual=null)\n"},

@@ -33,7 +33,7 @@ FAIL tasks (expected=unchanged since finished, actual=changed)
 		{"only the order changed", "tasks", tableOf("id", []any{int64(2)}, []any{int64(1)}),
 			since(two, ""), `
 FAIL tasks (expected=unchanged since finished, actual=changed)
-     the same rows in another order; does the query say ` + "`order by`" + `?
+     the same rows in another order; does the query have ` + "`order by`" + `?
      - expected, + actual:
      + {id: 2}
        {id: 1}
@@ -41,11 +41,11 @@ FAIL tasks (expected=unchanged since finished, actual=changed)
 `},
 		{"nothing then and nothing now", "tasks", tableOf("id"), since(tableOf("id"), ""), `
 INCONCLUSIVE tasks (expected=unchanged since finished, actual=no rows)
-     there were no rows then and there are none now; ` + "`rows: []`" + ` expects that none come
+     there were no rows then and there are none now; to expect no rows, use ` + "`rows: []`" + `
 `},
 		{"other columns", "tasks", two, since(sent, ""), `
 INCONCLUSIVE tasks (expected=unchanged since finished, actual=not comparable)
-     the columns were state, token and are id
+     the columns were state, token and are now id
 `},
 		{"a misspelt column", "task", sent, since(sent, "stat"), `
 INCONCLUSIVE task stat (expected=unchanged since finished, actual=not comparable)

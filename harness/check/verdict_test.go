@@ -128,7 +128,7 @@ func TestLongTextsShowWhereTheyPart(t *testing.T) {
 	before, after := strings.Repeat("a", 500), strings.Repeat("b", 500)
 	lines := check.Compare("body", tableOf("v", []any{before + "X" + after}),
 		expecting(check.Row{{Key: "v", Value: before + "Y" + after}}))
-	want := `they part at character 501: expected "…` + strings.Repeat("a", 20) + "Y" +
+	want := `they differ at character 501: expected "…` + strings.Repeat("a", 20) + "Y" +
 		strings.Repeat("b", 39) + `…", actual "…` + strings.Repeat("a", 20) + "X" +
 		strings.Repeat("b", 39) + `…"`
 	if diff := cmp.Diff([]string{want}, check.Explain(lines[0])); diff != "" {

@@ -37,7 +37,7 @@ FAIL b prints (expected="RESULT SENT", actual=no output)
 `},
 		{"empty text", " ", output, `
 INCONCLUSIVE b prints (expected=" ", actual=)
-     an empty text is in every line
+     an empty string matches every line
 `},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -71,7 +71,7 @@ FAIL creators prints "created=true" (expected=1, actual=0)
 `},
 		{"none of no output", nil, 0, `
 INCONCLUSIVE creators prints "created=true" (expected=0, actual=no output)
-     there was no line to judge
+     there was no line to check
 `},
 	} {
 		t.Run(c.name, func(t *testing.T) {

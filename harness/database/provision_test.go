@@ -139,7 +139,7 @@ func TestNoSourceIsOneErrorThatSaysWhatToDo(t *testing.T) {
   a directory of binaries: none was given
     fix: set LOSTREPLY_POSTGRES_BIN to the bin directory of PostgreSQL 14 or later
   the cache: nothing usable in ` + cache + `
-    fix: it fills itself once one of the sources below works
+    fix: it is filled once one of the sources below works
   download: no download
     fix: mend download
   package: no package

@@ -38,7 +38,7 @@ func explain(failure error) error {
 	for _, each := range settings {
 		value, _ := os.ReadFile("/proc/sys/" + strings.ReplaceAll(each.name, ".", "/"))
 		if strings.TrimSpace(string(value)) == each.forbids && !isAdministrator() {
-			return fmt.Errorf("only administrators may make private networks here: `sudo sysctl -w %s=%s` allows it for all users",
+			return fmt.Errorf("only administrators may make private networks here: allow it with `sudo sysctl -w %s=%s`",
 				each.name, each.allows)
 		}
 	}

@@ -118,7 +118,8 @@ func (c *connection) forwardRequests() error {
 		c.mutex.Unlock()
 		switch {
 		case err != nil:
-			return c.carryRaw(&c.fromWorker, fmt.Errorf("worker %s sent data that can't be parsed: %w", c.listener.config.Worker, err))
+			return c.carryRaw(&c.fromWorker,
+				fmt.Errorf("worker %s sent data that can't be parsed: %w", c.listener.config.Worker, err))
 		case size > 0:
 			err = c.askRequest(&asked, size)
 		default:

@@ -272,7 +272,8 @@ func TestWhatCannotBeReadIsCopied(t *testing.T) {
 	}
 	w.hears("+*x done", "+hello there done")
 	w.got("*x,hello there")
-	if troubles := w.listener.Troubles(); len(troubles) != 1 || !strings.Contains(troubles[0].Error(), "tells no length") {
+	if troubles := w.listener.Troubles(); len(troubles) != 1 ||
+		!strings.Contains(troubles[0].Error(), "is not a valid length") {
 		t.Errorf("its troubles are %v", troubles)
 	}
 }

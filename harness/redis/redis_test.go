@@ -60,7 +60,7 @@ func TestServer(t *testing.T) {
 	if _, err := server.Do(ctx, "BLPOP", "none", "5.1"); err != nil { // by default, the client waits for 5 seconds
 		t.Error("a reply that takes long:", err)
 	}
-	reads("[] [] LPOP may change something, or reads no data", "LPOP", "jobs")
+	reads("[] [] LPOP is not a read-only command that returns data", "LPOP", "jobs")
 	if err := server.Advance(ctx, time.Hour); err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func Find() (string, error) {
 			return path, nil
 		}
 	}
-	return "", fmt.Errorf("%s is not installed: sudo apt install redis-server", strings.Join(programs, " or "))
+	return "", fmt.Errorf("no %s is installed: sudo apt install redis-server", strings.Join(programs, " or "))
 }
 
 // Options say how a server is run.

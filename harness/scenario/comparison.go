@@ -13,7 +13,7 @@ import (
 // Subject says what a check looks at.
 type Subject struct {
 	Fact    yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
-	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got: all, or by name: stripe, stripe.pay."`
+	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
 	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
 	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file that a worker wrote into ${scratch}."`
 	Field   string    `key:"field" doc:"The column for column, set and matches. Default: the only one."`

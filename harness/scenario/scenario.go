@@ -28,7 +28,7 @@ type Scenario struct {
 	Matrix   yaml.Map[[]yaml.Value] `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
 	Services yaml.Map[[]Entry]      `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
 	Ends     string                 `key:"ends" enum:"now" doc:"now: check at once. Default: when the workers are at rest."`
-	Steps    []Step                 `key:"steps,required" doc:"What is done."`
+	Steps    []Step                 `key:"steps,required" doc:"The steps, in order."`
 	Expect   []Step                 `key:"expect" doc:"Checks at the end, read in one snapshot."`
 
 	// File is the path of the scenario file.

@@ -80,7 +80,7 @@ func TestOneLineSaysWhatAllowsPrivateNetworks(t *testing.T) {
 	t.Parallel()
 	output, status := runInContainer(t, "")
 	const line = "\nprograms share the machine's network: only administrators may make private networks here: " +
-		"`sudo sysctl -w user.max_user_namespaces=10000` lets everybody\n"
+		"allow it with `sudo sysctl -w user.max_user_namespaces=10000`\n"
 	if status != 3 || strings.Count("\n"+output, line) != 1 {
 		t.Errorf("exit status %d, and it does not say once %s%s", status, line, output)
 	}

@@ -63,8 +63,8 @@ func (c *Cut) Plan(p *scenario.Plan) {
 	p.MustNotBeScheduled(c.Worker)
 	p.CheckReachable(c.Worker, c.Event)
 	if c.kind = p.Kind; c.Times > 0 {
-		p.Problemf(c.At, "worker %s is not held at %s, so there is only one connection to %s: leave times out, or put a breakpoint "+
-			"before this fault", c.Worker.Value, c.Event.Value, p.Kind)
+		p.Problemf(c.At, "worker %s is not held at %s, so there is only one connection to %s: leave times out, or put "+
+			"a breakpoint before this fault", c.Worker.Value, c.Event.Value, p.Kind)
 	}
 	if !p.System.KeepsConnection(c.Event.Value) {
 		p.Problemf(c.At, "no connection stays open after %s: put a breakpoint before this fault", c.Event.Value)

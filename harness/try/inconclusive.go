@@ -42,7 +42,8 @@ func (t *trial) guessed(r *run, of string) string {
 			})
 			if about || !known {
 				return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
-					"reply, add --answer '%s={\"FIELD\": ${count}}': FIELD is the field your worker reads, and ${count} is how often it was done",
+					"reply, add --answer '%s={\"FIELD\": ${count}}': FIELD is the field your worker reads, "+
+					"and ${count} is how often it was done",
 					t.current().ServiceName(service), question, question)
 			}
 		}

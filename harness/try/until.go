@@ -57,7 +57,8 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 		}
 		t.sayRestless.Do(func() {
 			t.say("your worker repeats `%s`: waiting up to %.0f s for it to end or to look for work.\n"+
-				"       If it never does, give a query that is true once the work is done:  --until 'select …'", repeated, patience.Seconds())
+				"       If it never does, give a query that is true once the work is done:  --until 'select …'",
+				repeated, patience.Seconds())
 		})
 		return false
 	}}

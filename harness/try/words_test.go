@@ -26,8 +26,9 @@ func TestWhy(t *testing.T) {
 		second string // the worker that sends the second mail
 		want   string
 	}{
-		"the call is lost":      {attack{atCall, act{steps: severed}}, lost, "", "the call failed"},
-		"the update is lost":    {attack{atUpdate, act{steps: severed}}, lost, "", "nothing in the database says that the call is still due"},
+		"the call is lost": {attack{atCall, act{steps: severed}}, lost, "", "the call failed"},
+		"the update is lost": {attack{atUpdate, act{steps: severed}}, lost, "",
+			"nothing in the database shows that the call is still pending"},
 		"killed after the call": {attack{atCall, act{steps: killed, kills: true}}, twice, "w", "nothing tells mail"},
 		"two workers":           {attack{atCall, slow}, twice, "w-2", "both workers took the same order"},
 		"one that timed out":    {attack{atCall, slow}, twice, "w", "nothing tells mail"},

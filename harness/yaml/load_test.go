@@ -75,8 +75,8 @@ func TestFormIsCheckedBeforeContent(t *testing.T) {
 	for source, want := range map[string]string{
 		"# x\n":                             "f:1:1: the file is empty: expected one YAML document",
 		"a: 1\n---\nb: 2\n":                 "f:3:1: a second YAML document: expected exactly one in a file",
-		"a: &x [*x]\n":                      "f:1:4: anchors are not part of the language: write the value out\nf:1:8: aliases",
-		"a: !!str 5\n":                      "f:1:4: tags are not part of the language: write the value out",
+		"a: &x [*x]\n":                      "f:1:4: anchors are not supported: write the value out\nf:1:8: aliases",
+		"a: !!str 5\n":                      "f:1:4: tags are not supported: write the value out",
 		"1: x\n":                            "f:1:1: expected text as a key, got number 1: quote it",
 		"? [a]\n: x\n":                      "f:1:3: expected text as a key, got a list",
 		"a:\n\tb: 1\n":                      "f:2:1: tab as indentation: use spaces",
