@@ -35,7 +35,7 @@ func (v *Verdict) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("read verdict %q: it is pass, fail or inconclusive", text)
+	return fmt.Errorf("read verdict %q: expected pass, fail or inconclusive", text)
 }
 
 // Worst combines verdicts. It is Fail if any is Fail, and otherwise Inconclusive if any is Inconclusive or there are

@@ -37,7 +37,7 @@ func Look(folder string) error {
 		return nil // the cache records a failed open too
 	})
 	if err != nil {
-		return fmt.Errorf("look at the files of %s: %w", folder, err)
+		return fmt.Errorf("inspect the files of %s: %w", folder, err)
 	}
 	return nil
 }
