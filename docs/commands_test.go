@@ -40,7 +40,7 @@ func command(t *testing.T) string {
 		if out, err := toolchain.CombinedOutput(); err != nil {
 			t.Fatalf("build the harness: %v\n%s", err, out)
 		}
-		if err := testinput.Look(moduleRoot(t)); err != nil {
+		if err := testinput.Track(moduleRoot(t)); err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -221,46 +221,33 @@ var (
 	proofByScript = regexp.MustCompile("`([a-z-]+\\.txtar)`(?: \\(([^)]+)\\))?")
 )
 
-// Each row must name existing tests, or say `open`.
+// Each false green must name a test that exists.
 func TestFalseGreensAreProved(t *testing.T) {
 	const page = "docs/FALSE-GREENS.md"
-	_, table, found := strings.Cut(read(t, filepath.FromSlash(page)), "|---|---|---|\n")
-	if !found {
-		t.Fatalf("%s has no table", page)
-	}
-	rows, open := 0, 0
-	for _, row := range strings.Split(strings.TrimSpace(table), "\n") {
-		cells := strings.Split(strings.Trim(row, "| "), " | ")
-		if len(cells) != 3 {
-			t.Errorf("%s: a row has %d cells, not 3: %s", page, len(cells), row)
+	for _, row := range strings.Split(read(t, page), "\n") {
+		if !strings.HasPrefix(row, "- ") && !strings.HasPrefix(row, "| ") || strings.HasSuffix(row, "| test |") {
 			continue
 		}
-		rows++
-		if cells[2] == "open" {
-			open++
-			continue
-		}
-		proofs := proof.FindAllStringSubmatch(cells[2], -1)
-		scripts := proofByScript.FindAllStringSubmatch(cells[2], -1)
+		proofs := proof.FindAllStringSubmatch(row, -1)
+		scripts := proofByScript.FindAllStringSubmatch(row, -1)
 		if len(proofs)+len(scripts) == 0 {
-			t.Errorf("%s: no test is named, and it is not `open`: %s", page, cells[0])
+			t.Errorf("%s: no test is named: %s", page, row)
 		}
 		for _, named := range proofs {
 			if !testExists(t, named[1], named[2]) {
-				t.Errorf("%s: %s.%s is not in the tree: name the test that proves %q, or say open",
-					page, named[1], named[2], cells[0])
+				t.Errorf("%s: %s.%s is not in the tree: name the test that proves %q",
+					page, named[1], named[2], row)
 			}
 		}
 		for _, named := range scripts {
 			archive := read(t, filepath.Join("harness", "selftest", "testdata", named[1]))
 			for _, scenario := range strings.Split(named[2], ", ") {
 				if named[2] != "" && !strings.Contains(archive, "\n-- "+scenario+".yaml --\n") {
-					t.Errorf("%s: %s, which is to prove %q, has no %s.yaml", page, named[1], cells[0], scenario)
+					t.Errorf("%s: %s, which is to prove %q, has no %s.yaml", page, named[1], row, scenario)
 				}
 			}
 		}
 	}
-	t.Logf("%d of %d rows are open", open, rows)
 }
 
 func packageFolder(t *testing.T, name string) (string, bool) {

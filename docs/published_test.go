@@ -63,13 +63,13 @@ func TestPublishedBugs(t *testing.T) {
 			filepath.Dir(file), s.Title, report[4], report[2], report[3], report[1], file, picture)
 	}
 	page := "# Published bugs of libraries\n\n<!-- Written by `go test ./docs -update` from the scenarios here. -->\n\n" +
-		"Each was reported by somebody whom it hurt. Its scenario fails with the version that has it, and passes with the " +
-		"one that\nhas not: `./run.sh examples/published` runs both.\n\n"
+		"Real users reported these bugs. Each scenario fails with the version that has the bug, and passes with the " +
+		"fix.\n`./run.sh examples/published` runs both.\n\n"
 	for _, kind := range publishedKinds {
 		page += "## " + kind.heading + "\n\n" + sections[kind.tag]
 	}
-	page += "## What `lostreply try` finds by itself\n\nIt was given each program alone, with no scenario. What it " +
-		"says of the version without the bug, too, does not\ncount. `./table` tried them all, and wrote this.\n\n" +
+	page += "## What `lostreply try` finds by itself\n\nIt got only the program, and no scenario. A " +
+		"finding counts only if the fixed version does not have it.\n`./table` generates this table.\n\n" +
 		read(t, folder, "found.md")
 	generated(t, folder+"/README.md", []byte(strings.TrimSpace(page)+"\n"))
 }

@@ -178,11 +178,11 @@ func TestHistoryHasWholeCallsWithoutCredentials(t *testing.T) {
 	history := fault.FormatRaw(s.gate.History())
 	const asked = "POST /send?now=1\nAccept-Encoding: gzip\nAuthorization: …\nConnection: close\nContent-Length: 11\nCookie: …\n" +
 		"Idempotency-Key: k\nUser-Agent: Go-http-client/1.1\n\n" + `{"to":"me"}`
-	if history[0].Asked != asked {
-		t.Errorf("asked\n%s\nwant\n%s", history[0].Asked, asked)
+	if history[0].Text != asked {
+		t.Errorf("asked\n%s\nwant\n%s", history[0].Text, asked)
 	}
 	const got = "200 OK\nContent-Type: application/json\n\n" + `{"id":"push-msg-0001","replayed":false}`
-	if history[1].Got != got || history[1].Asked != "" {
-		t.Errorf("got\n%s\nwant\n%s", history[1].Got, got)
+	if history[1].Text != got {
+		t.Errorf("got\n%s\nwant\n%s", history[1].Text, got)
 	}
 }

@@ -30,7 +30,7 @@ type call struct {
 	key       string // the idempotency key; empty for none
 	ref       string // what the call is about; empty if unknown
 	body      string
-	raw       fault.Text
+	raw       fault.RawText
 	grpc      bool
 	procedure protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
 	fields    map[string]any                // from the URL and the body

@@ -10,18 +10,18 @@ import (
 
 // exchange is one call to a service, and its reply.
 type exchange struct {
-	passage
+	gatedCall
 	call  call
 	entry *scenario.Entry // of the script; nil if the script has none for this call
 }
 
 // serve handles one request: a call, or a read of the service's log.
-func (c *Service) serve(p passage, r *http.Request) ending {
+func (c *Service) serve(p gatedCall, r *http.Request) ending {
 	if c.log != "" && r.Method == http.MethodGet && r.URL.Path == c.log {
 		c.writeLog(p.writer)
 		return keep
 	}
-	x := &exchange{passage: p, call: c.read(r)}
+	x := &exchange{gatedCall: p, call: c.read(r)}
 	return x.run()
 }
 

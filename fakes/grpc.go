@@ -115,7 +115,7 @@ func (a answer) isGRPC() bool { return a.message != nil || scenario.Status(a.sta
 
 // sendGRPC sends a whole answer. A success is a message, with the status at the end. A refusal is a status in the
 // headers, and nothing else: then a client knows that it may try again.
-func (p *passage) sendGRPC(a answer) {
+func (p *gatedCall) sendGRPC(a answer) {
 	header := p.setHeaders(a)
 	if a.message != nil {
 		_, _ = p.writer.Write(a.message)

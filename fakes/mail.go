@@ -103,7 +103,7 @@ func (s *mailSession) handleCommand(command, ref string, fields map[string]any) 
 	s.server.service.match(&call)
 	call.method, call.path = command, ref // as the journal shows them
 	writer := &statusWriter{to: s.mail, statuses: make(chan int)}
-	x := &exchange{call: call, passage: passage{
+	x := &exchange{call: call, gatedCall: gatedCall{
 		server: s.server, conn: s.connection, writer: writer, caller: s.mail.ctx,
 	}}
 	ended := make(chan struct{})
@@ -120,9 +120,9 @@ func (s *mailSession) handleCommand(command, ref string, fields map[string]any) 
 		}
 		return &smtp.SMTPError{Code: status, Message: "refused, as the scenario says"}
 	case <-ended:
-		return errNoAnswer
+		return errNoReply
 	}
 }
 
-// errNoAnswer ends a command after its connection was closed. The SMTP server can't send it any more.
-var errNoAnswer = errors.New("the connection was closed without a reply")
+// errNoReply ends a command after its connection was closed. The SMTP server can't send it any more.
+var errNoReply = errors.New("the connection was closed without a reply")

@@ -79,7 +79,7 @@ func (to *program) Close() error {
 }
 
 // serve handles one call, from its request to its reply.
-func (to *program) serve(p passage, r *http.Request) ending {
+func (to *program) serve(p gatedCall, r *http.Request) ending {
 	var body []byte
 	var err error
 	if r.ContentLength != 0 {
@@ -148,7 +148,7 @@ func isEndless(reply *http.Response) bool {
 }
 
 // sendBack sends the program's reply to the worker.
-func (p *passage) sendBack(reply *http.Response) ending {
+func (p *gatedCall) sendBack(reply *http.Response) ending {
 	defer p.decision.ReportApplied()
 	header := p.writer.Header()
 	header["Date"], header["Content-Type"] = nil, nil // or net/http would add them
@@ -184,7 +184,7 @@ func (f flushing) Write(part []byte) (int, error) {
 
 // switchProtocol copies bytes both ways until one side ends. That is for other protocols that begin with an HTTP call,
 // such as WebSocket.
-func (p *passage) switchProtocol(reply *http.Response, program io.ReadWriteCloser) ending {
+func (p *gatedCall) switchProtocol(reply *http.Response, program io.ReadWriteCloser) ending {
 	worker, fromWorker, err := http.NewResponseController(p.writer).Hijack()
 	if err != nil {
 		return hangUp

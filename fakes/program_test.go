@@ -169,12 +169,12 @@ func TestTheHistoryHasWholeCallsToPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	history := fault.FormatRaw(gate.History())
-	if asked := history[0].Asked; asked != "POST /charges\nContent-Length: 4\n\nbody" {
+	if asked := history[0].Text; asked != "POST /charges\nContent-Length: 4\n\nbody" {
 		t.Errorf("asked\n%s", asked)
 	}
 	const got = "200 OK\nContent-Length: 2\nContent-Type: text/plain; charset=utf-8\nSet-Cookie: …\n\n" +
 		"(2 bytes of binary data)"
-	if history[1].Got != got {
-		t.Errorf("got\n%s\nwant\n%s", history[1].Got, got)
+	if history[1].Text != got {
+		t.Errorf("got\n%s\nwant\n%s", history[1].Text, got)
 	}
 }

@@ -18,17 +18,17 @@ var secretHeaders = map[string]bool{
 }
 
 // rawRequest is a request as the history shows it.
-func rawRequest(r *http.Request, body []byte) fault.Text {
+func rawRequest(r *http.Request, body []byte) fault.RawText {
 	return rawMessage(r.Method+" "+r.URL.RequestURI(), r.Header, body)
 }
 
 // rawReply is a reply as the history shows it.
-func rawReply(status int, header http.Header, body []byte) fault.Text {
+func rawReply(status int, header http.Header, body []byte) fault.RawText {
 	line := strings.TrimSpace(fmt.Sprint(scenario.Status(status).Value(), " ", http.StatusText(status)))
 	return rawMessage(line, header, body)
 }
 
-func rawMessage(firstLine string, header http.Header, body []byte) fault.Text {
+func rawMessage(firstLine string, header http.Header, body []byte) fault.RawText {
 	var text strings.Builder
 	fmt.Fprintln(&text, firstLine)
 	for _, name := range slices.Sorted(maps.Keys(header)) {
@@ -43,13 +43,13 @@ func rawMessage(firstLine string, header http.Header, body []byte) fault.Text {
 	if !utf8.ValidString(shown) {
 		shown = fmt.Sprintf("(%d bytes of binary data)", len(body))
 	}
-	return fault.Text(fault.Cut(text.String()+"\n"+shown, fault.MaxShownBytes))
+	return fault.RawText(fault.Cut(text.String()+"\n"+shown, fault.MaxShownBytes))
 }
 
 // raw is the whole answer as the history shows it, even if the script sends only a part.
-func (a answer) raw() fault.Text {
+func (a answer) raw() fault.RawText {
 	if a.silence != "" {
-		return fault.Text("(no reply: " + a.silence + ")")
+		return fault.RawText("(no reply: " + a.silence + ")")
 	}
 	header := http.Header{"Content-Type": {"application/json"}}
 	for name, value := range a.headers {

@@ -126,7 +126,7 @@ func perform(
 	for _, note := range on.Notes(ctx) {
 		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: at(s.At)})
 	}
-	if !troubled(r) {
+	if !hasTrouble(r) {
 		for _, doubt := range on.Doubts() {
 			r.Entries = append(r.Entries, report.Entry{
 				Kind: report.Trouble, Text: doubt.Text, At: at(orStart(doubt.At, s)),
@@ -171,7 +171,7 @@ func runSteps(ctx context.Context, on *fixture.Fixture, all []scenario.Step, r *
 		if err != nil {
 			var causes []string
 			if waits[each.Kind] {
-				causes = on.Unmet()
+				causes = on.UnusedScriptEntries()
 			}
 			stopped := trouble(err, each.At, causes...)
 			stopped.Step = on.Scenario().Text(each.At)
@@ -252,7 +252,7 @@ func addStep(entry *report.Entry, step []string, r *report.Result) {
 	}
 }
 
-func troubled(r *report.Result) bool {
+func hasTrouble(r *report.Result) bool {
 	return slices.ContainsFunc(r.Entries, func(e report.Entry) bool { return e.Kind == report.Trouble })
 }
 

@@ -21,7 +21,7 @@ func openProgramFiles(systems []*scenario.System) error {
 		if err != nil || !filepath.IsLocal(inModule) {
 			continue // the cache ignores files outside the module
 		}
-		if err := testinput.Look(folder); err != nil {
+		if err := testinput.Track(folder); err != nil {
 			return err
 		}
 	}

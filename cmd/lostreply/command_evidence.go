@@ -19,10 +19,10 @@ const summaryFile = "SUMMARY.md"
 
 // evidenceCommand runs scenarios and compares their evidence with what is committed, or writes it.
 type evidenceCommand struct {
-	selection    `embed:""`
-	surroundings `embed:""`
-	Write        bool   `help:"Write the evidence instead of comparing."`
-	Into         string `help:"Compare with, or write to, this folder instead of the systems' own." placeholder:"DIR" type:"path"`
+	selection `embed:""`
+	runFlags  `embed:""`
+	Write     bool   `help:"Write the evidence instead of comparing."`
+	Into      string `help:"Compare with, or write to, this folder instead of the systems' own." placeholder:"DIR" type:"path"`
 }
 
 // evidenceRun is the progress of the command, and its results.

@@ -16,10 +16,10 @@ import (
 
 // reportCommand writes a failing scenario as a page for the maintainers of a library.
 type reportCommand struct {
-	Name         string `arg:"" help:"A scenario's file, or its name."`
-	surroundings `embed:""`
-	Runs         int    `help:"How many times to run it, to see how often it fails." default:"5" placeholder:"N"`
-	Out          string `help:"The page's file. Default: the scenario's name, with .md." placeholder:"FILE" type:"path"`
+	Name     string `arg:"" help:"A scenario's file, or its name."`
+	runFlags `embed:""`
+	Runs     int    `help:"How many times to run it, to see how often it fails." default:"5" placeholder:"N"`
+	Out      string `help:"The page's file. Default: the scenario's name, with .md." placeholder:"FILE" type:"path"`
 }
 
 // Run is called by the command line.
@@ -42,7 +42,7 @@ func (c *reportCommand) Run(ctx context.Context) error {
 		reported.Variant.Value = c.Variant
 	}
 	var failed []report.Result
-	chosen.scenarios = spread(chosen.scenarios, c.Runs)
+	chosen.scenarios = repeatEach(chosen.scenarios, c.Runs)
 	if _, err := c.each(ctx, chosen, func(r report.Result) {
 		if r.Verdict == check.Fail {
 			failed = append(failed, r)

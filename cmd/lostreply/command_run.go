@@ -20,8 +20,8 @@ import (
 	"lostreply/harness/report"
 )
 
-// surroundings are the flags of every command that runs scenarios.
-type surroundings struct {
+// runFlags are the flags of every command that runs scenarios.
+type runFlags struct {
 	Parallel int    `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
 	Variant  string `help:"Run against this build of the system: a mutation, or a variant of its system.yaml." placeholder:"NAME"`
 	Keep     bool   `help:"Keep the databases at the end, say how to connect, and wait for Ctrl-C. It needs a terminal."`
@@ -30,12 +30,12 @@ type surroundings struct {
 
 // runCommand runs scenarios and prints the results.
 type runCommand struct {
-	selection    `embed:""`
-	surroundings `embed:""`
-	output       `embed:""`
-	Repeat       int  `help:"Run each scenario N times. All runs must have the same verdict for each check, and the same named events." default:"1" placeholder:"N"`
-	NoSkips      bool `help:"Exit 3 when a scenario was skipped."`
-	Verbose      bool `short:"v" help:"Print every event and what each worker printed."`
+	selection `embed:""`
+	runFlags  `embed:""`
+	output    `embed:""`
+	Repeat    int  `help:"Run each scenario N times. All runs must have the same verdict for each check, and the same named events." default:"1" placeholder:"N"`
+	NoSkips   bool `help:"Exit 3 when a scenario was skipped."`
+	Verbose   bool `short:"v" help:"Print every event and what each worker printed."`
 }
 
 // Run is called by the command line.
@@ -101,13 +101,13 @@ func (c *runCommand) notes(chosen selected, left int, summary check.Summary) []s
 
 // again makes the command that runs a scenario again.
 func (c *runCommand) again() report.Again {
-	again := c.surroundings.again()
+	again := c.runFlags.again()
 	again.Repeat = c.Repeat
 	return again
 }
 
 // again has the flags that all commands share.
-func (s *surroundings) again() report.Again {
+func (s *runFlags) again() report.Again {
 	return report.Again{
 		Command: commandName(), Variant: s.Variant,
 		Binaries: os.Getenv(database.DirectoryVariable),
@@ -123,7 +123,7 @@ func (c *runCommand) choose() (selected, error) {
 	if err == nil {
 		err = c.against(&chosen)
 	}
-	chosen.scenarios = spread(chosen.scenarios, c.Repeat)
+	chosen.scenarios = repeatEach(chosen.scenarios, c.Repeat)
 	return chosen, err
 }
 
@@ -139,7 +139,7 @@ func (c *runCommand) verdict(summary check.Summary, trouble error) error {
 }
 
 // each runs the scenarios, and calls done with each result. It returns the number of these calls.
-func (s *surroundings) each(
+func (s *runFlags) each(
 	ctx context.Context, chosen selected, done func(report.Result),
 ) (reported int, err error) {
 	parallel := s.Parallel

@@ -10,10 +10,10 @@ import (
 
 // showCommand runs one scenario and draws what happened.
 type showCommand struct {
-	selection    `embed:""`
-	surroundings `embed:""`
-	Out          string `help:"The picture's file. Default: the scenario's name, with .svg." placeholder:"FILE" type:"path"`
-	Mermaid      bool   `help:"Print the picture as Mermaid instead. GitHub and GitLab draw it."`
+	selection `embed:""`
+	runFlags  `embed:""`
+	Out       string `help:"The picture's file. Default: the scenario's name, with .svg." placeholder:"FILE" type:"path"`
+	Mermaid   bool   `help:"Print the picture as Mermaid instead. GitHub and GitLab draw it."`
 }
 
 // Run is called by the command line. The exit status is 0 even if the scenario fails.

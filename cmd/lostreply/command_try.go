@@ -38,7 +38,7 @@ type tryCommand struct {
 
 // Run is called by the command line.
 func (c *tryCommand) Run(ctx context.Context) (err error) {
-	shard, shards, err := part(c.Shard)
+	shard, shards, err := parseShard(c.Shard)
 	if err != nil {
 		return err
 	}

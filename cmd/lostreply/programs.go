@@ -164,7 +164,7 @@ func readCompose(ctx context.Context, place string) (try.Program, error) {
 	program := try.Program{Name: identifier(name), Command: strings.Join(words, " "), Env: map[string]string{}}
 	for key, value := range service.Environment {
 		if value != nil {
-			program.Env[key] = harmless(key, *value)
+			program.Env[key] = redactSecret(key, *value)
 		}
 	}
 	return program, nil
@@ -172,8 +172,8 @@ func readCompose(ctx context.Context, place string) (try.Program, error) {
 
 var secret = regexp.MustCompile(`(?i)key|secret|token|passw|credential`)
 
-// harmless replaces secrets in the value of an environment variable, because the value is written into a file.
-func harmless(name, value string) string {
+// redactSecret replaces secrets in the value of an environment variable, because the value is written into a file.
+func redactSecret(name, value string) string {
 	if secret.MatchString(name) {
 		return "test"
 	}

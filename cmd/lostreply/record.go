@@ -48,7 +48,7 @@ func (c *collector) add(database string, statement postgres.Statement) {
 func recordScenario(ctx context.Context, in *fixture.Shared, s *scenario.Scenario) recording {
 	statements := &collector{}
 	r := harness.RunScenario(ctx, in, s, harness.Hooks{Statement: statements.add})
-	return recording{Result: r, Events: block(s.Under, statements.sent)}
+	return recording{Result: r, Events: eventsBlock(s.Under, statements.sent)}
 }
 
 // invocation is a program with its arguments.

@@ -27,8 +27,8 @@ type repeats struct {
 	others              []string // checks of other runs that have the same verdict with another value
 }
 
-// spread repeats each scenario. The repeats follow each other.
-func spread(scenarios []*scenario.Scenario, times int) []*scenario.Scenario {
+// repeatEach repeats each scenario. The repeats follow each other.
+func repeatEach(scenarios []*scenario.Scenario, times int) []*scenario.Scenario {
 	var all []*scenario.Scenario
 	for _, each := range scenarios {
 		for range times {

@@ -288,7 +288,7 @@ func (s selection) shard(chosen *selected) error {
 	if s.Shard == "" {
 		return nil
 	}
-	i, n, err := part(s.Shard)
+	i, n, err := parseShard(s.Shard)
 	if err != nil {
 		return err
 	}
@@ -300,8 +300,8 @@ func (s selection) shard(chosen *selected) error {
 	return nil
 }
 
-// part reads I/N. An empty string gives 0 and 0.
-func part(shard string) (i, n int, err error) {
+// parseShard reads I/N. An empty string gives 0 and 0.
+func parseShard(shard string) (i, n int, err error) {
 	if shard == "" {
 		return 0, 0, nil
 	}

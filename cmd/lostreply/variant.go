@@ -13,7 +13,7 @@ import (
 
 // against checks the flags, and prepares the scenarios to run against the variant of --variant. It fails if a system
 // does not have this variant. It removes scenarios that exist only to fail against another variant.
-func (s *surroundings) against(chosen *selected) error {
+func (s *runFlags) against(chosen *selected) error {
 	if err := validParallel(s.Parallel); err != nil {
 		return err
 	}

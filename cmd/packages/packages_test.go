@@ -18,7 +18,7 @@ import (
 // TestPackages installs this platform's packages outside the repository, as a user would, and runs them. It needs npm,
 // pip and psql, so .ci/run runs it but `go test ./...` does not.
 func TestPackages(t *testing.T) {
-	if err := testinput.Look(filepath.Join("..", "..")); err != nil {
+	if err := testinput.Track(filepath.Join("..", "..")); err != nil {
 		t.Fatal(err)
 	}
 	own := slices.IndexFunc(platforms, func(p platform) bool {

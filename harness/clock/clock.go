@@ -68,10 +68,10 @@ func pause(ctx context.Context, waited time.Duration) time.Duration {
 	return max(wait, shortestPause)
 }
 
-// NextLook is the pause of a loop that checks its condition itself. It ends when the channel changed is closed, or
+// NextPoll is the pause of a loop that checks its condition itself. It ends when the channel changed is closed, or
 // after 2 ms, because some changes close no channel. The result wasClosed tells whether the channel was closed. If the
-// context ends first, NextLook returns the context's cause.
-func NextLook(ctx context.Context, changed <-chan struct{}) (wasClosed bool, err error) {
+// context ends first, NextPoll returns the context's cause.
+func NextPoll(ctx context.Context, changed <-chan struct{}) (wasClosed bool, err error) {
 	select {
 	case <-ctx.Done():
 		return false, context.Cause(ctx)

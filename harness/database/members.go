@@ -22,7 +22,7 @@ func members(data string, postmaster int) ([]int, error) {
 		if pid == postmaster || isMember(pid, data) {
 			return false
 		}
-		seen, _ := process.Look(pid)
+		seen, _ := process.Inspect(pid)
 		return postmaster == 0 || seen.Parent != postmaster
 	}), err
 }
@@ -61,7 +61,7 @@ func awaitGone(ctx context.Context, pids []int) error {
 	return clock.Until(ctx, func(context.Context) (bool, error) {
 		pids = slices.DeleteFunc(pids, func(pid int) bool {
 			reaped, _ := syscall.Wait4(pid, nil, syscall.WNOHANG, nil)
-			seen, found := process.Look(pid)
+			seen, found := process.Inspect(pid)
 			return reaped == pid || !found || seen.State == 'Z' && seen.Parent != os.Getpid()
 		})
 		return len(pids) == 0, nil

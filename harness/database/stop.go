@@ -49,7 +49,7 @@ func (s *Server) crash(ctx context.Context) error {
 			return fmt.Errorf("stop process %d: %w", postmaster, err)
 		}
 		err := clock.Until(ctx, func(context.Context) (bool, error) {
-			seen, found := process.Look(postmaster)
+			seen, found := process.Inspect(postmaster)
 			return !found || seen.State == 'T' || seen.State == 'Z', nil
 		})
 		if err != nil {

@@ -15,7 +15,7 @@ type Breakpoint struct {
 	once     sync.Once // guards failure, and the closing of done
 	failure  error
 	event    Event
-	address  Address // the one of the event's addresses that matched
+	address  Address // where it held the event
 	decision Decision
 	// recordOnResolve delays the entry in the history. A Scheduler sets it, so that the history has the order that the
 	// scenario chose, not the order of arrival.

@@ -1,6 +1,12 @@
-// Package fault numbers the events of a run, holds them, and decides which fault each of them gets. A query or
-// call gives two events, its request and its reply. A worker's exit gives one. A protocol calls Gate.Arrive for each
-// event, and carries out the Decision that it gets back. The package touches no socket and no process.
+// Package fault numbers the events of a run, holds them, and decides which fault each of them gets. It touches no
+// socket and no process.
+//
+// A held event goes through these calls:
+//
+//  1. A protocol calls Gate.Arrive. The gate's Policy has a Breakpoint for the event, so Arrive blocks.
+//  2. A step has been waiting for Breakpoint.Reached. The next step passes a Fault to Gate.Resolve.
+//  3. Arrive returns a Decision. The protocol calls its ApplyTo, and then its ReportApplied.
+//  4. That closes Breakpoint.Done, and the scenario goes on.
 package fault
 
 import (
@@ -62,9 +68,11 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 	return g.Await(ctx, breakpoint)
 }
 
-// Admit is the first half of Arrive, and never waits. Between Admit and Await, a protocol can forward the messages
-// that it has buffered, so that they are not held along with this event. If Admit returns a breakpoint, the protocol
-// must call either Await or, if the connection has broken, ReportTooLate on the returned Decision.
+// Admit is the first half of Arrive, and never waits. It is for a protocol that has buffered earlier messages, and
+// must forward them before it waits.
+//
+// If the breakpoint is nil, the event is not held, and the Decision is final. Otherwise, call Await to get the final
+// one. If the connection breaks before you can, call ReportTooLate on the Decision from Admit instead.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Incarnation == 0 { // a sidecar's events are neither recorded nor held
 		return e, nil, Decision{}
@@ -102,9 +110,9 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 	}
 }
 
-// isAddressable tells whether a `breakpoint` step or a repeated fault can name the event. Idle events have no number,
-// so they are left out, unless they are Empty.
-func (e Event) isAddressable() bool { return !e.Idle || e.Empty }
+// isAddressable reports whether a `breakpoint` step or a repeated fault can name the event. Idle events have no number,
+// so they are left out, except for empty writes.
+func (e Event) isAddressable() bool { return !e.Idle || e.EmptyWrite }
 
 // Resolve ends a breakpoint and applies a fault to its event. Wait for breakpoint.Done to know that the fault has taken
 // effect. The error is ErrNotReached or ErrResolved.

@@ -150,7 +150,7 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	if got := <-done; got != "release" {
 		t.Errorf("a query that found nothing: %s", got)
 	}
-	finish.Empty = true
+	finish.EmptyWrite = true
 	go arrive(finish)
 	<-breakpoint.Reached()
 	twice := fault.Fault{Name: "sever", Do: fault.Target.Sever, Times: 2}
@@ -171,14 +171,14 @@ func TestALongHistoryKeepsTheLatestRawTexts(t *testing.T) {
 	g := fault.New(fault.NewBreakpoints())
 	const events = 20000
 	for range events {
-		e := fault.Event{Incarnation: 1, Phase: fault.Request, Raw: fault.Text("select 1")}
+		e := fault.Event{Incarnation: 1, Phase: fault.Request, Raw: fault.RawText("select 1")}
 		if _, _, err := g.Arrive(t.Context(), e); err != nil {
 			t.Fatal(err)
 		}
 	}
 	kept := 0
 	for _, e := range fault.FormatRaw(g.History()) {
-		if e.Asked != "" {
+		if e.Text != "" {
 			kept++
 		} else if kept > 0 {
 			t.Fatalf("event %d has lost its text, but an earlier event has not", e.Sequence)

@@ -6,15 +6,12 @@ import (
 	"sync"
 )
 
-// Scheduler is the Policy of a `schedule` step. That step makes workers take turns in a given order, to force a race.
+// Scheduler is the Policy of a `schedule` step, which makes workers take turns in a given order.
 //
-// Scheduler holds every event of these workers. The step has a list of turns: see step.Schedule. It releases one
-// request at a time, of the worker whose turn it is. After each one, it
-// waits until no worker can go on: each is held, is blocked by a database lock, or has exited. Then it releases the
-// held replies and exits, sorted by worker name, so that each run has the same history.
-//
-// Use it only for programs that exit when they are done. A worker that sleeps until there is new work looks busy, so
-// the step would keep waiting for it.
+// Scheduler only holds every event of these workers, and reports their Statuses. The step does the rest (see
+// fixture/schedule.go). In each turn, it releases one request. Then it waits until each worker is held, is blocked by
+// a database lock, or has exited. Then it releases the held replies and exits, sorted by worker name, so that each
+// run has the same history.
 type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
@@ -111,7 +108,8 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 	return all
 }
 
-// status reports the reply if both a reply and a request are held.
+// status prefers a held reply to a held request, because the step releases all replies before the next turn. A worker
+// with several connections can have both.
 func (p *progress) status() WorkerStatus {
 	for _, each := range p.held {
 		if each.event.Phase == Reply {

@@ -4,29 +4,21 @@ import (
 	"strings"
 )
 
-// MaxShownBytes is the greatest length of Event.Asked and Event.Got, in bytes. Protocols cut their texts to it
-// with Cut.
+// MaxShownBytes is the length to which protocols Cut an Event.Text.
 const MaxShownBytes = 4 << 10
 
-// Text is an Event.Raw that is text already.
-type Text string
+// RawText is an Event.Raw that is text already.
+type RawText string
 
 // String returns the text.
-func (t Text) String() string { return string(t) }
+func (t RawText) String() string { return string(t) }
 
-// FormatRaw formats the Raw of each event as its Asked or Got. It changes the given history. Call it when the run is
-// over.
+// FormatRaw turns the Raw of each event into its Text. It changes the given history. Call it when the run is over.
 func FormatRaw(history []Event) []Event {
-	for i := range history {
-		e := &history[i]
-		switch {
-		case e.Raw == nil:
-		case e.Phase == Request:
-			e.Asked = e.Raw.String()
-		default:
-			e.Got = e.Raw.String()
+	for i, e := range history {
+		if e.Raw != nil {
+			history[i].Text, history[i].Raw = e.Raw.String(), nil
 		}
-		e.Raw = nil
 	}
 	return history
 }

@@ -26,9 +26,9 @@ func breakdown(r report.Result) string {
 		}
 	}
 	for _, e := range r.History {
-		if strings.HasPrefix(e.NotSaved, refusedSQL) {
+		if strings.HasPrefix(e.ErrorCode, refusedSQL) {
 			return fmt.Sprintf("the server rejects the SQL of worker %s: %s (%s)", e.Worker,
-				e.NotSaved, e.Label)
+				e.ErrorCode, e.Label)
 		}
 	}
 	return ""

@@ -35,7 +35,7 @@ func witness(name string, verdict check.Verdict) report.Entry {
 func brokenDown(printed, sqlState string) mutation.Run {
 	run := ran(false, line("sent", check.Fail))
 	run.Result.Workers = []report.Worker{{Name: "w", Lines: []string{"last lines of worker w:", printed}}}
-	run.Result.History = []fault.Event{{Worker: "w", Kind: fault.Query, NotSaved: sqlState}}
+	run.Result.History = []fault.Event{{Worker: "w", Kind: fault.Query, ErrorCode: sqlState}}
 	return run
 }
 

@@ -78,12 +78,12 @@ func (m *Maker) viewWith(covers []Cover) (*os.File, error) {
 
 // space is a network namespace with its sockets. It is reused when its worker has ended.
 type space struct {
-	namespace *os.File
-	acceptor  *acceptor
-	questions net.PacketConn // to the name server
-	ledPorts  []uint16       // the localhost ports that lead to lostreply
-	singleUse bool           // it can't be reused
-	owner     atomic.Pointer[Private]
+	namespace       *os.File
+	acceptor        *acceptor
+	dnsSocket       net.PacketConn // to the name server
+	redirectedPorts []uint16       // the localhost ports that lead to lostreply
+	singleUse       bool           // it can't be reused
+	owner           atomic.Pointer[Private]
 }
 
 // takeSpace takes a free space, or makes one.
@@ -98,7 +98,7 @@ func (m *Maker) takeSpace(localhost []uint16) (*space, error) {
 	if free == nil {
 		return m.makeSpace(localhost)
 	}
-	if err := m.lead(free, localhost); err != nil {
+	if err := m.redirectPorts(free, localhost); err != nil {
 		free.close()
 		return nil, err
 	}
@@ -110,14 +110,14 @@ func (m *Maker) makeSpace(localhost []uint16) (*space, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
-	s := &space{namespace: made[0], ledPorts: localhost, singleUse: given.SingleUse}
-	s.questions, err = net.FilePacketConn(made[2])
+	s := &space{namespace: made[0], redirectedPorts: localhost, singleUse: given.SingleUse}
+	s.dnsSocket, err = net.FilePacketConn(made[2])
 	_ = made[2].Close()
 	if err != nil {
 		closeAll(made[:2])
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
-	go m.names.answer(s.questions.(*net.UDPConn))
+	go m.names.answer(s.dnsSocket.(*net.UDPConn))
 	s.acceptor = newAcceptor(made[1], func(conn net.Conn) {
 		if owner := s.owner.Load(); owner != nil {
 			owner.take(conn)
@@ -128,21 +128,21 @@ func (m *Maker) makeSpace(localhost []uint16) (*space, error) {
 	return s, nil
 }
 
-// lead sets which localhost ports lead to lostreply.
-func (m *Maker) lead(in *space, ports []uint16) error {
-	if slices.Equal(in.ledPorts, ports) {
+// redirectPorts sets which localhost ports lead to lostreply.
+func (m *Maker) redirectPorts(in *space, ports []uint16) error {
+	if slices.Equal(in.redirectedPorts, ports) {
 		return nil
 	}
 	_, _, err := m.spawner.ask(order{Do: doPorts, Ports: ports}, in.namespace)
 	if err == nil {
-		in.ledPorts = ports
+		in.redirectedPorts = ports
 	}
 	return err
 }
 
 func (s *space) close() {
 	s.acceptor.close()
-	_ = s.questions.Close()
+	_ = s.dnsSocket.Close()
 	_ = s.namespace.Close()
 }
 
@@ -225,8 +225,8 @@ func (p *Private) OnListen(heard func(port uint16)) { p.onListen = heard }
 // kernel ends its child processes too. The program gets no signal for which it has no handler.
 func (p *Private) Contain() { p.contained = true }
 
-// Lead sets which localhost ports lead to lostreply, unless the program listens there itself.
-func (p *Private) Lead(ports []uint16) error { return p.maker.lead(p.space, ports) }
+// RedirectPorts sets which localhost ports lead to lostreply, unless the program listens there itself.
+func (p *Private) RedirectPorts(ports []uint16) error { return p.maker.redirectPorts(p.space, ports) }
 
 // Dial connects to a server of the worker. Every host name in the address means localhost.
 func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {

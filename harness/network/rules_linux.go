@@ -80,15 +80,15 @@ func makeAllLocal() error {
 			return err
 		}
 	}
-	return addCard(conn)
+	return addInterface(conn)
 }
 
 func up(link uint32) *rtnetlink.LinkMessage {
 	return &rtnetlink.LinkMessage{Index: link, Flags: unix.IFF_UP, Change: unix.IFF_UP}
 }
 
-// addCard adds a network card that leads nowhere. Some programs believe that a machine without one is offline.
-func addCard(conn *rtnetlink.Conn) error {
+// addInterface adds a network card that leads nowhere. Some programs believe that a machine without one is offline.
+func addInterface(conn *rtnetlink.Conn) error {
 	const name = "eth0"
 	err := conn.Link.New(&rtnetlink.LinkMessage{Attributes: &rtnetlink.LinkAttributes{
 		Name: name, Info: &rtnetlink.LinkInfo{Kind: "veth"}}}) // a pair, so that each end counts as connected
@@ -157,9 +157,9 @@ func rulesTable() *nftables.Table {
 	return &nftables.Table{Family: nftables.TableFamilyINet, Name: "lostreply"}
 }
 
-// ledSet has the localhost ports that lead to lostreply. It has a fixed ID, as the library would take one from a
+// redirectedSet has the localhost ports that lead to lostreply. It has a fixed ID, as the library would take one from a
 // variable that is not safe for several threads.
-func ledSet() *nftables.Set {
+func redirectedSet() *nftables.Set {
 	return &nftables.Set{Table: rulesTable(), Name: "led", ID: 1, KeyType: nftables.TypeInetService}
 }
 
@@ -169,7 +169,7 @@ func refusedSet() *nftables.Set {
 		Dynamic: true, Size: 1 << 16}
 }
 
-// makeRules redirects every new connection to caughtPort. On localhost, it does so only for the ports of ledSet, and
+// makeRules redirects every new connection to caughtPort. On localhost, it does so only for the ports of redirectedSet, and
 // only if the program does not listen there itself. Other localhost ports are refused, and added to refusedSet. As nft
 // writes it:
 //
@@ -193,7 +193,7 @@ func makeRules(localhost []uint16) error {
 		return err
 	}
 	rules := conn.AddTable(rulesTable())
-	led, refused := ledSet(), refusedSet()
+	led, refused := redirectedSet(), refusedSet()
 	if err := conn.AddSet(led, elements(localhost)); err != nil {
 		return err
 	}
@@ -263,14 +263,14 @@ func elements(ports []uint16) []nftables.SetElement {
 	return all
 }
 
-// leadPorts sets which localhost ports lead to lostreply, in the thread's network.
-func leadPorts(ports []uint16) error {
+// setRedirectedPorts sets which localhost ports lead to lostreply, in the thread's network.
+func setRedirectedPorts(ports []uint16) error {
 	conn, err := nftables.New()
 	if err != nil {
 		return err
 	}
-	conn.FlushSet(ledSet())
-	if err := conn.SetAddElements(ledSet(), elements(ports)); err != nil {
+	conn.FlushSet(redirectedSet())
+	if err := conn.SetAddElements(redirectedSet(), elements(ports)); err != nil {
 		return err
 	}
 	return conn.Flush()

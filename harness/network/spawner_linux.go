@@ -204,7 +204,7 @@ func carryOut(o order, with []*os.File) (given result, made []*os.File, err erro
 	}
 	switch o.Do {
 	case doPorts:
-		err = leadPorts(o.Ports)
+		err = setRedirectedPorts(o.Ports)
 	case doRefused:
 		given.Ports, err = refusedPorts()
 	case doDial:

@@ -26,7 +26,7 @@ type Picture struct {
 	Passed int
 }
 
-// IsLike tells whether two runs had the same lines and the same failed checks. The order of the lines doesn't matter:
+// IsLike reports whether two runs had the same lines and the same failed checks. The order of the lines doesn't matter:
 // it varies if several workers run at once.
 func (p Picture) IsLike(other Picture) bool {
 	return len(p.Lines) == len(other.Lines) && !slices.Contains(newLines(p.Lines, other.Lines), true) &&
@@ -120,7 +120,7 @@ type row struct {
 	isNew  bool // Picture.Other lacks the line
 }
 
-// has tells whether a worker did something in the row.
+// has reports whether a worker did something in the row.
 func (r row) has(l lane) bool {
 	lines := append(slices.Clip(r.folded), r.Line)
 	return slices.ContainsFunc(lines, func(line story.Line) bool { return ofWorker(line) == l })

@@ -95,7 +95,7 @@ func (d *drawing) lane(of lane) {
 		}
 	}
 	if first >= 0 {
-		d.bar("life", x, first, last)
+		d.bar("running", x, first, last)
 	}
 	for i, row := range d.rows {
 		switch {
@@ -213,7 +213,7 @@ func footer(p Picture, width int) []piece {
 	case len(lines) > 0:
 		return append([]piece{{"note", "In the end:"}}, lines...)
 	case p.Passed > 0:
-		return []piece{{"ok", "✓ all checks hold"}}
+		return []piece{{"ok", "✓ all checks passed"}}
 	}
 	return nil
 }

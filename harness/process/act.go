@@ -82,7 +82,7 @@ func (g *Group) Stop(ctx context.Context) error {
 		// Shells and runtimes start programs by vfork(2). The parent then waits in the kernel, and can't stop, until the
 		// child has called execve. So a child that was stopped before that must go on for a moment.
 		stuck := slices.DeleteFunc(slices.Clone(pids), func(pid int) bool {
-			seen, _ := Look(pid)
+			seen, _ := Inspect(pid)
 			return !slices.Contains(moving, seen.Parent) || !slices.Contains(threadStates(seen.Parent), 'D') || !hasStopped(pid)
 		})
 		for _, pid := range stuck {

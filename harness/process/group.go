@@ -24,7 +24,7 @@ import (
 // These errors are wrapped in a message that names the worker.
 var (
 	// ErrAlreadyEnded means that the leader had ended by itself, so there was nothing to kill, stop or signal.
-	ErrAlreadyEnded = errors.New("it had already ended by itself")
+	ErrAlreadyEnded = errors.New("it had already " + EndedByItself)
 	// ErrEnded is the error of WaitLine if the worker ended before it wrote the line.
 	ErrEnded = errors.New("it ended without printing the line")
 )
@@ -145,7 +145,7 @@ func (g *Group) isKnownOutsider(pid int) bool {
 	if !known {
 		return false
 	}
-	seen, found := Look(pid)
+	seen, found := Inspect(pid)
 	return found && seen.started == started
 }
 
@@ -157,7 +157,7 @@ func (g *Group) members() ([]int, error) {
 	defer g.mutex.Unlock()
 	for _, pid := range pids {
 		if group, err := unix.Getpgid(pid); err == nil && group != g.leader {
-			seen, _ := Look(pid)
+			seen, _ := Inspect(pid)
 			g.outsiders[pid] = seen.started
 		}
 	}
@@ -206,3 +206,7 @@ func isClosed(done <-chan struct{}) bool {
 		return false
 	}
 }
+
+// EndedByItself is part of every message about a worker that ended too early. By these words, `try` tells such a
+// message from an error of lostreply.
+const EndedByItself = "ended by itself"

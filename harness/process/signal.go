@@ -40,7 +40,7 @@ func (g *Group) noteParents(pids []int) {
 	defer g.mutex.Unlock()
 	g.parents = map[int]int{}
 	for _, pid := range pids {
-		if seen, found := Look(pid); found {
+		if seen, found := Inspect(pid); found {
 			g.parents[pid] = seen.Parent
 		}
 	}
@@ -51,7 +51,7 @@ func (g *Group) hasOrphans() bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for pid, parent := range g.parents {
-		if seen, found := Look(pid); found && !isDead(seen.State) && seen.Parent != parent {
+		if seen, found := Inspect(pid); found && !isDead(seen.State) && seen.Parent != parent {
 			return true
 		}
 	}

@@ -208,7 +208,7 @@ func (c *connection) askReply(said *Reply, size int) error {
 		return r.err
 	}
 	e := c.event(fault.Reply, &of)
-	e.Idle, e.NotSaved = said.Empty, said.Error
+	e.Idle, e.ErrorCode = said.Idle, said.Error
 	if said.Detail != "" {
 		e.Detail = said.Detail
 	}
@@ -240,8 +240,8 @@ func (c *connection) event(phase fault.Phase, of *pending) fault.Event {
 	return fault.Event{
 		Worker: config.Worker, Incarnation: config.Incarnation, Kind: kind, Phase: phase,
 		Server: c.protocol.Server(), Names: of.names,
-		Nth: of.numbers, Label: of.Label, Story: of.Says, Detail: of.Detail, Access: of.Access,
-		Session: c.session, Waits: of.Waits,
+		Nth: of.numbers, Label: of.Label, Story: of.Story, Detail: of.Detail, Access: of.Access,
+		Session: c.session, Blocking: of.Blocking,
 	}
 }
 
@@ -305,7 +305,7 @@ func (c *connection) waitingFor() (what string, waits bool) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for i := range c.queue {
-		if c.queue[i].Waits {
+		if c.queue[i].Blocking {
 			return "", !c.silent.Load()
 		}
 		if !c.queue[i].NoEvent && !c.queue[i].Peer {

@@ -25,8 +25,8 @@ type Protocol interface {
 type Request struct {
 	// Label is its name in scenarios and reports, such as "lpush".
 	Label string
-	// Says is its text in a story, such as "adds a job to Redis". It is empty if the label is enough.
-	Says string
+	// Story is its text in a story, such as "adds a job to Redis". It is empty if the label is enough.
+	Story string
 	// Aliases are further names, such as the commands of a transaction.
 	Aliases []string
 	// Peer says that it goes to another program of the system, which may never answer.
@@ -39,8 +39,8 @@ type Request struct {
 	NoEvent bool
 	// Instead is what the server gets in place of the request; nil for the request itself.
 	Instead []byte
-	// Waits says that the server answers when there is new work, so the worker has none now.
-	Waits bool
+	// Blocking says that the server answers when there is new work, so the worker has none now.
+	Blocking bool
 	// Subscribes says that the server sends work without a request from now on.
 	Subscribes bool
 	// Polls says that it takes work if there is any. The server answers at once.
@@ -53,8 +53,8 @@ type Request struct {
 type Reply struct {
 	// Pushed says that it answers no request, such as a message to a subscriber.
 	Pushed bool
-	// Empty marks a poll that found no work.
-	Empty bool
+	// Idle marks a poll that found no work.
+	Idle bool
 	// Error is why the request was not done. It is empty if it was.
 	Error string
 	// Detail is extra text for reports.

@@ -80,19 +80,19 @@ func (r *redis) read(name string, arguments words) Request {
 		r.scripts.load(arguments)
 		known = noEvent
 	case name == "auth":
-		asked.Instead = commandOf("AUTH", anybody, "any")
+		asked.Instead = commandOf("AUTH", defaultUser, "any")
 	case name == "hello":
 		asked.Instead = greeting(arguments)
 	case name == "select": // facts and the clock know one database, whichever the worker uses
 		asked.Instead = commandOf("SELECT", "0")
 	case known == runs:
 		script := r.scripts.run(name, &arguments)
-		asked.Label, asked.Says, asked.Access, asked.Polls = script.label, script.says, script.effect, script.polls
+		asked.Label, asked.Story, asked.Access, asked.Polls = script.label, script.says, script.effect, script.polls
 	}
 	first := arguments.next()
 	if strings.HasPrefix(name, "xread") {
-		asked.Waits, first = arguments.streams(first)
-		asked.Polls = !asked.Waits
+		asked.Blocking, first = arguments.streams(first)
+		asked.Polls = !asked.Blocking
 	}
 	asked.Detail = string(first[:min(len(first), longestDetail)])
 	switch {
@@ -101,27 +101,27 @@ func (r *redis) read(name string, arguments words) Request {
 	case known == reads:
 		asked.Access = fault.Reads
 	case known == pops:
-		asked.Says, asked.Polls = "takes work from Redis", true
+		asked.Story, asked.Polls = "takes work from Redis", true
 	case known == blocks:
-		asked.Says = "asks Redis for work"
+		asked.Story = "asks Redis for work"
 		timeout := first // of BLMPOP and BZMPOP, it is the first word; of all others, the last
 		for word := first; word != nil && !strings.HasSuffix(name, "mpop"); word = arguments.next() {
 			timeout = word
 		}
-		asked.Waits = isLong(timeout, time.Second)
-		asked.Polls = !asked.Waits
+		asked.Blocking = isLong(timeout, time.Second)
+		asked.Polls = !asked.Blocking
 	}
 	if r.transaction != nil && known != noEvent {
 		r.transaction.Aliases = append(r.transaction.Aliases, asked.Label)
 		r.transaction.Access = fault.JoinAccess(r.transaction.Access, asked.Access)
-		asked.NoEvent, asked.Waits = true, false
+		asked.NoEvent, asked.Blocking = true, false
 	}
 	return asked
 }
 
-// anybody is the user whom a Redis server without passwords lets in with any password. Workers log in as on their real
+// defaultUser is the user whom a Redis server without passwords lets in with any password. Workers log in as on their real
 // server, which has users and passwords.
-const anybody = "default"
+const defaultUser = "default"
 
 // greeting is a HELLO with the same arguments, except for the user's name.
 func greeting(arguments words) []byte {
@@ -129,7 +129,7 @@ func greeting(arguments words) []byte {
 	for word := arguments.next(); word != nil; word = arguments.next() {
 		all = append(all, string(word))
 		if strings.EqualFold(string(word), "auth") && arguments.next() != nil {
-			all = append(all, anybody, string(arguments.next()))
+			all = append(all, defaultUser, string(arguments.next()))
 		}
 	}
 	return commandOf(all...)
@@ -222,7 +222,7 @@ func (r *redis) Reply(said []byte, to *Request) (Reply, int, error) {
 	case first == '-':
 		reply.Error, _, _ = strings.Cut(string(said[1:size-len(crlf)]), " ")
 		if reply.Error == "NOSCRIPT" { // the client will send the script itself
-			reply.Error, reply.Empty = "", true
+			reply.Error, reply.Idle = "", true
 		}
 	}
 	if to == nil || reply.Pushed {
@@ -230,8 +230,8 @@ func (r *redis) Reply(said []byte, to *Request) (Reply, int, error) {
 	}
 	nothing := isNothing(said)
 	switch {
-	case to.Waits || to.Polls:
-		reply.Empty = reply.Empty || nothing || to.Polls && beginsWithNothing(said)
+	case to.Blocking || to.Polls:
+		reply.Idle = reply.Idle || nothing || to.Polls && beginsWithNothing(said)
 	case nothing && strings.HasPrefix(to.Label, "exec"):
 		reply.Error = "EXEC" // nothing was done, as a watched key had changed
 	}

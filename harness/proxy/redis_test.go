@@ -122,10 +122,10 @@ func tell(asked *proxy.Request, reply proxy.Reply) string {
 	if len(asked.Aliases) > 0 {
 		text += fmt.Sprint(" (", strings.Join(asked.Aliases, " "), ")")
 	}
-	if asked.Waits {
+	if asked.Blocking {
 		text += " waits"
 	}
-	if reply.Empty {
+	if reply.Idle {
 		text += ", empty"
 	}
 	if reply.Error != "" {

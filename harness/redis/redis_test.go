@@ -27,7 +27,7 @@ func TestServer(t *testing.T) {
 	}
 	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
 	defer cancel()
-	server, err := redis.Start(ctx, redis.Options{Marker: process.Marker(t.Name(), fmt.Sprint(os.Getpid()), 1), Lasting: true})
+	server, err := redis.Start(ctx, redis.Options{Marker: process.Marker(t.Name(), fmt.Sprint(os.Getpid()), 1), Durable: true})
 	if err != nil {
 		t.Fatal(err)
 	}

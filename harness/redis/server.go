@@ -39,8 +39,8 @@ type Options struct {
 	Marker string
 	// Keeper removes the server's folder if lostreply itself is killed.
 	Keeper *process.Keeper
-	// Lasting says that a crash loses nothing that the server has acknowledged. Otherwise a crash loses everything.
-	Lasting bool
+	// Durable says that a crash loses nothing that the server has acknowledged. Otherwise a crash loses everything.
+	Durable bool
 }
 
 // Server is a Redis server that only lostreply can reach.
@@ -94,7 +94,7 @@ func (s *Server) socket() string { return filepath.Join(s.folder, "socket") }
 
 func (s *Server) launch(ctx context.Context) error {
 	lasting := "no"
-	if s.options.Lasting {
+	if s.options.Durable {
 		lasting = "yes"
 	}
 	// The server gets only a few of lostreply's own variables, such as PATH.

@@ -29,10 +29,10 @@ func (r *Result) Conceal(hide func(string) string) {
 	}
 	for i := range r.Calls {
 		call := &r.Calls[i]
-		call.Key, call.Asked, call.Answer = hide(call.Key), hide(call.Asked), hide(call.Answer)
+		call.Key, call.Request, call.Reply = hide(call.Key), hide(call.Request), hide(call.Reply)
 	}
 	for i := range r.History {
 		e := &r.History[i]
-		e.Label, e.Detail, e.Asked, e.Got = hide(e.Label), hide(e.Detail), hide(e.Asked), hide(e.Got)
+		e.Label, e.Detail, e.Text = hide(e.Label), hide(e.Detail), hide(e.Text)
 	}
 }

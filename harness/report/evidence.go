@@ -80,7 +80,7 @@ func namedEvents(r Result, worker Worker) string {
 	if worker.Quiet {
 		kept = kept[:heldLast(r, kept)+1]
 	}
-	kept = withoutLastLook(kept, looks)
+	kept = withoutLastPoll(kept, looks)
 	if last := len(kept) - 1; worker.Quiet && last >= 0 && kept[last].Phase == fault.Request {
 		kept = kept[:last]
 	}
@@ -105,8 +105,8 @@ func heldLast(r Result, events []fault.Event) int {
 	return -1
 }
 
-// withoutLastLook removes the last poll if the worker ended before the reply.
-func withoutLastLook(kept []fault.Event, looks map[string]bool) []fault.Event {
+// withoutLastPoll removes the last poll if the worker ended before the reply.
+func withoutLastPoll(kept []fault.Event, looks map[string]bool) []fault.Event {
 	open := -1
 	for i, e := range kept {
 		switch {

@@ -63,7 +63,7 @@ func details(r Result, entry Entry) []string {
 // previousFailure is the last check before the entry that did not pass; nil if there is none.
 func previousFailure(r Result, entry Entry) *Entry {
 	var previous *Entry
-	for _, p := range unpassed(r) {
+	for _, p := range notPassed(r) {
 		if p.entry.At == entry.At && p.entry.Line.Name == entry.Line.Name &&
 			p.entry.After == entry.After && p.entry.Text == entry.Text {
 			return previous
@@ -144,7 +144,7 @@ func splitPosition(at string) (file string, line int) {
 // eventsByWorker lists the last events before an entry. Each worker has its own line, because the order of events of
 // two workers varies from run to run.
 func eventsByWorker(history []fault.Event, after int) []string {
-	events := withoutRepeatedLooks(history[:min(after, len(history))])
+	events := withoutRepeatedPolls(history[:min(after, len(history))])
 	byWorker := map[string][]string{}
 	for _, e := range events[max(0, len(events)-eventsBefore):] {
 		id := idOf(e.Worker, e.Incarnation)
@@ -153,9 +153,9 @@ func eventsByWorker(history []fault.Event, after int) []string {
 	return listed("events before it, by worker:", byWorker)
 }
 
-// withoutRepeatedLooks keeps only the first of consecutive empty polls. A poller has so many that they would hide its
+// withoutRepeatedPolls keeps only the first of consecutive empty polls. A poller has so many that they would hide its
 // work.
-func withoutRepeatedLooks(history []fault.Event) []fault.Event {
+func withoutRepeatedPolls(history []fault.Event) []fault.Event {
 	type look struct{ id, label string }
 	requests, foundNothing, repeated := map[look]int{}, map[look]bool{}, map[int]bool{}
 	for i, e := range history {

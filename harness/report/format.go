@@ -178,8 +178,8 @@ func (p point) why() []string {
 	return seen
 }
 
-// unpassed returns the points that did not pass.
-func unpassed(r Result) []point {
+// notPassed returns the points that did not pass.
+func notPassed(r Result) []point {
 	var left []point
 	for _, p := range points(r) {
 		if p.verdict != check.Pass {

@@ -65,7 +65,7 @@ func (a *annotations) commands(r Result) []string {
 		return []string{workflowCommand("notice", a.file(r.File), 1, title, r.Skipped)}
 	}
 	var lines []string
-	for _, p := range unpassed(r) {
+	for _, p := range notPassed(r) {
 		text := append(append([]string{p.inWords()}, p.why()...), story.Text(r.Story())...)
 		text = append(text, "run it again: "+a.Again.Of(r))
 		file, line := splitPosition(p.entry.At)

@@ -131,11 +131,11 @@ func exchanges(r Result) string {
 	for _, e := range r.History {
 		exchange := fmt.Sprint(e.Worker, e.Incarnation, e.Kind, e.Label)
 		if e.Phase == fault.Request {
-			asked[exchange], texts[e.Sequence] = e, e.Asked
+			asked[exchange], texts[e.Sequence] = e, e.Text
 			continue
 		}
 		request := asked[exchange]
-		texts[e.Sequence] = strings.TrimSpace(request.Asked + "\n\n" + e.Got)
+		texts[e.Sequence] = strings.TrimSpace(request.Text + "\n\n" + e.Text)
 		texts[request.Sequence] = texts[e.Sequence]
 	}
 	plain, err := json.Marshal(texts)

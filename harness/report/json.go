@@ -10,7 +10,7 @@ import (
 )
 
 // jsonVersion is the version of the format. It changes if programs that read the document would break.
-const jsonVersion = "lostreply-report/2"
+const jsonVersion = "lostreply-report/3"
 
 //go:embed report.schema.json
 var jsonSchema []byte

@@ -58,7 +58,7 @@ func (j *junitXML) problem(r Result, verdict check.Verdict) *junit.Result {
 	var text strings.Builder
 	problem := &junit.Result{Type: verdict.String(), Message: "nothing was judged"}
 	found := false
-	for _, p := range unpassed(r) {
+	for _, p := range notPassed(r) {
 		if p.verdict == verdict && !found {
 			problem.Message, found = xmlText(p.statement()), true
 		}

@@ -56,7 +56,7 @@ func storyLines(r Result) []string {
 func InShort(r Result) []string {
 	lines := storyLines(r)
 	var previous []string
-	for _, p := range unpassed(r) {
+	for _, p := range notPassed(r) {
 		lines = append(lines, fmt.Sprintf("%-4s %s   %s", check.Line{Verdict: p.verdict}.Word(), p.inWords(), p.entry.At))
 		if why := p.why(); !slices.Equal(why, previous) {
 			previous = why
@@ -73,7 +73,7 @@ func InShort(r Result) []string {
 
 // First is the first point that did not pass, in a few words; empty if all passed.
 func First(r Result) string {
-	for _, p := range unpassed(r) {
+	for _, p := range notPassed(r) {
 		return p.inWords()
 	}
 	return ""

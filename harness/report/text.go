@@ -107,7 +107,7 @@ func (t *Text) coloured(line string) string {
 // oneLine says where a scenario failed first, and how to run it again.
 func (t *Text) oneLine(r Result) string {
 	place := r.File
-	for _, p := range unpassed(r) {
+	for _, p := range notPassed(r) {
 		if p.verdict == r.Verdict && p.entry.At != "" {
 			place = p.entry.At
 			break

@@ -12,7 +12,7 @@ type needs struct {
 	programs     map[string]bool
 	events       map[string]bool // that a step names
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
-	toldEnd      bool            // the last step waited for a fact that shows the work is done
+	endsByFact   bool            // the last step waited for a fact that shows the work is done
 
 	exposes, expectsError bool
 }
@@ -80,11 +80,11 @@ func (s *Scenario) Competes(id WorkerID) bool {
 // after the last step, and something was done since a step last waited for it.
 func (s *Scenario) MustRest(id WorkerID) bool {
 	worker := s.needs.id(id)
-	return s.GoesOn(id) && !s.needs.toldEnd && (!worker.Awaited || worker.Serves)
+	return s.GoesOn(id) && !s.needs.endsByFact && (!worker.Awaited || worker.Serves)
 }
 
-// IsToldEnd returns true if the last step waited for a fact that shows the work is done, instead of for rest.
-func (s *Scenario) IsToldEnd() bool { return s.needs.toldEnd }
+// EndsByFact returns true if the last step waited for a fact that shows the work is done, instead of for rest.
+func (s *Scenario) EndsByFact() bool { return s.needs.endsByFact }
 
 // GoesOn returns true if this incarnation of a worker can do more after the last step.
 func (s *Scenario) GoesOn(id WorkerID) bool {
@@ -92,8 +92,8 @@ func (s *Scenario) GoesOn(id WorkerID) bool {
 	return s.Ends == "" && worker.RunsFreely()
 }
 
-// Upsets returns true if something may go wrong forevery running worker, and not only for one whose event gets a fault.
-func (s *Scenario) Upsets() bool {
+// AffectsAllWorkers returns true if something may go wrong forevery running worker, and not only for one whose event gets a fault.
+func (s *Scenario) AffectsAllWorkers() bool {
 	upsetting := []string{"continue", "database", "refuse"}
 	return len(s.Services.Entries) > 0 ||
 		slices.ContainsFunc(s.Steps, func(step Step) bool { return slices.Contains(upsetting, step.Kind) })

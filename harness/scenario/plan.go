@@ -97,7 +97,7 @@ func (p *Plan) step(step Step) {
 			for _, worker := range p.needs.incarnations {
 				worker.Awaited = false
 			}
-			p.needs.toldEnd = false
+			p.needs.endsByFact = false
 		}
 		step.Action.Plan(p)
 		p.crowd(nil)

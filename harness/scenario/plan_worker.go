@@ -143,8 +143,8 @@ func (p *Plan) MustBeAbleToRun(name yaml.Text) *Worker {
 	return worker
 }
 
-// TellsTheEnd notes that a step waits for a fact that shows the work is done.
-func (p *Plan) TellsTheEnd() { p.needs.toldEnd = true }
+// MarkEndsByFact notes that a step waits for a fact that shows the work is done.
+func (p *Plan) MarkEndsByFact() { p.needs.endsByFact = true }
 
 // MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the current step can't.
 func (p *Plan) MustNotBeScheduled(name yaml.Text) {

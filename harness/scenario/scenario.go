@@ -46,9 +46,9 @@ type Scenario struct {
 	Failing []string `key:"-"`
 	// Learns is true if nothing is checked, and lostreply only learns where workers look for work.
 	Learns bool `key:"-"`
-	// Signs are the heartbeats: statements that programs are known to send all the time, even without work, by program
+	// Heartbeats are the heartbeats: statements that programs are known to send all the time, even without work, by program
 	// and label.
-	Signs map[string]bool `key:"-"`
+	Heartbeats map[string]bool `key:"-"`
 	// Under is the system that the scenario is for.
 	Under *System `key:"-"`
 

@@ -45,7 +45,7 @@ func (f *fix) file(path string, source []byte, system *yaml.Node) {
 		path += fmt.Sprintf("\n  an unlisted call to %s no longer fails the scenario: add "+
 			"`check: {journal: %s, count: {requests: …}}`", service, service)
 	}
-	if upgrade.LookedOn(source) {
+	if upgrade.UsesPolls(source) {
 		path += "\n  a check with `polls` used to retry while the workers ran, but now runs once: put " +
 			"`wait: {worker: …, rest: true}` before it"
 	}

@@ -36,7 +36,7 @@ const callersDatabase = "DATABASE_URL=postgres://caller:secret@203.0.113.1:1/rea
 const calledBy = "LOSTREPLY_COMMAND=./run.sh"
 
 // lookAtSources makes Go's test cache depend on lostreply's sources and input files.
-var lookAtSources = sync.OnceValue(func() error { return testinput.Look("../..") })
+var lookAtSources = sync.OnceValue(func() error { return testinput.Track("../..") })
 
 // command prepares lostreply with the environment of a user who has a real database.
 func command(ctx context.Context, arguments ...string) *exec.Cmd {

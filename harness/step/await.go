@@ -32,7 +32,7 @@ func (*Await) Doc() string {
 func (s *Await) Plan(p *scenario.Plan) {
 	p.CheckComparison(s.At, &s.Subject, &s.Comparison)
 	if s.Within > 0 {
-		p.TellsTheEnd()
+		p.MarkEndsByFact()
 	}
 }
 

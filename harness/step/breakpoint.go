@@ -98,27 +98,27 @@ func (s *Breakpoint) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entr
 	if err != nil {
 		return nil, err
 	}
-	if held.NotSaved != s.Fails {
+	if held.AwaitsSync || held.ErrorCode != s.Fails {
 		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
-			s.breakpoint.Address, s.unexpected(held.NotSaved))}
+			s.breakpoint.Address, s.unexpected(held))}
 	}
 	return []report.Entry{{Kind: report.Held, Text: s.breakpoint.Address.String(), At: at(s.At), Event: held.Sequence}}, nil
 }
 
-// unexpected says how the query ended, if that is not as the step expects. See fault.Event.NotSaved.
-func (s *Breakpoint) unexpected(notSaved string) string {
+// unexpected says how the query ended, if that is not as the step expects.
+func (s *Breakpoint) unexpected(held fault.Event) string {
 	switch {
-	case notSaved == "":
-		return fmt.Sprintf("it did not fail with %s: it succeeded", s.Fails)
-	case notSaved == fault.AwaitsSync:
+	case held.AwaitsSync:
 		return "it is not committed yet. PostgreSQL replies to this statement first, and commits later, so the worker has " +
 			"the reply before the commit"
+	case held.ErrorCode == "":
+		return fmt.Sprintf("it did not fail with %s: it succeeded", s.Fails)
 	case s.Fails != "":
-		return fmt.Sprintf("it failed with %s, not with %s", notSaved, s.Fails)
-	case notSaved == fault.RolledBack:
+		return fmt.Sprintf("it failed with %s, not with %s", held.ErrorCode, s.Fails)
+	case held.ErrorCode == fault.RolledBack:
 		return "its reply was ROLLBACK: its transaction had failed, so nothing was saved (if you " +
 			"expect that, add fails: ROLLBACK)"
 	}
 	return fmt.Sprintf("it failed with SQLSTATE %s, so nothing was saved (if you expect that, "+
-		"add fails: %q)", notSaved, notSaved)
+		"add fails: %q)", held.ErrorCode, held.ErrorCode)
 }

@@ -44,7 +44,7 @@ func evaluateWorkers(
 			subjectName(&step.Subject), *step.Comparison.Line, texts(printed), check.Amount(step.Comparison.Count.Amount))))
 	default:
 		for _, worker := range found {
-			lines = append(lines, claimed(worker, *step.Comparison.Line))
+			lines = append(lines, checkPrinted(worker, *step.Comparison.Line))
 		}
 	}
 	if step.Title != "" && len(lines) == 1 {
@@ -82,12 +82,12 @@ func linesOf(workers []*fixture.Worker) []process.Line {
 	return lines
 }
 
-// claimed checks that a worker has printed a text.
-func claimed(worker *fixture.Worker, text string) check.Line {
+// checkPrinted checks that a worker has printed a text.
+func checkPrinted(worker *fixture.Worker, text string) check.Line {
 	printed := worker.Lines()
 	line := check.CompareClaim(worker.Name, text, texts(printed))
 	if line.Verdict == check.Pass {
-		worker.Spoke()
+		worker.MarkBegun()
 		return line
 	}
 	return inconclusiveIfCut(printed, line)

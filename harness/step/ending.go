@@ -36,10 +36,10 @@ func awaitEnd(ctx context.Context, worker *fixture.Worker) error {
 			reason += "; its first process did, but its children are still running: " +
 				strings.Join(left, " | ")
 		}
-		if worker.OnlyServed() {
+		if worker.OnlyBackendsRemain() {
 			reason += "; its processes did, but its requests have not finished"
 		}
-		return fixture.Inconclusive{Reason: reason, Seen: worker.Standing()}
+		return fixture.Inconclusive{Reason: reason, Seen: worker.LastActivity()}
 	}
 }
 

@@ -47,7 +47,7 @@ func (s *Run) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, erro
 			return entries, err
 		}
 		for _, text := range s.Prints {
-			entries = append(entries, checkEntry(claimed(worker, text), at(s.At), worker.LastLines()))
+			entries = append(entries, checkEntry(checkPrinted(worker, text), at(s.At), worker.LastLines()))
 		}
 	}
 	return entries, nil

@@ -157,7 +157,7 @@ func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report
 		if !on.HasSettled(name) {
 			return entries, fixture.Inconclusive{
 				Reason: fmt.Sprintf("the order never lets worker %s finish", name),
-				Seen:   on.WhereEachStands(),
+				Seen:   on.WorkerStates(),
 			}
 		}
 		worker, err := on.Worker(name)

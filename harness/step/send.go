@@ -60,7 +60,7 @@ func (s *Send) Plan(p *scenario.Plan) {
 	} {
 		if target.At != (yaml.Position{}) {
 			s.method = method
-			s.aim(p, target)
+			s.parseURL(p, target)
 		}
 	}
 	if s.Sign != nil {
@@ -92,8 +92,8 @@ func (s *Send) lint(p *scenario.Plan) {
 // useAs is the advice for a step that waits for the reply of a held worker.
 const useAs = "give the request a name (as: NAME), so that this step does not wait, and add wait: {reply: NAME} later"
 
-// aim reads the path or URL of the request.
-func (s *Send) aim(p *scenario.Plan, at yaml.Text) {
+// parseURL reads the path or URL of the request.
+func (s *Send) parseURL(p *scenario.Plan, at yaml.Text) {
 	target, err := url.Parse(at.Value)
 	switch {
 	case err != nil:

@@ -120,7 +120,7 @@ func (s *Wait) rest(ctx context.Context, on *fixture.Fixture) ([]report.Entry, e
 	}
 	if s.StopAtUnknownCall {
 		var stop context.CancelFunc
-		ctx, stop = on.UntilUnplayed(ctx)
+		ctx, stop = on.UntilUnknownCall(ctx)
 		defer stop()
 	}
 	if s.Restless != nil {

@@ -55,11 +55,11 @@ type Call struct {
 	Replayed bool `json:"replayed,omitempty"`
 	// Refused is the status with which the service refused it, such as 503; empty if it did not.
 	Refused string `json:"refused,omitempty"`
-	// Unheard means that the worker never got the reply, because the scenario told the fake service to send none.
-	Unheard bool `json:"unheard,omitempty"`
-	// Asked is the request's subject and body. Answer is the body of the reply.
-	Asked  string `json:"asked,omitempty"`
-	Answer string `json:"answer,omitempty"`
+	// ReplyLost means that the worker never got the reply, because the scenario told the fake service to send none.
+	ReplyLost bool `json:"reply_lost,omitempty"`
+	// Request is the request's subject and body. Reply is the body of the reply.
+	Request string `json:"request,omitempty"`
+	Reply   string `json:"reply,omitempty"`
 }
 
 // End is the end of a worker, unless it was SIGKILL.

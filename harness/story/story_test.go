@@ -21,7 +21,7 @@ func call(phase fault.Phase, label, name string, nth int) fault.Event {
 func record(key string) story.Call {
 	return story.Call{
 		Name: "stripe.pay", Worker: "w", Incarnation: 1, Service: "Stripe", Does: "charges", Done: "charged", Key: key,
-		Accepted: true, Asked: key,
+		Accepted: true, Request: key,
 	}
 }
 
@@ -145,9 +145,9 @@ func TestHeldBegin(t *testing.T) {
 
 // Rolled-back changes must not appear in the next transaction's line.
 func TestRollback(t *testing.T) {
-	query := func(label, notSaved string, open bool) fault.Event {
+	query := func(label, errorCode string, open bool) fault.Event {
 		return fault.Event{
-			Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: label, Open: open, NotSaved: notSaved,
+			Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: label, InTransaction: open, ErrorCode: errorCode,
 		}
 	}
 	expectStory(t, story.Run{History: []fault.Event{
@@ -173,7 +173,7 @@ func TestWriteOutsideTransactionIsOneEvent(t *testing.T) {
 // A clean exit gets a line only if the worker got an error and has no other line.
 func TestEndOfAWorkerThatSavedNothing(t *testing.T) {
 	exit := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply}
-	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, NotSaved: "23505"}
+	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, ErrorCode: "23505"}
 	ends := []story.End{{Worker: "w", Incarnation: 1, How: story.Success, Why: "not ready: the schema exists"}}
 	expectStory(t, story.Run{History: []fault.Event{refused, exit}, Ends: ends},
 		"w  ends, and has saved nothing: not ready: the schema exists")

@@ -88,7 +88,7 @@ func request(e fault.Event, record Call) Line {
 	}
 	line := idOf(e).line(record.Service, what, e.Sequence)
 	if record.Does != "" && !isMail {
-		line.What = record.Does + amount(record.Answer)
+		line.What = record.Does + amount(record.Reply)
 	}
 	line.Key = record.Key
 	if isRandom(record.Key) {
@@ -101,13 +101,13 @@ func request(e fault.Event, record Call) Line {
 // addOutcome adds the line of a call with its outcome, and a line for a reply that the worker never got.
 func (t *teller) addOutcome(e fault.Event, record Call) {
 	line, done := request(e, record), cmp.Or(record.Done, "accepted")
-	asked := record.Name + " " + record.Asked
+	asked := record.Name + " " + record.Request
 	if isRandom(record.Key) { // a retry may have another random key; a key such as "job-17" says what it is for
 		asked = strings.ReplaceAll(asked, record.Key, "")
 	}
 	switch {
 	case record.Replayed:
-		line.Done = "known: nothing new is done"
+		line.Done = "a repeat: nothing new is done"
 	case record.Accepted && t.accepted[asked]:
 		line.Done, line.Again = done+" again", true
 	case record.Accepted:
@@ -116,7 +116,7 @@ func (t *teller) addOutcome(e fault.Event, record Call) {
 		line.Refused = record.Refused
 	}
 	t.add(line)
-	if record.Unheard {
+	if record.ReplyLost {
 		lost := idOf(e).line(record.Service, "the reply never comes")
 		lost.Fault = true
 		t.add(lost)

@@ -50,18 +50,18 @@ func (c changes) String() string {
 // of one worker in a row share a line.
 func (t *teller) addSaved(e fault.Event) {
 	own := idOf(e)
-	t.refused[own] = t.refused[own] || e.NotSaved != "" && e.NotSaved != fault.AwaitsSync
+	t.refused[own] = t.refused[own] || e.ErrorCode != ""
 	switch {
-	case e.NotSaved == fault.AwaitsSync: // the worker's next Sync message commits it: another event
+	case e.AwaitsSync: // the worker's next Sync message commits it: another event
 		return
-	case e.NotSaved != "" && e.Open: // it failed, but ROLLBACK TO SAVEPOINT can still rescue what came before
+	case e.ErrorCode != "" && e.InTransaction: // it failed, but ROLLBACK TO SAVEPOINT can still rescue what came before
 		return
-	case e.NotSaved != "", !e.Open && strings.HasSuffix(e.Label, "rollback"): // all is rolled back
+	case e.ErrorCode != "", !e.InTransaction && strings.HasSuffix(e.Label, "rollback"): // all is rolled back
 		delete(t.unsaved, own)
 		return
 	}
 	written := t.unsaved[own].with(e)
-	if e.Open {
+	if e.InTransaction {
 		t.unsaved[own] = written
 		return
 	}
@@ -99,7 +99,7 @@ func changesServer(e fault.Event) bool { return e.Server != "" && e.Access != fa
 // addChange adds the line of a request that changed something in a server other than PostgreSQL. Workers may repeat a
 // request on purpose, so it is "done again" only after a lost reply. Otherwise, repeats in a row share a line.
 func (t *teller) addChange(e fault.Event) {
-	if !changesServer(e) || e.NotSaved != "" {
+	if !changesServer(e) || e.ErrorCode != "" {
 		return
 	}
 	line := idOf(e).line(e.Server, RequestText(e), e.Sequence)

@@ -107,10 +107,10 @@ var effects = map[string]effect{
 		},
 	},
 	"blackhole": {
-		plain: "hears nothing any more", loses: true,
-		other: texts{"hears nothing any more: this never arrives", "hears nothing any more: the reply never comes"},
+		plain: "gets no more replies", loses: true,
+		other: texts{"gets no more replies: this never arrives", "waits for a reply that never comes"},
 		save: texts{
-			"hears nothing any more: this is never saved", "hears nothing any more, not even that this is saved",
+			"gets no more replies: this is never saved", "gets no more replies, although this is saved",
 		},
 	},
 	"release": { // the worker waited from the breakpoint to this step, so to the other workers it was slow

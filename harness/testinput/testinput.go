@@ -11,9 +11,9 @@ import (
 	"strings"
 )
 
-// Look opens every file below a folder, except in hidden folders and installed packages, so that a change reruns the
+// Track opens every file below a folder, except in hidden folders and installed packages, so that a change reruns the
 // test. The cache tracks only files in the test's own module, and only after testing.M.Run has begun.
-func Look(folder string) error {
+func Track(folder string) error {
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && path != folder: // a worker's file that is already gone
@@ -23,7 +23,7 @@ func Look(folder string) error {
 		case err != nil:
 			return err
 		case entry.IsDir():
-			if path != folder && passedOver(entry.Name()) {
+			if path != folder && isSkipped(entry.Name()) {
 				return fs.SkipDir
 			}
 			return nil
@@ -42,7 +42,7 @@ func Look(folder string) error {
 	return nil
 }
 
-func passedOver(folder string) bool {
+func isSkipped(folder string) bool {
 	return strings.HasPrefix(folder, ".") || folder == "node_modules"
 }
 

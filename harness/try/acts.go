@@ -31,7 +31,7 @@ func acts() []act {
 	return []act{
 		{name: "killed", phase: fault.Reply, atCall: 0, atWrite: 4, steps: killed, kills: true,
 			says: "is killed before the reply arrives", saysWrite: "is killed before it hears that this is saved"},
-		{name: "twins", phase: fault.Request, atCall: 2, atWrite: 5, steps: twins, twins: true,
+		{name: "twins", phase: fault.Request, atCall: 2, atWrite: 5, steps: startSecondWorker, twins: true,
 			says: "is slow here, and a second worker starts", saysWrite: "is slow here, and a second worker starts"},
 		{name: "lost-reply", phase: fault.Reply, atCall: 1, atWrite: 3, steps: severed,
 			says: "never gets the reply", saysWrite: "loses its connection, and does not hear that this is saved"},
@@ -47,18 +47,18 @@ func killed(write writer, a attack) {
 
 func severed(write writer, a attack) { write("  - sever: {worker: %s}", a.worker) }
 
-// twins lets a second worker run while the first one is held.
-func twins(write writer, a attack) {
-	write("  - start: {program: %s, as: %s}", a.worker, second(a.worker))
-	write("  - wait: {worker: %s, rest: true}", second(a.worker))
+// startSecondWorker lets a second worker run while the first one is held.
+func startSecondWorker(write writer, a attack) {
+	write("  - start: {program: %s, as: %s}", a.worker, secondWorker(a.worker))
+	write("  - wait: {worker: %s, rest: true}", secondWorker(a.worker))
 	write("  - release: {worker: %s}", a.worker)
 }
 
-// second is the name of the second worker of a program.
-func second(worker string) string { return worker + "-2" }
+// secondWorker is the name of the second worker of a program.
+func secondWorker(worker string) string { return worker + "-2" }
 
-// third is the name of the third one.
-func third(worker string) string { return worker + "-3" }
+// thirdWorker is the name of the third one.
+func thirdWorker(worker string) string { return worker + "-3" }
 
 // isFault reports whether anything goes wrong. Without a fault, an attack still says how many workers and jobs there
 // are.

@@ -48,13 +48,13 @@ func (t *trial) expect(ctx context.Context) error {
 		return context.Cause(ctx)
 	}
 	for _, each := range viewsOf(&t.before, &t.busy, &repeat) {
-		if !each.isOfStarts(&t.beforeQuiet, &t.quiet, &t.busy) {
+		if !each.onlyRecordsStarts(&t.beforeQuiet, &t.quiet, &t.busy) {
 			t.views = append(t.views, each)
 			t.system.facts = append(t.system.facts, fact{each.name, each.reads()})
 		}
 	}
-	for _, call := range append(t.busy.done(), repeat.done()...) {
-		if !t.timed[call] && (t.busy.effects(call) != repeat.effects(call) || slices.Contains(t.quiet.done(), call)) {
+	for _, call := range append(t.busy.callsWithEffect(), repeat.callsWithEffect()...) {
+		if !t.timed[call] && (t.busy.effects(call) != repeat.effects(call) || slices.Contains(t.quiet.callsWithEffect(), call)) {
 			t.timed[call] = true
 			t.notTested = append(t.notTested, "how often your worker calls "+call+" (it looks like a heartbeat)")
 		}
@@ -71,7 +71,7 @@ func (t *trial) expect(ctx context.Context) error {
 // expectations returns the checks that a run without a fault yields: the count of each call, and each view.
 func (t *trial) expectations(r *run) []expectation {
 	var all []expectation
-	for _, call := range r.done() {
+	for _, call := range r.callsWithEffect() {
 		if t.timed[call] {
 			continue
 		}
@@ -133,11 +133,11 @@ func (t *trial) baseline(ctx context.Context, in setting) (baseline, error) {
 
 func (t *trial) findBaseline(ctx context.Context, in setting) (baseline, error) {
 	noFault := attack{act: act{twins: in.twins, overtakes: in.overtakes}}
-	r, err := t.play(ctx, noFault, followUp{later: in.later})
+	r, err := t.runAttack(ctx, noFault, followUp{later: in.later})
 	if err != nil || ctx.Err() != nil {
 		return baseline{}, err
 	}
-	if why := r.unended(); why != "" {
+	if why := r.whyUnfinished(); why != "" {
 		return baseline{}, stop("your worker does not come to rest, even without a fault: %s", why)
 	}
 	return t.newBaseline(&r), nil

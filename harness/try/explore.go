@@ -11,21 +11,21 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// atOnce is how many attacks run in parallel on each CPU: programs mostly sleep between polls.
-const atOnce = 4
+// attacksPerCPU is how many attacks run in parallel on each CPU: programs mostly sleep between polls.
+const attacksPerCPU = 4
 
 // explore runs every attack, and reports each finding once it is confirmed. Unfinished work is not a finding yet: after
 // all attacks, giveTime lets time pass for it.
 func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 	outcomes := make([]*outcome, len(all))
 	group, attempts := errgroup.WithContext(ctx)
-	slots := semaphore.NewWeighted(int64(atOnce * runtime.NumCPU()))
+	slots := semaphore.NewWeighted(int64(attacksPerCPU * runtime.NumCPU()))
 	var mutex sync.Mutex
 	done, next := 0, 0
 	for i, each := range all {
 		takes := int64(1)
 		if i == 0 { // the most likely to find something, so it gets more CPU
-			takes += int64((atOnce - 1) * runtime.NumCPU())
+			takes += int64((attacksPerCPU - 1) * runtime.NumCPU())
 		}
 		if slots.Acquire(attempts, takes) != nil {
 			break
@@ -45,7 +45,7 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 				if outcomes[next].isUndone() {
 					continue
 				}
-				if err := t.tell(outcomes[next]); err != nil {
+				if err := t.reportFinding(outcomes[next]); err != nil {
 					return err
 				}
 			}
@@ -59,15 +59,15 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 	}
 	for _, each := range outcomes {
 		if err == nil {
-			err = t.tell(each)
+			err = t.reportFinding(each)
 		}
 	}
 	return outcomes, err
 }
 
 const (
-	// An attack is inconclusive if its runs fail in mostWays different ways.
-	mostWays = 3
+	// An attack is inconclusive if its runs fail in maxCauses different ways.
+	maxCauses = 3
 	// mostRestarts is how often a worker is restarted after it crashes by itself.
 	mostRestarts = 2
 )
@@ -103,7 +103,7 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 				})
 			}
 			then.newWorker = true
-		case len(causes) == mostWays-1:
+		case len(causes) == maxCauses-1:
 			o.verdict = verdict{kind: inconclusive, doubt: "the result differs from run to run"}
 			return o, nil
 		default: // the next run includes the check that fails the scenario
@@ -141,7 +141,7 @@ func (t *trial) once(ctx context.Context, a attack, then followUp) (*outcome, er
 		o.normal, err = t.baseline(ctx, setting{twins: a.twins, overtakes: a.overtakes, later: then.later})
 		return err
 	})
-	group.Go(func() (err error) { o.run, err = t.play(both, a, then); return err })
+	group.Go(func() (err error) { o.run, err = t.runAttack(both, a, then); return err })
 	err := group.Wait()
 	if a.twins && errors.As(err, new(Stuck)) { // such as a standby that waits for the leader's lock
 		o.verdict = verdict{kind: inconclusive, doubt: "a second worker never comes to rest, even without a fault"}
@@ -169,9 +169,9 @@ func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 	if err != nil && !errors.As(err, new(Stuck)) {
 		return nil, err
 	}
-	thirdStarts := o.twins && !slices.Contains(crashed, third(o.worker)) // then the others would, too
+	thirdStarts := o.twins && !slices.Contains(crashed, thirdWorker(o.worker)) // then the others would, too
 	return slices.DeleteFunc(crashed, func(name string) bool {
-		return slices.Contains(done.crashed, second(name)) ||
-			thirdStarts && (name == o.worker || name == second(o.worker))
+		return slices.Contains(done.crashed, secondWorker(name)) ||
+			thirdStarts && (name == o.worker || name == secondWorker(o.worker))
 	}), nil
 }

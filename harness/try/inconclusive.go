@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/fakes"
+	"lostreply/harness/process"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -15,28 +16,28 @@ import (
 // An attack is inconclusive for one of these reasons. More are elsewhere: its runs end in different ways
 // (explore.go), it was interrupted, or its job waits for the worker's own clock (later.go).
 
-// unended says why a run's final state proves nothing; empty if the programs came to rest.
-func (r *run) unended() string {
+// whyUnfinished says why a run's final state proves nothing; empty if the programs came to rest.
+func (r *run) whyUnfinished() string {
 	for _, entry := range r.result.Entries {
-		if entry.Kind == report.Trouble && !strings.Contains(entry.Text, "ended by itself") {
+		if entry.Kind == report.Trouble && !strings.Contains(entry.Text, process.EndedByItself) {
 			return entry.Text
 		}
 	}
 	return r.trouble()
 }
 
-// guessed describes a read that only the real service can answer: whether something is already done. The fake had to
+// guessedReply describes a read that only the real service can answer: whether something is already done. The fake had to
 // guess, and the worker may have acted on the guess. A read counts if it occurs only after a fault, or is about the
 // call that went wrong.
-func (t *trial) guessed(r *run, of string) string {
+func (t *trial) guessedReply(r *run, of string) string {
 	called, call, _ := strings.Cut(of, ".")
 	for _, service := range slices.Sorted(maps.Keys(r.calls)) {
 		for _, record := range r.calls[service] {
-			question := questionOf(record)
+			question := readLabel(record)
 			if service == scenario.MailName || question == "" || t.Answers[question] != "" {
 				continue // SMTP's reads are part of sending a mail
 			}
-			known := slices.ContainsFunc(t.busy.calls[service], func(r fakes.Record) bool { return questionOf(r) == question })
+			known := slices.ContainsFunc(t.busy.calls[service], func(r fakes.Record) bool { return readLabel(r) == question })
 			about := service == called && slices.ContainsFunc(r.calls[service], func(r fakes.Record) bool {
 				return r.Call == call && isAbout(record, r, service)
 			})
@@ -51,8 +52,8 @@ func (t *trial) guessed(r *run, of string) string {
 	return ""
 }
 
-// questionOf formats a read-only call, such as "GET /charges/{id}"; empty for any other call.
-func questionOf(record fakes.Record) string {
+// readLabel formats a read-only call, such as "GET /charges/{id}"; empty for any other call.
+func readLabel(record fakes.Record) string {
 	if record.Kind != fakes.QueryRecord {
 		return ""
 	}

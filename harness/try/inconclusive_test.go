@@ -29,7 +29,7 @@ func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 		get := fakes.Record{Kind: fakes.QueryRecord, Method: "GET", Path: each.path, Fields: each.asked}
 		r := run{calls: map[string][]fakes.Record{each.service: {get, post, get, post}}}
 		shop := &trial{loaded: &scenario.System{}, busy: r}
-		doubt := shop.guessed(&r, each.service+".email")
+		doubt := shop.guessedReply(&r, each.service+".email")
 		if (doubt != "") != each.inconclusive {
 			t.Errorf("it asks %s: inconclusive is %v, want %v", name, doubt != "", each.inconclusive)
 		}

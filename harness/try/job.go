@@ -13,9 +13,9 @@ import (
 
 // job says how to give the worker something to do.
 type job struct {
-	sql     []string // statements that add it
-	command bool     // the program jobProgram adds it
-	asks    bool     // this program sends a request to a worker, so the workers must run before it
+	sql          []string // statements that add it
+	command      bool     // the program jobProgram adds it
+	sendsRequest bool     // this program sends a request to a worker, so the workers must run before it
 
 	// alreadyThere: the set-up has added it. When it is done, a second worker of each program starts.
 	alreadyThere bool
@@ -32,8 +32,8 @@ func (j job) none() bool { return len(j.sql) == 0 && !j.command }
 // statement matches SQL that can add a job.
 var statement = regexp.MustCompile(`(?is)^\s*(insert|select|update|with|call|copy|do|notify)\s`)
 
-// take reads a --job: SQL, or a command. A command may fail: a client does if the worker crashes during its request.
-func (t *trial) take(text string) {
+// parseJob reads a --job: SQL, or a command. A command may fail: a client does if the worker crashes during its request.
+func (t *trial) parseJob(text string) {
 	if statement.MatchString(text) {
 		t.job.sql = append(t.job.sql, strings.TrimSpace(text))
 		return
@@ -46,13 +46,13 @@ func (t *trial) take(text string) {
 // by itself, so there is no job to add.
 func (t *trial) findJob(quiet *run) error {
 	list, service := quiet.polledCall()
-	if list != "" && quiet.worksBy(list) {
+	if list != "" && quiet.getsWorkFrom(list) {
 		t.unit = unitOf(list[strings.LastIndex(list, "/")+1:])
 		t.say("your worker looks for work with %s at %s", list, t.current().ServiceName(service))
 		return nil
 	}
 	tables := tablesOf(quiet.columns)
-	for _, table := range quiet.lookedIn() {
+	for _, table := range quiet.polledTables() {
 		if job := quiet.jobFor(table); job != "" {
 			return stop("your worker looks for work in %s. Give it something to do:\n  --job %s", table, job)
 		}
@@ -95,9 +95,9 @@ func (r *run) polledCall() (call, service string) {
 	return call, service
 }
 
-// worksBy reports whether the workers got work by polling with this call. If so, some action stopped while the polls
+// getsWorkFrom reports whether the workers got work by polling with this call. If so, some action stopped while the polls
 // continued. A heartbeat would recur between them.
-func (r *run) worksBy(list string) bool {
+func (r *run) getsWorkFrom(list string) bool {
 	since := map[string]int{} // by action: how many polls followed it
 	for _, each := range placesIn(r, &run{}) {
 		since[each.label] = 0
@@ -145,7 +145,7 @@ func (r *run) wanted(table string) fixture.Wants {
 	most, look := 0, ""
 	times := map[string]int{}
 	for _, e := range r.result.History {
-		if isCalled(table, lookedInVain(e)) {
+		if namesTable(table, emptyPollTable(e)) {
 			if times[e.Label]++; times[e.Label] > most {
 				most, look = times[e.Label], e.Label
 			}

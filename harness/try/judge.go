@@ -56,7 +56,7 @@ func (t *trial) judge(o *outcome, soon []expectation) verdict {
 	if t.compare(&o.run, o.event, soon).kind == nothing { // the work finished so late that no cleanup has run yet
 		v = verdict{}
 	}
-	if why := o.run.unended(); why != "" {
+	if why := o.run.whyUnfinished(); why != "" {
 		v = verdict{kind: inconclusive, doubt: why}
 	}
 	if o.doesHang() {
@@ -66,7 +66,7 @@ func (t *trial) judge(o *outcome, soon []expectation) verdict {
 		v = verdict{kind: wontStart, sum: "every later start fails with an error"}
 	}
 	if v.kind != nothing && v.kind != inconclusive {
-		if why := t.guessed(&o.run, v.of); why != "" {
+		if why := t.guessedReply(&o.run, v.of); why != "" {
 			v = verdict{kind: inconclusive, doubt: why}
 		}
 	}
@@ -106,7 +106,7 @@ func (t *trial) compare(r *run, attacked string, expected []expectation) verdict
 			v.kind, v.sum = t.compareColumn(r, each, mayGiveUp)
 		}
 		if failed && v.isUndone() {
-			v.kind, v.sum = lost, t.came(r)+", and the job is in "+key
+			v.kind, v.sum = lost, t.effectSummary(r)+", and the job is in "+key
 		}
 		return v
 	}
@@ -143,7 +143,7 @@ func (t *trial) compareNumber(r *run, e expectation) (kind, string) {
 	}
 	sum := fmt.Sprintf("%s in %s, and not %d", counted(is, entry), v.table, want)
 	switch {
-	case is < want && t.job.asks && !t.calledAny(r): // the client got an error or no reply: it can retry
+	case is < want && t.job.sendsRequest && !t.calledAny(r): // the client got an error or no reply: it can retry
 		return nothing, ""
 	case is < want && v.table == "":
 		return lost, fmt.Sprintf("%s, and not %d", counted(is, "table"), want)
@@ -173,7 +173,7 @@ func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, stri
 	case givenUp.MatchString(text) && mayGiveUp: // nothing was done, and the worker says so
 		return nothing, ""
 	case givenUp.MatchString(text):
-		return lost, fmt.Sprintf("%s, and the %s says %s", t.came(r), strings.TrimSuffix(v.table, "s"), text)
+		return lost, fmt.Sprintf("%s, and the %s says %s", t.effectSummary(r), strings.TrimSuffix(v.table, "s"), text)
 	case v.table == t.table:
 		return stuck, fmt.Sprintf("%s stays %s", t.work(), text)
 	}
@@ -232,8 +232,8 @@ func (t *trial) calledAny(r *run) bool {
 	return slices.ContainsFunc(t.normal.expected, func(e expectation) bool { return e.call != "" && r.effects(e.call) > 0 })
 }
 
-// came describes what reached a service, such as 1 charge.
-func (t *trial) came(r *run) string {
+// effectSummary describes what reached a service, such as 1 charge.
+func (t *trial) effectSummary(r *run) string {
 	for _, each := range t.normal.expected {
 		if each.call != "" {
 			return counted(r.effects(each.call), t.noun(each.call)) + " came"

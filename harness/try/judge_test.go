@@ -96,7 +96,7 @@ func TestSilentWorkerThatNeverExitsCountsAsHung(t *testing.T) {
 	}
 	wants := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "insert steps"}
 	refused := wants
-	refused.Phase, refused.NotSaved = fault.Reply, "23505"
+	refused.Phase, refused.ErrorCode = fault.Reply, "23505"
 	cleared := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply, Label: "exit"}
 	if !lostReply(nothing, reads, wants, refused, cleared).doesHang() {
 		t.Error("it only reads, is refused, and does not end: want that it hangs")

@@ -31,7 +31,7 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 		t.Progress(len(all), len(all), "retrying with more time where work was left undone")
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(atOnce * runtime.NumCPU())
+	group.SetLimit(attacksPerCPU * runtime.NumCPU())
 	for _, alike := range undone {
 		group.Go(func() error {
 			then := alike[0].then
@@ -88,16 +88,16 @@ func (t *trial) mayStillWork(r *run) bool {
 		return false
 	}
 	return len(r.sent) == 0 || r.changedLater() || slices.ContainsFunc(t.normal.expected, func(e expectation) bool {
-		return e.call == "" && !same(e.left, e.view.values(r)) && !r.lookedAtAll(e.view)
+		return e.call == "" && !same(e.left, e.view.values(r)) && !r.queriedAllTimestamps(e.view)
 	})
 }
 
-// lookedAtAll reports whether workers have queried a view's rows by each of their timestamp columns since the clock
+// queriedAllTimestamps reports whether workers have queried a view's rows by each of their timestamp columns since the clock
 // moved. Some libraries keep the timestamps in other tables, which track live workers. It is false for Redis, where the
 // conditions are unknown.
-func (r *run) lookedAtAll(v view) bool {
-	return v.command == "" && r.lookedBy(v.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
-		return (c.table == v.table || records.MatchString(c.table)) && r.hasTimes(c) && !r.lookedBy(c.table, c.name)
+func (r *run) queriedAllTimestamps(v view) bool {
+	return v.command == "" && r.queriedBy(v.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
+		return (c.table == v.table || records.MatchString(c.table)) && r.hasTimes(c) && !r.queriedBy(c.table, c.name)
 	})
 }
 
@@ -111,7 +111,7 @@ func (r *run) changedLater() bool {
 			asked[key] = e
 			return false
 		}
-		return e.Sequence > r.moved && e.Kind == fault.Query && !e.Idle && e.NotSaved == "" && changes(asked[key])
+		return e.Sequence > r.moved && e.Kind == fault.Query && !e.Idle && !e.FailedOrAwaitsSync() && changes(asked[key])
 	})
 }
 
@@ -125,9 +125,9 @@ func (r *run) hasTimes(c column) bool {
 	})
 }
 
-// lookedBy reports whether a worker has queried a table since the clock moved. If column is set, the query must filter
+// queriedBy reports whether a worker has queried a table since the clock moved. If column is set, the query must filter
 // by it.
-func (r *run) lookedBy(table, column string) bool {
+func (r *run) queriedBy(table, column string) bool {
 	schema, name, is := strings.Cut(table, ".")
 	if !is {
 		schema, name = "public", table

@@ -26,7 +26,7 @@ func (t *trial) learn(ctx context.Context) error {
 	for i := range t.system.programs {
 		own := &t.system.programs[i]
 		own.serves = slices.Contains(first.serving, own.name)
-		t.job.asks = t.job.asks || own.serves && t.job.command
+		t.job.sendsRequest = t.job.sendsRequest || own.serves && t.job.command
 	}
 	if err := t.save(); err != nil {
 		return err

@@ -12,9 +12,9 @@ import (
 // early is the name of the database session, or of the program, that adds a job first and commits it last.
 const early = "early"
 
-// overtaken is the attack that hits a job instead of a worker: a later job is committed before it. A worker that
+// lateCommitAttack is the attack that hits a job instead of a worker: a later job is committed before it. A worker that
 // remembers the highest id that it has read never sees the early one.
-func (t *trial) overtaken() attack {
+func (t *trial) lateCommitAttack() attack {
 	const says = "gets two jobs in the wrong order"
 	return attack{
 		place: place{worker: t.workers()[0].name},
@@ -24,7 +24,7 @@ func (t *trial) overtaken() attack {
 
 // canOvertake reports whether two more jobs can be added one after the other, and both get done.
 func (t *trial) canOvertake(ctx context.Context) (bool, error) {
-	if t.job.none() || t.job.asks || len(t.cronWorkers) > 0 {
+	if t.job.none() || t.job.sendsRequest || len(t.cronWorkers) > 0 {
 		return false, nil
 	}
 	with, err := t.baseline(ctx, setting{overtakes: true})
@@ -53,8 +53,8 @@ func (t *trial) addTwo(write writer, overtaken bool, rest func()) {
 	case t.job.command:
 		write("  - start: {program: %s, as: %s}", jobProgram, early)
 		write("  - breakpoint: {worker: %s, event: %s, nth: %d, phase: request}", early, fault.CommitName, t.commits)
-		write("  - start: {program: %s, as: %s}", jobProgram, second(early))
-		write("  - wait: {worker: %s, rest: true}", second(early))
+		write("  - start: {program: %s, as: %s}", jobProgram, secondWorker(early))
+		write("  - wait: {worker: %s, rest: true}", secondWorker(early))
 		rest()
 		write("  - release: {worker: %s}", early)
 	default:

@@ -55,9 +55,9 @@ func (t *trial) mayReplace(file string, old []byte, text string) bool {
 // breakpoints matches the step that says where a scenario has its fault.
 var breakpoints = regexp.MustCompile(`\n  - breakpoint: .*`)
 
-// removeMisfits removes scenarios of earlier tries that name something that the system no longer has, such as a
+// removeStaleScenarios removes scenarios of earlier tries that name something that the system no longer has, such as a
 // program. They would keep all scenarios in the folder from running.
-func (t *trial) removeMisfits() error {
+func (t *trial) removeStaleScenarios() error {
 	files, err := filepath.Glob(t.fileOf("*"))
 	if err != nil {
 		return fmt.Errorf("look for scenarios: %w", err)
@@ -82,9 +82,9 @@ func (t *trial) removeMisfits() error {
 	return nil
 }
 
-// tidy restores the folder after an error, unless scenarios were written. Old is the system.yaml that it had; nil for
+// restoreFolder restores the folder after an error, unless scenarios were written. Old is the system.yaml that it had; nil for
 // none.
-func (t *trial) tidy(old []byte) {
+func (t *trial) restoreFolder(old []byte) {
 	if len(t.written) > 0 {
 		return
 	}

@@ -23,13 +23,13 @@ type place struct {
 	inside bool   // inside a transaction, which a fault rolls back
 }
 
-// mostOfOne limits the places for each event name: more would show nothing new.
-const mostOfOne = 2
+// maxPlacesPerEvent limits the places for each event name: more would show nothing new.
+const maxPlacesPerEvent = 2
 
 // placesIn returns the places of a run with work, in order. It omits events that also occur without work, such as
 // heartbeats.
 func placesIn(busy, quiet *run) []place {
-	always := quiet.signs()
+	always := quiet.heartbeats()
 	var places []place
 	times := map[string]int{}
 	asked := map[string]fault.Event{} // the last request, by worker and label
@@ -39,12 +39,12 @@ func placesIn(busy, quiet *run) []place {
 			asked[key] = e
 			continue
 		}
-		if e.Incarnation != 1 || e.Idle || e.NotSaved != "" || e.Kind == fault.Exit || e.Kind == fault.PeerCall {
+		if e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync() || e.Kind == fault.Exit || e.Kind == fault.PeerCall {
 			continue
 		}
 		p := place{
 			worker: e.Worker, event: nameOfEvent(e), label: e.Label,
-			call: e.Kind == fault.Call, server: e.Server, inside: e.Open,
+			call: e.Kind == fault.Call, server: e.Server, inside: e.InTransaction,
 		}
 		if len(e.Names) > 0 {
 			p.nth = e.Nth.Of(p.event)
@@ -53,7 +53,7 @@ func placesIn(busy, quiet *run) []place {
 			p.nth = times[e.Worker+" "+p.event]
 		}
 		harmful := p.event == fault.CommitName || p.call && !story.Reads(e.Label) || !p.call && changes(asked[key])
-		if harmful && !always[key] && p.nth <= mostOfOne {
+		if harmful && !always[key] && p.nth <= maxPlacesPerEvent {
 			places = append(places, p)
 		}
 	}
@@ -100,7 +100,7 @@ type attack struct {
 // connection: they come before the attack in some runs, and after it in others.
 func (a attack) since(history []fault.Event) []fault.Event {
 	own := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
-		return e.Worker != a.worker || e.Incarnation != 1 || e.Idle || e.NotSaved != ""
+		return e.Worker != a.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
 	})
 	times := 0
 	for i, e := range own {

@@ -19,7 +19,7 @@ func (t *trial) findQuiet(ctx context.Context, first run) {
 		return
 	}
 	looks := slices.IndexFunc(first.result.History, func(e fault.Event) bool {
-		return e.Kind == fault.Query && isCalled(table, e.Label[strings.LastIndex(e.Label, " ")+1:])
+		return e.Kind == fault.Query && namesTable(table, e.Label[strings.LastIndex(e.Label, " ")+1:])
 	})
 	history := slices.Clone(first.result.History[:max(looks, 0)])
 
@@ -27,7 +27,7 @@ func (t *trial) findQuiet(ctx context.Context, first run) {
 	secondStarted := false
 	for _, e := range t.quiet.result.History {
 		for _, each := range t.workers() {
-			if e.Worker == second(each.name) {
+			if e.Worker == secondWorker(each.name) {
 				e.Worker, secondStarted = each.name, true
 			}
 		}
@@ -40,8 +40,8 @@ func (t *trial) findQuiet(ctx context.Context, first run) {
 
 // seededTable is the table in which the set-up has left jobs that this run has worked on; empty if there is none.
 func (r *run) seededTable(before *run) string {
-	if tables := r.lookedIn(); len(tables) > 0 {
-		if len(before.tables[tables[0]].Rows) > 0 && len(r.done()) > 0 || r.changedRows(before, tables[0]) > 0 {
+	if tables := r.polledTables(); len(tables) > 0 {
+		if len(before.tables[tables[0]].Rows) > 0 && len(r.callsWithEffect()) > 0 || r.changedRows(before, tables[0]) > 0 {
 			return tables[0]
 		}
 	}

@@ -17,13 +17,13 @@ import (
 	"lostreply/harness/story"
 )
 
-// tell reports a finding at once, and writes a scenario for it. Outcomes with the same finding are reported once.
-func (t *trial) tell(o *outcome) error {
+// reportFinding reports a finding at once, and writes a scenario for it. Outcomes with the same finding are reported once.
+func (t *trial) reportFinding(o *outcome) error {
 	if o.kind == nothing || o.kind == inconclusive || t.findings[o.finding()] != nil {
 		return nil
 	}
 	shown := o.run.result
-	shown.History = t.withoutSigns(&shown)
+	shown.History = t.withoutHeartbeats(&shown)
 	finding := &Finding{Headline: t.headline(o), Sum: o.sum, Story: story.Text(t.story(o, &shown))}
 	finding.Why, finding.Fix = t.explain(o)
 	t.findings[o.finding()] = finding
@@ -38,13 +38,13 @@ func (t *trial) tell(o *outcome) error {
 	return err
 }
 
-// withoutSigns returns a run's history with its heartbeats marked as idle: the events that also occur without work.
-func (t *trial) withoutSigns(of *report.Result) []fault.Event {
+// withoutHeartbeats returns a run's history with its heartbeats marked as idle: the events that also occur without work.
+func (t *trial) withoutHeartbeats(of *report.Result) []fault.Event {
 	programs := map[string]string{}
 	for _, worker := range of.Workers {
 		programs[worker.Name] = worker.Program
 	}
-	signs := t.quiet.signs()
+	signs := t.quiet.heartbeats()
 	history := slices.Clone(of.History) // nothing is removed: the steps refer to events by their index
 	for i, e := range history {
 		history[i].Idle = e.Idle || signs[programs[e.Worker]+" "+e.Label]

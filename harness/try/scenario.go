@@ -22,8 +22,8 @@ type followUp struct {
 	mustEnd   bool   // the worker must end by itself, and nothing else is waited for
 }
 
-// moves are the successive clock advances: a retry may come after a minute, or after a day.
-var moves = []string{"1h", "25h"}
+// clockAdvances are the successive clock advances: a retry may come after a minute, or after a day.
+var clockAdvances = []string{"1h", "25h"}
 
 // text is the scenario of an attack and what follows it.
 func (t *trial) text(name, title string, a attack, then followUp, expected []expectation) string {
@@ -35,7 +35,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 	for _, text := range t.job.sql {
 		write("  - sql: {run: %s}", scalar(text))
 	}
-	if t.job.command && !t.job.asks {
+	if t.job.command && !t.job.sendsRequest {
 		write("  - run: {program: %s}", jobProgram)
 	}
 	var running []string
@@ -51,7 +51,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 	for _, each := range t.workers() {
 		start(each.name, each.name)
 	}
-	if t.job.asks {
+	if t.job.sendsRequest {
 		write("  - start: {program: %s}", jobProgram)
 	}
 	worker := cmp.Or(a.worker, t.workers()[0].name)
@@ -71,16 +71,16 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 	}
 	if a.twins {
 		if a.isFault() { // its steps have started the second one
-			running = append(running, second(worker))
+			running = append(running, secondWorker(worker))
 		} else {
 			rest()
-			start(worker, second(worker))
+			start(worker, secondWorker(worker))
 		}
 		rest()
-		start(worker, third(worker))
+		start(worker, thirdWorker(worker))
 	}
 	if then.later {
-		for i, by := range moves {
+		for i, by := range clockAdvances {
 			rest()
 			write("  - advance: {by: %s, rows: true}", by) // workers may use their own clocks
 			for _, each := range t.cronWorkers {           // as cron would
@@ -108,7 +108,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 	}
 	write("expect:")
 	if then.mustEnd {
-		write("  - check: {worker: %s, ended: {exit: 0}, within: %s}", worker, mayHang)
+		write("  - check: {worker: %s, ended: {exit: 0}, within: %s}", worker, exitTimeout)
 	}
 	for _, each := range expected {
 		write("  - check: %s", each.text)
@@ -116,10 +116,10 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 	return text.String()
 }
 
-// play runs an attack and what follows it. The programs may call a service that they never called before, such as an
+// runAttack runs an attack and what follows it. The programs may call a service that they never called before, such as an
 // alert hook. That call is refused, which no real service would do. So play adds a fake for the service, and starts
 // over.
-func (t *trial) play(ctx context.Context, a attack, then followUp) (r run, err error) {
+func (t *trial) runAttack(ctx context.Context, a attack, then followUp) (r run, err error) {
 	const name = "tried"
 	text := t.text(name, "what is left", a, then, t.normal.expected)
 	for range mostHosts {
@@ -128,7 +128,7 @@ func (t *trial) play(ctx context.Context, a attack, then followUp) (r run, err e
 		if err != nil {
 			return run{}, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
 		}
-		s.Deadline, s.Signs = patience, t.quiet.signs()
+		s.Deadline, s.Heartbeats = stepTimeout, t.quiet.heartbeats()
 		if then.awaited != "" {
 			s.Deadline += longestTimer
 		}
@@ -136,7 +136,7 @@ func (t *trial) play(ctx context.Context, a attack, then followUp) (r run, err e
 			break
 		}
 		if err := t.addNewServices(&r); err != nil {
-			r.unplayed = err.Error()
+			r.whyNoFake = err.Error()
 			break
 		}
 		if t.current() == system {
@@ -146,8 +146,8 @@ func (t *trial) play(ctx context.Context, a attack, then followUp) (r run, err e
 	return r, nil
 }
 
-// patience bounds each step. A busy machine must not cause a finding.
-const patience = 2 * time.Minute
+// stepTimeout bounds each step. A busy machine must not cause a finding.
+const stepTimeout = 2 * time.Minute
 
-// mayHang is how long to wait for a worker that normally exits by itself.
-const mayHang = time.Minute
+// exitTimeout is how long to wait for a worker that normally exits by itself.
+const exitTimeout = time.Minute

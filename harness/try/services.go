@@ -21,7 +21,7 @@ func (t *trial) addNewServices(r *run) error {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	old := t.system.text()
-	for _, call := range r.strangers {
+	for _, call := range r.refusedCalls {
 		address := net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
 		method, path, speaksHTTP := strings.Cut(call.Request, " ")
 		t.nameUnsupported(call, address)
@@ -48,7 +48,7 @@ func (t *trial) addNewServices(r *run) error {
 	for i := range t.system.services {
 		own := &t.system.services[i]
 		for _, record := range r.calls[own.name] {
-			if isUnknown(record) || t.Answers[questionOf(record)] != "" {
+			if isUnknown(record) || t.Answers[readLabel(record)] != "" {
 				own.add(record.Method, record.Path, "", t.Answers)
 			}
 		}

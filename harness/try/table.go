@@ -52,8 +52,8 @@ func tablesOf(columns []column) []string {
 	return tables
 }
 
-// isCalled reports whether a name in a label means a table. Labels have no quotes, and ORMs write the schema public.
-func isCalled(table, inLabel string) bool {
+// namesTable reports whether a name in a label means a table. Labels have no quotes, and ORMs write the schema public.
+func namesTable(table, inLabel string) bool {
 	return strings.ReplaceAll(table, `"`, "") == strings.TrimPrefix(inLabel, "public.")
 }
 

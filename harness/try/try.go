@@ -172,7 +172,7 @@ func Run(ctx context.Context, in *fixture.Shared, options Options) (result Repor
 	}
 	defer func() {
 		if err != nil {
-			t.tidy(old)
+			t.restoreFolder(old)
 		}
 	}()
 	if err := t.learn(ctx); err != nil {
@@ -185,13 +185,13 @@ func Run(ctx context.Context, in *fixture.Shared, options Options) (result Repor
 			requests = "\nA --job command can send requests to " + hosts
 		}
 		return Report{}, stop("your worker ignored the job. Add one that it handles: --job \"insert into …\"%s%s",
-			requests, t.busy.ofJob())
+			requests, t.busy.jobOutput())
 	}
-	t.say("it %s", t.does())
+	t.say("it %s", t.describeWork())
 	if err := t.expect(ctx); err != nil {
 		return Report{}, err
 	}
-	if err := t.removeMisfits(); err != nil {
+	if err := t.removeStaleScenarios(); err != nil {
 		return Report{}, err
 	}
 	if t.Watch {
@@ -240,7 +240,7 @@ func (t *trial) describe() error {
 		t.system.programs = append(t.system.programs, program{name: each.Name, command: each.Command, env: each.Env})
 	}
 	for _, each := range t.Jobs {
-		t.take(each)
+		t.parseJob(each)
 		t.unit = "job"
 	}
 	for _, name := range scenario.ReadyMadeNames() {
@@ -258,7 +258,7 @@ func (t *trial) plan(ctx context.Context, places []place) ([]attack, error) {
 	if can, err := t.canOvertake(ctx); err != nil {
 		return nil, err
 	} else if can {
-		all = append(all, t.overtaken())
+		all = append(all, t.lateCommitAttack())
 	}
 	all = t.share(all)
 	if most := cmp.Or(t.Most, len(all)); most < len(all) {
@@ -299,10 +299,10 @@ func (o Options) share(all []attack) []attack {
 	})
 }
 
-// does says what the worker does with its work: each thing once, in order.
-func (t *trial) does() string {
+// describeWork says what the worker does with its work: each thing once, in order.
+func (t *trial) describeWork() string {
 	var parts, tables []string
-	told, always := map[string]bool{}, t.quiet.signs()
+	told, always := map[string]bool{}, t.quiet.heartbeats()
 	saves := func() {
 		if len(tables) > 0 {
 			parts = append(parts, "changes "+strings.Join(slices.Compact(slices.Sorted(slices.Values(tables))), " and "))

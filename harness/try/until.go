@@ -20,9 +20,9 @@ import (
 // allDone is the fact that reads --until. Each of its rows must be true.
 const allDone, isTrue = "all_done", "true"
 
-// mayWork is how long --until may take to become true: several times as long as the work took without a fault. Work
+// untilTimeout is how long --until may take to become true: several times as long as the work took without a fault. Work
 // that is unfinished by then needs the clock to move, or never finishes.
-func mayWork(took time.Duration) time.Duration {
+func untilTimeout(took time.Duration) time.Duration {
 	const step, times = 10 * time.Second, 3
 	return (times * took).Truncate(step) + step
 }
@@ -35,22 +35,22 @@ func (t *trial) restOrUntil(step string) string {
 	if t.Until == "" {
 		return step
 	}
-	awaits := fmt.Sprintf("await: {fact: %s, matches: %q, within: %s}", allDone, isTrue, mayWork(t.busy.result.Duration))
+	awaits := fmt.Sprintf("await: {fact: %s, matches: %q, within: %s}", allDone, isTrue, untilTimeout(t.busy.result.Duration))
 	return rests.ReplaceAllLiteralString(step, awaits)
 }
 
 const (
-	// mayRepeat is how long a worker may repeat the same things without coming to rest, before try says so.
-	mayRepeat = 12 * time.Second
-	// mayRepeatKnown replaces mayRepeat with --until, when the worker is known never to rest.
-	mayRepeatKnown = 5 * time.Second
+	// restlessAfter is how long a worker may repeat the same things without coming to rest, before try says so.
+	restlessAfter = 12 * time.Second
+	// restlessAfterWithUntil replaces restlessAfter with --until, when the worker is known never to rest.
+	restlessAfterWithUntil = 5 * time.Second
 )
 
 // untilRest waits until workers rest, or until --until is true. If a worker never rests, restless is set to what it
 // repeats, such as "update heartbeat".
 func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Pointer[string]) *step.Wait {
 	wait := &step.Wait{Worker: names, Rest: true, Recording: true, StopAtUnknownCall: true}
-	wait.Restless = &fixture.Restless{After: mayRepeat, GiveUp: func(repeated string, looked bool) bool {
+	wait.Restless = &fixture.Restless{After: restlessAfter, GiveUp: func(repeated string, looked bool) bool {
 		if looked || t.Until != "" {
 			restless.Store(&repeated)
 			return true
@@ -58,17 +58,17 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 		t.sayRestless.Do(func() {
 			t.say("your worker repeats `%s`: waiting up to %.0f s for it to end or to look for work.\n"+
 				"       If it never does, give a query that is true once the work is done:  --until 'select …'",
-				repeated, patience.Seconds())
+				repeated, stepTimeout.Seconds())
 		})
 		return false
 	}}
 	switch {
 	case t.Until == "":
 	case work.none():
-		wait.Restless.After = mayRepeatKnown
+		wait.Restless.After = restlessAfterWithUntil
 	default:
 		matches := isTrue
-		wait.Until = &step.Await{Within: patience}
+		wait.Until = &step.Await{Within: stepTimeout}
 		wait.Until.Fact, wait.Until.Matches = yaml.Text{Value: allDone}, &matches
 	}
 	return wait
@@ -109,8 +109,8 @@ func (t *trial) needsUntil(r *run, work job) error {
 
 // untilExample is an example of --until, for the table in which the workers look for work.
 func (t *trial) untilExample(r *run) string {
-	for _, table := range append([]string{t.table}, r.lookedIn()...) {
-		at := slices.IndexFunc(r.columns, func(c column) bool { return c.table == table && c.tellsState() })
+	for _, table := range append([]string{t.table}, r.polledTables()...) {
+		at := slices.IndexFunc(r.columns, func(c column) bool { return c.table == table && c.isStatus() })
 		switch {
 		case at < 0:
 		case r.columns[at].category == "B":

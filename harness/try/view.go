@@ -62,9 +62,9 @@ func (v view) changes(before, after, repeat *run) bool {
 	return !same(v.values(before), v.values(after)) && same(v.values(after), v.values(repeat))
 }
 
-// isOfStarts reports whether a view only records worker starts: its table gains rows even without work. Each start adds
+// onlyRecordsStarts reports whether a view only records worker starts: its table gains rows even without work. Each start adds
 // more, so only new values in these rows matter, not their number.
-func (v view) isOfStarts(empty, quiet, busy *run) bool {
+func (v view) onlyRecordsStarts(empty, quiet, busy *run) bool {
 	added := len(quiet.tables[v.table].Rows) > len(empty.tables[v.table].Rows)
 	return added && (v.column == "" || same(distinct(v.values(quiet)), distinct(v.values(busy))))
 }
@@ -136,14 +136,14 @@ func viewsOf(before, after, repeat *run) []view {
 		}
 		var values, filled []view
 		for _, each := range after.columns {
-			if each.table != table || each.key || counters.MatchString(each.name) || added && !each.tellsState() {
+			if each.table != table || each.key || counters.MatchString(each.name) || added && !each.isStatus() {
 				continue
 			}
 			v := view{name: name + "_" + nameFrom(each.name, "_"), table: table, column: each.name}
 			set := v
 			set.isSet = true
 			switch {
-			case strings.Contains("SEBN", each.category) && v.changes(before, after, repeat) && !holdIDs(after, v.values(after)):
+			case strings.Contains("SEBN", each.category) && v.changes(before, after, repeat) && !containIDs(after, v.values(after)):
 				values = append(values, v)
 			case set.changes(before, after, repeat):
 				filled = append(filled, set)
@@ -164,8 +164,8 @@ func viewsOf(before, after, repeat *run) []view {
 // states matches the names of status columns.
 var states = regexp.MustCompile(`(?i)stat(e|us)$|phase$|stage$`)
 
-// tellsState reports whether a column holds a job's status. In added rows, only such columns count.
-func (c column) tellsState() bool {
+// isStatus reports whether a column holds a job's status. In added rows, only such columns count.
+func (c column) isStatus() bool {
 	return c.category == "E" || c.category == "B" || states.MatchString(strings.Trim(c.name, `"`))
 }
 
@@ -176,8 +176,8 @@ func nameFrom(text, joint string) string {
 	return strings.Trim(notInNames.ReplaceAllString(text, joint), joint)
 }
 
-// holdIDs reports whether values hold ids that a service gave. After a retry, the ids may differ.
-func holdIDs(r *run, values []any) bool {
+// containIDs reports whether values hold ids that a service gave. After a retry, the ids may differ.
+func containIDs(r *run, values []any) bool {
 	for _, calls := range r.calls {
 		for _, record := range calls {
 			for _, value := range values {

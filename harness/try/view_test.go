@@ -16,16 +16,16 @@ func TestWorkerRegistryTableIsIgnored(t *testing.T) {
 		return &run{tables: map[string]check.Table{"seen": {Columns: []string{"active"}, Rows: rows}}}
 	}
 	number, active := view{table: "seen"}, view{table: "seen", column: "active"}
-	if started := with(true); !number.isOfStarts(with(), started, started) || !active.isOfStarts(with(), started, started) {
+	if started := with(true); !number.onlyRecordsStarts(with(), started, started) || !active.onlyRecordsStarts(with(), started, started) {
 		t.Error("each start adds a row: want that the table is left out")
 	}
-	if !active.isOfStarts(with(), with(true), with(true, true)) {
+	if !active.onlyRecordsStarts(with(), with(true), with(true, true)) {
 		t.Error("the program that adds the job also notes that it has started: want that the table is left out")
 	}
-	if active.isOfStarts(with(), with(false), with(true)) {
+	if active.onlyRecordsStarts(with(), with(false), with(true)) {
 		t.Error("the work changes the row that the start has added: want that its column counts")
 	}
-	if number.isOfStarts(with(), with(), with(true)) {
+	if number.onlyRecordsStarts(with(), with(), with(true)) {
 		t.Error("only the work adds a row: want that their number counts")
 	}
 }

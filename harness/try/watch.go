@@ -27,10 +27,10 @@ type run struct {
 	result report.Result
 	whole  bool // all steps ran, and all fields below were read
 
-	calls     map[string][]fakes.Record // by service
-	repeats   bool                      // a call that is repeated with the same key may count again
-	strangers []fixture.Call            // calls to services that have no fake yet
-	unplayed  string                    // why one of them can't have a fake
+	calls        map[string][]fakes.Record // by service
+	repeats      bool                      // a call that is repeated with the same key may count again
+	refusedCalls []fixture.Call            // calls to services that have no fake yet
+	whyNoFake    string                    // why one of them can't have a fake
 
 	columns []column
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
@@ -54,7 +54,7 @@ const rowsRead = 1000
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 	r := run{repeats: t.ExactlyOnce}
 	hooks := harness.Hooks{End: func(ctx context.Context, on *fixture.Fixture) error {
-		r.calls, r.strangers, r.wants = on.Calls(), on.Strangers(), on.Wants()
+		r.calls, r.refusedCalls, r.wants = on.Calls(), on.RefusedCalls(), on.Wants()
 		r.sent, r.moved = on.SentSince()
 		for _, worker := range on.Workers() {
 			if len(worker.Ports()) > 0 {
@@ -91,7 +91,7 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 		if e.Incarnation > latest { // it may make its tables when it runs for the first time
 			latest, r.commits = e.Incarnation, 0
 		}
-		if e.Phase == fault.Reply && e.Has(fault.CommitName) && !e.Idle && e.NotSaved == "" {
+		if e.Phase == fault.Reply && e.Has(fault.CommitName) && !e.Idle && !e.FailedOrAwaitsSync() {
 			r.commits++
 		}
 	}
@@ -103,13 +103,13 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 	s := &scenario.Scenario{
 		ID: yaml.Text{Value: "watch"}, Title: "without a fault", Under: t.current(), File: t.current().File,
-		Deadline: patience, Learns: true, Signs: t.quiet.signs(),
+		Deadline: stepTimeout, Learns: true, Heartbeats: t.quiet.heartbeats(),
 	}
 	for _, text := range work.sql {
 		s.Steps = append(s.Steps, scenario.Step{Kind: "sql", Action: &step.SQL{Run: text}})
 	}
 	addJob := scenario.Step{Kind: "run", Action: &step.Run{Program: yaml.Text{Value: jobProgram}}}
-	if work.command && !work.asks {
+	if work.command && !work.sendsRequest {
 		s.Steps = append(s.Steps, addJob)
 	}
 	var names scenario.Names
@@ -118,7 +118,7 @@ func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 		names = append(names, name)
 		s.Steps = append(s.Steps, scenario.Step{Kind: "start", Action: &step.Start{Program: name}})
 	}
-	if work.command && work.asks && len(programs) > 0 {
+	if work.command && work.sendsRequest && len(programs) > 0 {
 		s.Steps = append(s.Steps, addJob)
 	}
 	var restless atomic.Pointer[string]
@@ -128,7 +128,7 @@ func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 	if work.alreadyThere {
 		var seconds scenario.Names
 		for _, name := range names {
-			as := yaml.Text{Value: second(name.Value)}
+			as := yaml.Text{Value: secondWorker(name.Value)}
 			seconds = append(seconds, as)
 			s.Steps = append(s.Steps, scenario.Step{Kind: "start", Action: &step.Start{Program: name, As: scenario.Names{as}}})
 		}
@@ -147,8 +147,8 @@ func isUnknown(call fakes.Record) bool {
 	return call.Kind == fakes.StrayRecord && call.Outcome != fakes.OutcomeIncomplete
 }
 
-// signs returns the heartbeats: everything that the programs do in a run without work, by program and label.
-func (r *run) signs() map[string]bool {
+// heartbeats returns the heartbeats: everything that the programs do in a run without work, by program and label.
+func (r *run) heartbeats() map[string]bool {
 	signs := map[string]bool{}
 	for _, e := range r.result.History {
 		done := e.Phase == fault.Reply && e.Kind != fault.Exit && !e.Idle
@@ -161,7 +161,7 @@ func (r *run) signs() map[string]bool {
 
 // trouble says why a run did not finish; empty if it did.
 func (r *run) trouble() string {
-	if why := cmp.Or(r.result.Skipped, r.unplayed); why != "" {
+	if why := cmp.Or(r.result.Skipped, r.whyNoFake); why != "" {
 		return why
 	}
 	if r.whole {
@@ -181,21 +181,21 @@ var polls = regexp.MustCompile(`^(?:select|update|delete|with-\w+) (\S+)$`)
 // none matches a one-row reply that means "nothing", such as a count of 0.
 var none = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
 
-// lookedInVain returns the table of an empty poll; empty for any other event.
-func lookedInVain(e fault.Event) string {
+// emptyPollTable returns the table of an empty poll; empty for any other event.
+func emptyPollTable(e fault.Event) string {
 	found := polls.FindStringSubmatch(e.Label)
-	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !none.MatchString(e.Got) {
+	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !none.MatchString(e.Text) {
 		return ""
 	}
 	return found[1]
 }
 
-// lookedIn returns the tables that had empty polls, the most frequent first. They are named as in columns.
-func (r *run) lookedIn() []string {
+// polledTables returns the tables that had empty polls, the most frequent first. They are named as in columns.
+func (r *run) polledTables() []string {
 	times := map[string]int{}
 	var tables []string
 	for _, e := range r.result.History {
-		table := lookedInVain(e)
+		table := emptyPollTable(e)
 		if table == "" {
 			continue
 		}
@@ -206,7 +206,7 @@ func (r *run) lookedIn() []string {
 	slices.SortStableFunc(tables, func(a, b string) int { return times[b] - times[a] })
 	for i, table := range tables {
 		for _, known := range tablesOf(r.columns) {
-			if isCalled(known, table) {
+			if namesTable(known, table) {
 				tables[i] = known
 			}
 		}
@@ -224,8 +224,8 @@ func (r *run) failed() (name string, lines []string) {
 	return "", nil
 }
 
-// ofJob is what the command of --job printed: it may say why it added no job.
-func (r *run) ofJob() string {
+// jobOutput is what the command of --job printed: it may say why it added no job.
+func (r *run) jobOutput() string {
 	for _, worker := range r.result.Workers {
 		if worker.Name == jobProgram && len(worker.Lines) > 1 {
 			return "\nWhat yours said:\n" + strings.Join(worker.Lines[1:], "\n")
@@ -234,9 +234,9 @@ func (r *run) ofJob() string {
 	return ""
 }
 
-// done returns a run's distinct calls that have an effect. Getting an access token (RFC 6749, section 3.2) does not
+// callsWithEffect returns a run's distinct calls that have an effect. Getting an access token (RFC 6749, section 3.2) does not
 // count: every start of a worker may need a new one.
-func (r *run) done() []string {
+func (r *run) callsWithEffect() []string {
 	var calls []string
 	for _, e := range r.result.History {
 		harmless := story.Reads(e.Label) || strings.HasSuffix(e.Label, "/token")

@@ -17,9 +17,9 @@ func (o *outcome) isRepeatedAtOnce() bool {
 	return o.kind == twice && o.steps != nil && !o.kills && !o.twins && o.isRepeatedNext(o.run.result.History)
 }
 
-// way distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and usually
+// nameQualifier distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and usually
 // empty.
-func (o *outcome) way() string {
+func (o *outcome) nameQualifier() string {
 	switch {
 	case o.isRepeatedAtOnce():
 		return "-at-once"
@@ -40,7 +40,7 @@ func (o *outcome) finding() string {
 			said = varies.ReplaceAllString(worker.Why(), "")
 		}
 	}
-	return o.cause() + o.way() + " " + said
+	return o.cause() + o.nameQualifier() + " " + said
 }
 
 // name is the name of an outcome's scenario. The same finding has the same name in the next try, and replaces its file.
@@ -50,7 +50,7 @@ func (t *trial) name(o *outcome) string {
 	if o.kind == nothing {
 		about = t.unit
 	}
-	return nameFrom(about, "-") + ends[o.kind] + o.way()
+	return nameFrom(about, "-") + ends[o.kind] + o.nameQualifier()
 }
 
 // title is the title of an outcome's scenario: what a correct worker guarantees.

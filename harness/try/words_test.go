@@ -19,7 +19,7 @@ func TestWhy(t *testing.T) {
 	shop.loaded.Services.Entries = []yaml.Entry[scenario.Service]{{Name: "mail", Value: mail}}
 	atCall := place{event: "mail.send", call: true}
 	atUpdate := place{event: "update orders"}
-	slow := act{phase: fault.Request, steps: twins, twins: true}
+	slow := act{phase: fault.Request, steps: startSecondWorker, twins: true}
 	for name, each := range map[string]struct {
 		attack attack
 		kind   kind

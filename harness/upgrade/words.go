@@ -136,8 +136,8 @@ func editOfStep(step *yaml.Node, expected bool) *edit {
 	return &edit{mapping: step, key: editOf(step, "check").key, name: "wait"}
 }
 
-// LookedOn returns true if a check among the steps has `polls`, which made it poll. It now reads once.
-func LookedOn(source []byte) bool {
+// UsesPolls returns true if a check among the steps has `polls`, which made it poll. It now reads once.
+func UsesPolls(source []byte) bool {
 	root, err := rootOf(source)
 	steps := valueOf(root, "steps")
 	return err == nil && steps != nil && slices.ContainsFunc(steps.Content, func(step *yaml.Node) bool {

@@ -28,7 +28,7 @@ func TestDescribedColumnsAreRemembered(t *testing.T) {
 			_ = c.forwardReplies(&intake{Stream: network.Stream{From: bytes.NewReader(exchange[1]), To: c.client}})
 		}
 		history := fault.FormatRaw(gate.History())
-		if got := history[len(history)-1].Got; got != "balance\n42\nSELECT 1" {
+		if got := history[len(history)-1].Text; got != "balance\n42\nSELECT 1" {
 			t.Errorf("%s: got\n%s", what, got)
 		}
 	}

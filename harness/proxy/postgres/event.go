@@ -11,7 +11,7 @@ func (t *roundTrips) requestEvent(wrote bool) fault.Event {
 	}
 	e := fault.Event{
 		Phase: fault.Request, Names: p.names, Label: p.labels.String(), Access: p.access(),
-		Idle: p.idle, Empty: p.missed, Raw: (*requestText)(p.transcript),
+		Idle: p.idle, EmptyWrite: p.emptyWrite, Raw: (*requestText)(p.transcript),
 	}
 	if !p.closes {
 		e.Detail = "flushed"
@@ -23,8 +23,9 @@ func (t *roundTrips) requestEvent(wrote bool) fault.Event {
 func (t *roundTrips) replyEvent() fault.Event {
 	g := t.answered
 	e := fault.Event{
-		Phase: fault.Reply, Names: g.names, Label: g.labels.String(), Nth: g.numbers, Idle: g.idle, Empty: g.missed,
-		NotSaved: g.outcome.undone, Open: g.after != 'I', Raw: (*replyText)(g.transcript),
+		Phase: fault.Reply, Names: g.names, Label: g.labels.String(), Nth: g.numbers, Idle: g.idle, EmptyWrite: g.emptyWrite,
+		ErrorCode: g.outcome.errorCode, InTransaction: g.after != 'I', AwaitsSync: g.outcome.awaitsSync,
+		Raw: (*replyText)(g.transcript),
 	}
 	detail := make([]byte, 0, len(g.outcome.text)+16)
 	detail = append(detail, g.outcome.text...)
@@ -34,7 +35,7 @@ func (t *roundTrips) replyEvent() fault.Event {
 	if g.streams {
 		detail = append(detail, " too large to withhold: the worker has seen its rows"...)
 	}
-	if e.NotSaved == fault.AwaitsSync {
+	if e.AwaitsSync {
 		detail = append(detail, " not committed yet"...)
 	}
 	e.Detail = string(detail)

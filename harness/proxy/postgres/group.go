@@ -28,7 +28,7 @@ type part struct {
 	hidden          bool // its reply does not show all its changes
 
 	idle       bool          // it found nothing, or ends a transaction that wrote nothing
-	missed     bool          // it is idle, and a write of its transaction matched no row
+	emptyWrite bool          // it is idle, and a write of its transaction matched no row
 	numbers    fault.Numbers // given by the gate, at the request
 	describes  []*prepared   // the statements that it asks the server to describe
 	transcript *transcript
@@ -111,7 +111,7 @@ func (g *group) take(p part) {
 	if !p.flushes {
 		p.extended, p.describes, p.rollbacks = g.extended, g.describes, g.rollbacks
 		g.part = p
-	} else if g.outcome.undone == "" { // after an error, the server skips the rest of the group
+	} else if g.outcome.errorCode == "" { // after an error, the server skips the rest of the group
 		g.flushed = append(g.flushed, p)
 	}
 }
@@ -126,12 +126,13 @@ func (g *group) withholds() bool { return g.executes && g.complete && g.failsWit
 
 // outcome is what the server said about a round trip.
 type outcome struct {
-	text   []byte // command tags and SQLSTATEs
-	found  bool   // a statement returned or changed something, or failed
-	empty  bool   // a statement found nothing
-	wrote  bool   // a statement changed rows, or notified others
-	missed bool   // a write matched no row
-	undone string // as fault.Event.NotSaved
+	text       []byte // command tags and SQLSTATEs
+	found      bool   // a statement returned or changed something, or failed
+	empty      bool   // a statement found nothing
+	wrote      bool   // a statement changed rows, or notified others
+	emptyWrite bool   // a write matched no row
+	errorCode  string // as in fault.Event
+	awaitsSync bool   // as in fault.Event
 	// status is the transaction status after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none. settled means
 	// that a COMMIT or ROLLBACK came last.
 	status  byte
@@ -164,7 +165,7 @@ func (o *outcome) addTag(tag []byte) {
 		none := len(last) == 1 && last[0] == '0'
 		writes := countsWrites[string(tag[:bytes.IndexByte(tag, ' ')])]
 		o.empty, o.found = o.empty || none, o.found || !none
-		o.missed, o.wrote = o.missed || writes && none, o.wrote || writes && !none
+		o.emptyWrite, o.wrote = o.emptyWrite || writes && none, o.wrote || writes && !none
 	case !neutral(string(tag)):
 		o.found = true
 		o.wrote = o.wrote || string(tag) == "NOTIFY"

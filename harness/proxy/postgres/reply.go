@@ -27,14 +27,14 @@ func (t *roundTrips) reply(f frame) verdict {
 		g.outcome.addTag(tag)
 		if string(tag) == fault.RolledBack {
 			if g.rollbacks--; g.rollbacks < 0 { // it answers a COMMIT
-				g.outcome.undone = fault.RolledBack
+				g.outcome.errorCode = fault.RolledBack
 			}
 		}
 	case 'E':
 		var failed pgproto3.ErrorResponse
 		_ = failed.Decode(f.body)
 		g.outcome.found = true
-		g.outcome.undone = failed.Code
+		g.outcome.errorCode = failed.Code
 		g.outcome.addText([]byte(failed.Code))
 		g.describes = nil
 	case 't': // ParameterDescription
@@ -78,14 +78,12 @@ func (t *roundTrips) replyFlushed(g *group, kind byte) verdict {
 		roundTrip.after = o.status
 	}
 	if kind == 'E' { // the server skips the rest of the group
-		g.flushed, g.outcome.undone = nil, o.undone
+		g.flushed, g.outcome.errorCode = nil, o.errorCode
 		if roundTrip.after == 'T' {
 			roundTrip.after = 'E'
 		}
 	}
-	if o.undone == "" && roundTrip.after == 'I' && !o.settled {
-		o.undone = fault.AwaitsSync
-	}
+	o.awaitsSync = o.errorCode == "" && roundTrip.after == 'I' && !o.settled
 	t.status = roundTrip.after
 	t.judgeOutcome(roundTrip)
 	t.answered = roundTrip

@@ -55,8 +55,8 @@ type execution struct {
 	names []string
 }
 
-// outOfSight is a statement whose text the proxy does not have: the worker prepared it with SQL's PREPARE.
-var outOfSight = &prepared{
+// unknownStatement is a statement whose text the proxy does not have: the worker prepared it with SQL's PREPARE.
+var unknownStatement = &prepared{
 	text: "(a prepared statement whose text is unknown)", script: &script{label: "execute", unseen: true},
 }
 
@@ -215,7 +215,7 @@ func (t *roundTrips) bind(f frame) {
 	}
 	p := t.prepared[asked.PreparedStatement]
 	if p == nil {
-		p = outOfSight
+		p = unknownStatement
 	}
 	bound := execution{prepared: p, names: p.script.names}
 	params := valuesOf(asked.Parameters, asked.ParameterFormatCodes, p.oids)
@@ -276,7 +276,7 @@ func (t *roundTrips) execute(f frame) {
 	}
 	bound, known := t.portals[asked.Portal]
 	if !known {
-		bound = execution{prepared: outOfSight}
+		bound = execution{prepared: unknownStatement}
 	}
 	t.part.unanswered++
 	t.part.add(bound)

@@ -98,7 +98,7 @@ func TestQueriesThatSavedNothing(t *testing.T) {
 		{"refused", ">Qinsert into t values (1)_\n<EC23505__\n<ZI", "23505"},
 		{"a COMMIT of nothing", ">Qcommit_\n<CROLLBACK_\n<ZI", fault.RolledBack},
 		{"a ROLLBACK", ">Qrollback_\n<CROLLBACK_\n<ZI", ""},
-		{"flushed", insert + ">H\n<1\n<2\n<CINSERT 0 1_", fault.AwaitsSync},
+		{"flushed", insert + ">H\n<1\n<2\n<CINSERT 0 1_", "awaits Sync"},
 		{"flushed in a transaction",
 			">Qbegin_\n<CBEGIN_\n<ZT\n" + insert + ">H\n<1\n<2\n<CINSERT 0 1_", ""},
 		{"flushed with its COMMIT", ">Qbegin_\n<CBEGIN_\n<ZT\n" + insert + commit +
@@ -108,7 +108,11 @@ func TestQueriesThatSavedNothing(t *testing.T) {
 	} {
 		roundTrips := newRoundTrips(newReader(nil, nil))
 		roundTrips.sequence(c.lines)
-		if got := roundTrips.replyEvent().NotSaved; got != c.undone {
+		got := roundTrips.replyEvent().ErrorCode
+		if roundTrips.replyEvent().AwaitsSync {
+			got += "awaits Sync"
+		}
+		if got != c.undone {
 			t.Errorf("%s: undone is %q, not %q", c.what, got, c.undone)
 		}
 	}

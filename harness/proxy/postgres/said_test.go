@@ -41,10 +41,10 @@ func TestRoundTripRecordsSQLAndResult(t *testing.T) {
 		for _, when := range []string{"prepared for it", "prepared before"} {
 			_, _ = worker.Exec(b.ctx, c.sql, c.arguments...) // one case fails on purpose
 			history := fault.FormatRaw(b.gate.History())
-			if asked := history[len(history)-2].Asked; asked != c.sql+c.asked {
+			if asked := history[len(history)-2].Text; asked != c.sql+c.asked {
 				t.Errorf("%s: asked\n%s\nwant\n%s", when, asked, c.sql+c.asked)
 			}
-			if got := history[len(history)-1].Got; got != c.got {
+			if got := history[len(history)-1].Text; got != c.got {
 				t.Errorf("%s, %s: got\n%s\nwant\n%s", c.sql, when, got, c.got)
 			}
 		}

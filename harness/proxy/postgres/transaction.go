@@ -9,9 +9,9 @@ import (
 
 // transaction is what the server's replies have shown about the open transaction.
 type transaction struct {
-	wrote  bool // it changed rows, or notified others
-	missed bool // a write matched no row
-	found  bool // a statement returned or changed something, or failed
+	wrote      bool // it changed rows, or notified others
+	emptyWrite bool // a write matched no row
+	found      bool // a statement returned or changed something, or failed
 }
 
 // WroteSQL is the statement for Config.Wrote. $1 is the backend's process id, $2 is found, and $3 is missed. A
@@ -36,7 +36,7 @@ func (c *connection) wrote() bool {
 	c.mutex.Lock()
 	so := c.roundTrips.transaction
 	c.mutex.Unlock()
-	wrote, err := c.listener.config.Wrote(c.ctx, c.backend.Load(), so.found, so.missed)
+	wrote, err := c.listener.config.Wrote(c.ctx, c.backend.Load(), so.found, so.emptyWrite)
 	return wrote || err != nil
 }
 
@@ -69,8 +69,8 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 // no row: a breakpoint can ask for that.
 func (t *roundTrips) markIdleEnd(p *part) {
 	p.idle = !p.works
-	p.missed = p.idle && t.transaction.missed
-	if !p.missed {
+	p.emptyWrite = p.idle && t.transaction.emptyWrite
+	if !p.emptyWrite {
 		p.names = slices.DeleteFunc(p.names, func(name string) bool { return name == fault.CommitName })
 	}
 }
@@ -80,11 +80,11 @@ func (t *roundTrips) markIdleEnd(p *part) {
 func (t *roundTrips) judgeOutcome(g *group) {
 	o := &g.outcome
 	t.transaction.wrote = t.transaction.wrote || o.wrote || g.notifies
-	t.transaction.missed = t.transaction.missed || o.missed
+	t.transaction.emptyWrite = t.transaction.emptyWrite || o.emptyWrite
 	t.transaction.found = t.transaction.found || o.found || g.hidden
 	if !g.idle {
 		g.idle = o.empty && !o.found && !g.hidden
-		g.missed = g.idle && o.missed
+		g.emptyWrite = g.idle && o.emptyWrite
 	}
 	if g.after == 'I' || g.endsTransaction {
 		t.transaction = transaction{}

@@ -116,7 +116,7 @@ func commits(b *bench, after int) string {
 	for _, e := range b.gate.History()[after:] {
 		switch {
 		case !e.Has(fault.CommitName) || e.Phase == fault.Request:
-		case e.Empty:
+		case e.EmptyWrite:
 			got = append(got, "commit, matched no row")
 		case !e.Idle:
 			got = append(got, "commit")

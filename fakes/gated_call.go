@@ -21,8 +21,8 @@ const (
 	hangUp               // the connection is closed, unless it is already
 )
 
-// passage takes a call past the gate, whoever answers the call. It is the fault.Target of the call.
-type passage struct {
+// gatedCall takes a call past the gate, whoever answers the call. It is the fault.Target of the call.
+type gatedCall struct {
 	server *Server
 	conn   *connection
 	writer http.ResponseWriter
@@ -39,7 +39,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	conn := r.Context().Value(connectionKey{}).(*connection)
 	defer s.beginCall(conn)()
 	conn.answering.Store(true)
-	p := passage{server: s, conn: conn, writer: w, caller: r.Context()}
+	p := gatedCall{server: s, conn: conn, writer: w, caller: r.Context()}
 	var after ending
 	if conn.program != nil {
 		after = conn.program.serve(p, r)
@@ -52,7 +52,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // requestEvent returns the event of a call at its request.
-func (p *passage) requestEvent(kind fault.Kind, method, path string) fault.Event {
+func (p *gatedCall) requestEvent(kind fault.Kind, method, path string) fault.Event {
 	return fault.Event{
 		Worker: p.server.id.worker, Incarnation: p.server.id.incarnation,
 		Kind: kind, Phase: fault.Request, Label: strings.TrimSpace(method + " " + path),
@@ -61,7 +61,7 @@ func (p *passage) requestEvent(kind fault.Kind, method, path string) fault.Event
 
 // askGate waits while the gate holds the call, and applies the gate's decision. It returns whether the call goes on. A
 // caller that hangs up does not end the wait, because it has sent its request.
-func (p *passage) askGate(e *fault.Event) (goesOn bool) {
+func (p *gatedCall) askGate(e *fault.Event) (goesOn bool) {
 	p.forwarded, p.after = false, hangUp
 	p.server.noteConnection(p.conn, e.Names)
 	*e, p.decision, _ = p.server.gate.Arrive(p.server.ctx, *e)
@@ -70,7 +70,7 @@ func (p *passage) askGate(e *fault.Event) (goesOn bool) {
 }
 
 // noteOutcome writes an outcome into the call's record, if it has one. Call it before the worker can see the outcome.
-func (p *passage) noteOutcome(outcome string, status int) {
+func (p *gatedCall) noteOutcome(outcome string, status int) {
 	if p.number > 0 {
 		p.server.service.note(p.number, func(record *Record) { record.Outcome, record.Status = outcome, status })
 	}
@@ -78,10 +78,10 @@ func (p *passage) noteOutcome(outcome string, status int) {
 
 // Release lets the call go on. The caller of askGate reports the decision as applied: at the request when the service
 // has the call, at the reply when the worker has its reply.
-func (p *passage) Release() { p.forwarded = true }
+func (p *gatedCall) Release() { p.forwarded = true }
 
 // Fail sends an HTTP status in place of the real reply.
-func (p *passage) Fail(code string) {
+func (p *gatedCall) Fail(code string) {
 	status, err := strconv.Atoi(code)
 	if err != nil {
 		status = http.StatusInternalServerError
@@ -91,7 +91,7 @@ func (p *passage) Fail(code string) {
 
 // Blackhole keeps the connection open until the caller goes away, or the server is closed. A worker that is about to be
 // killed gets silence too. If it saw its connection end, it could still react.
-func (p *passage) Blackhole() {
+func (p *gatedCall) Blackhole() {
 	if p.decision.Abandoned {
 		p.noteOutcome(OutcomeAbandoned, 0)
 	} else {
@@ -105,7 +105,7 @@ func (p *passage) Blackhole() {
 }
 
 // Sever closes the connection without a reply.
-func (p *passage) Sever() {
+func (p *gatedCall) Sever() {
 	p.noteOutcome(OutcomeSevered, 0)
 	_ = network.Beneath(p.conn.Conn).Close()
 	p.decision.ReportApplied()
@@ -113,7 +113,7 @@ func (p *passage) Sever() {
 
 // reply sends the reply, or as much of it as the script says. The gate's decision counts as applied when the last byte
 // is sent, even if reply then waits for the caller to go away.
-func (p *passage) reply(a answer) ending {
+func (p *gatedCall) reply(a answer) ending {
 	defer p.decision.ReportApplied()
 	if a.message != nil {
 		a.body = a.message
@@ -147,7 +147,7 @@ func (p *passage) reply(a answer) ending {
 }
 
 // sendPart sends the first bytes of the body. The headers always announce more than that, so that the caller notices.
-func (p *passage) sendPart(a answer, bytes int) {
+func (p *gatedCall) sendPart(a answer, bytes int) {
 	announced := len(a.body)
 	if bytes >= announced {
 		bytes, announced = announced, announced+1
@@ -157,7 +157,7 @@ func (p *passage) sendPart(a answer, bytes int) {
 }
 
 // setHeaders sets the headers of a reply. There is no Date, so that a reply has the same bytes in each run.
-func (p *passage) setHeaders(a answer) http.Header {
+func (p *gatedCall) setHeaders(a answer) http.Header {
 	header := p.writer.Header()
 	header["Date"] = nil
 	header.Set("Content-Type", "application/json")
@@ -172,7 +172,7 @@ func (p *passage) setHeaders(a answer) http.Header {
 
 // send writes a reply to the socket. It ignores errors: they mean that the caller has gone away, and its request
 // counts all the same.
-func (p *passage) send(a answer, announced int) {
+func (p *gatedCall) send(a answer, announced int) {
 	defer func() { _ = http.NewResponseController(p.writer).Flush() }()
 	header := p.setHeaders(a)
 	if scenario.HasNoBody(a.status) {

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// Seen describes a process at one moment.
-type Seen struct {
+// Info describes a process at one moment.
+type Info struct {
 	Parent int
 	// State is the letter of proc_pid_stat(5), such as R for running.
 	State byte
@@ -22,19 +22,19 @@ type Seen struct {
 // isDead reports whether a process or thread in this state can't run any more: it is a zombie, or is being removed.
 func isDead(state byte) bool { return state == 'Z' || state == 'X' || state == 'x' }
 
-// Look describes a process. It returns false if there is no such process.
-func Look(pid int) (seen Seen, found bool) { return readStat(fmt.Sprintf("/proc/%d/stat", pid)) }
+// Inspect describes a process. It returns false if there is no such process.
+func Inspect(pid int) (seen Info, found bool) { return readStat(fmt.Sprintf("/proc/%d/stat", pid)) }
 
 // readStat reads the stat file of a process or thread: proc_pid_stat(5).
-func readStat(path string) (read Seen, found bool) {
+func readStat(path string) (read Info, found bool) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return Seen{}, false
+		return Info{}, false
 	}
 	// The program's name comes before them in parentheses, and may have parentheses itself.
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
 	parent, err := strconv.Atoi(fields[1])
-	return Seen{Parent: parent, State: fields[0][0], started: fields[19]}, err == nil
+	return Info{Parent: parent, State: fields[0][0], started: fields[19]}, err == nil
 }
 
 // All lists the ids of all processes, ascending.

@@ -39,7 +39,7 @@ func TestBlockNamesStatementsNotValues(t *testing.T) {
 		for _, statement := range c.sent {
 			sent = append(sent, sentStatement{"main", statement})
 		}
-		if got := block(system, sent); got != "events:\n"+c.expected {
+		if got := eventsBlock(system, sent); got != "events:\n"+c.expected {
 			t.Errorf("%s:\n%s\nexpected\n%s", what, got, c.expected)
 		}
 	}

@@ -14,17 +14,17 @@ func (s *Server) Connection(event string) (of fault.Connection, quiet bool) {
 	if conn == nil || !s.open[conn] || conn.silent.Load() {
 		return nil, false
 	}
-	return kept{conn}, !conn.answering.Load()
+	return idleConnection{conn}, !conn.answering.Load()
 }
 
-// kept is a connection that the worker keeps for its next call.
-type kept struct{ *connection }
+// idleConnection is a connection that the worker keeps for its next call.
+type idleConnection struct{ *connection }
 
 // Blackhole discards all further input.
-func (k kept) Blackhole() { k.silent.Store(true) }
+func (k idleConnection) Blackhole() { k.silent.Store(true) }
 
 // Sever closes the connection, as a server does when the next call takes too long.
-func (k kept) Sever() { _ = network.Beneath(k.Conn).Close() }
+func (k idleConnection) Sever() { _ = network.Beneath(k.Conn).Close() }
 
 // noteConnection records a call's connection before the gate sees the call.
 func (s *Server) noteConnection(over *connection, names []string) {

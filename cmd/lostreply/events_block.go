@@ -29,9 +29,9 @@ func constantOf(statement postgres.Statement) constant {
 	return strings.Split(statement.Shape(), "?")
 }
 
-// block writes an `events:` block for system.yaml with these statements. If several have the same label, it uses a part
+// eventsBlock writes an `events:` block for system.yaml with these statements. If several have the same label, it uses a part
 // of their text.
-func block(system *scenario.System, sent []sentStatement) string {
+func eventsBlock(system *scenario.System, sent []sentStatement) string {
 	suggestions := gather(sent)
 	if len(suggestions) == 0 {
 		return ""
@@ -61,7 +61,7 @@ func gather(sent []sentStatement) []*suggestion {
 	var suggestions []*suggestion
 	index := map[string]*suggestion{}
 	for _, each := range sent {
-		if control(each.statement) {
+		if isControlStatement(each.statement) {
 			continue
 		}
 		key := each.database + "\x00" + each.statement.Label
@@ -79,9 +79,9 @@ func gather(sent []sentStatement) []*suggestion {
 	return suggestions
 }
 
-// control reports whether a statement only controls a session or transaction. COMMIT is an event already, and nobody
+// isControlStatement reports whether a statement only controls a session or transaction. COMMIT is an event already, and nobody
 // needs a name for the others.
-func control(statement postgres.Statement) bool {
+func isControlStatement(statement postgres.Statement) bool {
 	switch strings.ToUpper(strings.Fields(statement.Label + " ?")[0]) {
 	case "BEGIN", "START", "COMMIT", "END", "ROLLBACK", "SET", "RESET", "SHOW", "DISCARD",
 		"DEALLOCATE", "SAVEPOINT", "RELEASE", "?":
