@@ -35,8 +35,8 @@ const (
 	// ExitName is the name of a worker's exit. The processes have ended by then, so no fault applies to this event.
 	// Holding it only keeps steps such as `wait` from seeing the exit until it is released.
 	ExitName = "exit"
-	// CommitName is the name of an explicit COMMIT, unless its transaction only read. A write in autocommit mode sends
-	// no COMMIT, so it never has this name.
+	// CommitName is the name of an explicit COMMIT whose transaction tried to write, even if no row matched. A write in
+	// autocommit mode sends no COMMIT, so it never has this name.
 	CommitName = "commit"
 )
 
@@ -54,13 +54,14 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is the name of the server, such as "Redis". It is empty for PostgreSQL, and for a service.
+	// Server is "Redis", or the name of a program that acts as a server, such as a MySQL sidecar. It is empty for
+	// PostgreSQL, for services, and for HTTP calls between programs.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are what a breakpoint can call the event: see "Names and numbers" in docs/DESIGN.md. Names of the form
-	// "update orders" are listed only if the scenario mentions them, so many queries have none.
+	// Names are the names by which a breakpoint can find the event: see "Names and numbers" in docs/DESIGN.md. The list
+	// can be empty, because it leaves out names of the form "update orders" that the scenario does not use.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
@@ -71,9 +72,11 @@ type Event struct {
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"-"`
 
-	// Idle is true at the reply to a query that found and changed nothing: PostgreSQL reported 0 rows, or a Redis command
-	// such as LPOP got no item. Statements without a row count, such as BEGIN, are not idle. The exception is COMMIT,
-	// which is idle if its transaction changed no row. The proxy knows that in advance, so it marks the request, too.
+	// Idle marks a query that found and changed nothing. It is true:
+	//
+	//   - at a reply in which PostgreSQL reports 0 rows;
+	//   - at the reply to a Redis command that takes work, such as LPOP, and got none;
+	//   - at both phases of a COMMIT or ROLLBACK whose transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
 	// EmptyWrite is true for an Idle event that tried to write: an UPDATE that matched no row, for example, or the
 	// COMMIT after it.
@@ -99,7 +102,7 @@ type Event struct {
 	Raw  fmt.Stringer `json:"-"`
 }
 
-// FailedOrAwaitsSync is true for a reply that can't be the point at which something was saved.
+// FailedOrAwaitsSync reports whether ErrorCode or AwaitsSync is set.
 func (e Event) FailedOrAwaitsSync() bool { return e.ErrorCode != "" || e.AwaitsSync }
 
 // Access is what a request may do, judged by its SQL, its command or its HTTP method, and not by its result. `try` uses
@@ -132,7 +135,8 @@ type Address struct {
 	Event       string // one of Event.Names
 	Nth         int
 	Phase       Phase
-	// Empty selects the next Event.EmptyWrite with that name. Such events have no number, so Nth is 0.
+	// Empty makes the address match any Event.EmptyWrite with that name, so a breakpoint holds the first. Such events
+	// have no number, so Nth is 0.
 	Empty bool `json:",omitempty"`
 }
 

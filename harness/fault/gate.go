@@ -1,4 +1,4 @@
-// Package fault numbers the events of a run, holds them, and decides which fault each of them gets. It touches no
+// Package fault numbers the events of a run, holds them, and passes faults from steps to protocols. It touches no
 // socket and no process.
 //
 // A held event goes through these calls:
@@ -71,8 +71,8 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 // Admit is the first half of Arrive, and never waits. It is for a protocol that has buffered earlier messages, and
 // must forward them before it waits.
 //
-// If the breakpoint is nil, the event is not held, and the Decision is final. Otherwise, call Await to get the final
-// one. If the connection breaks before you can, call ReportTooLate on the Decision from Admit instead.
+// It returns either a Decision or, if the event is held, a breakpoint. Pass that to Await, or call its GiveUp if the
+// connection has broken.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Incarnation == 0 { // a sidecar's events are neither recorded nor held
 		return e, nil, Decision{}
@@ -82,7 +82,11 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Kind != Exit && (g.closed || g.dead[e.id()]) {
 		return e, nil, Decision{Abandoned: true}
 	}
-	e.Nth = g.counters.number(e)
+	if e.Phase == Request {
+		e.Nth = g.counters.numberRequest(e)
+	} else {
+		e.Nth = g.counters.numberReply(e, e.Nth)
+	}
 	var breakpoint *Breakpoint
 	if !g.closed {
 		breakpoint = g.policy.Decide(e)
@@ -96,7 +100,7 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	breakpoint.event = e
 	g.holding = append(g.holding, breakpoint)
 	close(breakpoint.reached)
-	return e, breakpoint, Decision{breakpoint: breakpoint}
+	return e, breakpoint, Decision{}
 }
 
 // Await is the second half of Arrive: it waits until the breakpoint is resolved.
@@ -105,17 +109,16 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 	case <-breakpoint.resolved:
 		return breakpoint.event, breakpoint.decision, nil
 	case <-ctx.Done():
-		Decision{breakpoint: breakpoint}.ReportTooLate(context.Cause(ctx))
+		breakpoint.GiveUp(context.Cause(ctx))
 		return breakpoint.event, Decision{Abandoned: true}, context.Cause(ctx)
 	}
 }
 
-// isAddressable reports whether a `breakpoint` step or a repeated fault can name the event. Idle events have no number,
-// so they are left out, except for empty writes.
+// isAddressable reports whether an Address can name the event: by its number, or with Address.Empty.
 func (e Event) isAddressable() bool { return !e.Idle || e.EmptyWrite }
 
-// Resolve ends a breakpoint and applies a fault to its event. Wait for breakpoint.Done to know that the fault has taken
-// effect. The error is ErrNotReached or ErrResolved.
+// Resolve hands a fault to the protocol that waits at a breakpoint. Wait for breakpoint.Done to know that the
+// protocol has applied it. The error is ErrNotReached or ErrResolved.
 func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -110,8 +110,8 @@ func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
 	g, breakpoint := gateWithBreakpoint(t, fault.Address{
 		Worker: "a", Incarnation: 1, Event: fault.CommitName, Nth: 1, Phase: fault.Request,
 	})
-	_, _, decision := g.Admit(commit)
-	decision.ReportTooLate(errors.New("the connection has ended"))
+	_, held, _ := g.Admit(commit)
+	held.GiveUp(errors.New("the connection has ended"))
 	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrTooLate) {
 		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
 	}

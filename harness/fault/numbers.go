@@ -49,19 +49,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// counters number the events. There is one for each worker, name and phase.
-//
-// Idle queries must not count, or the numbers would depend on how often a worker polls. But usually only the reply
-// shows that a query is idle. So every request is counted at first, and an idle reply undoes that:
-//
-//	poll    request #1    reply: no rows, no number
-//	poll    request #1    reply: no rows, no number
-//	poll    request #1    reply #1: one row
-//	poll    request #2    ...
-//
-// The replies have their own counter because a worker may poll on two connections at once. If request #1 finds nothing
-// and request #2 finds a row, that reply is still the first with a row, and must be reply #1. With such a worker, only
-// breakpoints at the reply are exact.
+// counters number the events, by the rules under "Names and numbers" in docs/DESIGN.md. Each worker has two counters
+// for each name: one for requests, and one for replies.
 type counters map[counterKey]int
 
 type counterKey struct {
@@ -70,27 +59,38 @@ type counterKey struct {
 	phase Phase
 }
 
-// number returns the numbers of an event. If e is a reply, e.Nth has the numbers of its request.
-func (c counters) number(e Event) Numbers {
-	if e.Kind != Query && e.Nth != nil { // a call is never idle, so its reply needs no counter
-		return e.Nth
-	}
-	if e.Idle {
-		c.add(e.id(), e.Nth, Request, -1)
+// numberRequest gives a request the next number for each of its names.
+func (c counters) numberRequest(e Event) (numbers Numbers) {
+	if e.Idle { // a COMMIT: no other query is known to be idle this early
 		return nil
 	}
-	var numbers Numbers
 	for _, name := range e.Names {
-		nth := e.Nth.Of(name)
-		// Nor does the reply to a COMMIT need one: its request is counted only if it is known not to be idle.
-		if isCommitReply := name == CommitName && nth != 0; !isCommitReply {
-			key := counterKey{e.id(), name, e.Phase}
-			c[key]++
-			nth = c[key]
-		}
-		numbers = append(numbers, Number{Name: name, Nth: nth})
+		numbers = append(numbers, c.next(e, name))
 	}
 	return numbers
+}
+
+// numberReply returns the numbers of a reply, given those of its request.
+func (c counters) numberReply(e Event, request Numbers) (numbers Numbers) {
+	if e.Idle {
+		c.add(e.id(), request, Request, -1) // the request gives its numbers back, if it got any
+		return nil
+	}
+	for _, name := range e.Names {
+		// Calls and COMMITs never give a number back. So their numbers have no gaps, and the reply can use the same.
+		if nth := request.Of(name); nth != 0 && (e.Kind != Query || name == CommitName) {
+			numbers = append(numbers, Number{Name: name, Nth: nth})
+		} else {
+			numbers = append(numbers, c.next(e, name))
+		}
+	}
+	return numbers
+}
+
+func (c counters) next(e Event, name string) Number {
+	key := counterKey{e.id(), name, e.Phase}
+	c[key]++
+	return Number{Name: name, Nth: c[key]}
 }
 
 // add changes the counter of each name in numbers.
@@ -100,9 +100,9 @@ func (c counters) add(worker workerID, numbers Numbers, phase Phase, change int)
 	}
 }
 
-// CountMissingReply is for a query that gets no reply event, such as one that never reached the server. It skips one
-// reply number, so that the next request and its reply have the same number. Call it before the worker can send its
-// next request.
+// CountMissingReply is for a query that gets no reply, such as one whose request was severed. Nobody knows whether it
+// would have been idle, so it counts: if it was request #1, there is no reply #1, and the retry is #2 at both phases.
+// Call it before the worker can retry.
 func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -2,15 +2,14 @@ package fault
 
 import "slices"
 
-// race is a breakpoint for several workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for each
+// race is a breakpoint for several workers, such as `breakpoint: {worker: [w1, w2], …}`. It has one address for each
 // worker, in the order of the step. The worker that reaches its address first wins, and is held.
 //
-// The rest of the scenario calls the winner a. So if b wins, two things must change:
+// The rest of the scenario refers to the winner as w1. So if w2 wins, two things must change:
 //
-//   - At once, the two workers exchange their breakpoints: see endRace.
-//   - When the scenario gets to the step, they swap the names under which steps and reports see them: see SwapNames.
-//
-// Protocols know nothing of this. They keep using the name with which a worker started, and so does the gate inside.
+//   - Their breakpoints: see endRace. This happens at once, because the loser keeps running.
+//   - Their names: see SwapNames. This waits until the scenario gets to the step, because an earlier step may still be
+//     using the old names.
 //
 // A race must be the first breakpoint of its workers, so no worker is in two races. scenario.Plan checks that.
 type race []Address
@@ -32,8 +31,11 @@ func (b *Breakpoints) endRace(r race, winner workerID) {
 	b.byAddress = moved
 }
 
-// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. It changes only
-// what comes out of the gate: History (earlier events too), Watch and PendingRepeat.
+// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. From then on,
+// History (earlier events too), Watch and PendingRepeat give the new names.
+//
+// Arguments are not affected. Arrive, MarkDead and all other methods take the name with which the worker started.
+// Protocols know only that name, and fixture.Worker remembers it.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

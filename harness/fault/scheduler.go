@@ -8,7 +8,7 @@ import (
 
 // Scheduler is the Policy of a `schedule` step, which makes workers take turns in a given order.
 //
-// Scheduler only holds every event of these workers, and reports their Statuses. The step does the rest (see
+// Scheduler holds every event of these workers, and reports their Statuses. The step does the rest (see
 // fixture/schedule.go). In each turn, it releases one request. Then it waits until each worker is held, is blocked by
 // a database lock, or has exited. Then it releases the held replies and exits, sorted by worker name, so that each
 // run has the same history.
@@ -81,15 +81,15 @@ type WorkerStatus struct {
 	Breakpoint *Breakpoint
 }
 
-// State is what a scheduled worker is doing. Messages use its value: "a.1 is running after: commit#1 reply".
-type State string
+// State is what a scheduled worker is doing.
+type State int
 
 // The states of a scheduled worker.
 const (
-	Running   State = "is running after"   // on its way to its next event, or at work in PostgreSQL
-	Waiting   State = "waits to be chosen" // its request is held until the step picks it
-	ReplyHeld State = "is held at"         // a reply or its exit is held
-	Ended     State = "has ended"          // its exit has been released
+	Running     State = iota + 1 // nothing is held: the worker computes, or waits for a server
+	RequestHeld                  // it waits for its turn
+	ReplyHeld                    // a reply or its exit is held
+	Ended                        // its exit has been released
 )
 
 // Statuses returns what each scheduled worker is doing, by name and incarnation.
@@ -118,7 +118,7 @@ func (p *progress) status() WorkerStatus {
 	}
 	switch {
 	case len(p.held) > 0:
-		return WorkerStatus{State: Waiting, Event: p.held[0].event, Breakpoint: p.held[0].breakpoint}
+		return WorkerStatus{State: RequestHeld, Event: p.held[0].event, Breakpoint: p.held[0].breakpoint}
 	case p.latest.Kind == Exit:
 		return WorkerStatus{State: Ended, Event: p.latest}
 	default:

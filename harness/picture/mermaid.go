@@ -28,25 +28,24 @@ func (p Picture) Mermaid() string {
 	allLanes := names[all[0]] + "," + names[all[len(all)-1]]
 	for _, each := range rows(p) {
 		from, to := names[ofWorker(each.Line)], names[lane{peer: each.To}]
-		switch {
-		case len(each.folded) > 0:
+		text := plain(strings.TrimSpace(each.Request() + " " + each.Outcome()))
+		shape := each.shape()
+		if from == "" && shape != fold { // a sidecar has no lane
+			shape = generalNote
+		}
+		switch shape {
+		case fold:
 			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))
-		case each.TimePasses, from == "":
-			fmt.Fprintf(&out, "  Note over %s: %s\n", allLanes, plain(each.What))
-		case each.Fault && to != "": // a lost reply: the arrow points back to the worker
+		case timePasses, generalNote:
+			fmt.Fprintf(&out, "  Note over %s: %s\n", allLanes, plain(each.note().text))
+		case workerNote:
+			fmt.Fprintf(&out, "  Note over %s: %s\n", from, plain(each.note().text))
+		case request:
+			fmt.Fprintf(&out, "  %s->>%s: %s\n", from, to, text)
+		case lostRequest:
+			fmt.Fprintf(&out, "  %s-x%s: %s\n", from, to, text)
+		case lostReply:
 			fmt.Fprintf(&out, "  %s--x%s: %s%s\n", to, from, story.Mark, plain(each.What))
-		case to == "":
-			mark := ""
-			if each.Fault {
-				mark = story.Mark
-			}
-			fmt.Fprintf(&out, "  Note over %s: %s%s\n", from, mark, plain(each.What))
-		default:
-			arrow := "->>"
-			if each.RequestLost {
-				arrow = "-x"
-			}
-			fmt.Fprintf(&out, "  %s%s%s: %s\n", from, arrow, to, plain(strings.TrimSpace(each.Request()+" "+each.Outcome())))
 		}
 	}
 	for _, each := range slices.Concat(p.Failed, p.Exposed) {

@@ -1,5 +1,8 @@
 // Package picture draws what happened in a run as a sequence diagram: SVG for pages and reports, Mermaid for a pull
-// request. PostgreSQL is on the left, workers follow in the order of their starts, services are on the right.
+// request.
+//
+// Each participant has a column, its lane. PostgreSQL is on the left, workers follow in the order of their starts,
+// and other servers and services are on the right. Each story.Line becomes a row.
 package picture
 
 import (
@@ -13,7 +16,7 @@ import (
 type Picture struct {
 	Title string
 	Lines []story.Line
-	// Starts gives the order of the workers' lanes. If it is empty, they are ordered by their first lines.
+	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
 	Starts []Start
 	// Other is a run to compare with, or nil. Lines of this run that are not in Other are highlighted.
 	Other []story.Line
@@ -64,7 +67,7 @@ type Start struct {
 	Incarnation int
 }
 
-// lane is a vertical line: a server, a service, or a worker from one start to its end.
+// lane is the column of a server, a service, or a worker from one start to its end.
 type lane struct {
 	worker      string
 	incarnation int
@@ -120,10 +123,43 @@ type row struct {
 	isNew  bool // Picture.Other lacks the line
 }
 
+// shape is how a row is drawn.
+type shape int
+
+const (
+	fold        shape = iota // stands for many story lines
+	timePasses               // the clock was moved
+	generalNote              // a text that belongs to no worker, such as a crash of the database
+	workerNote               // a text beside a worker's lane, such as "killed"
+	request                  // an arrow from a worker to the other side
+	lostRequest              // that arrow, cut short; a workerNote names the fault
+	lostReply                // an arrow back to the worker, cut short; its own text names the fault
+)
+
+func (r row) shape() shape {
+	switch {
+	case len(r.folded) > 0:
+		return fold
+	case r.TimePasses:
+		return timePasses
+	case r.Worker == "":
+		return generalNote
+	case r.To == "":
+		return workerNote
+	case r.Fault:
+		return lostReply
+	case r.RequestLost:
+		return lostRequest
+	}
+	return request
+}
+
 // has reports whether a worker did something in the row.
 func (r row) has(l lane) bool {
-	lines := append(slices.Clip(r.folded), r.Line)
-	return slices.ContainsFunc(lines, func(line story.Line) bool { return ofWorker(line) == l })
+	if r.shape() == fold {
+		return slices.ContainsFunc(r.folded, func(line story.Line) bool { return ofWorker(line) == l })
+	}
+	return ofWorker(r.Line) == l
 }
 
 // rows folds long sequences of lines in which nothing went wrong.

@@ -129,21 +129,17 @@ func (d *drawing) row(i int, each row) {
 		fmt.Fprintf(&d.out, ` aria-label="%s"`, html.EscapeString(each.String()))
 	}
 	d.out.WriteString(">\n")
-	switch {
-	case len(each.folded) > 0:
+	switch each.shape() {
+	case fold:
 		d.across(y, fmt.Sprintf("%d more lines, in which nothing went wrong", len(each.folded)))
-	case each.TimePasses:
+	case timePasses:
 		d.across(y, each.What)
-	case each.Fault && each.Worker == "":
-		d.text(textMargin, y+4, "start", cut(piece{"fault", story.Mark + each.What}, d.width-2*textMargin))
-	case each.Worker == "":
-		d.text(textMargin, y+4, "start", cut(piece{"note", each.What}, d.width-2*textMargin))
-	case each.Fault && each.To == "":
-		d.beside(from, y+4, piece{"fault", story.Mark + each.What})
-	case each.To == "":
-		d.beside(from, y+4, piece{"what", each.What})
+	case generalNote:
+		d.text(textMargin, y+4, "start", cut(each.note(), d.width-2*textMargin))
+	case workerNote:
+		d.beside(from, y+4, each.note())
 	default:
-		d.arrow(from, d.x[lane{peer: each.To}], y, each.Line)
+		d.arrow(from, d.x[lane{peer: each.To}], y, each)
 	}
 	d.out.WriteString("</g>\n")
 }
@@ -157,18 +153,18 @@ func (d *drawing) across(y int, text string) {
 }
 
 // arrow draws one line of the story: a call, a lost reply, or a whole transaction, whose queries share one arrow.
-func (d *drawing) arrow(from, to, y int, line story.Line) {
+func (d *drawing) arrow(from, to, y int, each row) {
 	direction, anchor := 1, "start"
 	if to < from {
 		direction, anchor = -1, "end"
 	}
-	d.text(from+textGap*direction, y, anchor, pieces(line)...)
+	d.text(from+textGap*direction, y, anchor, pieces(each.Line)...)
 	y += arrowBelow
-	switch {
-	case line.Fault: // the reply is lost
+	switch each.shape() {
+	case lostReply:
 		d.line("lost", to-2*direction, y, from+3*textGap*direction, y)
 		d.cross(from+3*textGap*direction, y)
-	case line.RequestLost: // a separate row names the fault
+	case lostRequest:
 		d.line("lost", from+5*direction, y, to-3*textGap*direction, y)
 		d.cross(to-3*textGap*direction, y)
 	default:
@@ -182,6 +178,17 @@ func (d *drawing) cross(x, y int) {
 	d.line("cross", x-4, y+4, x+4, y-4)
 }
 
+// note is the text of a row without an arrow.
+func (r row) note() piece {
+	switch {
+	case r.Fault:
+		return piece{"fault", story.Mark + r.What}
+	case r.shape() == workerNote:
+		return piece{"what", r.What}
+	}
+	return piece{"note", r.What}
+}
+
 // pieces are the text above an arrow.
 func pieces(line story.Line) []piece {
 	if line.Fault {
@@ -190,7 +197,7 @@ func pieces(line story.Line) []piece {
 	all := []piece{{"what", line.Request()}}
 	if outcome := line.Outcome(); outcome != "" {
 		class := "ok"
-		if line.Again || line.Refused != "" {
+		if line.Again || line.Refused != "" { // red for a duplicate, such as a second charge, and for an error status
 			class, outcome = "fault", strings.TrimPrefix(outcome, "✓ ")
 		}
 		all = append(all, piece{class, " " + outcome})

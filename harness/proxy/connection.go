@@ -254,7 +254,7 @@ func (c *connection) arrive(s *network.Stream, e fault.Event) (fault.Numbers, fa
 		return e.Nth, decision, false, nil
 	}
 	if err := s.Flush(); err != nil {
-		decision.ReportTooLate(err)
+		breakpoint.GiveUp(err)
 		return nil, decision, true, err
 	}
 	e, decision, _ = gate.Await(c.listener.ctx, breakpoint) // if the wait fails, the decision says so
