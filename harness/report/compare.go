@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	_ "embed" // the page's template
 	"encoding/json"
 	"errors"
@@ -96,7 +97,10 @@ func saved(path string) ([]Result, error) {
 		if err := json.Unmarshal(text, &one); err != nil || one.Scenario == "" {
 			return errors.Join(fmt.Errorf("%s is not a saved result", file), err)
 		}
-		if slices.ContainsFunc(one.History, func(e fault.Event) bool { return !slices.Contains(fault.Phases(), e.Phase) }) {
+		strict := json.NewDecoder(bytes.NewReader(text))
+		strict.DisallowUnknownFields()
+		hasOldPhase := func(e fault.Event) bool { return !slices.Contains(fault.Phases(), e.Phase) }
+		if strict.Decode(new(Result)) != nil || slices.ContainsFunc(one.History, hasOldPhase) {
 			return fmt.Errorf("%s was saved by another version of lostreply: run its scenario again", file)
 		}
 		results = append(results, one)
