@@ -254,7 +254,7 @@ func (r *reference) rows(t reflect.Type) (rows, groups []string) {
 		rows = append(rows, "- "+name+": "+code(field.Tag.Get("doc")))
 	}
 	for _, one := range order {
-		groups = append(groups, "Exactly one of "+strings.Join(exclusive[one], ", ")+" is given.")
+		groups = append(groups, "Set exactly one: "+strings.Join(exclusive[one], ", ")+".")
 	}
 	return rows, groups
 }

@@ -101,7 +101,7 @@ func (b *Breakpoints) Decide(e Event) *Breakpoint {
 	}
 	if undecided := b.races[e.id()]; undecided != nil {
 		if !undecided.isWonBy(e) {
-			return nil // until somebody wins, we don't know which breakpoints are meant for this worker
+			return nil // its other breakpoints apply only after the race: see race.go
 		}
 		b.endRace(undecided, e.id())
 	}

@@ -26,7 +26,7 @@ type Kind string
 const (
 	Query    Kind = "query"     // a round trip to PostgreSQL or Redis
 	Call     Kind = "call"      // a round trip to a service
-	PeerCall Kind = "peer call" // a round trip to another program of the system
+	PeerCall Kind = "peer call" // a round trip to another program of the system, such as a MySQL sidecar
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
 
@@ -35,8 +35,8 @@ const (
 	// ExitName is the name of a worker's exit. The processes have ended by then, so no fault applies to this event.
 	// Holding it only keeps steps such as `wait` from seeing the exit until it is released.
 	ExitName = "exit"
-	// CommitName is the name of an explicit COMMIT whose transaction tried to write, even if no row matched. A write in
-	// autocommit mode sends no COMMIT, so it never has this name.
+	// CommitName is the name of an explicit COMMIT after a write. If the write matched no row, the COMMIT is an
+	// Event.EmptyWrite. A write in autocommit mode sends no COMMIT, so it never has this name.
 	CommitName = "commit"
 )
 
@@ -54,14 +54,14 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is "Redis", or the name of a program that acts as a server, such as a MySQL sidecar. It is empty for
-	// PostgreSQL, for services, and for HTTP calls between programs.
+	// Server names the other side for the story. It is "Redis" for a Query to Redis, and the program's name for a
+	// PeerCall that is not HTTP. Otherwise it is empty.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are the names by which a breakpoint can find the event: see "Names and numbers" in docs/DESIGN.md. The list
-	// can be empty, because it leaves out names of the form "update orders" that the scenario does not use.
+	// Names are the names by which a breakpoint can find the event: see "Names and numbers" in docs/DESIGN.md. A
+	// statement's default name, such as "update orders", is listed only if the scenario uses it.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
@@ -74,7 +74,7 @@ type Event struct {
 
 	// Idle marks a query that found and changed nothing. It is true:
 	//
-	//   - at a reply in which PostgreSQL reports 0 rows;
+	//   - at a reply in which PostgreSQL reports 0 rows (a count(*) of 0 is one row, so it is not idle);
 	//   - at the reply to a Redis command that takes work, such as LPOP, and got none;
 	//   - at both phases of a COMMIT or ROLLBACK whose transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
@@ -102,7 +102,8 @@ type Event struct {
 	Raw  fmt.Stringer `json:"-"`
 }
 
-// FailedOrAwaitsSync reports whether ErrorCode or AwaitsSync is set.
+// FailedOrAwaitsSync reports the two cases in which a COMMIT or an autocommit write has its reply, but has saved
+// nothing.
 func (e Event) FailedOrAwaitsSync() bool { return e.ErrorCode != "" || e.AwaitsSync }
 
 // Access is what a request may do, judged by its SQL, its command or its HTTP method, and not by its result. `try` uses
@@ -128,7 +129,7 @@ func JoinAccess(statements ...Access) Access {
 	return Unknown
 }
 
-// Address identifies one event of a run, with the keys of a `breakpoint` step.
+// Address describes the event that a breakpoint waits for. Its fields are the keys of the `breakpoint` step.
 type Address struct {
 	Worker      string
 	Incarnation int
@@ -136,7 +137,7 @@ type Address struct {
 	Nth         int
 	Phase       Phase
 	// Empty makes the address match any Event.EmptyWrite with that name, so a breakpoint holds the first. Such events
-	// have no number, so Nth is 0.
+	// have no number, so Nth is 0. Phase must be Reply, except for a COMMIT.
 	Empty bool `json:",omitempty"`
 }
 

@@ -5,7 +5,7 @@
 //
 //  1. A protocol calls Gate.Arrive. The gate's Policy has a Breakpoint for the event, so Arrive blocks.
 //  2. A step has been waiting for Breakpoint.Reached. The next step passes a Fault to Gate.Resolve.
-//  3. Arrive returns a Decision. The protocol calls its ApplyTo, and then its ReportApplied.
+//  3. Arrive returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
 //  4. That closes Breakpoint.Done, and the scenario goes on.
 package fault
 
@@ -56,7 +56,7 @@ func New(policy Policy) *Gate {
 }
 
 // Arrive numbers an event, records it, waits while it is held, and returns what to do with it. The event that it
-// returns has its numbers in Nth. The protocol must copy them from the request to the event of its reply.
+// returns has its numbers in Nth. For a reply, pass in the Nth of its request: the gate needs it to number the reply.
 //
 // If ctx ends first, Arrive returns an abandoned Decision and the context's cause. No fault can be applied to the event
 // any more.
@@ -74,7 +74,7 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 // It returns either a Decision or, if the event is held, a breakpoint. Pass that to Await, or call its GiveUp if the
 // connection has broken.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
-	if e.Incarnation == 0 { // a sidecar's events are neither recorded nor held
+	if e.Incarnation == 0 { // a sidecar is not under test, so requests that it makes itself pass unseen
 		return e, nil, Decision{}
 	}
 	g.mutex.Lock()

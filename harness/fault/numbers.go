@@ -49,8 +49,19 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// counters number the events, by the rules under "Names and numbers" in docs/DESIGN.md. Each worker has two counters
-// for each name: one for requests, and one for replies.
+// counters number the events. "Names and numbers" in docs/DESIGN.md explains the usual case, in which a worker sends
+// one request at a time, and a reply has the number of its request.
+//
+// Queries with the same name can also overlap, on several connections:
+//
+//	A request  #1
+//	B request  #2
+//	A reply    idle: the count of requests drops to 1
+//	B reply    #1, not #2: a breakpoint at reply #1 must get the first reply with a row
+//	C request  #2 again, which is harmless: a breakpoint takes only the first event that matches
+//
+// This is why the replies to queries have a counter of their own. Calls and COMMITs don't use it: their request's
+// number is never taken back, so the reply always copies it.
 type counters map[counterKey]int
 
 type counterKey struct {
@@ -73,12 +84,12 @@ func (c counters) numberRequest(e Event) (numbers Numbers) {
 // numberReply returns the numbers of a reply, given those of its request.
 func (c counters) numberReply(e Event, request Numbers) (numbers Numbers) {
 	if e.Idle {
-		c.add(e.id(), request, Request, -1) // the request gives its numbers back, if it got any
+		c.add(e.id(), request, Request, -1) // its request no longer counts
 		return nil
 	}
 	for _, name := range e.Names {
-		// Calls and COMMITs never give a number back. So their numbers have no gaps, and the reply can use the same.
-		if nth := request.Of(name); nth != 0 && (e.Kind != Query || name == CommitName) {
+		isCallOrCommit := e.Kind == Call || e.Kind == PeerCall || name == CommitName
+		if nth := request.Of(name); nth != 0 && isCallOrCommit {
 			numbers = append(numbers, Number{Name: name, Nth: nth})
 		} else {
 			numbers = append(numbers, c.next(e, name))

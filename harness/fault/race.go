@@ -34,7 +34,7 @@ func (b *Breakpoints) endRace(r race, winner workerID) {
 // SwapNames swaps the names of the worker that won a race and the worker that the step lists first. From then on,
 // History (earlier events too), Watch and PendingRepeat give the new names.
 //
-// Arguments are not affected. Arrive, MarkDead and all other methods take the name with which the worker started.
+// Arrive, MarkDead and the other methods still take the name with which the worker started.
 // Protocols know only that name, and fixture.Worker remembers it.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()

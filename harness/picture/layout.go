@@ -121,7 +121,7 @@ func (l *layout) gaps() []int {
 		gaps[i] = max(minLaneGap, halfName(l.lanes[i])+textGap+halfName(l.lanes[i+1]))
 	}
 	for _, row := range l.rows {
-		from, to := slices.Index(l.lanes, ofWorker(row.Line)), slices.Index(l.lanes, lane{peer: row.To})
+		from, to := slices.Index(l.lanes, ofWorker(row.Line)), slices.Index(l.lanes, lane{otherSide: row.To})
 		if from < 0 || to < 0 {
 			continue
 		}

@@ -27,13 +27,9 @@ func (p Picture) Mermaid() string {
 	}
 	allLanes := names[all[0]] + "," + names[all[len(all)-1]]
 	for _, each := range rows(p) {
-		from, to := names[ofWorker(each.Line)], names[lane{peer: each.To}]
+		from, to := names[ofWorker(each.Line)], names[lane{otherSide: each.To}]
 		text := plain(strings.TrimSpace(each.Request() + " " + each.Outcome()))
-		shape := each.shape()
-		if from == "" && shape != fold { // a sidecar has no lane
-			shape = generalNote
-		}
-		switch shape {
+		switch each.shape() {
 		case fold:
 			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))
 		case timePasses, generalNote:

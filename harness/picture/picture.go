@@ -67,18 +67,18 @@ type Start struct {
 	Incarnation int
 }
 
-// lane is the column of a server, a service, or a worker from one start to its end.
+// lane is the column of a server, a service or a worker. A restarted worker gets a new lane.
 type lane struct {
 	worker      string
 	incarnation int
-	peer        string // a server or a service; empty for a worker
+	otherSide   string // a server or a service; empty for a worker
 }
 
 func ofWorker(line story.Line) lane { return lane{worker: line.Worker, incarnation: line.Incarnation} }
 
 func (l lane) name() string {
-	if l.peer != "" {
-		return l.peer
+	if l.otherSide != "" {
+		return l.otherSide
 	}
 	return l.worker
 }
@@ -92,15 +92,15 @@ func lanes(p Picture) []lane {
 		}
 	}
 	for _, line := range p.Lines {
-		if line.Worker != "" && line.Incarnation > 0 {
+		if line.Worker != "" {
 			add(&workers, ofWorker(line))
 		}
 		switch line.To {
 		case "":
 		case story.Database:
-			add(&databases, lane{peer: line.To})
+			add(&databases, lane{otherSide: line.To})
 		default:
-			add(&services, lane{peer: line.To})
+			add(&services, lane{otherSide: line.To})
 		}
 	}
 	started := func(l lane) int { return slices.Index(p.Starts, Start{l.worker, l.incarnation}) }
@@ -146,7 +146,7 @@ func (r row) shape() shape {
 		return generalNote
 	case r.To == "":
 		return workerNote
-	case r.Fault:
+	case r.Fault: // a fault has a To only if it lost a reply
 		return lostReply
 	case r.RequestLost:
 		return lostRequest

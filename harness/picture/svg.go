@@ -86,7 +86,7 @@ func (d *drawing) lane(of lane) {
 	d.line("lane", x, d.top-14, x, d.lanesBottom)
 	first, last, stopped := -1, 0, -1
 	for i, row := range d.rows {
-		if of.peer != "" || !row.has(of) {
+		if of.otherSide != "" || !row.has(of) {
 			continue
 		}
 		last = i
@@ -139,7 +139,7 @@ func (d *drawing) row(i int, each row) {
 	case workerNote:
 		d.beside(from, y+4, each.note())
 	default:
-		d.arrow(from, d.x[lane{peer: each.To}], y, each)
+		d.arrow(from, d.x[lane{otherSide: each.To}], y, each)
 	}
 	d.out.WriteString("</g>\n")
 }

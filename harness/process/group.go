@@ -61,7 +61,7 @@ type Group struct {
 	mutex       sync.Mutex // guards the fields below
 	reaped      bool       // the leader is reaped, so its pid may belong to another process
 	ending      Ending
-	outsiders   map[int]string // the members that were seen outside of the group, each with Seen.started
+	outsiders   map[int]string // the members that were seen outside of the group, each with Info.started
 	parents     map[int]int    // the parent of each process of a container, before its last signal
 	leaderEnded chan struct{}
 	ended       chan struct{}

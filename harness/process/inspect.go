@@ -67,7 +67,7 @@ func numbersIn(directory string) ([]int, error) {
 	return numbers, nil
 }
 
-// threadStates returns the states of all threads of a process. There are none if the process is gone. Look shows only
+// threadStates returns the states of all threads of a process. There are none if the process is gone. Inspect shows only
 // the state of the first thread, which may end or stop before the others.
 func threadStates(pid int) []byte {
 	tasks := fmt.Sprintf("/proc/%d/task", pid)

@@ -120,7 +120,7 @@ var effects = map[string]effect{
 	},
 	"terminate": {plain: "told to end (SIGTERM)"},
 	"fail":      {plain: "gets an error"},
-	"stop":      {plain: "stands still"},
+	"stop":      {plain: "is paused"},
 	"continue":  {plain: "goes on"},
 	"signal":    {plain: "gets a signal"},
 }

@@ -21,7 +21,7 @@ const mark = "# Written by `lostreply try`, which writes it anew as long as this
 func mayWrite(folder string) error {
 	text, err := os.ReadFile(filepath.Join(folder, scenario.SystemFile))
 	if err == nil && !strings.HasPrefix(string(text), mark) {
-		return fmt.Errorf("%s has a system.yaml that you have edited: name another folder with --out, or delete this file",
+		return fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file",
 			folder)
 	}
 	return nil

@@ -117,7 +117,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 }
 
 // runAttack runs an attack and what follows it. The programs may call a service that they never called before, such as an
-// alert hook. That call is refused, which no real service would do. So play adds a fake for the service, and starts
+// alert hook. That call is refused, which no real service would do. So runAttack adds a fake for the service, and starts
 // over.
 func (t *trial) runAttack(ctx context.Context, a attack, then followUp) (r run, err error) {
 	const name = "tried"

@@ -14,7 +14,7 @@ type transaction struct {
 	found      bool // a statement returned or changed something, or failed
 }
 
-// WroteSQL is the statement for Config.Wrote. $1 is the backend's process id, $2 is found, and $3 is missed. A
+// WroteSQL is the statement for Config.Wrote. $1 is the backend's process id, $2 is found, and $3 is emptyWrite. A
 // transaction gets an id with its first write, even if a function does that. Two things give it one without a write:
 //   - A row lock. Then it holds no lock on a table that is stronger than RowShareLock.
 //   - The next number of a sequence, but only after a checkpoint or each 32 numbers. An INSERT that finds its row there
