@@ -26,7 +26,7 @@ type Kind string
 const (
 	Query    Kind = "query"     // a round trip to PostgreSQL or Redis
 	Call     Kind = "call"      // a round trip to a service
-	PeerCall Kind = "peer call" // a round trip to another program of the system, such as a MySQL sidecar
+	PeerCall Kind = "peer call" // a round trip to another program in system.yaml, whether by HTTP, MySQL or other
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
 
@@ -35,8 +35,8 @@ const (
 	// ExitName is the name of a worker's exit. The processes have ended by then, so no fault applies to this event.
 	// Holding it only keeps steps such as `wait` from seeing the exit until it is released.
 	ExitName = "exit"
-	// CommitName is the name of an explicit COMMIT after a write. If the write matched no row, the COMMIT is an
-	// Event.EmptyWrite. A write in autocommit mode sends no COMMIT, so it never has this name.
+	// CommitName is the name of an explicit COMMIT after a write.  If the write matched no row, the COMMIT has this name
+	// but no number. A write in autocommit mode sends no COMMIT, so it never has this name.
 	CommitName = "commit"
 )
 
@@ -54,14 +54,15 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server names the other side for the story. It is "Redis" for a Query to Redis, and the program's name for a
-	// PeerCall that is not HTTP. Otherwise it is empty.
+	// Server is the name of the other side, such as "Redis". Only package proxy sets it, because it serves many kinds of
+	// servers. A Query without it goes to PostgreSQL, and a call has its service in Names.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are the names by which a breakpoint can find the event: see "Names and numbers" in docs/DESIGN.md. A
-	// statement's default name, such as "update orders", is listed only if the scenario uses it.
+	// Names are the names under which the gate counts the event, and by which a breakpoint finds it: see "Names and
+	// numbers" in docs/DESIGN.md. Every statement has its verb and table in Label. The proxy copies that to Names only if
+	// a step says `event: update orders`. So a statement that no step asks for may have no name and no number.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
@@ -102,8 +103,7 @@ type Event struct {
 	Raw  fmt.Stringer `json:"-"`
 }
 
-// FailedOrAwaitsSync reports the two cases in which a COMMIT or an autocommit write has its reply, but has saved
-// nothing.
+// FailedOrAwaitsSync helps to find the replies at which data was saved: if it is true, this reply is not one of them.
 func (e Event) FailedOrAwaitsSync() bool { return e.ErrorCode != "" || e.AwaitsSync }
 
 // Access is what a request may do, judged by its SQL, its command or its HTTP method, and not by its result. `try` uses
@@ -137,7 +137,7 @@ type Address struct {
 	Nth         int
 	Phase       Phase
 	// Empty makes the address match any Event.EmptyWrite with that name, so a breakpoint holds the first. Such events
-	// have no number, so Nth is 0. Phase must be Reply, except for a COMMIT.
+	// have no number, so Nth is 0. An UPDATE can match only at its reply, a COMMIT at either phase.
 	Empty bool `json:",omitempty"`
 }
 

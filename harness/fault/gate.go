@@ -16,7 +16,8 @@ import (
 	"sync"
 )
 
-// Policy chooses the events that are held. There are two: Breakpoints and Scheduler.
+// Policy chooses the events that are held. A run uses a Scheduler, which handles the workers of `schedule` steps and
+// leaves all others to Breakpoints.
 type Policy interface {
 	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
 	// for one event after the other, in the order of their arrival, under its lock. So it must not block.
@@ -56,10 +57,10 @@ func New(policy Policy) *Gate {
 }
 
 // Arrive numbers an event, records it, waits while it is held, and returns what to do with it. The event that it
-// returns has its numbers in Nth. For a reply, pass in the Nth of its request: the gate needs it to number the reply.
+// returns has its numbers in Nth. If e is a reply, set e.Nth to its request's numbers first.
 //
-// If ctx ends first, Arrive returns an abandoned Decision and the context's cause. No fault can be applied to the event
-// any more.
+// If ctx ends first, Arrive returns a Decision with Abandoned set, and the context's cause. No fault can be applied to
+// the event any more.
 func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 	e, breakpoint, decision := g.Admit(e)
 	if breakpoint == nil {

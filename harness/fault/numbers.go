@@ -52,16 +52,17 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 // counters number the events. "Names and numbers" in docs/DESIGN.md explains the usual case, in which a worker sends
 // one request at a time, and a reply has the number of its request.
 //
-// Queries with the same name can also overlap, on several connections:
+// But a worker may poll on several connections at once, and reply #1 must still be the first reply with a row. So the
+// replies to queries have a counter of their own:
 //
-//	A request  #1
-//	B request  #2
-//	A reply    idle: the count of requests drops to 1
-//	B reply    #1, not #2: a breakpoint at reply #1 must get the first reply with a row
-//	C request  #2 again, which is harmless: a breakpoint takes only the first event that matches
+//	poll A, request   #1
+//	poll B, request   #2
+//	poll A, reply     idle: the request counter drops to 1
+//	poll B, reply     #1
+//	poll C, request   #2 again; a breakpoint at request #2 has already held poll B
 //
-// This is why the replies to queries have a counter of their own. Calls and COMMITs don't use it: their request's
-// number is never taken back, so the reply always copies it.
+// The reply to a call or a COMMIT simply copies its request's number. A call is never idle, and an idle COMMIT gets no
+// number in the first place.
 type counters map[counterKey]int
 
 type counterKey struct {
@@ -72,7 +73,7 @@ type counterKey struct {
 
 // numberRequest gives a request the next number for each of its names.
 func (c counters) numberRequest(e Event) (numbers Numbers) {
-	if e.Idle { // a COMMIT: no other query is known to be idle this early
+	if e.Idle { // the end of a transaction that changed nothing
 		return nil
 	}
 	for _, name := range e.Names {

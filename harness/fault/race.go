@@ -11,7 +11,7 @@ import "slices"
 //   - Their names: see SwapNames. This waits until the scenario gets to the step, because an earlier step may still be
 //     using the old names.
 //
-// A race must be the first breakpoint of its workers, so no worker is in two races. scenario.Plan checks that.
+// An incarnation is in at most one race, which is its first breakpoint. scenario.Plan checks that.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {

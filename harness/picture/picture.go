@@ -2,7 +2,8 @@
 // request.
 //
 // Each participant has a column, its lane. PostgreSQL is on the left, workers follow in the order of their starts,
-// and other servers and services are on the right. Each story.Line becomes a row.
+// and other servers and services are on the right. Each story.Line becomes a row: a call, a whole transaction, or a
+// fault. Line.Worker and Line.To are its two sides.
 package picture
 
 import (
@@ -132,7 +133,7 @@ const (
 	generalNote              // a text that belongs to no worker, such as a crash of the database
 	workerNote               // a text beside a worker's lane, such as "killed"
 	request                  // an arrow from a worker to the other side
-	lostRequest              // that arrow, cut short; a workerNote names the fault
+	lostRequest              // that arrow, cut short; the next row names the fault
 	lostReply                // an arrow back to the worker, cut short; its own text names the fault
 )
 
@@ -146,7 +147,7 @@ func (r row) shape() shape {
 		return generalNote
 	case r.To == "":
 		return workerNote
-	case r.Fault: // a fault has a To only if it lost a reply
+	case r.Fault: // To is the side whose reply was lost; other faults have none
 		return lostReply
 	case r.RequestLost:
 		return lostRequest
