@@ -101,7 +101,7 @@ func (b *Breakpoints) Decide(e Event) *Breakpoint {
 	}
 	if undecided := b.races[e.id()]; undecided != nil {
 		if !undecided.isWonBy(e) {
-			return nil // its other breakpoints apply only after the race: see race.go
+			return nil // this worker's other breakpoints apply only after the race: see race.go
 		}
 		b.endRace(undecided, e.id())
 	}

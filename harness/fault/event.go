@@ -26,7 +26,7 @@ type Kind string
 const (
 	Query    Kind = "query"     // a round trip to PostgreSQL or Redis
 	Call     Kind = "call"      // a round trip to a service
-	PeerCall Kind = "peer call" // a round trip to another program in system.yaml, whether by HTTP, MySQL or other
+	PeerCall Kind = "peer call" // a round trip to another program in system.yaml; a MySQL server is one of these
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
 
@@ -35,8 +35,8 @@ const (
 	// ExitName is the name of a worker's exit. The processes have ended by then, so no fault applies to this event.
 	// Holding it only keeps steps such as `wait` from seeing the exit until it is released.
 	ExitName = "exit"
-	// CommitName is the name of an explicit COMMIT after a write.  If the write matched no row, the COMMIT has this name
-	// but no number. A write in autocommit mode sends no COMMIT, so it never has this name.
+	// CommitName is the name of an explicit COMMIT in PostgreSQL, unless its transaction only read. A write in autocommit
+	// mode sends no COMMIT, so it never has this name.
 	CommitName = "commit"
 )
 
@@ -54,15 +54,13 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is the name of the other side, such as "Redis". Only package proxy sets it, because it serves many kinds of
-	// servers. A Query without it goes to PostgreSQL, and a call has its service in Names.
+	// Server names the server of a Query or PeerCall, such as "Redis". PostgreSQL and HTTP leave it empty.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are the names under which the gate counts the event, and by which a breakpoint finds it: see "Names and
-	// numbers" in docs/DESIGN.md. Every statement has its verb and table in Label. The proxy copies that to Names only if
-	// a step says `event: update orders`. So a statement that no step asks for may have no name and no number.
+	// Names are the names under which the gate counts the event, and by which a breakpoint finds it. There may be none.
+	// See "Names and numbers" in docs/DESIGN.md.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
@@ -73,14 +71,14 @@ type Event struct {
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"-"`
 
-	// Idle marks a query that found and changed nothing. It is true:
+	// Idle marks a Query that found no work, and so gets no number. It is true only:
 	//
 	//   - at a reply in which PostgreSQL reports 0 rows (a count(*) of 0 is one row, so it is not idle);
 	//   - at the reply to a Redis command that takes work, such as LPOP, and got none;
 	//   - at both phases of a COMMIT or ROLLBACK whose transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
-	// EmptyWrite is true for an Idle event that tried to write: an UPDATE that matched no row, for example, or the
-	// COMMIT after it.
+	// EmptyWrite is true for an Idle event that tried to write: an UPDATE that matched no row, for example, or the COMMIT
+	// of a transaction with only such writes.
 	EmptyWrite bool `json:"empty_write,omitempty"`
 	// InTransaction is true at a query's reply if a transaction is open after it.
 	InTransaction bool `json:"in_transaction,omitempty"`
@@ -103,7 +101,7 @@ type Event struct {
 	Raw  fmt.Stringer `json:"-"`
 }
 
-// FailedOrAwaitsSync helps to find the replies at which data was saved: if it is true, this reply is not one of them.
+// FailedOrAwaitsSync is for code that looks for saved data, which must skip both kinds of replies.
 func (e Event) FailedOrAwaitsSync() bool { return e.ErrorCode != "" || e.AwaitsSync }
 
 // Access is what a request may do, judged by its SQL, its command or its HTTP method, and not by its result. `try` uses
@@ -136,8 +134,7 @@ type Address struct {
 	Event       string // one of Event.Names
 	Nth         int
 	Phase       Phase
-	// Empty makes the address match any Event.EmptyWrite with that name, so a breakpoint holds the first. Such events
-	// have no number, so Nth is 0. An UPDATE can match only at its reply, a COMMIT at either phase.
+	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0.
 	Empty bool `json:",omitempty"`
 }
 

@@ -21,7 +21,8 @@ type Connection interface {
 	Sever()
 }
 
-// Fault is something that can go wrong with an event.
+// Fault is what a step tells a protocol to do with a held event: release, fail, blackhole or sever. The steps `kill`
+// and `stop` act on the process instead: see package process.
 type Fault struct {
 	// Name is what messages call the fault, such as "sever".
 	Name string

@@ -4,7 +4,7 @@
 // A held event goes through these calls:
 //
 //  1. A protocol calls Gate.Arrive. The gate's Policy has a Breakpoint for the event, so Arrive blocks.
-//  2. A step has been waiting for Breakpoint.Reached. The next step passes a Fault to Gate.Resolve.
+//  2. The `breakpoint` step sees Breakpoint.Reached. Then a step such as `sever` passes a Fault to Gate.Resolve.
 //  3. Arrive returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
 //  4. That closes Breakpoint.Done, and the scenario goes on.
 package fault

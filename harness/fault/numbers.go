@@ -112,9 +112,9 @@ func (c counters) add(worker workerID, numbers Numbers, phase Phase, change int)
 	}
 }
 
-// CountMissingReply is for a query that gets no reply, such as one whose request was severed. Nobody knows whether it
-// would have been idle, so it counts: if it was request #1, there is no reply #1, and the retry is #2 at both phases.
-// Call it before the worker can retry.
+// CountMissingReply is for a query that has no reply event, because its connection broke or a fault dropped its
+// request. (The error that Target.Fail sends is not an event.) Such a query still counts: if it was request #1, there
+// is no reply #1, and the retry is #2 at both phases. Call it before the worker can retry.
 func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -11,7 +11,7 @@ import "slices"
 //   - Their names: see SwapNames. This waits until the scenario gets to the step, because an earlier step may still be
 //     using the old names.
 //
-// An incarnation is in at most one race, which is its first breakpoint. scenario.Plan checks that.
+// scenario.Plan refuses a race if one of its workers has had a breakpoint since its start.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {

@@ -107,8 +107,8 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 	return all
 }
 
-// status prefers a held reply to a held request, because the step releases all replies before the next turn. A worker
-// with several connections can have both.
+// status prefers a held reply to a held request, because the fixture releases all replies before the next turn. A
+// worker with several connections can have both.
 func (p *progress) status() WorkerStatus {
 	for _, each := range p.held {
 		if each.event.Phase == Reply {

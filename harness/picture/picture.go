@@ -54,8 +54,8 @@ func newLines(lines, other []story.Line) []bool {
 
 // signature is the text by which lines of two runs are compared.
 func signature(l story.Line) string {
-	// l.Request() includes the idempotency key. Long keys, shown as "…2fde", are usually UUIDs that differ between runs,
-	// so they are not compared.
+	// l.Request() includes the idempotency key. The story shortens long keys to "…2fde". These are usually UUIDs that
+	// differ between runs, so they are not compared.
 	if strings.HasPrefix(l.Key, "…") {
 		l.Key = "…"
 	}
@@ -131,7 +131,7 @@ const (
 	fold        shape = iota // stands for many story lines
 	timePasses               // the clock was moved
 	generalNote              // a text that belongs to no worker, such as a crash of the database
-	workerNote               // a text beside a worker's lane, such as "killed"
+	workerNote               // a text beside a worker's lane, such as "killed", or a call to another worker
 	request                  // an arrow from a worker to the other side
 	lostRequest              // that arrow, cut short; the next row names the fault
 	lostReply                // an arrow back to the worker, cut short; its own text names the fault
@@ -147,7 +147,7 @@ func (r row) shape() shape {
 		return generalNote
 	case r.To == "":
 		return workerNote
-	case r.Fault: // To is the side whose reply was lost; other faults have none
+	case r.Fault: // of all faults, only a lost reply has r.To set
 		return lostReply
 	case r.RequestLost:
 		return lostRequest
