@@ -46,7 +46,7 @@ var (
 	ErrResolved   = errors.New("the breakpoint has already been acted on")
 )
 
-// GiveUp reports that no fault can be applied to the held event any more, so that no step waits for that.
+// GiveUp reports that no fault can be applied to the held event any more. It closes Done.
 func (b *Breakpoint) GiveUp(why error) { b.finish(fmt.Errorf("%w: %w", ErrTooLate, why)) }
 
 func (b *Breakpoint) finish(failure error) {

@@ -71,7 +71,7 @@ type Event struct {
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"-"`
 
-	// Idle marks a Query that found no work, and so gets no number. It is true only:
+	// Idle means that a Query found no work. An idle event has no number. It is true only:
 	//
 	//   - at a reply in which PostgreSQL reports 0 rows (a count(*) of 0 is one row, so it is not idle);
 	//   - at the reply to a Redis command that takes work, such as LPOP, and got none;
@@ -101,7 +101,8 @@ type Event struct {
 	Raw  fmt.Stringer `json:"-"`
 }
 
-// FailedOrAwaitsSync is for code that looks for saved data, which must skip both kinds of replies.
+// FailedOrAwaitsSync is true if a reply must not be taken as proof of a commit, even if it answers a COMMIT or an
+// autocommit write.
 func (e Event) FailedOrAwaitsSync() bool { return e.ErrorCode != "" || e.AwaitsSync }
 
 // Access is what a request may do, judged by its SQL, its command or its HTTP method, and not by its result. `try` uses
@@ -134,7 +135,8 @@ type Address struct {
 	Event       string // one of Event.Names
 	Nth         int
 	Phase       Phase
-	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0.
+	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0. It works at a reply, and
+	// for a COMMIT also at the request.
 	Empty bool `json:",omitempty"`
 }
 

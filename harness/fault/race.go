@@ -11,7 +11,8 @@ import "slices"
 //   - Their names: see SwapNames. This waits until the scenario gets to the step, because an earlier step may still be
 //     using the old names.
 //
-// scenario.Plan refuses a race if one of its workers has had a breakpoint since its start.
+// Until somebody wins, it is unknown which worker is w1. So scenario.Plan refuses a scenario in which an earlier step
+// acts on one of them.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {

@@ -3,7 +3,7 @@
 //
 // Each participant has a column, its lane. PostgreSQL is on the left, workers follow in the order of their starts,
 // and other servers and services are on the right. Each story.Line becomes a row: a call, a whole transaction, or a
-// fault. Line.Worker and Line.To are its two sides.
+// fault. Line.Worker and Line.To are its two sides. There are no arrows between workers.
 package picture
 
 import (
@@ -131,7 +131,7 @@ const (
 	fold        shape = iota // stands for many story lines
 	timePasses               // the clock was moved
 	generalNote              // a text that belongs to no worker, such as a crash of the database
-	workerNote               // a text beside a worker's lane, such as "killed", or a call to another worker
+	workerNote               // a text beside a worker's lane, such as "killed"
 	request                  // an arrow from a worker to the other side
 	lostRequest              // that arrow, cut short; the next row names the fault
 	lostReply                // an arrow back to the worker, cut short; its own text names the fault
@@ -147,7 +147,7 @@ func (r row) shape() shape {
 		return generalNote
 	case r.To == "":
 		return workerNote
-	case r.Fault: // of all faults, only a lost reply has r.To set
+	case r.Fault: // a fault's own row has r.To set only if a reply was lost
 		return lostReply
 	case r.RequestLost:
 		return lostRequest
