@@ -41,7 +41,7 @@ func ShowsItsBug(r report.Result, s *scenario.Scenario) error {
 // expectedFailures returns the checks that must fail against the scenario's variant, according to system.yaml or the
 // mutation.
 func expectedFailures(s *scenario.Scenario) ([]scenario.Failure, error) {
-	if variant, is := s.Under.Variants.Get(s.Variant.Value); is {
+	if variant, ok := s.Under.Variants.Get(s.Variant.Value); ok {
 		return variant.Fails, nil
 	}
 	mutation, err := build.LoadMutation(s.Under.MutationsFolder(), s.Variant.Value)

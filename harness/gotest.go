@@ -49,21 +49,21 @@ func Run(t *testing.T, paths ...string) {
 	if err := openProgramFiles(suite.Systems); err != nil {
 		t.Fatal(err)
 	}
-	in, err := fixture.Open(fixture.Options{
+	shared, err := fixture.Open(fixture.Options{
 		Log: func(line string) { t.Log(line) },
 	})
 	if err != nil {
 		t.Fatalf("%v\nDoes the package have func TestMain(m *testing.M) { harness.Main(m) }?", err)
 	}
 	t.Cleanup(func() {
-		if err := in.Close(context.WithoutCancel(t.Context())); err != nil {
+		if err := shared.Close(context.WithoutCancel(t.Context())); err != nil {
 			t.Error(err)
 		}
 	})
-	shared := sharedNames(suite.Scenarios)
+	ambiguous := ambiguousNames(suite.Scenarios)
 	for _, each := range suite.Scenarios {
 		name := each.Name()
-		if shared[name] {
+		if ambiguous[name] {
 			name = each.Under.Name.Value + "." + name
 		}
 		t.Run(name, func(t *testing.T) {
@@ -71,21 +71,21 @@ func Run(t *testing.T, paths ...string) {
 			if each.IsSlow() && !slices.Contains(paths, each.File) {
 				t.Skip("tagged slow: name its path to run it")
 			}
-			conclude(t, RunScenario(t.Context(), in, each, Hooks{}))
+			conclude(t, RunScenario(t.Context(), shared, each, Hooks{}))
 		})
 	}
 }
 
-// sharedNames returns the names that scenarios of more than one system have.
-func sharedNames(scenarios []*scenario.Scenario) map[string]bool {
-	systems, shared := map[string]*scenario.System{}, map[string]bool{}
+// ambiguousNames returns the names that scenarios of more than one system have.
+func ambiguousNames(scenarios []*scenario.Scenario) map[string]bool {
+	systems, ambiguous := map[string]*scenario.System{}, map[string]bool{}
 	for _, each := range scenarios {
 		if known := systems[each.Name()]; known != nil && known != each.Under {
-			shared[each.Name()] = true
+			ambiguous[each.Name()] = true
 		}
 		systems[each.Name()] = each.Under
 	}
-	return shared
+	return ambiguous
 }
 
 // conclude passes, fails or skips the test of a scenario, and logs the scenario's result.

@@ -18,7 +18,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Hooks show a caller more of a run than its result. Each may be nil.
+// Hooks let a caller observe a run. Each may be nil.
 type Hooks struct {
 	// Statement gets each statement that a worker sends.
 	Statement fixture.Observer
@@ -31,28 +31,28 @@ type Hooks struct {
 // entry of the result, which is then inconclusive. The scenario is skipped if the machine lacks something
 // that it needs.
 func RunScenario(
-	ctx context.Context, in *fixture.Shared, s *scenario.Scenario, hooks Hooks,
+	ctx context.Context, shared *fixture.Shared, s *scenario.Scenario, hooks Hooks,
 ) report.Result {
 	started := clock.Now()
 	r := report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.Under.Name.Value, Version: s.Version,
-		Variant: in.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
+		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
 	}
 	var on *fixture.Fixture
-	reason, err := in.Unmet(ctx, s)
+	reason, err := shared.Unmet(ctx, s)
 	if reason != "" {
 		r.Skipped = reason
 		r.Judge()
 		return r
 	}
 	if err == nil {
-		on, err = fixture.New(ctx, in, s, hooks.Statement)
+		on, err = fixture.New(ctx, shared, s, hooks.Statement)
 	}
 	if err != nil {
 		r.Entries = append(r.Entries, trouble(err, s.At))
 	} else {
 		performWithSidecars(ctx, on, s, &r, hooks)
-		r.Workers = workers(on, s, in.SavesResults())
+		r.Workers = workers(on, s, shared.SavesResults())
 		if err := on.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, trouble(fmt.Errorf("tear down: %w", err), s.At))
 		}
@@ -88,16 +88,16 @@ func performWithSidecars(
 func perform(
 	ctx context.Context, on *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
 ) {
-	within, done := on.Within(ctx)
-	defer done()
-	last := lastChecks(s.Steps)
-	completed := runSteps(within, on, s.Steps[:last], r)
+	stepsCtx, cancel := on.Within(ctx)
+	defer cancel()
+	checksStart := finalChecksStart(s.Steps)
+	completed := runSteps(stepsCtx, on, s.Steps[:checksStart], r)
 	if completed {
-		if err := on.ComeToRest(within); err != nil {
+		if err := on.ComeToRest(stepsCtx); err != nil {
 			r.Entries = append(r.Entries, trouble(err, s.At))
 		}
 	}
-	if completed && runSteps(within, on, s.Steps[last:], r) {
+	if completed && runSteps(stepsCtx, on, s.Steps[checksStart:], r) {
 		err := on.InSnapshot(ctx, func() error {
 			if !runSteps(ctx, on, s.Expect, r) {
 				return errStopped
@@ -111,7 +111,7 @@ func perform(
 			r.Entries = append(r.Entries, trouble(err, s.At))
 		}
 	}
-	var calls, rest []report.Entry
+	var calls, others []report.Entry
 	for _, found := range on.Aftermath() {
 		entry := report.Entry{
 			Kind: report.Check, Line: found.Line, At: at(orStart(found.At, s)), After: on.Recorded(),
@@ -119,10 +119,10 @@ func perform(
 		if found.Call {
 			calls = append(calls, entry)
 		} else {
-			rest = append(rest, entry)
+			others = append(others, entry)
 		}
 	}
-	r.Entries = append(causesFirst(r.Entries, calls), rest...)
+	r.Entries = append(causesFirst(r.Entries, calls), others...)
 	for _, note := range on.Notes(ctx) {
 		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: at(s.At)})
 	}
@@ -135,12 +135,12 @@ func perform(
 	}
 }
 
-// lastChecks is the index of the first of the checks at the end of the steps. Like expectations, these checks wait
-// until the workers are at rest: before that, one could hold for a moment only. A check with a name (`as`) doesn't
+// finalChecksStart is the index of the first of the checks at the end of the steps. Like expectations, these checks
+// wait until the workers are at rest: before that, a check might pass only briefly. A check with a name (`as`) doesn't
 // count, because later checks compare with what it saw.
-func lastChecks(steps []scenario.Step) int {
+func finalChecksStart(steps []scenario.Step) int {
 	for i, each := range slices.Backward(steps) {
-		if check, is := each.Action.(*step.Check); !is || check.As != "" {
+		if check, ok := each.Action.(*step.Check); !ok || check.As != "" {
 			return i + 1
 		}
 	}
@@ -155,8 +155,8 @@ func orStart(position yaml.Position, s *scenario.Scenario) yaml.Position {
 	return position
 }
 
-// waits are the steps that wait until a worker does something by itself.
-var waits = map[string]bool{"await": true, "breakpoint": true, "wait": true}
+// waitingSteps are the steps that wait until a worker does something by itself.
+var waitingSteps = map[string]bool{"await": true, "breakpoint": true, "wait": true}
 
 // runSteps runs steps in order. It stops at the first one that returns an error, and returns false then.
 func runSteps(ctx context.Context, on *fixture.Fixture, all []scenario.Step, r *report.Result) bool {
@@ -165,12 +165,12 @@ func runSteps(ctx context.Context, on *fixture.Fixture, all []scenario.Step, r *
 		entries, err := step.Do(ctx, on, each)
 		for i := range entries {
 			entries[i].After = on.Recorded()
-			addStep(&entries[i], on.Scenario().Text(each.At), r)
+			addStepText(&entries[i], on.Scenario().Text(each.At), r)
 		}
 		r.Entries = append(r.Entries, entries...)
 		if err != nil {
 			var causes []string
-			if waits[each.Kind] {
+			if waitingSteps[each.Kind] {
 				causes = on.UnusedScriptEntries()
 			}
 			stopped := trouble(err, each.At, causes...)
@@ -184,26 +184,26 @@ func runSteps(ctx context.Context, on *fixture.Fixture, all []scenario.Step, r *
 
 // storyOf describes a step for the pictures and stories of the run.
 func storyOf(on *fixture.Fixture, each scenario.Step, r *report.Result) story.Step {
-	told := story.Step{Kind: each.Kind, After: on.Recorded()}
-	if action, is := each.Action.(step.Storied); is {
-		told.Text = action.StoryText()
+	described := story.Step{Kind: each.Kind, After: on.Recorded()}
+	if action, ok := each.Action.(step.Storied); ok {
+		described.Text = action.StoryText()
 	}
-	if action, is := each.Action.(step.Targeted); is {
-		told.Worker = action.TargetWorker()
+	if action, ok := each.Action.(step.Targeted); ok {
+		described.Worker = action.TargetWorker()
 	}
 	switch action := each.Action.(type) {
 	case *step.Advance:
-		told.By = action.By
+		described.By = action.By
 	case *step.Database:
 		if action.Act == "restart" {
-			told.Kind = action.Act // unlike other actions on a server, this is not a fault
+			described.Kind = action.Act // unlike other actions on a server, this is not a fault
 		}
 	case step.Acting:
-		told.Event = eventOf(action.Held(), r)
+		described.Event = eventOf(action.Held(), r)
 	case *step.Kill, *step.Stop:
-		told.Event = lastHeld(on, told.Worker, r)
+		described.Event = lastHeld(on, described.Worker, r)
 	}
-	return told
+	return described
 }
 
 // eventOf is the sequence number of the event that a breakpoint has held; 0 if there is no breakpoint.
@@ -218,7 +218,7 @@ func eventOf(breakpoint *scenario.Breakpoint, r *report.Result) int {
 
 // lastHeld is the sequence number of the worker's last event that is still held; 0 if none is.
 func lastHeld(on *fixture.Fixture, worker string, r *report.Result) int {
-	id, err := on.Worker(worker)
+	current, err := on.Worker(worker)
 	if err != nil {
 		return 0
 	}
@@ -227,17 +227,17 @@ func lastHeld(on *fixture.Fixture, worker string, r *report.Result) int {
 			continue
 		}
 		held := on.History()[entry.Event-1]
-		over := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
-		if held.Worker == worker && held.Incarnation == id.Incarnation && !over {
+		actedOn := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
+		if held.Worker == worker && held.Incarnation == current.Incarnation && !actedOn {
 			return entry.Event
 		}
 	}
 	return 0
 }
 
-// addStep adds the step's text to a check that did not pass. It removes the check's facts if they are the same
+// addStepText adds the step's text to a check that did not pass. It removes the check's facts if they are the same
 // as the last facts in the result, so that a reader sees them once.
-func addStep(entry *report.Entry, step []string, r *report.Result) {
+func addStepText(entry *report.Entry, step []string, r *report.Result) {
 	if entry.Kind != report.Check || entry.Line.Verdict == check.Pass {
 		return
 	}
@@ -276,7 +276,7 @@ func at(position yaml.Position) string {
 
 // workers describes each incarnation of each worker. They are in the order in which the steps name them, because the
 // order in which they start can vary.
-func workers(on *fixture.Fixture, s *scenario.Scenario, keeping bool) []report.Worker {
+func workers(on *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
 	var all []report.Worker
 	for _, worker := range on.Workers() {
 		record := report.Worker{
@@ -285,7 +285,7 @@ func workers(on *fixture.Fixture, s *scenario.Scenario, keeping bool) []report.W
 			Competes: s.Competes(scenario.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation}),
 			Lines:    worker.LastLines(),
 		}
-		if keeping {
+		if keepOutput {
 			for _, line := range worker.Lines() {
 				record.Output = append(record.Output, line.Printable())
 			}
@@ -298,9 +298,9 @@ func workers(on *fixture.Fixture, s *scenario.Scenario, keeping bool) []report.W
 		all = append(all, record)
 	}
 	incarnations := s.WorkerIDs()
-	place := func(w report.Worker) int {
+	index := func(w report.Worker) int {
 		return slices.Index(incarnations, scenario.WorkerID{Worker: w.Name, Incarnation: w.Incarnation})
 	}
-	slices.SortStableFunc(all, func(a, b report.Worker) int { return place(a) - place(b) })
+	slices.SortStableFunc(all, func(a, b report.Worker) int { return index(a) - index(b) })
 	return all
 }

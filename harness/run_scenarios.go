@@ -17,7 +17,7 @@ import (
 // When ctx ends, no further scenario begins. A scenario that is inconclusive because it was interrupted is
 // not reported.
 func RunScenarios(
-	ctx context.Context, in *fixture.Shared, scenarios []*scenario.Scenario, parallel int,
+	ctx context.Context, shared *fixture.Shared, scenarios []*scenario.Scenario, parallel int,
 	watch func(*scenario.Scenario, *report.Result), done func(report.Result),
 ) int {
 	slots := make(chan struct{}, max(parallel, 1))
@@ -38,7 +38,7 @@ func RunScenarios(
 			go func() {
 				defer func() { <-slots }()
 				watch(scenarios[index], nil)
-				result := RunScenario(ctx, in, scenarios[index], Hooks{})
+				result := RunScenario(ctx, shared, scenarios[index], Hooks{})
 				watch(scenarios[index], &result)
 				results[index] <- result
 				close(results[index])

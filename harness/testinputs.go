@@ -17,8 +17,8 @@ func openProgramFiles(systems []*scenario.System) error {
 		return nil // outside a module, Go caches no test
 	}
 	for _, folder := range programFolders(systems) {
-		inModule, err := filepath.Rel(module, folder)
-		if err != nil || !filepath.IsLocal(inModule) {
+		relative, err := filepath.Rel(module, folder)
+		if err != nil || !filepath.IsLocal(relative) {
 			continue // the cache ignores files outside the module
 		}
 		if err := testinput.Track(folder); err != nil {
@@ -34,16 +34,16 @@ func programFolders(systems []*scenario.System) []string {
 	var folders []string
 	for _, system := range systems {
 		for _, program := range system.Programs.Entries {
-			own, err := filepath.Abs(system.Path(program.Value.Folder.Value))
+			workDir, err := filepath.Abs(system.Path(program.Value.Folder.Value))
 			if err != nil {
 				continue // there is no working directory: the start of the program will report it
 			}
-			paths := []string{own}
+			paths := []string{workDir}
 			for _, word := range program.Value.Command {
 				if filepath.IsAbs(word.Value) {
 					paths = append(paths, word.Value)
 				} else {
-					paths = append(paths, filepath.Join(own, word.Value))
+					paths = append(paths, filepath.Join(workDir, word.Value))
 				}
 			}
 			for _, path := range paths {

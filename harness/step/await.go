@@ -14,8 +14,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Await waits until a comparison holds. If the deadline passes first, the scenario is inconclusive, and says what was
-// there instead. With Within, it goes on instead.
+// Await waits until a comparison holds. If the deadline passes first, the scenario is inconclusive, and shows the last
+// value. If Within is set, the scenario just goes on.
 type Await struct {
 	At     yaml.Position `key:"-"`
 	Within time.Duration `key:"within" doc:"Wait at most this long, then go on. As the last step, it replaces the wait for workers to rest."`
@@ -52,16 +52,16 @@ func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, er
 	var lines []check.Line
 	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
 		// Ask this before evaluate: otherwise a worker's last actions could be missed.
-		hopeless := nothingCanChange(on, s.Subject.Worker)
+		endedErr := nothingCanChange(on, s.Subject.Worker)
 		latest, err := evaluate(ctx, on, step)
 		if err != nil {
 			return false, err
 		}
 		lines = latest
-		if pass(lines) {
+		if allPass(lines) {
 			return true, nil
 		}
-		return false, hopeless
+		return false, endedErr
 	})
 	if err == nil {
 		return nil, nil
@@ -77,7 +77,7 @@ func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, er
 		seen = append(seen, line.Statement())
 		seen = append(seen, check.Explain(line)...)
 	}
-	seen = append(seen, linesOfLiving(on)...)
+	seen = append(seen, linesOfRunning(on)...)
 	return nil, fixture.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Seen: seen}
 }
 
@@ -115,8 +115,8 @@ func haveEnded(on *fixture.Fixture, names scenario.Names) bool {
 	return len(names) > 0
 }
 
-// linesOfLiving returns the last lines of the workers that still run.
-func linesOfLiving(on *fixture.Fixture) []string {
+// linesOfRunning returns the last lines of the workers that still run.
+func linesOfRunning(on *fixture.Fixture) []string {
 	var lines []string
 	for _, worker := range on.Workers() {
 		if !worker.HasEnded() {

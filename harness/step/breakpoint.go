@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Breakpoint holds one event of a worker at a phase. The breakpoint is there before the worker starts. The step waits
+// Breakpoint holds one event of a worker at a phase. The breakpoint is set before the worker starts. The step waits
 // until the event comes.
 type Breakpoint struct {
 	At     yaml.Position  `key:"-"`
@@ -71,10 +71,10 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 
 // planCommit reports a COMMIT that could be in the wrong database.
 func (s *Breakpoint) planCommit(p *scenario.Plan) {
-	if uses := p.Databases(s.Worker[0]); len(uses) > 1 {
+	if databases := p.Databases(s.Worker[0]); len(databases) > 1 {
 		p.Problemf(s.At, "worker %s uses databases %s, and its first commit may be in any of them: add nth, or name the "+
 			"commit you mean under events in system.yaml, such as {database: %s, label: commit}", s.Worker[0].Value,
-			strings.Join(uses, ", "), uses[0])
+			strings.Join(databases, ", "), databases[0])
 	}
 }
 
@@ -100,13 +100,15 @@ func (s *Breakpoint) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entr
 	}
 	if held.AwaitsSync || held.ErrorCode != s.Fails {
 		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
-			s.breakpoint.Address, s.unexpected(held))}
+			s.breakpoint.Address, s.describeMismatch(held))}
 	}
-	return []report.Entry{{Kind: report.Held, Text: s.breakpoint.Address.String(), At: at(s.At), Event: held.Sequence}}, nil
+	return []report.Entry{{
+		Kind: report.Held, Text: s.breakpoint.Address.String(), At: at(s.At), Event: held.Sequence,
+	}}, nil
 }
 
-// unexpected says how the query ended, if that is not as the step expects.
-func (s *Breakpoint) unexpected(held fault.Event) string {
+// describeMismatch says how the query ended, if that is not as the step expects.
+func (s *Breakpoint) describeMismatch(held fault.Event) string {
 	switch {
 	case held.AwaitsSync:
 		return "it is not committed yet. PostgreSQL replies to this statement first, and commits later, so the worker has " +

@@ -63,7 +63,7 @@ func (s *Check) Plan(p *scenario.Plan) {
 func (s *Check) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	compare := evaluate
 	if s.Within > 0 {
-		compare = evaluateAgain
+		compare = evaluateWithRetry
 	}
 	lines, err := compare(ctx, on, s)
 	if err != nil {
@@ -83,28 +83,28 @@ func (s *Check) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, er
 // fresh returns true if the check reads the database as it is now, not the snapshot of the expectations.
 func (s *Check) fresh() bool { return s.Within > 0 }
 
-// evaluateAgain evaluates until the check passes or its time runs out. If the time runs out during a read, the result
-// before it counts.
-func evaluateAgain(
+// evaluateWithRetry evaluates until the check passes or its time runs out. If the time runs out during a read, the
+// previous result counts.
+func evaluateWithRetry(
 	ctx context.Context, on *fixture.Fixture, step *Check,
 ) (latest []check.Line, err error) {
 	bounded, cancel := clock.WithDeadline(ctx, step.Within)
 	defer cancel()
 	_ = clock.Until(bounded, func(ctx context.Context) (bool, error) {
 		// Ask this before evaluate: otherwise a worker's last actions could be missed.
-		finalLook := haveEnded(on, step.Subject.Worker)
-		lines, failed := evaluate(ctx, on, step)
-		if failed != nil && ctx.Err() != nil && latest != nil {
+		lastAttempt := haveEnded(on, step.Subject.Worker)
+		lines, evalErr := evaluate(ctx, on, step)
+		if evalErr != nil && ctx.Err() != nil && latest != nil {
 			return true, nil
 		}
-		latest, err = lines, failed
-		return finalLook || err != nil || pass(latest), nil
+		latest, err = lines, evalErr
+		return lastAttempt || err != nil || allPass(latest), nil
 	})
 	return latest, err
 }
 
-// pass returns true if all lines pass.
-func pass(lines []check.Line) bool {
+// allPass returns true if all lines pass.
+func allPass(lines []check.Line) bool {
 	return !slices.ContainsFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
 }
 

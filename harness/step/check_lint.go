@@ -28,9 +28,9 @@ func (s *Check) lint(p *scenario.Plan) {
 			continue
 		}
 		program, _ := p.System.Programs.Get(worker.Program)
-		waited := func(line string) bool { return strings.Contains(line, *s.Line) }
-		if s.Count == nil && (slices.ContainsFunc(worker.Printed, waited) ||
-			program.Ready != nil && waited(program.Ready.Line)) {
+		hasText := func(line string) bool { return strings.Contains(line, *s.Line) }
+		if s.Count == nil && (slices.ContainsFunc(worker.Printed, hasText) ||
+			program.Ready != nil && hasText(program.Ready.Line)) {
 			continue
 		}
 		p.Warnf(s.At, "worker %s is still running, so only its output so far is checked: wait for the "+

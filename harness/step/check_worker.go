@@ -16,18 +16,18 @@ import (
 func evaluateWorkers(
 	ctx context.Context, on *fixture.Fixture, step *Check,
 ) ([]check.Line, error) {
-	found := make([]*fixture.Worker, 0, len(step.Subject.Worker))
+	workers := make([]*fixture.Worker, 0, len(step.Subject.Worker))
 	for _, name := range step.Subject.Worker {
 		worker, err := on.Worker(name.Value)
 		if err != nil {
 			return nil, err
 		}
-		found = append(found, worker)
+		workers = append(workers, worker)
 	}
 	var lines []check.Line
 	switch {
 	case step.Comparison.Ended != nil:
-		for _, worker := range found {
+		for _, worker := range workers {
 			if step.Comparison.Ended.Any {
 				lines = append(lines, check.CompareEnded(worker.Name, ending(worker)))
 			} else {
@@ -35,15 +35,15 @@ func evaluateWorkers(
 			}
 		}
 	case step.Comparison.Event.Value != "":
-		for _, worker := range found {
+		for _, worker := range workers {
 			lines = append(lines, countEvents(on, worker, step))
 		}
 	case step.Comparison.Count != nil:
-		printed := linesOf(found)
-		lines = append(lines, inconclusiveIfCut(printed, check.CompareClaimCount(
+		printed := linesOf(workers)
+		lines = append(lines, inconclusiveIfTruncated(printed, check.CompareClaimCount(
 			subjectName(&step.Subject), *step.Comparison.Line, texts(printed), check.Amount(step.Comparison.Count.Amount))))
 	default:
-		for _, worker := range found {
+		for _, worker := range workers {
 			lines = append(lines, checkPrinted(worker, *step.Comparison.Line))
 		}
 	}
@@ -90,11 +90,11 @@ func checkPrinted(worker *fixture.Worker, text string) check.Line {
 		worker.MarkBegun()
 		return line
 	}
-	return inconclusiveIfCut(printed, line)
+	return inconclusiveIfTruncated(printed, line)
 }
 
-// inconclusiveIfCut makes the line inconclusive if lostreply did not keep everything that the worker printed.
-func inconclusiveIfCut(printed []process.Line, line check.Line) check.Line {
+// inconclusiveIfTruncated makes the line inconclusive if lostreply did not keep everything that the worker printed.
+func inconclusiveIfTruncated(printed []process.Line, line check.Line) check.Line {
 	if slices.ContainsFunc(printed, func(each process.Line) bool { return each.Stream == process.Note }) {
 		line.Verdict = check.Inconclusive
 		line.Why = "the output was truncated, and the text may be in the dropped part: print less, " +

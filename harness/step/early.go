@@ -10,9 +10,9 @@ type Early struct {
 	Early bool `key:"early" doc:"Go on even if the worker has done nothing yet."`
 }
 
-// begun returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would prove
-// nothing.
-func (e Early) begun(on *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
+// activeWorker returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would
+// prove nothing.
+func (e Early) activeWorker(on *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
 	worker, err := on.Worker(name.Value)
 	if err == nil && !e.Early {
 		err = worker.MustHaveBegun()

@@ -9,8 +9,8 @@ import (
 	"lostreply/harness/fixture"
 )
 
-// mostRows is how many rows of each fact are shown.
-const mostRows = 5
+// maxRows is how many rows of each fact are shown.
+const maxRows = 5
 
 // allFacts reads all facts, to help explain a failed check. It reads them from the same place as the check: the
 // snapshot, or the database as it is now (fresh). If a fact can't be read, its line says why.
@@ -25,7 +25,7 @@ func allFacts(ctx context.Context, on *fixture.Fixture, fresh bool) []string {
 			}
 			continue
 		}
-		rows := table.Listing(mostRows)
+		rows := table.Listing(maxRows)
 		switch len(rows) {
 		case 0:
 			empty = append(empty, entry.Name)

@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Fail answers a held request with an error. The other side never gets the request.
+// Fail replies to a held request with an error. The other side never gets the request.
 type Fail struct {
 	Fault
 	SQLState string `key:"sqlstate" one:"error" pattern:"^[0-9A-Z]{5}$" doc:"A PostgreSQL or MySQL error, such as 40001."`
@@ -59,7 +59,7 @@ func (s *Fail) isCall(system *scenario.System) bool {
 		slices.Contains(system.Programs.Names(), held) && system.CallsOf(held) != ""
 }
 
-// Do answers the request.
+// Do replies with the error.
 func (s *Fail) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	return s.act(ctx, on, func(held fault.Target) {
 		if s.Status != 0 {

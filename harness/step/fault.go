@@ -30,7 +30,7 @@ func (h *HeldEvent) Plan(p *scenario.Plan) {
 // Held returns the event's breakpoint.
 func (h *HeldEvent) Held() *scenario.Breakpoint { return h.breakpoint }
 
-// Fault is what all faults share: a held event, and to how many events the fault is applied.
+// Fault is embedded by all faults. It names a held event, and how many events get the fault.
 type Fault struct {
 	HeldEvent
 	Times int `key:"times" min:"1" doc:"Apply it to this many events of that name in a row. Default: 1."`
@@ -43,7 +43,7 @@ func (f *Fault) act(
 	return nil, on.Act(ctx, f.breakpoint, fault.Fault{Name: f.kind, Do: apply, Times: f.Times})
 }
 
-// Cut is what Sever and Blackhole share, which act on a connection. Without a breakpoint, they act on the idle
+// Cut is embedded by Sever and Blackhole, which act on a connection. Without a breakpoint, they act on the idle
 // connection that the worker's last event of that name used.
 type Cut struct {
 	Fault

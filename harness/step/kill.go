@@ -28,7 +28,7 @@ func (s *Kill) Plan(p *scenario.Plan) {
 
 // Do kills the worker.
 func (s *Kill) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.begun(on, s.Worker)
+	worker, err := s.activeWorker(on, s.Worker)
 	if err != nil {
 		return nil, err
 	}

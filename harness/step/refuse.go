@@ -19,8 +19,8 @@ type Refuse struct {
 	Until    RefusedUntil  `key:"until,required" doc:"The event that ends it."`
 }
 
-// RefusedUntil is the event that ends a refusal: the next one of its name that the other side has done, whether or not
-// the worker gets the reply.
+// RefusedUntil is the event that ends a refusal: the next one of that name. It counts once the other side has handled
+// the request, whether or not the worker gets the reply.
 type RefusedUntil struct {
 	At     yaml.Position `key:"-"`
 	Worker yaml.Text     `key:"worker" doc:"Whose event it is. Default: the refused worker's."`
@@ -42,7 +42,7 @@ func (s *Refuse) endingWorker() yaml.Text {
 
 // Plan checks, after all steps are planned, that the worker can still connect, and that the event can still come.
 func (s *Refuse) Plan(p *scenario.Plan) {
-	refused := p.Database(s.At, s.Database)
+	database := p.Database(s.At, s.Database)
 	p.CheckEvent(s.Until.Event)
 	// Copy Alive now: later steps change it.
 	atRefusal, hadEnded := map[string]*scenario.Worker{}, map[string]bool{}
@@ -56,23 +56,23 @@ func (s *Refuse) Plan(p *scenario.Plan) {
 		return latest != nil && (latest != atRefusal[name] || !hadEnded[name])
 	}
 	p.AtEnd(func() {
-		ending, event := s.endingWorker(), s.Until.Event.Value
-		isRefused := ending.Value == s.Worker.Value
+		untilWorker, event := s.endingWorker(), s.Until.Event.Value
+		sameWorker := untilWorker.Value == s.Worker.Value
 		switch {
 		case !canStillAct(s.Worker.Value):
-			unreachable(p, s.Worker, "there is no connection to refuse")
-		case isRefused && atRefusal[s.Worker.Value] == nil && needsDatabase(p, event, refused):
+			reportUnreachable(p, s.Worker, "there is no connection to refuse")
+		case sameWorker && atRefusal[s.Worker.Value] == nil && needsDatabase(p, event, database):
 			p.Problemf(s.Until.At, "this refusal can never end: worker %s has no connection "+
 				"yet, so its %s can't happen while connections are refused; name an event of another worker, "+
 				"or exit", s.Worker.Value, event)
-		case !isRefused && !canStillAct(ending.Value):
-			unreachable(p, ending, "its "+event+" can't happen")
+		case !sameWorker && !canStillAct(untilWorker.Value):
+			reportUnreachable(p, untilWorker, "its "+event+" can't happen")
 		}
 	})
 }
 
-// unreachable reports a worker that can't act after the refusal, and what follows from that.
-func unreachable(p *scenario.Plan, name yaml.Text, consequence string) {
+// reportUnreachable reports a worker that can't act after the refusal, and what follows from that.
+func reportUnreachable(p *scenario.Plan, name yaml.Text, consequence string) {
 	if p.Worker(name.Value) == nil {
 		p.Problemf(name.At, "%s", yaml.Unknown("worker", name.Value, p.Names()))
 		return

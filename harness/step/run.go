@@ -41,8 +41,8 @@ func (s *Run) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, erro
 	}
 	var entries []report.Entry
 	for _, worker := range started {
-		ended, err := checkEnd(ctx, worker, s.Exit, at(s.At))
-		entries = append(entries, ended...)
+		failures, err := checkEnd(ctx, worker, s.Exit, at(s.At))
+		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err
 		}

@@ -21,7 +21,7 @@ type Schedule struct {
 	Rest  scenario.Names `key:"rest" doc:"Workers that then run until they exit."`
 	Exit  int            `key:"exit" min:"0" max:"255" doc:"The exit status of workers that are not named under rest. Default: 0."`
 
-	ends []string // the workers whose last schedule step this is
+	mustEnd []string // the workers whose last schedule step this is
 }
 
 // ScheduleEntry is one entry of an order: which worker goes on, and how far.
@@ -82,14 +82,14 @@ func (s *Schedule) Plan(p *scenario.Plan) {
 	for _, worker := range s.Rest {
 		ScheduleEntry{After: yaml.Text{Value: fault.ExitName}}.planWorker(p, worker, ended)
 	}
-	s.ends = nil
+	s.mustEnd = nil
 	for _, name := range append(names, s.Rest.Values()...) {
-		if p.EndsAt(name, s.At) && !slices.Contains(s.ends, name) {
-			s.ends = append(s.ends, name)
+		if p.EndsAt(name, s.At) && !slices.Contains(s.mustEnd, name) {
+			s.mustEnd = append(s.mustEnd, name)
 		}
 		p.MarkScheduled(name, s.At)
 	}
-	for _, name := range append(s.Rest.Values(), s.ends...) {
+	for _, name := range append(s.Rest.Values(), s.mustEnd...) {
 		if worker := p.Worker(name); worker != nil {
 			worker.Alive = false
 		}
@@ -121,7 +121,7 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 			p.CheckReachable(name, event)
 		}
 	}
-	if known, _ := p.System.Programs.Get(worker.Program); known.Ready != nil && known.Ready.Line == "" {
+	if program, _ := p.System.Programs.Get(worker.Program); program.Ready != nil && program.Ready.Line == "" {
 		p.Problemf(name.At, "worker %s can't be scheduled: its program %s is ready only "+
 			"after an event, which the schedule would hold", name.Value, worker.Program)
 	}
@@ -134,7 +134,7 @@ func (s *Schedule) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry,
 		goal := fixture.Goal{Before: entry.Before.Value, After: entry.After.Value}
 		for _, worker := range entry.Worker {
 			err := on.Proceed(ctx, worker.Value, goal)
-			if inconclusive, is := errors.AsType[fixture.Inconclusive](err); is {
+			if inconclusive, ok := errors.AsType[fixture.Inconclusive](err); ok {
 				inconclusive.Reason = fmt.Sprintf("entry %d of the order: %s", i+1, inconclusive.Reason)
 				return nil, inconclusive
 			}
@@ -153,7 +153,7 @@ func (s *Schedule) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry,
 // status.
 func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	var entries []report.Entry
-	for _, name := range s.ends {
+	for _, name := range s.mustEnd {
 		if !on.HasSettled(name) {
 			return entries, fixture.Inconclusive{
 				Reason: fmt.Sprintf("the order never lets worker %s finish", name),
@@ -170,8 +170,8 @@ func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report
 			}
 			continue
 		}
-		ended, err := checkEnd(ctx, worker, s.Exit, at(s.At))
-		entries = append(entries, ended...)
+		failures, err := checkEnd(ctx, worker, s.Exit, at(s.At))
+		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err
 		}

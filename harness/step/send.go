@@ -52,7 +52,7 @@ func (s *Send) TargetWorker() string { return s.To.Value }
 // StoryText returns the request's method and path.
 func (s *Send) StoryText() string { return s.method + " " + s.target.Path }
 
-// Plan finds out the request's method and URL, and checks that the worker can answer.
+// Plan finds out the request's method and URL, and checks that the worker can reply.
 func (s *Send) Plan(p *scenario.Plan) {
 	for method, target := range map[string]yaml.Text{
 		http.MethodPost: s.Post, http.MethodGet: s.Get, http.MethodPut: s.Put, http.MethodPatch: s.Patch,
@@ -76,7 +76,7 @@ func (s *Send) Plan(p *scenario.Plan) {
 	s.lint(p)
 }
 
-// lint warns if the next step holds the worker: then its reply may never come. Only a worker that answers before
+// lint warns if the next step holds the worker: then its reply may never come. Only a worker that replies before
 // it does its work is safe.
 func (s *Send) lint(p *scenario.Plan) {
 	steps := p.Scenario.Steps
@@ -84,30 +84,31 @@ func (s *Send) lint(p *scenario.Plan) {
 	if next == len(steps) || s.As.Value != "" {
 		return
 	}
-	if breakpoint, is := steps[next].Action.(*Breakpoint); is && slices.Contains(breakpoint.Worker.Values(), s.To.Value) {
-		p.Warnf(s.At, "the next step holds worker %s, which may not have replied by then: %s", s.To.Value, useAs)
+	if breakpoint, ok := steps[next].Action.(*Breakpoint); ok && slices.Contains(breakpoint.Worker.Values(), s.To.Value) {
+		p.Warnf(s.At, "the next step holds worker %s, which may not have replied by then: %s", s.To.Value, useAsHint)
 	}
 }
 
-// useAs is the advice for a step that waits for the reply of a held worker.
-const useAs = "give the request a name (as: NAME), so that this step does not wait, and add wait: {reply: NAME} later"
+// useAsHint is the advice for a step that waits for the reply of a held worker.
+const useAsHint = "give the request a name (as: NAME), so that this step does not wait, " +
+	"and add wait: {reply: NAME} later"
 
 // parseURL reads the path or URL of the request.
-func (s *Send) parseURL(p *scenario.Plan, at yaml.Text) {
-	target, err := url.Parse(at.Value)
+func (s *Send) parseURL(p *scenario.Plan, text yaml.Text) {
+	target, err := url.Parse(text.Value)
 	switch {
 	case err != nil:
-		p.Problemf(at.At, "%v", err)
+		p.Problemf(text.At, "%v", err)
 	case target.Scheme == "https":
-		p.Problemf(at.At, "requests are sent without TLS: write http://, and the port on which the worker listens")
+		p.Problemf(text.At, "requests are sent without TLS: write http://, and the port on which the worker listens")
 	case !strings.HasPrefix(target.Path, "/") || (target.Scheme == "http") != (target.Host != ""):
-		p.Problemf(at.At, "%q is neither a path such as /webhooks nor a URL such as http://localhost:3000/webhooks",
-			at.Value)
+		p.Problemf(text.At, "%q is neither a path such as /webhooks nor a URL such as http://localhost:3000/webhooks",
+			text.Value)
 	}
 	s.target = target
 }
 
-// requests are the scenario's requests with a name, so far.
+// requests holds the named requests of the steps planned so far.
 type requests struct{ named []*namedRequest }
 
 type namedRequest struct {
@@ -136,13 +137,13 @@ func (s *Send) register(p *scenario.Plan) {
 		p.MustBeAbleToRun(s.To)
 		return
 	}
-	own := &namedRequest{Send: s, to: worker.WorkerID}
-	all.named = append(all.named, own)
+	request := &namedRequest{Send: s, to: worker.WorkerID}
+	all.named = append(all.named, request)
 	if s.Times > 1 {
 		p.Problemf(s.At, "`times` waits for each reply, but `as` does not wait: leave one of them out")
 	}
 	p.AtEnd(func() {
-		if !own.awaited && (s.Status != 0 || len(s.Replies) > 0) {
+		if !request.awaited && (s.Status != 0 || len(s.Replies) > 0) {
 			p.Problemf(s.At, "no step checks the reply: add wait: {reply: %s}, or leave out status and replies",
 				s.As.Value)
 		}
@@ -178,16 +179,16 @@ func (s *Send) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 		if err != nil {
 			return entries, err
 		}
-		sent, err := on.Deliver(ctx, worker, request)
+		delivery, err := on.Deliver(ctx, worker, request)
 		if err != nil {
 			return entries, err
 		}
 		if s.As.Value != "" {
-			on.KeepDelivery(s.As.Value, sent)
+			on.KeepDelivery(s.As.Value, delivery)
 			return []report.Entry{s.entry("%s to %s as %s", s.StoryText(), s.To.Value, s.As.Value)}, nil
 		}
-		answered, err := s.checkReply(ctx, sent)
-		entries = append(entries, answered...)
+		checked, err := s.checkReply(ctx, delivery)
+		entries = append(entries, checked...)
 		if err != nil {
 			return entries, err
 		}
@@ -233,18 +234,18 @@ func (s *Send) request() (*http.Request, error) {
 }
 
 // checkReply waits for the reply, and checks its status and body.
-func (s *Send) checkReply(ctx context.Context, sent *fixture.Delivery) ([]report.Entry, error) {
+func (s *Send) checkReply(ctx context.Context, delivery *fixture.Delivery) ([]report.Entry, error) {
 	remedy := "release it or inject a fault first"
 	if s.As.Value == "" {
-		remedy = useAs
+		remedy = useAsHint
 	}
-	reply, err := sent.Await(ctx, remedy)
+	reply, err := delivery.Await(ctx, remedy)
 	if err != nil {
 		return nil, err
 	}
 	line := check.CompareStatus(s.To.Value, s.StoryText(), s.Status, reply.Status, reply.Body)
 	if line.Verdict != check.Pass {
-		return []report.Entry{checkEntry(line, at(s.At), append([]string{reply.Origin}, sent.LastLines()...))}, nil
+		return []report.Entry{checkEntry(line, at(s.At), append([]string{reply.Origin}, delivery.LastLines()...))}, nil
 	}
 	entries := []report.Entry{s.entry("%s to %s: %d", s.StoryText(), s.To.Value, reply.Status)}
 	if s.As.Value != "" {

@@ -34,7 +34,7 @@ func (s *Signal) Plan(p *scenario.Plan) {
 
 // Do sends the signal.
 func (s *Signal) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.begun(on, s.Worker)
+	worker, err := s.activeWorker(on, s.Worker)
 	if err != nil {
 		return nil, err
 	}

@@ -51,14 +51,14 @@ func (s *SQL) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, erro
 	if err != nil {
 		return nil, inconclusiveSQL(ctx, err)
 	}
-	return nil, s.changed(results)
+	return nil, s.checkRowCount(results)
 }
 
 // inconclusiveSQL returns fixture.Inconclusive if PostgreSQL refused a statement, or if the time ran out.
 func inconclusiveSQL(ctx context.Context, err error) error {
-	if refused, is := errors.AsType[*pgconn.PgError](err); is {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return fixture.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)",
-			refused.Message, refused.Code)}
+			pgErr.Message, pgErr.Code)}
 	}
 	if ctx.Err() != nil {
 		return fixture.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(ctx))}
@@ -66,9 +66,9 @@ func inconclusiveSQL(ctx context.Context, err error) error {
 	return fmt.Errorf("sql: %w", err)
 }
 
-// changed returns fixture.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
+// checkRowCount returns fixture.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
 // expected.
-func (s *SQL) changed(results []*pgconn.Result) error {
+func (s *SQL) checkRowCount(results []*pgconn.Result) error {
 	for i := len(results) - 1; i >= 0; i-- {
 		tag := results[i].CommandTag
 		if !tag.Insert() && !tag.Update() && !tag.Delete() {

@@ -80,8 +80,8 @@ func Do(
 	ctx context.Context, on *fixture.Fixture, step scenario.Step,
 ) ([]report.Entry, error) {
 	limit := on.Scenario().Limit()
-	if own, is := step.Action.(patient); is {
-		limit += own.Patience()
+	if action, ok := step.Action.(patient); ok {
+		limit += action.Patience()
 	}
 	ctx, cancel := clock.WithDeadline(ctx, limit)
 	defer cancel()

@@ -35,7 +35,7 @@ func (s *Stop) Plan(p *scenario.Plan) {
 
 // Do stops the worker.
 func (s *Stop) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.begun(on, s.Worker)
+	worker, err := s.activeWorker(on, s.Worker)
 	if err != nil {
 		return nil, err
 	}

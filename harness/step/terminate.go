@@ -47,7 +47,7 @@ func (s *Terminate) Plan(p *scenario.Plan) {
 
 // Do sends SIGTERM, and releases the held event.
 func (s *Terminate) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.begun(on, s.Worker)
+	worker, err := s.activeWorker(on, s.Worker)
 	if err != nil {
 		return nil, err
 	}
@@ -56,15 +56,15 @@ func (s *Terminate) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry
 	}
 	// Send the signal as part of the fault. If it were sent before, the worker could die first. That would end the
 	// breakpoint, and the held request would be dropped.
-	var failed error
+	var signalErr error
 	err = on.Act(ctx, s.breakpoint, fault.Fault{Name: s.kind, Do: func(held fault.Target) {
-		if failed = worker.Terminate(ctx, s.Grace); failed == nil {
-			failed = worker.AwaitSignal(ctx)
+		if signalErr = worker.Terminate(ctx, s.Grace); signalErr == nil {
+			signalErr = worker.AwaitSignal(ctx)
 		}
 		held.Release()
 	}})
 	if err != nil {
 		return nil, err
 	}
-	return nil, failed
+	return nil, signalErr
 }

@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Wait waits until workers end, print a line or have nothing more to do, or until a request is answered.
+// Wait waits until workers end, print a line or have nothing more to do, or until a request gets its reply.
 type Wait struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker" one:"what" doc:"The worker, or several."`
@@ -29,7 +29,7 @@ type Wait struct {
 	StopAtUnknownCall bool `key:"-"`
 	// Restless decides whether to give up on workers that never rest; nil for never.
 	Restless *fixture.Restless `key:"-"`
-	// Until is what to wait for instead of rest; nil for nothing else.
+	// Until is what to wait for instead of rest; nil to wait for rest.
 	Until *Await `key:"-"`
 
 	send  *Send
@@ -80,7 +80,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 	}
 }
 
-// Do waits for the workers one after the other, unless it waits for their rest.
+// Do waits for the workers one after the other, or for all of them to come to rest.
 func (s *Wait) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	if s.send != nil {
 		return s.send.checkReply(ctx, on.Delivery(s.Reply.Value))
@@ -95,9 +95,9 @@ func (s *Wait) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 			return entries, err
 		}
 		if s.waitsForEnd() {
-			var ended []report.Entry
-			ended, err = checkEnd(ctx, worker, s.Exit, at(s.At))
-			entries = append(entries, ended...)
+			var failures []report.Entry
+			failures, err = checkEnd(ctx, worker, s.Exit, at(s.At))
+			entries = append(entries, failures...)
 		}
 		if err == nil && s.Line != "" {
 			err = awaitLine(ctx, worker, s.Line)

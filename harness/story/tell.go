@@ -10,7 +10,7 @@ import (
 // Tell gives the lines of a run, in the order of its events.
 func Tell(run Run) []Line {
 	t := teller{
-		Run: run, steps: run.Steps, stepAt: map[int]Step{}, reach: map[fault.Address]progress{},
+		Run: run, steps: run.Steps, stepAt: map[int]Step{}, progress: map[fault.Address]progress{},
 		records: slices.Clone(run.Calls), accepted: map[string]bool{},
 		unsaved: map[workerID]changes{}, refused: map[workerID]bool{}, lostReplies: map[string]bool{},
 	}
@@ -23,20 +23,20 @@ func Tell(run Run) []Line {
 		if e.Kind != fault.Call || len(e.Names) == 0 {
 			continue
 		}
-		call := t.reach[callOf(e)]
+		call := t.progress[callOf(e)]
 		if e.Phase == fault.Request {
 			_, call.held = t.stepAt[e.Sequence]
 		} else {
-			call.answered = true
+			call.replied = true
 		}
-		t.reach[callOf(e)] = call
+		t.progress[callOf(e)] = call
 	}
 	for i, e := range run.History {
 		t.addSteps(i)
 		t.addEvent(e)
 	}
 	t.addSteps(len(run.History))
-	if t.endsWithTime() { // nothing happened after the clock was moved
+	if t.endsWithAdvance() { // nothing happened after the clock was moved
 		return t.lines[:len(t.lines)-1]
 	}
 	return t.lines
@@ -51,7 +51,7 @@ type teller struct {
 	stepAt map[int]Step  // the step that acted on a held event, by the event's sequence number
 	moved  time.Duration // how far the clock was moved, if the last line is about that
 
-	reach    map[fault.Address]progress // how far each call gets in the whole run, by callOf
+	progress map[fault.Address]progress // how far each call gets in the whole run, by callOf
 	records  []Call                     // the Calls whose outcome has no line yet
 	accepted map[string]bool            // the requests that services carried out, to detect repeats
 
@@ -72,8 +72,8 @@ func (l Line) id() workerID { return workerID{l.Worker, l.Incarnation} }
 func idOf(e fault.Event) workerID { return workerID{e.Worker, e.Incarnation} }
 
 // line is a line about this worker.
-func (l workerID) line(to, what string, events ...int) Line {
-	return Line{Worker: l.worker, Incarnation: l.incarnation, To: to, What: what, Events: events}
+func (id workerID) line(to, what string, events ...int) Line {
+	return Line{Worker: id.worker, Incarnation: id.incarnation, To: to, What: what, Events: events}
 }
 
 func (t *teller) add(line Line) { t.lines = append(t.lines, line) }
@@ -100,14 +100,14 @@ func (t *teller) addEvent(e fault.Event) {
 // addExit adds the line of a worker that crashed by itself. It is marked as a fault only if no fault came before:
 // otherwise, it is a result of that fault. A worker that ended without an error gets a line only if the story does not
 // mention it yet, and PostgreSQL refused one of its queries.
-func (t *teller) addExit(own workerID) {
-	at := slices.IndexFunc(t.Ends, func(e End) bool { return own == workerID{e.Worker, e.Incarnation} })
-	isKnown := slices.ContainsFunc(t.lines, func(l Line) bool { return l.id() == own })
-	if at < 0 || t.Ends[at].How == Success && (isKnown || !t.refused[own]) {
+func (t *teller) addExit(id workerID) {
+	at := slices.IndexFunc(t.Ends, func(e End) bool { return id == workerID{e.Worker, e.Incarnation} })
+	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.id() == id })
+	if at < 0 || t.Ends[at].How == Success && (mentioned || !t.refused[id]) {
 		return
 	}
 	end := t.Ends[at]
-	line := own.line("", "ends with "+end.How)
+	line := id.line("", "ends with "+end.How)
 	if end.How == Success {
 		line.What = "ends, and has saved nothing"
 	} else {

@@ -20,8 +20,8 @@ func Reads(call string) bool {
 
 // progress is how far a call gets.
 type progress struct {
-	held     bool // a step held its request
-	answered bool // it has a reply, so its request has arrived
+	held    bool // a step held its request
+	replied bool // it has a reply, so its request has arrived
 }
 
 // callOf identifies a call: its request and its reply have the same address, except for the phase. A call without a
@@ -41,18 +41,18 @@ func (t *teller) addCall(e fault.Event) {
 	if Reads(e.Label) {
 		return
 	}
-	call := t.reach[callOf(e)]
+	call := t.progress[callOf(e)]
 	outcomeAt := fault.Request
 	if call.held {
 		outcomeAt = fault.Reply
 	}
 	at := -1 // the call's place in t.records
-	if call.answered {
+	if call.replied {
 		at = slices.IndexFunc(t.records, func(record Call) bool {
 			return e.Has(record.Name) && idOf(e) == workerID{record.Worker, record.Incarnation}
 		})
 	}
-	record := t.wordsFor(e)
+	record := t.stubRecord(e)
 	if at >= 0 {
 		record = t.records[at]
 	}
@@ -60,18 +60,18 @@ func (t *teller) addCall(e fault.Event) {
 	case at >= 0 && e.Phase == outcomeAt:
 		t.records = slices.Delete(t.records, at, at+1)
 		t.addOutcome(e, record)
-	case e.Phase == fault.Request && call.held && call.answered:
+	case e.Phase == fault.Request && call.held && call.replied:
 		t.add(idOf(e).line("", "wants to call "+record.Service, e.Sequence)) // no arrow: that comes with the call
 	case e.Phase == fault.Request:
-		line := request(e, record)
-		line.RequestLost = len(e.Names) > 0 && !call.answered
+		line := requestLine(e, record)
+		line.RequestLost = len(e.Names) > 0 && !call.replied
 		t.add(line)
 	}
 }
 
-// wordsFor returns a Call with only the service and the verb. A call that never arrived has no record, so it borrows
+// stubRecord returns a Call with only the service and the verb. A call that never arrived has no record, so it borrows
 // them from another call with the same name.
-func (t *teller) wordsFor(e fault.Event) Call {
+func (t *teller) stubRecord(e fault.Event) Call {
 	at := slices.IndexFunc(t.Calls, func(record Call) bool { return e.Has(record.Name) })
 	if at < 0 {
 		return Call{}
@@ -79,8 +79,8 @@ func (t *teller) wordsFor(e fault.Event) Call {
 	return Call{Service: t.Calls[at].Service, Does: t.Calls[at].Does}
 }
 
-// request is the line of a call, without its outcome.
-func request(e fault.Event, record Call) Line {
+// requestLine is the line of a call, without its outcome.
+func requestLine(e fault.Event, record Call) Line {
 	what := "calls " + e.Label
 	to, isMail := strings.CutPrefix(e.Label, "DATA ") // in SMTP
 	if isMail {
@@ -100,18 +100,18 @@ func request(e fault.Event, record Call) Line {
 
 // addOutcome adds the line of a call with its outcome, and a line for a reply that the worker never got.
 func (t *teller) addOutcome(e fault.Event, record Call) {
-	line, done := request(e, record), cmp.Or(record.Done, "accepted")
-	asked := record.Name + " " + record.Request
+	line, done := requestLine(e, record), cmp.Or(record.Done, "accepted")
+	fingerprint := record.Name + " " + record.Request
 	if isRandom(record.Key) { // a retry may have another random key; a key such as "job-17" says what it is for
-		asked = strings.ReplaceAll(asked, record.Key, "")
+		fingerprint = strings.ReplaceAll(fingerprint, record.Key, "")
 	}
 	switch {
 	case record.Replayed:
 		line.Done = "a repeat: nothing new is done"
-	case record.Accepted && t.accepted[asked]:
+	case record.Accepted && t.accepted[fingerprint]:
 		line.Done, line.Again = done+" again", true
 	case record.Accepted:
-		line.Done, t.accepted[asked] = done, true
+		line.Done, t.accepted[fingerprint] = done, true
 	default:
 		line.Refused = record.Refused
 	}
@@ -131,13 +131,13 @@ func isRandom(key string) bool {
 }
 
 // amount is the money in a reply, such as " 49.00 EUR". Services count it in the currency's smallest unit (ISO 4217).
-func amount(answer string) string {
+func amount(reply string) string {
 	var money struct {
 		Amount   int64
 		Currency string
 	}
 	unit := currency.Unit{}
-	err := json.Unmarshal([]byte(answer), &money)
+	err := json.Unmarshal([]byte(reply), &money)
 	if err == nil {
 		unit, err = currency.ParseISO(money.Currency)
 	}

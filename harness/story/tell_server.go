@@ -30,14 +30,14 @@ func (c changes) with(e fault.Event) changes {
 	case e.Idle: // it matched no row
 		return c
 	case writes:
-		return c.and(changes{[]string{table}, []int{e.Sequence}})
+		return c.concat(changes{[]string{table}, []int{e.Sequence}})
 	case e.Has(fault.CommitName) && len(c.tables) == 0:
 		return changes{tables: []string{"its work"}}
 	}
 	return c
 }
 
-func (c changes) and(more changes) changes {
+func (c changes) concat(more changes) changes {
 	return changes{slices.Concat(c.tables, more.tables), slices.Concat(c.events, more.events)}
 }
 
@@ -49,33 +49,33 @@ func (c changes) String() string {
 // addSaved collects what a transaction changes, and adds a line when the transaction is committed. Several transactions
 // of one worker in a row share a line.
 func (t *teller) addSaved(e fault.Event) {
-	own := idOf(e)
-	t.refused[own] = t.refused[own] || e.ErrorCode != ""
+	id := idOf(e)
+	t.refused[id] = t.refused[id] || e.ErrorCode != ""
 	switch {
 	case e.AwaitsSync: // the worker's next Sync message commits it: another event
 		return
 	case e.ErrorCode != "" && e.InTransaction: // it failed, but ROLLBACK TO SAVEPOINT can still rescue what came before
 		return
 	case e.ErrorCode != "", !e.InTransaction && strings.HasSuffix(e.Label, "rollback"): // all is rolled back
-		delete(t.unsaved, own)
+		delete(t.unsaved, id)
 		return
 	}
-	written := t.unsaved[own].with(e)
+	written := t.unsaved[id].with(e)
 	if e.InTransaction {
-		t.unsaved[own] = written
+		t.unsaved[id] = written
 		return
 	}
-	delete(t.unsaved, own)
+	delete(t.unsaved, id)
 	if len(written.tables) == 0 {
 		return
 	}
 	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
 	written.events = slices.Compact(append(written.events, e.Sequence))
-	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].id() == own {
-		t.lines, written = t.lines[:last], t.saved.and(written)
+	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].id() == id {
+		t.lines, written = t.lines[:last], t.saved.concat(written)
 	}
 	t.saved = written
-	line := own.line(Database, "saves "+written.String(), written.events...)
+	line := id.line(Database, "saves "+written.String(), written.events...)
 	line.Done = "saved"
 	t.add(line)
 }

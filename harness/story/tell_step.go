@@ -18,13 +18,13 @@ func (t *teller) addSteps(events int) {
 		line := Line{Worker: step.Worker, Step: step.Kind}
 		switch step.Kind {
 		case "advance":
-			if t.endsWithTime() { // consecutive clock moves share a line
+			if t.endsWithAdvance() { // consecutive clock moves share a line
 				t.lines = t.lines[:len(t.lines)-1]
 			} else {
 				t.moved = 0
 			}
 			t.moved += step.By
-			line.What, line.TimePasses = later(t.moved), true
+			line.What, line.TimePasses = advanceText(t.moved), true
 		case "database":
 			line.What, line.Fault = step.Text, true
 		case "restart": // of a server
@@ -35,7 +35,7 @@ func (t *teller) addSteps(events int) {
 			line.What, line.Incarnation = "gets "+step.Text, t.incarnationAt(step)
 		case "kill", "stop", "continue", "terminate", "signal", "sever", "blackhole":
 			if step.Event == 0 {
-				line = faultLine(workerID{step.Worker, t.incarnationAt(step)}, step.Kind, effects[step.Kind].plain)
+				line = faultLine(workerID{step.Worker, t.incarnationAt(step)}, step.Kind, wordings[step.Kind].plain)
 			}
 		}
 		if line.What != "" {
@@ -44,21 +44,23 @@ func (t *teller) addSteps(events int) {
 	}
 }
 
-func (t *teller) endsWithTime() bool { return len(t.lines) > 0 && t.lines[len(t.lines)-1].TimePasses }
+func (t *teller) endsWithAdvance() bool {
+	return len(t.lines) > 0 && t.lines[len(t.lines)-1].TimePasses
+}
 
-// later says how far a clock was moved: "… 1 h 30 min later".
-func later(by time.Duration) string {
+// advanceText says how far a clock was moved: "… 1 h 30 min later".
+func advanceText(by time.Duration) string {
 	if by > time.Second {
 		by = by.Truncate(time.Second)
 	}
 	var parts []string
 	for _, unit := range []struct {
-		name string
-		long time.Duration
+		name   string
+		length time.Duration
 	}{{"h", time.Hour}, {"min", time.Minute}, {"s", time.Second}, {"ms", time.Millisecond}} {
-		if count := by / unit.long; count > 0 {
+		if count := by / unit.length; count > 0 {
 			parts = append(parts, fmt.Sprint(int64(count), " ", unit.name))
-			by -= count * unit.long
+			by -= count * unit.length
 		}
 	}
 	return "… " + strings.Join(parts, " ") + " later"
@@ -79,8 +81,8 @@ func (t *teller) incarnationAt(step Step) int {
 	return incarnation
 }
 
-// effect holds the texts for what a step does to a worker. The event that the step acted on selects one.
-type effect struct {
+// stepWording holds the texts for what a step does to a worker. The event that the step acted on selects one.
+type stepWording struct {
 	plain string // used if the step acted on no event or on an exit, or if the fitting text below is empty
 	save  texts  // for an event at which changes in PostgreSQL can be lost
 	other texts  // for other calls and statements
@@ -92,8 +94,8 @@ type texts struct {
 	reply   string // if the reply was held: the other side has done it, but the worker does not know
 }
 
-// effects are keyed by the step's kind.
-var effects = map[string]effect{
+// wordings are keyed by the step's kind.
+var wordings = map[string]stepWording{
 	"kill": {
 		plain: "killed", loses: true,
 		other: texts{"killed before this arrives", "killed before the reply arrives"},
@@ -125,24 +127,24 @@ var effects = map[string]effect{
 	"signal":    {plain: "gets a signal"},
 }
 
-// at is the text for a step that acted on this event.
-func (f effect) at(e fault.Event, canLoseChanges bool) string {
-	words := f.other
+// textAt is the text for a step that acted on this event.
+func (w stepWording) textAt(e fault.Event, canLoseChanges bool) string {
+	words := w.other
 	if canLoseChanges {
-		words = f.save
+		words = w.save
 	}
 	switch {
 	case e.Kind == fault.Exit:
-		return f.plain
+		return w.plain
 	case e.Phase == fault.Request:
-		return cmp.Or(words.request, f.plain)
+		return cmp.Or(words.request, w.plain)
 	}
-	return cmp.Or(words.reply, f.plain)
+	return cmp.Or(words.reply, w.plain)
 }
 
 // faultLine is the line of a step that did something to a worker.
-func faultLine(own workerID, kind, text string, events ...int) Line {
-	line := own.line("", text, events...)
+func faultLine(id workerID, kind, text string, events ...int) Line {
+	line := id.line("", text, events...)
 	line.Step, line.Fault = kind, kind != "continue"
 	return line
 }
@@ -150,14 +152,14 @@ func faultLine(own workerID, kind, text string, events ...int) Line {
 // addStepAt adds the line of a step that acted on a held event. Its text refers to "this" and "the reply", so the line
 // of the request must come first.
 func (t *teller) addStepAt(e fault.Event, step Step) {
-	effect, known := effects[step.Kind]
+	wording, known := wordings[step.Kind]
 	if !known {
 		return
 	}
-	lostRequest, lostReply := effect.loses && e.Phase == fault.Request, effect.loses && e.Phase == fault.Reply
+	lostRequest, lostReply := wording.loses && e.Phase == fault.Request, wording.loses && e.Phase == fault.Reply
 	canLoseChanges := t.canLoseChanges(e)
-	request, told := t.heldRequest(e, canLoseChanges)
-	if !told {
+	request, hasLine := t.heldRequest(e, canLoseChanges)
+	if !hasLine {
 		request.RequestLost = lostRequest
 		if e.Phase == fault.Request && !lostRequest && (canLoseChanges || changesServer(e)) {
 			request.To = "" // no arrow: it has not gone out yet
@@ -167,7 +169,7 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 	if canLoseChanges && lostRequest {
 		delete(t.unsaved, idOf(e)) // PostgreSQL rolls the transaction back
 	}
-	line := faultLine(idOf(e), step.Kind, effect.at(e, canLoseChanges), e.Sequence)
+	line := faultLine(idOf(e), step.Kind, wording.textAt(e, canLoseChanges), e.Sequence)
 	if lostReply {
 		line.To = request.To
 		t.lostReplies[request.What] = true
@@ -175,19 +177,19 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 	t.add(line)
 }
 
-// heldRequest is the line of a held event's request. Told is true if addEvent adds a line for it anyway, now or at the
-// COMMIT. The caller then needs only this line's To and What.
-func (t *teller) heldRequest(e fault.Event, canLoseChanges bool) (line Line, told bool) {
-	own, isReply := idOf(e), e.Phase == fault.Reply
+// heldRequest is the line of a held event's request. hasLine is true if addEvent adds a line for it anyway, now or at
+// the COMMIT. The caller then needs only this line's To and What.
+func (t *teller) heldRequest(e fault.Event, canLoseChanges bool) (line Line, hasLine bool) {
+	id, isReply := idOf(e), e.Phase == fault.Reply
 	switch {
 	case e.Kind == fault.Exit:
 		return Line{}, true
 	case e.Kind == fault.PeerCall:
-		return own.line("", "calls "+e.Names[0], e.Sequence), false
+		return id.line("", "calls "+e.Names[0], e.Sequence), false
 	case e.Kind == fault.Call:
-		return request(e, t.wordsFor(e)), !Reads(e.Label)
+		return requestLine(e, t.stubRecord(e)), !Reads(e.Label)
 	case canLoseChanges:
-		return own.line(Database, "wants to save "+t.unsaved[own].with(e).String(), e.Sequence), isReply
+		return id.line(Database, "wants to save "+t.unsaved[id].with(e).String(), e.Sequence), isReply
 	}
-	return own.line(cmp.Or(e.Server, Database), RequestText(e), e.Sequence), isReply && changesServer(e) && !e.Idle
+	return id.line(cmp.Or(e.Server, Database), RequestText(e), e.Sequence), isReply && changesServer(e) && !e.Idle
 }

@@ -7,22 +7,23 @@ import (
 	"unicode/utf8"
 )
 
-// mostLines is the most story lines that Text prints.
-const mostLines = 9
+// maxLines limits the story lines that Text prints.
+const maxLines = 9
 
-// widest is the greatest width of the column before the outcomes, in characters.
-const widest = 70
+// maxWidth is the greatest width of the column before the outcomes, in characters.
+const maxWidth = 70
 
 // Text is a story for a terminal, in at most ten lines: the last may say how many are left out.
 func Text(all []Line) []string {
 	lines, omitted := condensed(all)
-	who, what := 0, 0
+	whoWidth, whatWidth := 0, 0
 	for _, each := range lines {
 		if !each.Fault && each.Worker != "" {
-			who, what = max(who, utf8.RuneCountInString(each.Who())), max(what, utf8.RuneCountInString(each.sentence()))
+			whoWidth = max(whoWidth, utf8.RuneCountInString(each.Who()))
+			whatWidth = max(whatWidth, utf8.RuneCountInString(each.sentence()))
 		}
 	}
-	what = min(what, widest)
+	whatWidth = min(whatWidth, maxWidth)
 	texts := make([]string, len(lines))
 	for i, each := range lines {
 		switch {
@@ -33,7 +34,7 @@ func Text(all []Line) []string {
 		case each.Fault:
 			texts[i] = Mark + each.What
 		default:
-			text := fmt.Sprintf("%-*s  %-*s   %s", who, each.Who(), what, each.sentence(), each.result())
+			text := fmt.Sprintf("%-*s  %-*s   %s", whoWidth, each.Who(), whatWidth, each.sentence(), each.result())
 			texts[i] = strings.TrimRight(text, " ")
 		}
 	}
@@ -68,12 +69,12 @@ func (l Line) String() string {
 	return strings.TrimSpace(l.Who() + " " + l.sentence() + " " + l.result())
 }
 
-// condensed drops repeats and the scenario's own SQL. If more than mostLines are left, it first drops lines about saved
-// changes, and then the lines farthest from a fault. omitted counts only the latter: without the others,
-// the story is still complete.
+// condensed drops repeats and the scenario's own SQL. If more than maxLines are left, it first drops lines about saved
+// changes, and then the lines farthest from a fault. Only this last group counts as omitted: the story is complete
+// without the others.
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
-	lines = slices.CompactFunc(slices.DeleteFunc(slices.Clone(all), isSQL), alike)
+	lines = slices.CompactFunc(slices.DeleteFunc(slices.Clone(all), isSQL), sameText)
 	for i, each := range lines {
 		for j, earlier := range lines[:i] {
 			if each.Again && earlier.What == each.What && earlier.To == each.To {
@@ -81,7 +82,7 @@ func condensed(all []Line) (lines []Line, omitted int) {
 			}
 		}
 	}
-	for len(lines) > mostLines {
+	for len(lines) > maxLines {
 		at := slices.IndexFunc(lines, func(l Line) bool { return l.saved() && !l.Main })
 		if at < 0 {
 			at = farthest(lines)
@@ -94,7 +95,7 @@ func condensed(all []Line) (lines []Line, omitted int) {
 
 // farthest is the index of the line that is farthest from any fault; of several, the last. A main line counts as near.
 func farthest(lines []Line) int {
-	at, most := 0, -1
+	at, maxDistance := 0, -1
 	for i, each := range lines {
 		distance := len(lines)
 		for j, other := range lines {
@@ -105,15 +106,15 @@ func farthest(lines []Line) int {
 		if each.Main {
 			distance = 0
 		}
-		if distance >= most {
-			at, most = i, distance
+		if distance >= maxDistance {
+			at, maxDistance = i, distance
 		}
 	}
 	return at
 }
 
-// alike reports whether two lines have the same text.
-func alike(a, b Line) bool {
+// sameText reports whether two lines have the same text.
+func sameText(a, b Line) bool {
 	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
 		a.TimePasses == b.TimePasses
 }

@@ -9,7 +9,7 @@ import (
 func TestALongStoryKeepsWhatWasDoneTwice(t *testing.T) {
 	charge := Line{Worker: "w", Incarnation: 1, To: "Stripe", What: "charges", Done: "charged"}
 	lines := []Line{charge, {Worker: "w", Incarnation: 1, What: "killed", Fault: true}}
-	for i := range 2 * mostLines {
+	for i := range 2 * maxLines {
 		lines = append(lines, Line{Worker: "w", Incarnation: 2, To: "Slack", What: fmt.Sprint("posts ", i), Done: "posted"})
 	}
 	charge.Incarnation, charge.Done, charge.Again = 2, "charged again", true

@@ -15,24 +15,24 @@ import (
 const attacksPerCPU = 4
 
 // explore runs every attack, and reports each finding once it is confirmed. Unfinished work is not a finding yet: after
-// all attacks, giveTime lets time pass for it.
+// all attacks, expireLeases lets time pass for it.
 func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 	outcomes := make([]*outcome, len(all))
-	group, attempts := errgroup.WithContext(ctx)
+	group, groupCtx := errgroup.WithContext(ctx)
 	slots := semaphore.NewWeighted(int64(attacksPerCPU * runtime.NumCPU()))
 	var mutex sync.Mutex
 	done, next := 0, 0
 	for i, each := range all {
-		takes := int64(1)
+		weight := int64(1)
 		if i == 0 { // the most likely to find something, so it gets more CPU
-			takes += int64((attacksPerCPU - 1) * runtime.NumCPU())
+			weight += int64((attacksPerCPU - 1) * runtime.NumCPU())
 		}
-		if slots.Acquire(attempts, takes) != nil {
+		if slots.Acquire(groupCtx, weight) != nil {
 			break
 		}
 		group.Go(func() error {
-			defer slots.Release(takes)
-			o, err := t.attempt(attempts, each, followUp{})
+			defer slots.Release(weight)
+			o, err := t.attempt(groupCtx, each, followUp{})
 			if o == nil || err != nil {
 				return err
 			}
@@ -42,7 +42,7 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 			t.Progress(done, len(all), "last: "+each.String())
 			outcomes[i] = o
 			for ; next < len(all) && outcomes[next] != nil; next++ { // in order, so that the output is the same each time
-				if outcomes[next].isUndone() {
+				if outcomes[next].hasWorkLeft() {
 					continue
 				}
 				if err := t.reportFinding(outcomes[next]); err != nil {
@@ -55,7 +55,7 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 	err := group.Wait()
 	outcomes = slices.DeleteFunc(outcomes, func(o *outcome) bool { return o == nil })
 	if err == nil {
-		err = t.giveTime(ctx, outcomes)
+		err = t.expireLeases(ctx, outcomes)
 	}
 	for _, each := range outcomes {
 		if err == nil {
@@ -68,17 +68,17 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 const (
 	// An attack is inconclusive if its runs fail in maxCauses different ways.
 	maxCauses = 3
-	// mostRestarts is how often a worker is restarted after it crashes by itself.
-	mostRestarts = 2
+	// maxRestarts is how often a worker is restarted after it crashes by itself.
+	maxRestarts = 2
 )
 
 // attempt repeats an attack until two runs fail in the same way, or one passes. A pass after a failure is inconclusive.
 // Each run's result decides the followUp of the next. It returns nil if it was interrupted.
 func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome, error) {
 	causes := map[string]bool{} // of the runs so far
-	seenOnce := ""              // the problem that this run must confirm
+	unconfirmed := ""           // the problem that this run must confirm
 	for {
-		o, err := t.once(ctx, a, then)
+		o, err := t.attemptOnce(ctx, a, then)
 		if o == nil || err != nil {
 			return nil, err
 		}
@@ -87,17 +87,17 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 			return o, nil
 		case o.mustRestart():
 			then.restarts++
-		case o.kind == nothing && seenOnce != "":
-			o.verdict = verdict{kind: inconclusive, doubt: "one run ended with " + seenOnce + ", and the next did not. " +
+		case o.kind == noProblem && unconfirmed != "":
+			o.verdict = verdict{kind: inconclusive, doubt: "one run ended with " + unconfirmed + ", and the next did not. " +
 				"It may depend on timing"}
 			return o, nil
-		case o.kind == nothing || o.kind == inconclusive || causes[o.cause()]:
+		case o.kind == noProblem || o.kind == inconclusive || causes[o.cause()]:
 			return o, nil
-		case o.isUndone() && !then.later: // giveTime goes on from here
+		case o.hasWorkLeft() && !then.advanceClock: // expireLeases goes on from here
 			return o, nil
-		case o.isUndone() && t.mayStillWork(&o.run):
+		case o.hasWorkLeft() && t.mayStillWork(&o.run):
 			if then.newWorker {
-				then.awaited = o.of
+				then.awaited = o.subject
 				t.sayTimer.Do(func() {
 					t.say("some work is left: waiting up to %.0f s for a timer in your worker", longestTimer.Seconds())
 				})
@@ -108,8 +108,9 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 			return o, nil
 		default: // the next run includes the check that fails the scenario
 			causes[o.cause()] = true
-			seenOnce = t.headline(o) + " (" + o.sum + ")"
-			then.later = then.later || o.kind == twice // once the worker is fixed, it may need time to finish the work
+			unconfirmed = t.headline(o) + " (" + o.summary + ")"
+			// Once the worker is fixed, it may need time to finish the work.
+			then.advanceClock = then.advanceClock || o.kind == twice
 			then.mustEnd = then.mustEnd || o.kind == hangs
 			then.mustRun = then.mustRun || o.kind == wontStart
 		}
@@ -121,7 +122,7 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 // fault.
 func (o *outcome) mustRestart() bool {
 	switch {
-	case !slices.Contains(o.run.crashed(), o.worker) || !o.reached() || o.then.restarts == mostRestarts:
+	case !slices.Contains(o.run.crashed(), o.worker) || !o.reached() || o.then.restarts == maxRestarts:
 		return false
 	case o.then.restarts == 0 && !o.kills:
 		return true
@@ -129,19 +130,19 @@ func (o *outcome) mustRestart() bool {
 	return slices.Contains(o.broken, o.worker)
 }
 
-// once runs an attack once, and judges it. It returns nil if it was interrupted.
-func (t *trial) once(ctx context.Context, a attack, then followUp) (*outcome, error) {
+// attemptOnce runs an attack once, and judges it. It returns nil if it was interrupted.
+func (t *trial) attemptOnce(ctx context.Context, a attack, then followUp) (*outcome, error) {
 	o := &outcome{attack: a, then: then}
-	var soon baseline // as o.normal, but before time has passed
-	group, both := errgroup.WithContext(ctx)
+	var beforeAdvance baseline // as o.normal, but before time has passed
+	group, groupCtx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) {
-		if soon, err = t.baseline(ctx, setting{twins: a.twins, overtakes: a.overtakes}); err != nil {
+		if beforeAdvance, err = t.baseline(ctx, extras{twins: a.twins, overtakes: a.overtakes}); err != nil {
 			return err
 		}
-		o.normal, err = t.baseline(ctx, setting{twins: a.twins, overtakes: a.overtakes, later: then.later})
+		o.normal, err = t.baseline(ctx, extras{twins: a.twins, overtakes: a.overtakes, advanceClock: then.advanceClock})
 		return err
 	})
-	group.Go(func() (err error) { o.run, err = t.runAttack(both, a, then); return err })
+	group.Go(func() (err error) { o.run, err = t.runAttack(groupCtx, a, then); return err })
 	err := group.Wait()
 	if a.twins && errors.As(err, new(Stuck)) { // such as a standby that waits for the leader's lock
 		o.verdict = verdict{kind: inconclusive, doubt: "a second worker never comes to rest, even without a fault"}
@@ -153,25 +154,25 @@ func (t *trial) once(ctx context.Context, a attack, then followUp) (*outcome, er
 	if err != nil || ctx.Err() != nil {
 		return nil, err
 	}
-	o.verdict = t.judge(o, soon.expected)
+	o.verdict = t.judge(o, beforeAdvance.expected)
 	return o, nil
 }
 
 // brokenBy returns the workers that crashed because of an attack. It omits workers that also crash without a fault,
 // either before or after the work is done.
 func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
-	always := func(name string) bool { return slices.Contains(o.normal.crashed, name) }
-	crashed := slices.DeleteFunc(o.run.crashed(), always)
+	crashesAnyway := func(name string) bool { return slices.Contains(o.normal.crashed, name) }
+	crashed := slices.DeleteFunc(o.run.crashed(), crashesAnyway)
 	if len(crashed) == 0 {
 		return nil, nil
 	}
-	done, err := t.baseline(ctx, setting{twins: true}) // its second worker finds the work done
+	withTwins, err := t.baseline(ctx, extras{twins: true}) // its second worker finds the work done
 	if err != nil && !errors.As(err, new(Stuck)) {
 		return nil, err
 	}
-	thirdStarts := o.twins && !slices.Contains(crashed, thirdWorker(o.worker)) // then the others would, too
+	thirdStarts := o.twins && !slices.Contains(crashed, thirdWorker(o.worker)) // so a start can succeed
 	return slices.DeleteFunc(crashed, func(name string) bool {
-		return slices.Contains(done.crashed, secondWorker(name)) ||
+		return slices.Contains(withTwins.crashed, secondWorker(name)) ||
 			thirdStarts && (name == o.worker || name == secondWorker(o.worker))
 	}), nil
 }

@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// An attack is inconclusive for one of these reasons. More are elsewhere: its runs end in different ways
+// This file has two reasons why an attack is inconclusive. The others are that its runs end in different ways
 // (explore.go), it was interrupted, or its job waits for the worker's own clock (later.go).
 
 // whyUnfinished says why a run's final state proves nothing; empty if the programs came to rest.
@@ -26,26 +26,26 @@ func (r *run) whyUnfinished() string {
 	return r.trouble()
 }
 
-// guessedReply describes a read that only the real service can answer: whether something is already done. The fake had to
-// guess, and the worker may have acted on the guess. A read counts if it occurs only after a fault, or is about the
+// guessedReply describes a read that only the real service can answer: whether something is already done. The fake had
+// to guess, and the worker may have acted on the guess. A read counts if it occurs only after a fault, or is about the
 // call that went wrong.
-func (t *trial) guessedReply(r *run, of string) string {
-	called, call, _ := strings.Cut(of, ".")
+func (t *trial) guessedReply(r *run, subject string) string {
+	subjectService, call, _ := strings.Cut(subject, ".")
 	for _, service := range slices.Sorted(maps.Keys(r.calls)) {
 		for _, record := range r.calls[service] {
-			question := readLabel(record)
-			if service == scenario.MailName || question == "" || t.Answers[question] != "" {
+			label := readLabel(record)
+			if service == scenario.MailName || label == "" || t.Answers[label] != "" {
 				continue // SMTP's reads are part of sending a mail
 			}
-			known := slices.ContainsFunc(t.busy.calls[service], func(r fakes.Record) bool { return readLabel(r) == question })
-			about := service == called && slices.ContainsFunc(r.calls[service], func(r fakes.Record) bool {
+			inBaseline := slices.ContainsFunc(t.busy.calls[service], func(r fakes.Record) bool { return readLabel(r) == label })
+			aboutSubject := service == subjectService && slices.ContainsFunc(r.calls[service], func(r fakes.Record) bool {
 				return r.Call == call && isAbout(record, r, service)
 			})
-			if about || !known {
+			if aboutSubject || !inBaseline {
 				return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
 					"reply, add --answer '%s={\"FIELD\": ${count}}': FIELD is the field your worker reads, "+
 					"and ${count} is how often it was done",
-					t.current().ServiceName(service), question, question)
+					t.current().ServiceName(service), label, label)
 			}
 		}
 	}
@@ -63,28 +63,29 @@ func readLabel(record fakes.Record) string {
 // isAbout reports whether a read asks about a call's effect: GET /charges is about POST /charges, and GET
 // /sent?tag=receipt-7 about a POST with the field Tag: receipt-7. Calls of ready-made services often share a field that
 // is about something else, such as the customer.
-func isAbout(question, call fakes.Record, service string) bool {
-	if question.Path == call.Path || strings.HasPrefix(question.Path, call.Path+"/") {
+func isAbout(read, call fakes.Record, service string) bool {
+	if read.Path == call.Path || strings.HasPrefix(read.Path, call.Path+"/") {
 		return true
 	}
-	asked, _ := sharedField(question, call)
-	return asked != "" && !slices.Contains(scenario.ReadyMadeNames(), service)
+	readField, _ := sharedField(read, call)
+	return readField != "" && !slices.Contains(scenario.ReadyMadeNames(), service)
 }
 
-// vague matches values that many fields have: small numbers, and words such as "paid".
-var vague = regexp.MustCompile(`^(\d{0,5}|[A-Za-z]*)$`)
+// commonValue matches values that many fields have: small numbers, and words such as "paid".
+var commonValue = regexp.MustCompile(`^(\d{0,5}|[A-Za-z]*)$`)
 
 // sharedField finds a value in a read's query string that is also a field of the call. For a vague value, the names
 // must match too. It returns the value's name in the read and in the call; both are empty if there is none.
-func sharedField(question, call fakes.Record) (asked, given string) {
-	for _, asked := range slices.Sorted(maps.Keys(question.Fields)) {
-		value := fmt.Sprint(question.Fields[asked])
-		if slices.Contains(strings.Split(question.Path, "/"), value) { // GET /customers/c-7 is about the customer
+func sharedField(read, call fakes.Record) (readField, callField string) {
+	for _, readField := range slices.Sorted(maps.Keys(read.Fields)) {
+		value := fmt.Sprint(read.Fields[readField])
+		if slices.Contains(strings.Split(read.Path, "/"), value) { // GET /customers/c-7 is about the customer
 			continue
 		}
-		for _, given := range slices.Sorted(maps.Keys(call.Fields)) {
-			if fmt.Sprint(call.Fields[given]) == value && (strings.EqualFold(asked, given) || !vague.MatchString(value)) {
-				return asked, given
+		for _, callField := range slices.Sorted(maps.Keys(call.Fields)) {
+			if fmt.Sprint(call.Fields[callField]) == value &&
+				(strings.EqualFold(readField, callField) || !commonValue.MatchString(value)) {
+				return readField, callField
 			}
 		}
 	}

@@ -17,8 +17,8 @@ type job struct {
 	command      bool     // the program jobProgram adds it
 	sendsRequest bool     // this program sends a request to a worker, so the workers must run before it
 
-	// alreadyThere: the set-up has added it. When it is done, a second worker of each program starts.
-	alreadyThere bool
+	// seeded: the set-up has added the job. When the job is done, a second worker of each program starts.
+	seeded bool
 }
 
 // jobProgram and setupProgram are the programs in system.yaml that run --job and --setup.
@@ -27,14 +27,15 @@ const (
 	setupProgram = "setup"
 )
 
-func (j job) none() bool { return len(j.sql) == 0 && !j.command }
+func (j job) isEmpty() bool { return len(j.sql) == 0 && !j.command }
 
-// statement matches SQL that can add a job.
-var statement = regexp.MustCompile(`(?is)^\s*(insert|select|update|with|call|copy|do|notify)\s`)
+// jobSQL matches SQL that can add a job.
+var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|select|update|with|call|copy|do|notify)\s`)
 
-// parseJob reads a --job: SQL, or a command. A command may fail: a client does if the worker crashes during its request.
+// parseJob reads a --job: SQL, or a command. A command may fail: a client does if the worker crashes during its
+// request.
 func (t *trial) parseJob(text string) {
-	if statement.MatchString(text) {
+	if jobSQL.MatchString(text) {
 		t.job.sql = append(t.job.sql, strings.TrimSpace(text))
 		return
 	}
@@ -45,73 +46,73 @@ func (t *trial) parseJob(text string) {
 // findJob finds out where the worker looks for work. For a table, the job is a new row in it. A service gives the work
 // by itself, so there is no job to add.
 func (t *trial) findJob(quiet *run) error {
-	list, service := quiet.polledCall()
-	if list != "" && quiet.getsWorkFrom(list) {
-		t.unit = unitOf(list[strings.LastIndex(list, "/")+1:])
-		t.say("your worker looks for work with %s at %s", list, t.current().ServiceName(service))
+	poll, service := quiet.polledCall()
+	if poll != "" && quiet.getsWorkFrom(poll) {
+		t.unit = unitOf(poll[strings.LastIndex(poll, "/")+1:])
+		t.say("your worker looks for work with %s at %s", poll, t.current().ServiceName(service))
 		return nil
 	}
 	tables := tablesOf(quiet.columns)
 	for _, table := range quiet.polledTables() {
 		if job := quiet.jobFor(table); job != "" {
-			return stop("your worker looks for work in %s. Give it something to do:\n  --job %s", table, job)
+			return stuckf("your worker looks for work in %s. Give it something to do:\n  --job %s", table, job)
 		}
 		if !slices.Contains(tables, table) {
 			continue
 		}
-		if t.beforeQuiet.whole && t.beforeQuiet.tables[table].Columns == nil {
-			return stop("your worker creates table %s only when it starts, so no row can be added before that.\n"+
+		if t.beforeQuiet.complete && t.beforeQuiet.tables[table].Columns == nil {
+			return stuckf("your worker creates table %s only when it starts, so no row can be added before that.\n"+
 				"Say which command creates the table: --setup 'COMMAND'", table)
 		}
-		filled := func(table string) bool { return len(quiet.tables[table].Rows) > 0 }
+		hasRows := func(table string) bool { return len(quiet.tables[table].Rows) > 0 }
 		t.table, t.unit = table, unitOf(table)
-		t.job.sql = insert(quiet.columns, table, filled, quiet.wanted(table))
+		t.job.sql = insert(quiet.columns, table, hasRows, quiet.wantedValues(table))
 		t.say("your worker looks for work in table %s, so lostreply adds a row", table)
 		return nil
 	}
-	if list != "" {
-		return stop("your worker looks for work with %s at %s, but the fake has none. Give an answer with some work:\n"+
-			"  --answer '%s={\"…\": […]}'", list, t.current().ServiceName(service), list)
+	if poll != "" {
+		return stuckf("your worker looks for work with %s at %s, but the fake has none. Give an answer with some work:\n"+
+			"  --answer '%s={\"…\": […]}'", poll, t.current().ServiceName(service), poll)
 	}
 	if t.system.redis {
-		return stop("your worker looks for work in Redis. Give a command that adds a job:  --job 'COMMAND'")
+		return stuckf("your worker looks for work in Redis. Give a command that adds a job:  --job 'COMMAND'")
 	}
-	return stop("lostreply saw no query that looks for work. Say how to add a job:\n" +
+	return stuckf("lostreply saw no query that looks for work. Say how to add a job:\n" +
 		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
 }
 
 // polledCall returns the read that the workers repeated most, and its service. Both are empty if no read was repeated.
 func (r *run) polledCall() (call, service string) {
-	times, most := map[string]int{}, 1
+	counts, most := map[string]int{}, 1
 	for _, e := range r.result.History {
 		if e.Kind != fault.Call || e.Phase != fault.Reply || !story.Reads(e.Label) || len(e.Names) == 0 {
 			continue
 		}
-		if times[e.Label]++; times[e.Label] > most {
-			most, call = times[e.Label], e.Label
+		if counts[e.Label]++; counts[e.Label] > most {
+			most, call = counts[e.Label], e.Label
 			service, _, _ = strings.Cut(e.Names[0], ".")
 		}
 	}
 	return call, service
 }
 
-// getsWorkFrom reports whether the workers got work by polling with this call. If so, some action stopped while the polls
-// continued. A heartbeat would recur between them.
-func (r *run) getsWorkFrom(list string) bool {
-	since := map[string]int{} // by action: how many polls followed it
+// getsWorkFrom reports whether the workers got work by polling with this call. If so, some action stopped while the
+// polls continued. A heartbeat would recur between them.
+func (r *run) getsWorkFrom(poll string) bool {
+	pollsSince := map[string]int{} // by action: how many polls followed it
 	for _, each := range placesIn(r, &run{}) {
-		since[each.label] = 0
+		pollsSince[each.label] = 0
 	}
 	for _, e := range r.result.History {
-		if _, isDone := since[e.Label]; isDone {
-			since[e.Label] = 0
-		} else if e.Label == list && e.Phase == fault.Reply {
-			for label := range since {
-				since[label]++
+		if _, isAction := pollsSince[e.Label]; isAction {
+			pollsSince[e.Label] = 0
+		} else if e.Label == poll && e.Phase == fault.Reply {
+			for label := range pollsSince {
+				pollsSince[label]++
 			}
 		}
 	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(since)), func(calls int) bool { return calls > 1 })
+	return slices.ContainsFunc(slices.Collect(maps.Values(pollsSince)), func(count int) bool { return count > 1 })
 }
 
 // queues lists libraries that keep jobs in their own tables, and the --job that adds one. NAME stands for a kind of job
@@ -130,7 +131,7 @@ func (r *run) jobFor(table string) string {
 			continue
 		}
 		for _, name := range valuesOf(r.tables[queue.table], queue.column) {
-			if text, is := name.(string); is && !strings.HasPrefix(text, "_") { // the library's own jobs have _
+			if text, ok := name.(string); ok && !strings.HasPrefix(text, "_") { // the library's own jobs have _
 				return strings.Replace(queue.job, "NAME", text, 1)
 			}
 		}
@@ -139,17 +140,17 @@ func (r *run) jobFor(table string) string {
 	return ""
 }
 
-// wanted returns the values that a row must have for the worker to find it. They come from the statement that found
-// nothing most often in this table.
-func (r *run) wanted(table string) fixture.Wants {
-	most, look := 0, ""
-	times := map[string]int{}
+// wantedValues returns the values that a row must have for the worker to find it. They come from the statement that
+// found nothing most often in this table.
+func (r *run) wantedValues(table string) fixture.Wants {
+	most, label := 0, ""
+	counts := map[string]int{}
 	for _, e := range r.result.History {
 		if namesTable(table, emptyPollTable(e)) {
-			if times[e.Label]++; times[e.Label] > most {
-				most, look = times[e.Label], e.Label
+			if counts[e.Label]++; counts[e.Label] > most {
+				most, label = counts[e.Label], e.Label
 			}
 		}
 	}
-	return r.wants[look]
+	return r.wants[label]
 }

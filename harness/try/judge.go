@@ -16,7 +16,7 @@ import (
 type kind int
 
 const (
-	nothing      kind = iota
+	noProblem    kind = iota
 	twice             // something was done too often
 	lost              // something will never be done, or its result was thrown away
 	stuck             // the work is never finished
@@ -27,17 +27,17 @@ const (
 
 // verdict is what is wrong after an attack.
 type verdict struct {
-	kind  kind
-	of    string // the call or view that shows it
-	sum   string // 1 order, 2 charges
-	doubt string // why it is inconclusive
+	kind    kind
+	subject string // the call or view that shows it
+	summary string // 1 order, 2 charges
+	doubt   string // why it is inconclusive
 }
 
-// isUndone reports whether work is left that a worker may still do.
-func (v verdict) isUndone() bool { return v.kind == lost || v.kind == stuck }
+// hasWorkLeft reports whether work is left that a worker may still do.
+func (v verdict) hasWorkLeft() bool { return v.kind == lost || v.kind == stuck }
 
 // cause is the same for runs of one attack that go wrong in the same way.
-func (v verdict) cause() string { return fmt.Sprint(v.kind, " ", v.of) }
+func (v verdict) cause() string { return fmt.Sprint(v.kind, " ", v.subject) }
 
 // outcome is a run with an attack, and its verdict.
 type outcome struct {
@@ -49,24 +49,25 @@ type outcome struct {
 	broken []string // workers that ended with an error because of the attack
 }
 
-// judge returns the verdict of an attack. Each rule overrides those above it. Soon holds the baseline's expectations
-// before time has passed.
-func (t *trial) judge(o *outcome, soon []expectation) verdict {
+// judge returns the verdict of an attack. Each rule overrides those above it. beforeAdvance holds the baseline's
+// expectations before time has passed.
+func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 	v := t.compare(&o.run, o.event, o.normal.expected)
-	if t.compare(&o.run, o.event, soon).kind == nothing { // the work finished so late that no cleanup has run yet
+	// The work finished so late that no cleanup has run yet.
+	if t.compare(&o.run, o.event, beforeAdvance).kind == noProblem {
 		v = verdict{}
 	}
 	if why := o.run.whyUnfinished(); why != "" {
 		v = verdict{kind: inconclusive, doubt: why}
 	}
 	if o.doesHang() {
-		v = verdict{kind: hangs, sum: fmt.Sprintf("the %s hangs and never exits", o.worker)}
+		v = verdict{kind: hangs, summary: fmt.Sprintf("the %s hangs and never exits", o.worker)}
 	}
 	if len(o.broken) > 0 && v.kind != twice && o.reached() {
-		v = verdict{kind: wontStart, sum: "every later start fails with an error"}
+		v = verdict{kind: wontStart, summary: "every later start fails with an error"}
 	}
-	if v.kind != nothing && v.kind != inconclusive {
-		if why := t.guessedReply(&o.run, v.of); why != "" {
+	if v.kind != noProblem && v.kind != inconclusive {
+		if why := t.guessedReply(&o.run, v.subject); why != "" {
 			v = verdict{kind: inconclusive, doubt: why}
 		}
 	}
@@ -82,108 +83,108 @@ func (t *trial) compare(r *run, attacked string, expected []expectation) verdict
 		if each.call == "" {
 			continue
 		}
-		if effects := r.effects(each.call); effects > each.want {
-			return verdict{kind: twice, of: each.call, sum: t.sumOfCalls(each, counted(effects, t.noun(each.call)))}
-		} else if effects < each.want {
+		if effects := r.effects(each.call); effects > each.wantEffects {
+			return verdict{kind: twice, subject: each.call, summary: t.callSummary(each, counted(effects, t.noun(each.call)))}
+		} else if effects < each.wantEffects {
 			missing = each
 		} else if each.call == attacked {
 			wentThrough = true
 		}
 	}
 	mayGiveUp := missing.call != "" && !wentThrough
-	key, failed := t.setAside(r)
+	key, failed := t.parkedJobKey(r)
 	if failed && mayGiveUp { // the job was not done, and the worker says so
 		return verdict{}
 	}
 	for _, each := range expected {
-		if each.call != "" || same(each.left, each.view.values(r)) {
+		if each.call != "" || same(each.wantValues, each.view.values(r)) {
 			continue
 		}
-		v := verdict{of: each.view.name}
+		v := verdict{subject: each.view.name}
 		if each.view.column == "" {
-			v.kind, v.sum = t.compareNumber(r, each)
+			v.kind, v.summary = t.compareCount(r, each)
 		} else {
-			v.kind, v.sum = t.compareColumn(r, each, mayGiveUp)
+			v.kind, v.summary = t.compareColumn(r, each, mayGiveUp)
 		}
-		if failed && v.isUndone() {
-			v.kind, v.sum = lost, t.effectSummary(r)+", and the job is in "+key
+		if failed && v.hasWorkLeft() {
+			v.kind, v.summary = lost, t.effectSummary(r)+", and the job is in "+key
 		}
 		return v
 	}
 	if missing.call != "" {
-		came, to := "no "+t.noun(missing.call), ""
+		got, to := "no "+t.noun(missing.call), ""
 		if call, _ := t.current().Call(missing.call); len(call.Says) == 0 { // the noun does not tell which call it is
 			service, _, _ := strings.Cut(missing.call, ".")
 			to = " to " + t.current().ServiceName(service)
 		}
-		if missing.want > 1 {
-			came = counted(r.effects(missing.call), t.noun(missing.call))
+		if missing.wantEffects > 1 {
+			got = counted(r.effects(missing.call), t.noun(missing.call))
 		}
-		return verdict{kind: lost, of: missing.call, sum: t.sumOfCalls(missing, came+to)}
+		return verdict{kind: lost, subject: missing.call, summary: t.callSummary(missing, got+to)}
 	}
 	return verdict{}
 }
 
-// sumOfCalls returns a text such as "1 order, 2 charges". If several calls are expected, there may be several jobs,
+// callSummary returns a text such as "1 order, 2 charges". If several calls are expected, there may be several jobs,
 // too.
-func (t *trial) sumOfCalls(e expectation, came string) string {
-	if e.want > 1 {
-		return fmt.Sprintf("%s, and not %d", came, e.want)
+func (t *trial) callSummary(e expectation, got string) string {
+	if e.wantEffects > 1 {
+		return fmt.Sprintf("%s, and not %d", got, e.wantEffects)
 	}
-	return t.work() + ", " + came
+	return t.oneJob() + ", " + got
 }
 
-// compareNumber judges a wrong number of rows, tables or items.
-func (t *trial) compareNumber(r *run, e expectation) (kind, string) {
+// compareCount judges a wrong number of rows, tables or items.
+func (t *trial) compareCount(r *run, e expectation) (kind, string) {
 	v := e.view
-	before, is, want := number(v.values(&t.before)), number(v.values(r)), number(e.left)
-	entry := "row"
+	before, got, want := countOf(v.values(&t.beforeBusy)), countOf(v.values(r)), countOf(e.wantValues)
+	noun := "row"
 	if v.command != "" {
-		entry = "item"
+		noun = "item"
 	}
-	sum := fmt.Sprintf("%s in %s, and not %d", counted(is, entry), v.table, want)
+	summary := fmt.Sprintf("%s in %s, and not %d", counted(got, noun), v.table, want)
 	switch {
-	case is < want && t.job.sendsRequest && !t.calledAny(r): // the client got an error or no reply: it can retry
-		return nothing, ""
-	case is < want && v.table == "":
-		return lost, fmt.Sprintf("%s, and not %d", counted(is, "table"), want)
-	case is < want:
-		return lost, sum
+	case got < want && t.job.sendsRequest && !t.calledAny(r): // the client got an error or no reply: it can retry
+		return noProblem, ""
+	case got < want && v.table == "":
+		return lost, fmt.Sprintf("%s, and not %d", counted(got, "table"), want)
+	case got < want:
+		return lost, summary
 	case v.table == "":
-		return nothing, ""
+		return noProblem, ""
 	case before > want: // the worker removes it when the work is done
-		return stuck, fmt.Sprintf("%s not removed from %s", counted(is-want, entry), v.table)
+		return stuck, fmt.Sprintf("%s not removed from %s", counted(got-want, noun), v.table)
 	}
-	return twice, sum
+	return twice, summary
 }
 
-// givenUp matches values that mean that a program will not retry.
-var givenUp = regexp.MustCompile(`(?i)fail|error|dead|cancel|abandon|reject|discard`)
+// failedStatus matches values that mean that a program will not retry.
+var failedStatus = regexp.MustCompile(`(?i)fail|error|dead|cancel|abandon|reject|discard`)
 
 // compareColumn judges wrong values in a column.
 func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, string) {
-	v, is := e.view, e.view.values(r)
-	text := check.Text(is)
-	if wrong := without(is, e.left); len(wrong) == 1 {
+	v, got := e.view, e.view.values(r)
+	text := check.Text(got)
+	if wrong := without(got, e.wantValues); len(wrong) == 1 {
 		text = check.Text(wrong[0])
 	}
 	switch {
-	case addedAgain(v.values(&t.before), e.left, is):
-		return twice, fmt.Sprintf("%s of %s is %s, and not %s", v.column, v.table, text, check.Text(e.left[0]))
-	case givenUp.MatchString(text) && mayGiveUp: // nothing was done, and the worker says so
-		return nothing, ""
-	case givenUp.MatchString(text):
+	case overshot(v.values(&t.beforeBusy), e.wantValues, got):
+		return twice, fmt.Sprintf("%s of %s is %s, and not %s", v.column, v.table, text, check.Text(e.wantValues[0]))
+	case failedStatus.MatchString(text) && mayGiveUp: // nothing was done, and the worker says so
+		return noProblem, ""
+	case failedStatus.MatchString(text):
 		return lost, fmt.Sprintf("%s, and the %s says %s", t.effectSummary(r), strings.TrimSuffix(v.table, "s"), text)
 	case v.table == t.table:
-		return stuck, fmt.Sprintf("%s stays %s", t.work(), text)
+		return stuck, fmt.Sprintf("%s stays %s", t.oneJob(), text)
 	}
 	return stuck, fmt.Sprintf("%s of %s stays %s", v.column, v.table, text)
 }
 
-// addedAgain reports whether a number, such as a balance, has overshot its expected change.
-func addedAgain(before, want, is []any) bool {
+// overshot reports whether a number, such as a balance, has overshot its expected change.
+func overshot(before, want, got []any) bool {
 	var numbers [3]float64
-	for i, values := range [][]any{before, want, is} {
+	for i, values := range [][]any{before, want, got} {
 		if len(values) != 1 {
 			return false
 		}
@@ -192,8 +193,8 @@ func addedAgain(before, want, is []any) bool {
 			return false
 		}
 	}
-	planned, more := numbers[1]-numbers[0], numbers[2]-numbers[1]
-	return planned*more > 0
+	wantedChange, excess := numbers[1]-numbers[0], numbers[2]-numbers[1]
+	return wantedChange*excess > 0
 }
 
 // doesHang reports whether the worker, which normally exits, keeps running and has changed nothing since the attack. It
@@ -207,13 +208,13 @@ func (o *outcome) doesHang() bool {
 			return false
 		}
 	}
-	asked := map[string]fault.Event{} // by label
-	for _, e := range o.since(o.run.result.History) {
+	requests := map[string]fault.Event{} // by label
+	for _, e := range o.eventsAfter(o.run.result.History) {
 		switch {
 		case e.Kind == fault.Exit: // lostreply ended it, after the checks
 		case e.Phase == fault.Request:
-			asked[e.Label] = e
-		case e.Kind == fault.Call || changes(asked[e.Label]):
+			requests[e.Label] = e
+		case e.Kind == fault.Call || mayWriteData(requests[e.Label]):
 			return false
 		}
 	}
@@ -229,7 +230,9 @@ func (o *outcome) reached() bool {
 
 // calledAny reports whether a run made any expected call.
 func (t *trial) calledAny(r *run) bool {
-	return slices.ContainsFunc(t.normal.expected, func(e expectation) bool { return e.call != "" && r.effects(e.call) > 0 })
+	return slices.ContainsFunc(t.normal.expected, func(e expectation) bool {
+		return e.call != "" && r.effects(e.call) > 0
+	})
 }
 
 // effectSummary describes what reached a service, such as 1 charge.

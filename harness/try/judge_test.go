@@ -18,7 +18,7 @@ var ordered = []fault.Event{
 
 func lostReply(kind kind, after ...fault.Event) *outcome {
 	o := &outcome{verdict: verdict{kind: kind}, normal: baseline{ended: []string{"w"}}, attack: attack{
-		place: place{worker: "w", event: "POST /orders", nth: 1}, act: act{phase: fault.Reply, steps: severed},
+		place: place{worker: "w", event: "POST /orders", nth: 1}, act: act{phase: fault.Reply, steps: sever},
 	}}
 	o.run.result = report.Result{
 		History: append(ordered[:2:2], after...),
@@ -40,9 +40,10 @@ func TestCompare(t *testing.T) {
 	}
 	state := view{name: "orders_state", table: "orders", column: "state"}
 	rows := view{name: "orders", table: "orders"}
-	shop := &trial{table: "orders", unit: "order", loaded: &scenario.System{}, before: orders("new")}
+	shop := &trial{table: "orders", unit: "order", loaded: &scenario.System{}, beforeBusy: orders("new")}
 	shop.normal.expected = []expectation{
-		{call: "shop.charge", want: 1}, {view: rows, left: []any{int64(1)}}, {view: state, left: []any{"paid"}},
+		{call: "shop.charge", wantEffects: 1},
+		{view: rows, wantValues: []any{int64(1)}}, {view: state, wantValues: []any{"paid"}},
 	}
 	states := func(all ...any) []any { return all }
 	for name, each := range map[string]struct {
@@ -55,7 +56,7 @@ func TestCompare(t *testing.T) {
 		"never charged":    {0, states("paid"), verdict{lost, "shop.charge", "1 order, no call to shop", ""}},
 		"never marked":     {1, states("new"), verdict{stuck, "orders_state", "1 order stays new", ""}},
 		"charged, says no": {1, states("failed"), verdict{lost, "orders_state", "1 call came, and the order says failed", ""}},
-		"failed, says so":  {0, states("failed"), verdict{of: "orders_state"}},
+		"failed, says so":  {0, states("failed"), verdict{subject: "orders_state"}},
 		"a row too many":   {1, states("paid", "paid"), verdict{twice, "orders", "2 rows in orders, and not 1", ""}},
 	} {
 		after := orders(each.states...)
@@ -98,13 +99,13 @@ func TestSilentWorkerThatNeverExitsCountsAsHung(t *testing.T) {
 	refused := wants
 	refused.Phase, refused.ErrorCode = fault.Reply, "23505"
 	cleared := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply, Label: "exit"}
-	if !lostReply(nothing, reads, wants, refused, cleared).doesHang() {
+	if !lostReply(noProblem, reads, wants, refused, cleared).doesHang() {
 		t.Error("it only reads, is refused, and does not end: want that it hangs")
 	}
-	if lostReply(nothing, ordered...).doesHang() {
+	if lostReply(noProblem, ordered...).doesHang() {
 		t.Error("it calls again: want that it does not hang")
 	}
-	ended := lostReply(nothing)
+	ended := lostReply(noProblem)
 	ended.run.result.Workers[0].Ending = "exit 0"
 	if ended.doesHang() {
 		t.Error("it has ended: want that it does not hang")
@@ -114,7 +115,7 @@ func TestSilentWorkerThatNeverExitsCountsAsHung(t *testing.T) {
 func TestExactlyOnceTrustsTheKeysOfReadyMadeServices(t *testing.T) {
 	t.Parallel()
 	calls := []fakes.Record{{Call: "pay", Accepted: true}, {Call: "pay", Accepted: true, Replayed: true}}
-	r := run{repeats: true, calls: map[string][]fakes.Record{"stripe": calls, "shop": calls}}
+	r := run{exactlyOnce: true, calls: map[string][]fakes.Record{"stripe": calls, "shop": calls}}
 	for call, want := range map[string]int{"stripe.pay": 1, "shop.pay": 2} {
 		if got := r.effects(call); got != want {
 			t.Errorf("%s was repeated with the same key: with --exactly-once that counts as %d, want %d", call, got, want)
@@ -126,13 +127,13 @@ func TestChargedButFailedJobIsLostEvenWithoutLaterCalls(t *testing.T) {
 	t.Parallel()
 	shop := &trial{table: "orders", unit: "order", loaded: &scenario.System{}}
 	shop.normal.expected = []expectation{
-		{call: "shop.charge", want: 1}, {call: "shop.ship", want: 1},
-		{view: view{table: "orders", column: "state"}, left: []any{"paid"}},
+		{call: "shop.charge", wantEffects: 1}, {call: "shop.ship", wantEffects: 1},
+		{view: view{table: "orders", column: "state"}, wantValues: []any{"paid"}},
 	}
 	o := &outcome{attack: attack{place: place{event: "shop.charge"}}, normal: shop.normal, run: run{
-		whole:  true,
-		tables: map[string]check.Table{"orders": {Columns: []string{"state"}, Rows: [][]any{{"failed"}}}},
-		calls:  map[string][]fakes.Record{"shop": {{Call: "charge", Accepted: true}}},
+		complete: true,
+		tables:   map[string]check.Table{"orders": {Columns: []string{"state"}, Rows: [][]any{{"failed"}}}},
+		calls:    map[string][]fakes.Record{"shop": {{Call: "charge", Accepted: true}}},
 	}}
 	if got := shop.judge(o, shop.normal.expected); got.kind != lost {
 		t.Errorf("got %+v, want that the job is lost", got)

@@ -17,12 +17,12 @@ import (
 	"lostreply/harness/report"
 )
 
-// giveTime reruns the attacks that left work undone, and lets time pass: a lease or a delay may have to expire first.
-// Attacks that leave a new worker the same state end the same way, so only the first of them is rerun.
-func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
+// expireLeases reruns the attacks that left work undone, and lets time pass: a lease or a delay may have to expire
+// first. Attacks that leave the same state behind end the same way, so only the first of them is rerun.
+func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 	undone := map[string][]*outcome{} // by final state
 	for _, each := range all {
-		if each.isUndone() {
+		if each.hasWorkLeft() {
 			state := t.stateOf(each)
 			undone[state] = append(undone[state], each)
 		}
@@ -32,25 +32,25 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(attacksPerCPU * runtime.NumCPU())
-	for _, alike := range undone {
+	for _, sameState := range undone {
 		group.Go(func() error {
-			then := alike[0].then
-			then.later = true
-			o, err := t.attempt(ctx, alike[0].attack, then)
+			then := sameState[0].then
+			then.advanceClock = true
+			o, err := t.attempt(ctx, sameState[0].attack, then)
 			if err != nil {
 				return err
 			}
 			if o == nil {
 				o = &outcome{verdict: verdict{kind: inconclusive, doubt: "it was interrupted before the retry with more time"}}
 			}
-			if key, failed := t.setAside(&o.run); o.isUndone() && key != "" && !failed {
+			if key, failed := t.parkedJobKey(&o.run); o.hasWorkLeft() && key != "" && !failed {
 				o.verdict = verdict{kind: inconclusive, doubt: "the job waits in the Redis key " + key + ". lostreply can't move " +
 					"your worker's own clock: shorten its retry delay or lease to under a minute for this test"}
 			}
-			for _, each := range alike {
-				own := each.attack
+			for _, each := range sameState {
+				original := each.attack
 				*each = *o
-				each.attack = own
+				each.attack = original
 			}
 			return nil
 		})
@@ -60,8 +60,8 @@ func (t *trial) giveTime(ctx context.Context, all []*outcome) error {
 
 // stateOf returns a key for the state of all expected calls and views after an attack.
 func (t *trial) stateOf(o *outcome) string {
-	aside, _ := t.setAside(&o.run)
-	state := fmt.Sprint(o.twins, o.overtakes, o.then, aside)
+	parkedIn, _ := t.parkedJobKey(&o.run)
+	state := fmt.Sprint(o.twins, o.overtakes, o.then, parkedIn)
 	if !o.kills && o.then.restarts == 0 { // the worker keeps running, and remembers what happened
 		state += fmt.Sprint(o.place, o.act.name)
 	}
@@ -83,58 +83,62 @@ const longestTimer = 150 * time.Second
 // result is true while any worker runs, unless the workers have queried all unfinished work since the clock moved, and
 // changed nothing.
 func (t *trial) mayStillWork(r *run) bool {
-	runs := func(w report.Worker) bool { return w.Ending == "" }
-	if !slices.ContainsFunc(r.result.Workers, runs) {
+	isRunning := func(w report.Worker) bool { return w.Ending == "" }
+	if !slices.ContainsFunc(r.result.Workers, isRunning) {
 		return false
 	}
-	return len(r.sent) == 0 || r.changedLater() || slices.ContainsFunc(t.normal.expected, func(e expectation) bool {
-		return e.call == "" && !same(e.left, e.view.values(r)) && !r.queriedAllTimestamps(e.view)
-	})
+	return len(r.statements) == 0 || r.changedSinceAdvance() ||
+		slices.ContainsFunc(t.normal.expected, func(e expectation) bool {
+			return e.call == "" && !same(e.wantValues, e.view.values(r)) && !r.queriedAllTimestamps(e.view)
+		})
 }
 
-// queriedAllTimestamps reports whether workers have queried a view's rows by each of their timestamp columns since the clock
-// moved. Some libraries keep the timestamps in other tables, which track live workers. It is false for Redis, where the
-// conditions are unknown.
+// queriedAllTimestamps reports whether workers have queried a view's rows by each of their timestamp columns since the
+// clock moved. Some libraries keep the timestamps in other tables, which track live workers. It is false for Redis,
+// where the conditions are unknown.
 func (r *run) queriedAllTimestamps(v view) bool {
 	return v.command == "" && r.queriedBy(v.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
-		return (c.table == v.table || records.MatchString(c.table)) && r.hasTimes(c) && !r.queriedBy(c.table, c.name)
+		return (c.table == v.table || bookkeepingTable.MatchString(c.table)) &&
+			r.hasTimestamps(c) && !r.queriedBy(c.table, c.name)
 	})
 }
 
-// changedLater reports whether a worker has changed something since the clock moved: it may be in the middle of the
-// work.
-func (r *run) changedLater() bool {
-	asked := map[string]fault.Event{}
+// changedSinceAdvance reports whether a worker has changed something since the clock moved: it may be in the middle of
+// the work.
+func (r *run) changedSinceAdvance() bool {
+	requests := map[string]fault.Event{}
 	return slices.ContainsFunc(r.result.History, func(e fault.Event) bool {
 		key := e.Worker + " " + e.Label
 		if e.Phase == fault.Request {
-			asked[key] = e
+			requests[key] = e
 			return false
 		}
-		return e.Sequence > r.moved && e.Kind == fault.Query && !e.Idle && !e.FailedOrAwaitsSync() && changes(asked[key])
+		return e.Sequence > r.advancedAt && e.Kind == fault.Query && !e.Idle && !e.FailedOrAwaitsSync() &&
+			mayWriteData(requests[key])
 	})
 }
 
-// times matches timestamps that don't use PostgreSQL's own types: ISO 8601 and Unix time.
-var times = regexp.MustCompile(`^\W?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d|1\d{9}(\d{3}){0,3}(\.\d*)?\W?$)`)
+// timestampText matches timestamps that don't use PostgreSQL's own types: ISO 8601 and Unix time.
+var timestampText = regexp.MustCompile(`^\W?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d|1\d{9}(\d{3}){0,3}(\.\d*)?\W?$)`)
 
-// hasTimes reports whether a column has a timestamp in any row.
-func (r *run) hasTimes(c column) bool {
+// hasTimestamps reports whether a column has a timestamp in any row.
+func (r *run) hasTimestamps(c column) bool {
 	return slices.ContainsFunc(valuesOf(r.tables[c.table], c.name), func(value any) bool {
-		return value != nil && (c.category == "D" || times.MatchString(check.Text(value)))
+		return value != nil && (c.category == "D" || timestampText.MatchString(check.Text(value)))
 	})
 }
 
 // queriedBy reports whether a worker has queried a table since the clock moved. If column is set, the query must filter
 // by it.
 func (r *run) queriedBy(table, column string) bool {
-	schema, name, is := strings.Cut(table, ".")
-	if !is {
+	schema, name, hasSchema := strings.Cut(table, ".")
+	if !hasSchema {
 		schema, name = "public", table
 	}
-	named := regexp.MustCompile(`(^|[^.\w"])"?(` + regexp.QuoteMeta(strings.Trim(schema, `"`)) + `"?\."?)?` +
+	tablePattern := regexp.MustCompile(`(^|[^.\w"])"?(` + regexp.QuoteMeta(strings.Trim(schema, `"`)) + `"?\."?)?` +
 		regexp.QuoteMeta(strings.Trim(name, `"`)) + `\b`)
-	return slices.ContainsFunc(r.sent, func(statement string) bool {
-		return named.MatchString(statement) && (column == "" || sqltext.FindsRowsByColumn(statement, strings.Trim(column, `"`)))
+	return slices.ContainsFunc(r.statements, func(statement string) bool {
+		return tablePattern.MatchString(statement) &&
+			(column == "" || sqltext.FindsRowsByColumn(statement, strings.Trim(column, `"`)))
 	})
 }

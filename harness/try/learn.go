@@ -15,7 +15,7 @@ import (
 // Stuck is the error of Run when it can't find something out by itself. Its text says what the caller must add.
 type Stuck struct{ error }
 
-func stop(format string, arguments ...any) error { return Stuck{fmt.Errorf(format, arguments...)} }
+func stuckf(format string, arguments ...any) error { return Stuck{fmt.Errorf(format, arguments...)} }
 
 // learn finds out which services the workers call, what gives the workers something to do, and what they then do.
 func (t *trial) learn(ctx context.Context) error {
@@ -24,27 +24,27 @@ func (t *trial) learn(ctx context.Context) error {
 		return err
 	}
 	for i := range t.system.programs {
-		own := &t.system.programs[i]
-		own.serves = slices.Contains(first.serving, own.name)
-		t.job.sendsRequest = t.job.sendsRequest || own.serves && t.job.command
+		p := &t.system.programs[i]
+		p.serves = slices.Contains(first.serving, p.name)
+		t.job.sendsRequest = t.job.sendsRequest || p.serves && t.job.command
 	}
-	if err := t.save(); err != nil {
+	if err := t.saveSystem(); err != nil {
 		return err
 	}
 	t.beforeQuiet = t.watch(ctx, job{})
-	if err := t.needsFewerJobs(ctx, &first); err != nil {
+	if err := t.checkSeededJobs(ctx, &first); err != nil {
 		return err
 	}
-	if t.job.none() && first.ranOnce() {
+	if t.job.isEmpty() && first.ranOnce() {
 		t.unit, t.busy = "run", first
 		return nil
 	}
-	if t.job.none() {
+	if t.job.isEmpty() {
 		if err := t.findJob(&first); err != nil {
 			return err
 		}
 	}
-	if t.job.none() { // the workers get their work from a service, so they already had some
+	if t.job.isEmpty() { // the workers get their work from a service, so they already had some
 		t.busy = first
 	} else {
 		t.findQuiet(ctx, first)
@@ -66,36 +66,36 @@ func (r *run) ranOnce() bool {
 	return len(placesIn(r, &run{})) > 0
 }
 
-// mostHosts bounds how often a run is repeated because a program called a new service.
-const mostHosts = 20
+// maxHosts bounds how often a run is repeated because a program called a new service.
+const maxHosts = 20
 
 // watchAll reruns the workers until each service that they call has a fake.
 func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
-	for range mostHosts {
+	for range maxHosts {
 		r := t.watch(ctx, work, t.workers()...)
 		if ctx.Err() != nil {
 			return r, context.Cause(ctx)
 		}
 		if trouble := r.trouble(); trouble != "" {
-			return r, stop("%s%s", trouble, t.rowAdvice(trouble))
+			return r, stuckf("%s%s", trouble, t.rowAdvice(trouble))
 		}
 		system := t.current()
 		if err := t.addNewServices(&r); err != nil {
 			return r, err
 		}
 		if t.current() == system {
-			if name, lines := r.failed(); name != "" {
-				return r, stop("%s ended with an error, although there was no fault:\n  %s%s", name, strings.Join(lines, "\n  "),
+			if name, lines := r.firstFailure(); name != "" {
+				return r, stuckf("%s ended with an error, although there was no fault:\n  %s%s", name, strings.Join(lines, "\n  "),
 					cmp.Or(t.setupAdvice(lines), t.answerAdvice(&r, name)))
 			}
-			return r, t.needsUntil(&r, work)
+			return r, t.checkUntil(&r, work)
 		}
 	}
-	return run{}, stop("it called more than %d addresses", mostHosts)
+	return run{}, stuckf("it called more than %d addresses", maxHosts)
 }
 
-// givenValues matches the values in a statement that adds a row.
-var givenValues = regexp.MustCompile(`(?s) (default values|values \(.*\))$`)
+// valuesClause matches the values in a statement that adds a row.
+var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*\))$`)
 
 // rowAdvice asks for a row if the database refused the one from insert: try can't guess what a constraint or a trigger
 // wants.
@@ -105,7 +105,7 @@ func (t *trial) rowAdvice(trouble string) string {
 	}
 	var statements []string
 	for _, each := range t.job.sql {
-		statements = append(statements, givenValues.ReplaceAllString(each, " values (…)"))
+		statements = append(statements, valuesClause.ReplaceAllString(each, " values (…)"))
 	}
 	return fmt.Sprintf("\nlostreply could not generate a row for table %s. Say how to add one:\n  --job \"%s\"", t.table,
 		strings.Join(statements, "; "))

@@ -14,13 +14,13 @@ import (
 
 // The user may have written files in the folder, or changed files that try wrote. Those stay as they are.
 
-// mark is the first line of a system.yaml that try may replace.
-const mark = "# Written by `lostreply try`, which writes it anew as long as this line is here."
+// generatedHeader is the first line of a system.yaml that try may replace.
+const generatedHeader = "# Written by `lostreply try`, which writes it anew as long as this line is here."
 
-// mayWrite returns an error if the system.yaml in a folder belongs to the user.
-func mayWrite(folder string) error {
+// checkFolder returns an error if the system.yaml in a folder belongs to the user.
+func checkFolder(folder string) error {
 	text, err := os.ReadFile(filepath.Join(folder, scenario.SystemFile))
-	if err == nil && !strings.HasPrefix(string(text), mark) {
+	if err == nil && !strings.HasPrefix(string(text), generatedHeader) {
 		return fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file",
 			folder)
 	}
@@ -49,11 +49,12 @@ func isOurs(text []byte) bool {
 // mayReplace reports whether a new scenario may replace an old one: an earlier try wrote it, for the same fault. With
 // shards, that is unknown: another shard may just have written it.
 func (t *trial) mayReplace(file string, old []byte, text string) bool {
-	return t.Shards == 0 && !t.written[file] && isOurs(old) && breakpoints.FindString(string(old)) == breakpoints.FindString(text)
+	return t.Shards == 0 && !t.written[file] && isOurs(old) &&
+		breakpointStep.FindString(string(old)) == breakpointStep.FindString(text)
 }
 
-// breakpoints matches the step that says where a scenario has its fault.
-var breakpoints = regexp.MustCompile(`\n  - breakpoint: .*`)
+// breakpointStep matches the step that says where a scenario has its fault.
+var breakpointStep = regexp.MustCompile(`\n  - breakpoint: .*`)
 
 // removeStaleScenarios removes scenarios of earlier tries that name something that the system no longer has, such as a
 // program. They would keep all scenarios in the folder from running.
@@ -82,8 +83,8 @@ func (t *trial) removeStaleScenarios() error {
 	return nil
 }
 
-// restoreFolder restores the folder after an error, unless scenarios were written. Old is the system.yaml that it had; nil for
-// none.
+// restoreFolder restores the folder after an error, unless scenarios were written. Old is the system.yaml that it had;
+// nil for none.
 func (t *trial) restoreFolder(old []byte) {
 	if len(t.written) > 0 {
 		return

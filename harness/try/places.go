@@ -14,13 +14,13 @@ import (
 
 // place is an event at which a crash or a lost reply can hurt: a call with an effect, or a write.
 type place struct {
-	worker string
-	event  string // as a scenario names it: stripe.pay, commit, or what a statement does, such as "update orders"
-	label  string // for display: POST /v1/payment_intents
-	nth    int    // of the worker's events with this name, from 1
-	call   bool   // a call to a service; otherwise a write
-	server string // the target of a write, such as Redis; empty for PostgreSQL
-	inside bool   // inside a transaction, which a fault rolls back
+	worker        string
+	event         string // as a scenario names it: stripe.pay, commit, or what a statement does, such as "update orders"
+	label         string // for display: POST /v1/payment_intents
+	nth           int    // of the worker's events with this name, from 1
+	isCall        bool   // a call to a service; otherwise a write
+	server        string // the target of a write, such as Redis; empty for PostgreSQL
+	inTransaction bool   // inside a transaction, which a fault rolls back
 }
 
 // maxPlacesPerEvent limits the places for each event name: more would show nothing new.
@@ -29,14 +29,14 @@ const maxPlacesPerEvent = 2
 // placesIn returns the places of a run with work, in order. It omits events that also occur without work, such as
 // heartbeats.
 func placesIn(busy, quiet *run) []place {
-	always := quiet.heartbeats()
+	heartbeats := quiet.heartbeats()
 	var places []place
-	times := map[string]int{}
-	asked := map[string]fault.Event{} // the last request, by worker and label
+	counts := map[string]int{}
+	requests := map[string]fault.Event{} // the last request, by worker and label
 	for _, e := range busy.result.History {
 		key := e.Worker + " " + e.Label
 		if e.Phase == fault.Request {
-			asked[key] = e
+			requests[key] = e
 			continue
 		}
 		if e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync() || e.Kind == fault.Exit || e.Kind == fault.PeerCall {
@@ -44,16 +44,17 @@ func placesIn(busy, quiet *run) []place {
 		}
 		p := place{
 			worker: e.Worker, event: nameOfEvent(e), label: e.Label,
-			call: e.Kind == fault.Call, server: e.Server, inside: e.InTransaction,
+			isCall: e.Kind == fault.Call, server: e.Server, inTransaction: e.InTransaction,
 		}
 		if len(e.Names) > 0 {
 			p.nth = e.Nth.Of(p.event)
 		} else {
-			times[e.Worker+" "+p.event]++
-			p.nth = times[e.Worker+" "+p.event]
+			counts[e.Worker+" "+p.event]++
+			p.nth = counts[e.Worker+" "+p.event]
 		}
-		harmful := p.event == fault.CommitName || p.call && !story.Reads(e.Label) || !p.call && changes(asked[key])
-		if harmful && !always[key] && p.nth <= maxPlacesPerEvent {
+		harmful := p.event == fault.CommitName || p.isCall && !story.Reads(e.Label) ||
+			!p.isCall && mayWriteData(requests[key])
+		if harmful && !heartbeats[key] && p.nth <= maxPlacesPerEvent {
 			places = append(places, p)
 		}
 	}
@@ -65,11 +66,11 @@ func nameOfEvent(e fault.Event) string {
 	if len(e.Names) > 0 {
 		return e.Names[0]
 	}
-	return oneOf(e.Label)
+	return mainStatement(e.Label)
 }
 
-// oneOf picks one label from a batch of statements: the first with more than one word.
-func oneOf(label string) string {
+// mainStatement picks one label from a batch of statements: the first with more than one word.
+func mainStatement(label string) string {
 	statements := strings.Split(label, "; ")
 	for _, each := range statements {
 		if strings.Contains(each, " ") {
@@ -79,12 +80,12 @@ func oneOf(label string) string {
 	return statements[0]
 }
 
-// settings matches statements that change only their own connection.
-var settings = regexp.MustCompile(`^(set|reset|show|discard|deallocate|listen|unlisten)( [^;]*)?$`)
+// sessionStatement matches statements that change only their own connection.
+var sessionStatement = regexp.MustCompile(`^(set|reset|show|discard|deallocate|listen|unlisten)( [^;]*)?$`)
 
-// changes reports whether a request to a server may change something. Locking rows changes nothing.
-func changes(query fault.Event) bool {
-	if query.Server == "" && settings.MatchString(query.Label) {
+// mayWriteData reports whether a request to a server may change something. Locking rows changes nothing.
+func mayWriteData(query fault.Event) bool {
+	if query.Server == "" && sessionStatement.MatchString(query.Label) {
 		return false
 	}
 	return query.Access == fault.Unknown || query.Access == fault.Changes && !strings.HasPrefix(query.Label, "select ")
@@ -96,19 +97,19 @@ type attack struct {
 	act
 }
 
-// since returns the events of the worker's first incarnation after the attack. It omits other requests on the broken
-// connection: they come before the attack in some runs, and after it in others.
-func (a attack) since(history []fault.Event) []fault.Event {
-	own := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
+// eventsAfter returns the events of the worker's first incarnation after the attack. It omits other requests on the
+// broken connection: they come before the attack in some runs, and after it in others.
+func (a attack) eventsAfter(history []fault.Event) []fault.Event {
+	events := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
 		return e.Worker != a.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
 	})
-	times := 0
-	for i, e := range own {
+	count := 0
+	for i, e := range events {
 		if e.Phase == a.phase && nameOfEvent(e) == a.event {
-			times++
+			count++
 		}
-		if times == a.nth {
-			return slices.DeleteFunc(own[i+1:], func(next fault.Event) bool {
+		if count == a.nth {
+			return slices.DeleteFunc(events[i+1:], func(next fault.Event) bool {
 				return next.Session != 0 && next.Session == e.Session
 			})
 		}
@@ -119,7 +120,7 @@ func (a attack) since(history []fault.Event) []fault.Event {
 // isRepeatedNext reports whether the same request came again right after the attack. If so, a client library retried it
 // without the worker's knowledge. To resend a mail, the library first sends other SMTP commands.
 func (a attack) isRepeatedNext(history []fault.Event) bool {
-	for _, e := range a.since(history) {
+	for _, e := range a.eventsAfter(history) {
 		if !story.Reads(e.Label) || !strings.HasPrefix(nameOfEvent(e), scenario.MailName+".") {
 			return nameOfEvent(e) == a.event && e.Phase == fault.Request
 		}
@@ -127,11 +128,11 @@ func (a attack) isRepeatedNext(history []fault.Event) bool {
 	return false
 }
 
-func (a attack) harm() int {
-	if a.call {
-		return a.atCall
+func (a attack) rank() int {
+	if a.isCall {
+		return a.callRank
 	}
-	return a.atWrite
+	return a.writeRank
 }
 
 // String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
@@ -140,13 +141,13 @@ func (a attack) String() string {
 	if a.event != "" {
 		where += ", at " + a.event
 	}
-	if a.call {
+	if a.isCall {
 		where = a.worker + ", at " + a.label
 	}
 	if a.nth > 1 {
 		where += fmt.Sprintf(" (number %d)", a.nth)
 	}
-	return where + ": " + a.what()
+	return where + ": " + a.faultText()
 }
 
 // attacks returns the acts to try at each place, the most harmful first. Within a transaction, only twins is tried: any
@@ -155,24 +156,24 @@ func attacks(places []place) []attack {
 	var all []attack
 	for _, each := range places {
 		for _, act := range acts() {
-			if !each.inside || act.twins {
+			if !each.inTransaction || act.twins {
 				all = append(all, attack{each, act})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b attack) int {
-		return cmp.Or(cmp.Compare(a.delay(), b.delay()), cmp.Compare(a.harm(), b.harm()))
+		return cmp.Or(cmp.Compare(a.redundancy(), b.redundancy()), cmp.Compare(a.rank(), b.rank()))
 	})
 	return all
 }
 
-// definitions matches statements that make tables. A program that starts with an empty database sends hundreds.
-var definitions = regexp.MustCompile(`^(create|alter|drop|comment|grant|revoke|do|set) ?`)
+// schemaStatement matches statements that make tables. A program that starts with an empty database sends hundreds.
+var schemaStatement = regexp.MustCompile(`^(create|alter|drop|comment|grant|revoke|do|set) ?`)
 
-// delay is higher for an attack that would mostly show what others have shown. It is tried later.
-func (a attack) delay() int {
+// redundancy is higher for an attack that is unlikely to show anything new. Such attacks are tried later.
+func (a attack) redundancy() int {
 	switch {
-	case !a.call && definitions.MatchString(a.event):
+	case !a.isCall && schemaStatement.MatchString(a.event):
 		return 2
 	case a.nth > 1:
 		return 1

@@ -11,19 +11,20 @@ import (
 // findQuiet finds out what the workers do without work, such as a heartbeat. That is neither attacked nor compared.
 //
 // Usually the first run shows it. But the set-up may have left jobs, and their calls must not count as heartbeats. Then
-// two parts count: the start, until a worker looks for these jobs; and the start of a second worker when they are done.
+// the history is built from two parts: the events before the first poll for these jobs, and the events after a second
+// worker starts, when the jobs are done.
 func (t *trial) findQuiet(ctx context.Context, first run) {
 	t.quiet = first
 	table := first.seededTable(&t.beforeQuiet)
 	if table == "" {
 		return
 	}
-	looks := slices.IndexFunc(first.result.History, func(e fault.Event) bool {
+	firstPoll := slices.IndexFunc(first.result.History, func(e fault.Event) bool {
 		return e.Kind == fault.Query && namesTable(table, e.Label[strings.LastIndex(e.Label, " ")+1:])
 	})
-	history := slices.Clone(first.result.History[:max(looks, 0)])
+	history := slices.Clone(first.result.History[:max(firstPoll, 0)])
 
-	t.beforeQuiet, t.quiet = first, t.watch(ctx, job{alreadyThere: true}, t.workers()...)
+	t.beforeQuiet, t.quiet = first, t.watch(ctx, job{seeded: true}, t.workers()...)
 	secondStarted := false
 	for _, e := range t.quiet.result.History {
 		for _, each := range t.workers() {
@@ -56,24 +57,24 @@ func (r *run) seededTable(before *run) string {
 // changedRows counts the rows that a table had before, and that were changed or removed.
 func (r *run) changedRows(before *run, table string) int {
 	count := 0
-	for _, was := range before.tables[table].Rows {
-		if !slices.ContainsFunc(r.tables[table].Rows, func(is []any) bool { return same(was, is) }) {
+	for _, old := range before.tables[table].Rows {
+		if !slices.ContainsFunc(r.tables[table].Rows, func(row []any) bool { return same(old, row) }) {
 			count++
 		}
 	}
 	return count
 }
 
-// needsFewerJobs rejects a cron job that does only some of the set-up's jobs in each run. After a crash and a restart,
+// checkSeededJobs rejects a cron job that does only some of the set-up's jobs in each run. After a crash and a restart,
 // it would do the next ones, which looks like duplicate work.
-func (t *trial) needsFewerJobs(ctx context.Context, first *run) error {
+func (t *trial) checkSeededJobs(ctx context.Context, first *run) error {
 	table := first.seededTable(&t.beforeQuiet)
 	if table == "" || !first.ranOnce() {
 		return nil
 	}
-	again := t.watch(ctx, job{alreadyThere: true}, t.workers()...)
-	if again.whole && again.changedRows(&t.beforeQuiet, table) > first.changedRows(&t.beforeQuiet, table) {
-		return stop("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
+	again := t.watch(ctx, job{seeded: true}, t.workers()...)
+	if again.complete && again.changedRows(&t.beforeQuiet, table) > first.changedRows(&t.beforeQuiet, table) {
+		return stuckf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
 			"Give a --setup that adds no jobs: lostreply then adds one", table)
 	}
 	return nil

@@ -8,17 +8,17 @@ import (
 	"lostreply/harness/fixture"
 )
 
-// ownKeys matches keys in which libraries keep their own counts and notes. Keys whose names match the pattern records,
-// such as logs and locks, are skipped too.
-var ownKeys = regexp.MustCompile(`(?i)event|meta|metric|marker|stalled|limit|(^|:)id$`)
+// bookkeepingKey matches keys in which libraries keep their own counts and notes. Keys whose names match
+// bookkeepingTable, such as logs and locks, are skipped too.
+var bookkeepingKey = regexp.MustCompile(`(?i)event|meta|metric|marker|stalled|limit|(^|:)id$`)
 
 // redisViews returns the keys that the worker changes in the same way in two runs: a list's length, or a string's
 // value.
 func redisViews(before, after, repeat *run) []view {
-	var items, texts []view
+	var lengths, values []view
 	for _, key := range after.keys {
-		last := key.Name[strings.LastIndex(key.Name, ":")+1:]
-		if ownKeys.MatchString(key.Name) || records.MatchString(last) || !hasKey(repeat, key) {
+		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
+		if bookkeepingKey.MatchString(key.Name) || bookkeepingTable.MatchString(suffix) || !hasKey(repeat, key) {
 			continue
 		}
 		v := view{name: nameFrom(key.Name, "_"), table: key.Name, command: key.Counts}
@@ -29,12 +29,12 @@ func redisViews(before, after, repeat *run) []view {
 			continue
 		}
 		if v.column == "" {
-			items = append(items, v)
+			lengths = append(lengths, v)
 		} else {
-			texts = append(texts, v)
+			values = append(values, v)
 		}
 	}
-	return append(items, texts...)
+	return append(lengths, values...)
 }
 
 func hasKey(r *run, key fixture.Key) bool {
@@ -43,16 +43,16 @@ func hasKey(r *run, key fixture.Key) bool {
 	})
 }
 
-// setAside is the key in which a queue library has put a job that went wrong; empty if there is none. BullMQ, Sidekiq,
-// Celery, RQ and asynq all use sorted sets for that, and Redis has no such key while the set is empty. Failed is true if
-// the library has given up. Otherwise the job waits for a retry, or for the end of a lease.
-func (t *trial) setAside(r *run) (name string, failed bool) {
+// parkedJobKey is the key in which a queue library has put a job that went wrong; empty if there is none. BullMQ,
+// Sidekiq, Celery, RQ and asynq all use sorted sets for that, and Redis has no such key while the set is empty. Failed
+// is true if the library has given up. Otherwise the job waits for a retry, or for the end of a lease.
+func (t *trial) parkedJobKey(r *run) (name string, failed bool) {
 	for _, key := range r.keys {
-		last := key.Name[strings.LastIndex(key.Name, ":")+1:]
-		if key.Counts != "ZCARD" || hasKey(&t.busy, key) || ownKeys.MatchString(last) {
+		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
+		if key.Counts != "ZCARD" || hasKey(&t.busy, key) || bookkeepingKey.MatchString(suffix) {
 			continue
 		}
-		if !givenUp.MatchString(key.Name) && last != "archived" { // asynq's word
+		if !failedStatus.MatchString(key.Name) && suffix != "archived" { // asynq's word
 			return key.Name, false
 		}
 		name, failed = key.Name, true

@@ -17,52 +17,55 @@ import (
 	"lostreply/harness/story"
 )
 
-// reportFinding reports a finding at once, and writes a scenario for it. Outcomes with the same finding are reported once.
+// reportFinding reports a finding at once, and writes a scenario for it. Outcomes with the same finding are reported
+// once.
 func (t *trial) reportFinding(o *outcome) error {
-	if o.kind == nothing || o.kind == inconclusive || t.findings[o.finding()] != nil {
+	if o.kind == noProblem || o.kind == inconclusive || t.findings[o.findingKey()] != nil {
 		return nil
 	}
-	shown := o.run.result
-	shown.History = t.withoutHeartbeats(&shown)
-	finding := &Finding{Headline: t.headline(o), Sum: o.sum, Story: story.Text(t.story(o, &shown))}
+	result := o.run.result
+	result.History = t.withoutHeartbeats(&result)
+	finding := &Finding{Headline: t.headline(o), Sum: o.summary, Story: story.Text(t.story(o, &result))}
 	finding.Why, finding.Fix = t.explain(o)
-	t.findings[o.finding()] = finding
+	t.findings[o.findingKey()] = finding
 	var err error
-	finding.File, err = t.write(o, fmt.Sprintf("# %s: %s. It fails until that is fixed.\n", finding.Headline, finding.Sum))
+	finding.File, err = t.writeScenario(o,
+		fmt.Sprintf("# %s: %s. It fails until that is fixed.\n", finding.Headline, finding.Sum))
 	t.Found(*finding)
-	shown.Scenario, shown.Title = t.name(o), finding.Headline+", "+finding.Sum
-	shown.System, shown.File, shown.Verdict = t.system.name, finding.File, check.Fail
+	result.Scenario, result.Title = t.scenarioName(o), finding.Headline+", "+finding.Sum
+	result.System, result.File, result.Verdict = t.system.name, finding.File, check.Fail
 	failed := check.Line{Verdict: check.Fail, Name: finding.Sum}
-	shown.Entries = []report.Entry{{Kind: report.Check, At: finding.File, Line: failed}}
-	t.shown = append(t.shown, shown)
+	result.Entries = []report.Entry{{Kind: report.Check, At: finding.File, Line: failed}}
+	t.findingRuns = append(t.findingRuns, result)
 	return err
 }
 
-// withoutHeartbeats returns a run's history with its heartbeats marked as idle: the events that also occur without work.
-func (t *trial) withoutHeartbeats(of *report.Result) []fault.Event {
+// withoutHeartbeats returns a run's history with its heartbeats marked as idle: the events that also occur without
+// work.
+func (t *trial) withoutHeartbeats(result *report.Result) []fault.Event {
 	programs := map[string]string{}
-	for _, worker := range of.Workers {
+	for _, worker := range result.Workers {
 		programs[worker.Name] = worker.Program
 	}
-	signs := t.quiet.heartbeats()
-	history := slices.Clone(of.History) // nothing is removed: the steps refer to events by their index
+	heartbeats := t.quiet.heartbeats()
+	history := slices.Clone(result.History) // nothing is removed: the steps refer to events by their index
 	for i, e := range history {
-		history[i].Idle = e.Idle || signs[programs[e.Worker]+" "+e.Label]
+		history[i].Idle = e.Idle || heartbeats[programs[e.Worker]+" "+e.Label]
 	}
 	return history
 }
 
 // story is the story of a run. Its main lines are those that show the finding.
-func (t *trial) story(o *outcome, of *report.Result) []story.Line {
-	at := slices.IndexFunc(t.views, func(v view) bool { return v.name == o.of })
-	shows := map[int]bool{} // by the events' sequence
-	for _, e := range of.History {
+func (t *trial) story(o *outcome, result *report.Result) []story.Line {
+	at := slices.IndexFunc(t.views, func(v view) bool { return v.name == o.subject })
+	isMain := map[int]bool{} // by the events' sequence
+	for _, e := range result.History {
 		table, writes := story.Writes(e.Label)
-		shows[e.Sequence] = e.Has(o.of) || at >= 0 && writes && table == t.views[at].table
+		isMain[e.Sequence] = e.Has(o.subject) || at >= 0 && writes && table == t.views[at].table
 	}
-	lines := of.Story()
+	lines := result.Story()
 	for i, each := range lines {
-		lines[i].Main = slices.ContainsFunc(each.Events, func(sequence int) bool { return shows[sequence] })
+		lines[i].Main = slices.ContainsFunc(each.Events, func(sequence int) bool { return isMain[sequence] })
 	}
 	return lines
 }
@@ -70,7 +73,7 @@ func (t *trial) story(o *outcome, of *report.Result) []story.Line {
 // draw writes a page with a picture of each finding, and returns its file.
 func (t *trial) draw() (string, error) {
 	name := filepath.Join(t.Folder, "report.html")
-	if len(t.shown) == 0 {
+	if len(t.findingRuns) == 0 {
 		_ = os.Remove(name) // if an earlier try wrote one, it shows findings that are gone
 		return "", nil
 	}
@@ -81,7 +84,7 @@ func (t *trial) draw() (string, error) {
 	html, err := report.FormatNamed("html")
 	if err == nil {
 		page := html.New(file, report.Options{Again: t.Again})
-		for _, each := range t.shown {
+		for _, each := range t.findingRuns {
 			page.Result(each)
 		}
 		err = page.Close(report.End{Took: clock.Since(t.started)})
@@ -97,12 +100,12 @@ func (t *trial) report(all []*outcome) (Report, error) {
 	var findings []*Finding
 	for _, each := range all {
 		switch each.kind {
-		case nothing:
+		case noProblem:
 			t.countRepeats(each, r.Repeats)
 		case inconclusive:
 			r.Doubts = append(r.Doubts, strings.Replace(each.attack.String(), ": ", ", ", 1)+": "+each.doubt)
 		default:
-			finding := t.findings[each.finding()]
+			finding := t.findings[each.findingKey()]
 			if finding.Times++; finding.Times == 1 {
 				findings = append(findings, finding)
 			}
@@ -112,22 +115,22 @@ func (t *trial) report(all []*outcome) (Report, error) {
 		r.Findings = append(r.Findings, *each)
 	}
 	if files, _ := filepath.Glob(t.fileOf("*")); len(files) == 1 && len(all) > 0 {
-		_, err := t.write(all[0], "# `try` found no problem here. Keep this test to catch one later.\n")
+		_, err := t.writeScenario(all[0], "# `try` found no problem here. Keep this test to catch one later.\n")
 		return r, err
 	}
 	return r, nil
 }
 
-// write writes the scenario of an outcome, and returns its file. If the name is taken by a scenario that it may not
-// replace, it adds a number.
-func (t *trial) write(o *outcome, comment string) (string, error) {
+// writeScenario writes the scenario of an outcome, and returns its file. If the name is taken by a scenario that it may
+// not replace, it adds a number.
+func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 	for number := 1; ; number++ {
-		name := t.name(o)
+		name := t.scenarioName(o)
 		if number > 1 {
 			name = fmt.Sprintf("%s-%d", name, number)
 		}
-		text, file := signed(comment, t.text(name, t.title(o), o.attack, o.then, o.normal.expected)), t.fileOf(name)
-		if there, err := os.ReadFile(file); err == nil && string(there) != text && !t.mayReplace(file, there, text) {
+		text, file := signed(comment, t.scenarioText(name, t.title(o), o.attack, o.then, o.normal.expected)), t.fileOf(name)
+		if existing, err := os.ReadFile(file); err == nil && string(existing) != text && !t.mayReplace(file, existing, text) {
 			continue
 		}
 		t.written[file] = true
@@ -139,10 +142,10 @@ func (t *trial) write(o *outcome, comment string) (string, error) {
 }
 
 // countRepeats adds 1 for each service that got a call again with the same key.
-func (t *trial) countRepeats(o *outcome, into map[string]int) {
+func (t *trial) countRepeats(o *outcome, counts map[string]int) {
 	for service, records := range o.run.calls {
 		if slices.ContainsFunc(records, func(r fakes.Record) bool { return r.Replayed }) {
-			into[t.current().ServiceName(service)]++
+			counts[t.current().ServiceName(service)]++
 		}
 	}
 }

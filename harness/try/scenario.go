@@ -14,19 +14,19 @@ import (
 
 // followUp is what a run does after the attack.
 type followUp struct {
-	restarts  int    // how often to restart the worker after it crashes by itself
-	later     bool   // the clock moves past every lease and delay, and the programs do what is due then
-	newWorker bool   // after that, another worker starts
-	awaited   string // after that, the call or view that a timer of a worker may still complete
-	mustRun   bool   // at the end, no worker may have crashed
-	mustEnd   bool   // the worker must end by itself, and nothing else is waited for
+	restarts     int    // how often to restart the worker after it crashes by itself
+	advanceClock bool   // the clock moves past every lease and delay, and the programs do what is due then
+	newWorker    bool   // after that, another worker starts
+	awaited      string // after that, the call or view that a timer of a worker may still complete
+	mustRun      bool   // at the end, no worker may have crashed
+	mustEnd      bool   // the worker must end by itself, and nothing else is waited for
 }
 
-// clockAdvances are the successive clock advances: a retry may come after a minute, or after a day.
+// clockAdvances are applied one after the other: a retry may come after a minute, or after a day.
 var clockAdvances = []string{"1h", "25h"}
 
-// text is the scenario of an attack and what follows it.
-func (t *trial) text(name, title string, a attack, then followUp, expected []expectation) string {
+// scenarioText is the scenario of an attack and what follows it.
+func (t *trial) scenarioText(name, title string, a attack, then followUp, expected []expectation) string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) {
 		fmt.Fprintln(&text, t.restOrUntil(fmt.Sprintf(format, arguments...)))
@@ -47,7 +47,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 			write("  - start: {program: %s, as: %s}", program, as)
 		}
 	}
-	rest := func() { write("  - wait: {worker: [%s], rest: true}", strings.Join(running, ", ")) }
+	waitForRest := func() { write("  - wait: {worker: [%s], rest: true}", strings.Join(running, ", ")) }
 	for _, each := range t.workers() {
 		start(each.name, each.name)
 	}
@@ -64,7 +64,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 		a.steps(write, a)
 	}
 	if a.overtakes {
-		t.addTwo(write, a.isFault(), rest)
+		t.addTwoJobs(write, a.isFault(), waitForRest)
 	}
 	for range then.restarts {
 		write("  - check: {worker: %s, ended: {any: true}, within: 30s}\n  - start: {program: %s}", worker, worker)
@@ -73,15 +73,15 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 		if a.isFault() { // its steps have started the second one
 			running = append(running, secondWorker(worker))
 		} else {
-			rest()
+			waitForRest()
 			start(worker, secondWorker(worker))
 		}
-		rest()
+		waitForRest()
 		start(worker, thirdWorker(worker))
 	}
-	if then.later {
+	if then.advanceClock {
 		for i, by := range clockAdvances {
-			rest()
+			waitForRest()
 			write("  - advance: {by: %s, rows: true}", by) // workers may use their own clocks
 			for _, each := range t.cronWorkers {           // as cron would
 				start(each, fmt.Sprintf("%s-later-%d", each, i+1))
@@ -89,11 +89,11 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 		}
 	}
 	if then.newWorker { // libraries look for abandoned jobs at start-up, and rarely afterwards
-		rest()
+		waitForRest()
 		start(worker, worker+"-anew")
 	}
 	if then.awaited != "" {
-		rest() // the timers begin only when the program is up
+		waitForRest() // the timers begin only when the program is up
 	}
 	for _, each := range expected {
 		if then.awaited != "" && each.name() == then.awaited {
@@ -101,7 +101,7 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 		}
 	}
 	if then.mustRun || t.Until != "" && !then.mustEnd {
-		rest()
+		waitForRest()
 	}
 	if then.mustEnd {
 		write("ends: now")
@@ -116,13 +116,13 @@ func (t *trial) text(name, title string, a attack, then followUp, expected []exp
 	return text.String()
 }
 
-// runAttack runs an attack and what follows it. The programs may call a service that they never called before, such as an
-// alert hook. That call is refused, which no real service would do. So runAttack adds a fake for the service, and starts
-// over.
+// runAttack runs an attack and what follows it. The programs may call a service that they never called before, such as
+// an alert hook. That call is refused, which no real service would do. So runAttack adds a fake for the service, and
+// starts over.
 func (t *trial) runAttack(ctx context.Context, a attack, then followUp) (r run, err error) {
 	const name = "tried"
-	text := t.text(name, "what is left", a, then, t.normal.expected)
-	for range mostHosts {
+	text := t.scenarioText(name, "what is left", a, then, t.normal.expected)
+	for range maxHosts {
 		system := t.current()
 		s, err := scenario.LoadText(step.All(), t.fileOf(name), []byte(text), system)
 		if err != nil {

@@ -24,35 +24,35 @@ func (t *trial) addNewServices(r *run) error {
 	for _, call := range r.refusedCalls {
 		address := net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
 		method, path, speaksHTTP := strings.Cut(call.Request, " ")
-		t.nameUnsupported(call, address)
-		ready := scenario.ReadyMadeAt(call.Host, call.Port)
+		t.warnUnsupported(call, address)
+		readyMade := scenario.ReadyMadeAt(call.Host, call.Port)
 		switch {
-		case ready != "" && call.Distrust == "":
-			t.serviceNamed(ready, "")
+		case readyMade != "" && call.Distrust == "":
+			t.serviceNamed(readyMade, "")
 		case call.IsRedis():
 			t.system.redis = true
 		case call.Distrust != "":
-			return stop("TLS to %s failed; the worker probably rejects lostreply's certificate: %s", address, call.Distrust)
+			return stuckf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s", address, call.Distrust)
 		case call.Installs() != "":
-			return stop("the worker tries to download packages from %s, which it can't reach here.\n"+
+			return stuckf("the worker tries to download packages from %s, which it can't reach here.\n"+
 				"Run `%s` first, and try again", call.Host, call.Installs())
 		case !speaksHTTP || method == "database":
 			if !slices.Contains(t.system.ignored, address) { // it was refused, and will be again
 				t.system.ignored = append(t.system.ignored, address)
 			}
 		default:
-			own := t.serviceNamed(nameOf(call), hostOf(call))
-			own.add(method, path, call.Key, t.Answers)
+			s := t.serviceNamed(serviceNameOf(call), hostOf(call))
+			s.add(method, path, call.Key, t.Answers)
 		}
 	}
 	for i := range t.system.services {
-		own := &t.system.services[i]
-		for _, record := range r.calls[own.name] {
+		s := &t.system.services[i]
+		for _, record := range r.calls[s.name] {
 			if isUnknown(record) || t.Answers[readLabel(record)] != "" {
-				own.add(record.Method, record.Path, "", t.Answers)
+				s.add(record.Method, record.Path, "", t.Answers)
 			}
 		}
-		own.findRefs(r.calls[own.name])
+		s.findRefs(r.calls[s.name])
 	}
 	if t.system.text() == old {
 		return nil
@@ -68,8 +68,8 @@ var unsupported = map[string]string{
 	"3306": "MySQL", "27017": "MongoDB", "sqs": "Amazon SQS", "pubsub": "Google Pub/Sub",
 }
 
-// nameUnsupported says at once that a worker wants such a server. The worker may not need it, so try goes on.
-func (t *trial) nameUnsupported(call fixture.Call, address string) {
+// warnUnsupported warns if a worker connects to an unsupported server. The worker may not need it, so try goes on.
+func (t *trial) warnUnsupported(call fixture.Call, address string) {
 	first, _, _ := strings.Cut(call.Host, ".")
 	name := cmp.Or(unsupported[strconv.Itoa(int(call.Port))], unsupported[first])
 	if name != "" && !slices.Contains(t.system.ignored, address) {
@@ -91,24 +91,26 @@ func (t *trial) serviceNamed(name, host string) *service {
 // idInPath matches an id in a path: it differs from call to call.
 var idInPath = regexp.MustCompile(`/(\d+|[0-9a-fA-F]{8}-[0-9a-fA-F-]{27}|[A-Za-z]+[_-][A-Za-z0-9]{6,})(/|$)`)
 
-// usualKey is the header in which most services expect an idempotency key:
+// defaultKeyHeader is the header in which most services expect an idempotency key:
 // https://datatracker.ietf.org/doc/draft-ietf-httpapi-idempotency-key-header.
-const usualKey = "Idempotency-Key"
+const defaultKeyHeader = "Idempotency-Key"
 
 // add adds a call to a service, unless the service has it.
 func (s *service) add(method, path, key string, answers map[string]string) {
 	if key == "" && method != http.MethodGet && method != http.MethodHead {
-		key = usualKey // the worker may send a key in later calls
+		key = defaultKeyHeader // the worker may send a key in later calls
 	}
-	own := call{name: fakes.CallNameFor(path), method: method, path: idInPath.ReplaceAllString(path, "/{id}$2"), key: key}
+	added := call{
+		name: fakes.CallNameFor(path), method: method, path: idInPath.ReplaceAllString(path, "/{id}$2"), key: key,
+	}
 	if s.find(method, path) != nil {
 		return
 	}
-	own.answer = cmp.Or(answers[method+" "+own.path], answers[method+" "+path])
-	for number := 2; slices.ContainsFunc(s.calls, func(c call) bool { return c.name == own.name }); number++ {
-		own.name = fmt.Sprintf("%s_%d", fakes.CallNameFor(path), number)
+	added.answer = cmp.Or(answers[method+" "+added.path], answers[method+" "+path])
+	for number := 2; slices.ContainsFunc(s.calls, func(c call) bool { return c.name == added.name }); number++ {
+		added.name = fmt.Sprintf("%s_%d", fakes.CallNameFor(path), number)
 	}
-	s.calls = append(s.calls, own)
+	s.calls = append(s.calls, added)
 }
 
 // find returns a call of the service, or nil.
@@ -123,14 +125,14 @@ func (s *service) find(method, path string) *call {
 
 // findRefs finds the field that links reads to calls, so that the fake can count the matching effects for ${count}.
 func (s *service) findRefs(records []fakes.Record) {
-	isQuestion := func(r fakes.Record) bool { return r.Kind == fakes.QueryRecord }
-	others := slices.DeleteFunc(slices.Clone(records), isQuestion) // few, even if the worker polls
-	for _, question := range records {
+	isRead := func(r fakes.Record) bool { return r.Kind == fakes.QueryRecord }
+	others := slices.DeleteFunc(slices.Clone(records), isRead) // few, even if the worker polls
+	for _, read := range records {
 		for _, record := range others {
-			asked, given := sharedField(question, record)
-			from, to := s.find(question.Method, question.Path), s.find(record.Method, record.Path)
-			if isQuestion(question) && asked != "" && from != nil && to != nil {
-				from.ref, to.ref = cmp.Or(from.ref, asked), cmp.Or(to.ref, given)
+			readField, callField := sharedField(read, record)
+			readCall, writeCall := s.find(read.Method, read.Path), s.find(record.Method, record.Path)
+			if isRead(read) && readField != "" && readCall != nil && writeCall != nil {
+				readCall.ref, writeCall.ref = cmp.Or(readCall.ref, readField), cmp.Or(writeCall.ref, callField)
 			}
 		}
 	}
@@ -143,8 +145,8 @@ func hostOf(call fixture.Call) string {
 	return net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
 }
 
-// nameOf is the name of a service in system.yaml: partner for api.partner.example.
-func nameOf(call fixture.Call) string {
+// serviceNameOf is the name of a service in system.yaml: partner for api.partner.example.
+func serviceNameOf(call fixture.Call) string {
 	parts := strings.Split(call.Host, ".")
 	if net.ParseIP(call.Host) != nil || len(parts) == 1 {
 		return nameFrom(hostOf(call), "_")

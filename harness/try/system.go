@@ -18,7 +18,7 @@ import (
 // system is the content of system.yaml.
 type system struct {
 	name     string
-	runs     string // the folder in which the programs run, relative to the file
+	workDir  string // the folder in which the programs run, relative to the file
 	programs []program
 	setup    bool // there is a program that makes the tables
 	redis    bool // the programs use Redis
@@ -46,20 +46,21 @@ type call struct {
 	answer                  string // the body, as JSON; if empty, the fake echoes the request's fields
 }
 
-// fact is a fact in system.yaml. It reads "sql: …" or "redis: …".
-type fact struct{ name, reads string }
+// fact is a fact in system.yaml. Its source is "sql: …" or "redis: …".
+type fact struct{ name, source string }
 
 // text is the content of system.yaml.
 func (s *system) text() string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
-	write("%s\nsystem: %s\n\nprograms:", mark, scalar(s.name))
+	write("%s\nsystem: %s\n\nprograms:", generatedHeader, scalar(s.name))
 	for _, each := range s.programs {
-		more := ""
+		extra := ""
 		if each.serves {
-			more = ", ready: {listens: true}, host: " + scalar(each.name)
+			extra = ", ready: {listens: true}, host: " + scalar(each.name)
 		}
-		write("  %s: {command: %s, folder: %s%s%s}", each.name, words(each.command), scalar(s.runs), more, each.environment())
+		write("  %s: {command: %s, folder: %s%s%s}",
+			each.name, commandList(each.command), scalar(s.workDir), extra, each.environment())
 	}
 	write("\ndatabases:\n  # Created for each scenario. Your programs' database connections are redirected to it.")
 	if s.setup {
@@ -83,7 +84,7 @@ func (s *system) text() string {
 		write("\n# The queries that the scenarios check.\nfacts:")
 	}
 	for _, each := range s.facts {
-		write("  %s: {%s}", each.name, each.reads)
+		write("  %s: {%s}", each.name, each.source)
 	}
 	return text.String()
 }
@@ -111,17 +112,17 @@ func (s *service) write(write func(format string, arguments ...any)) {
 	}
 	write("    calls:")
 	for _, each := range s.calls {
-		more := ""
+		extra := ""
 		if each.key != "" {
-			more += ", key: " + scalar(each.key)
+			extra += ", key: " + scalar(each.key)
 		}
 		if each.ref != "" {
-			more += ", ref: " + scalar(each.ref)
+			extra += ", ref: " + scalar(each.ref)
 		}
 		if each.answer != "" {
-			more += ", answer: {body: " + scalar(each.answer) + "}"
+			extra += ", answer: {body: " + scalar(each.answer) + "}"
 		}
-		write("      %s: {%s: %s%s}", each.name, strings.ToLower(each.method), scalar(each.path), more)
+		write("      %s: {%s: %s%s}", each.name, strings.ToLower(each.method), scalar(each.path), extra)
 	}
 }
 
@@ -136,13 +137,13 @@ func (s *system) save(folder string) (*scenario.System, error) {
 	return scenario.LoadSystem(folder)
 }
 
-// plain matches a command that needs no shell.
-var plain = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)
+// simpleCommand matches a command that needs no shell.
+var simpleCommand = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)
 
-// words formats a command as a YAML list: its words, or a shell and the whole command.
-func words(command string) string {
+// commandList formats a command as a YAML list: its words, or a shell and the whole command.
+func commandList(command string) string {
 	list := []string{"sh", "-c", command}
-	if plain.MatchString(command) {
+	if simpleCommand.MatchString(command) {
 		list = strings.Fields(command)
 	}
 	for i, word := range list {
@@ -153,11 +154,11 @@ func words(command string) string {
 
 // quoted formats a YAML string, which stays a string even if it looks like a number.
 func quoted(text string) string {
-	written, err := json.Marshal(text) // a JSON string is valid YAML
+	encoded, err := json.Marshal(text) // a JSON string is valid YAML
 	if err != nil {
 		panic(err)
 	}
-	return string(written)
+	return string(encoded)
 }
 
 // scalar formats a string for a YAML list or mapping on one line.
@@ -167,9 +168,9 @@ func scalar(text string) string {
 	if strings.ContainsAny(text, ",[]{}#&*!|>%@`\n") {
 		node.Style = yaml.DoubleQuotedStyle
 	}
-	written, err := yaml.Marshal(node)
+	encoded, err := yaml.Marshal(node)
 	if err != nil {
 		panic(err) // encoding a string can't fail
 	}
-	return strings.TrimSuffix(string(written), "\n")
+	return strings.TrimSuffix(string(encoded), "\n")
 }

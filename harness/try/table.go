@@ -14,12 +14,12 @@ var columnsSQL string
 
 // column is a column of the database, as columns.sql reads it. Names are quoted where SQL needs it.
 type column struct {
-	table, name    string
-	category, kind string // pg_type.typcategory, and the type's name
-	needed         bool   // an INSERT must give it a value
-	key            bool   // it is part of the primary key
-	allowed        string // a value that its type or its CHECK allows; empty if they name none
-	parent, of     string // the table and column that it refers to
+	table, name          string
+	category, typeName   string // pg_type.typcategory, and the type's name
+	needed               bool   // an INSERT must give it a value
+	key                  bool   // it is part of the primary key
+	allowed              string // a value that its type or its CHECK allows; empty if they name none
+	parent, parentColumn string // the table and column that it refers to
 }
 
 func columnsOf(rows check.Table) []column {
@@ -32,8 +32,8 @@ func columnsOf(rows check.Table) []column {
 		needed, _ := row[4].(bool)
 		key, _ := row[5].(bool)
 		columns[i] = column{
-			table: text(0), name: text(1), category: text(2), kind: text(3), needed: needed, key: key,
-			allowed: text(6), parent: text(8), of: text(9),
+			table: text(0), name: text(1), category: text(2), typeName: text(3), needed: needed, key: key,
+			allowed: text(6), parent: text(8), parentColumn: text(9),
 		}
 		if columns[i].allowed == "" {
 			columns[i].allowed = text(7)
@@ -65,21 +65,21 @@ var samples = []struct{ name, value string }{
 
 // insert returns the statements that add a row to a table. They first add a row to each empty table that it references.
 // Wanted holds the values that the worker filters by, by column.
-func insert(columns []column, table string, filled func(table string) bool, wanted map[string]string) []string {
+func insert(columns []column, table string, hasRows func(table string) bool, wanted map[string]string) []string {
 	var statements, names, values []string
 	for _, each := range columns {
 		value, isWanted := wanted[strings.Trim(each.name, `"`)]
-		isWanted = isWanted && (each.needed || !counters.MatchString(each.name)) // the worker sets its lock itself
+		isWanted = isWanted && (each.needed || !bookkeepingColumn.MatchString(each.name)) // the worker sets its lock itself
 		switch {
 		case each.table != table || !isWanted && !each.needed:
 			continue
 		case isWanted:
 			value = literal(value)
 		case each.parent != "" && each.parent != table:
-			if !filled(each.parent) {
-				statements = append(statements, insert(columns, each.parent, filled, nil)...)
+			if !hasRows(each.parent) {
+				statements = append(statements, insert(columns, each.parent, hasRows, nil)...)
 			}
-			value = fmt.Sprintf("(select %s from %s limit 1)", each.of, each.parent)
+			value = fmt.Sprintf("(select %s from %s limit 1)", each.parentColumn, each.parent)
 		default:
 			value = each.sample()
 		}
@@ -97,9 +97,9 @@ func (c column) sample() string {
 	switch {
 	case c.allowed != "":
 		return literal(c.allowed)
-	case c.kind == "uuid":
+	case c.typeName == "uuid":
 		return "gen_random_uuid()"
-	case strings.HasPrefix(c.kind, "json"):
+	case strings.HasPrefix(c.typeName, "json"):
 		return "'{}'"
 	}
 	switch c.category { // https://www.postgresql.org/docs/current/catalog-pg-type.html

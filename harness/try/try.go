@@ -41,7 +41,7 @@ type Options struct {
 	// ExactlyOnce also reports calls that are repeated with the same idempotency key, except at ready-made services:
 	// others may ignore keys.
 	ExactlyOnce bool
-	// Most is how many attacks are tried at most; 0 for all.
+	// Most limits the number of attacks; 0 means no limit.
 	Most int
 	// List makes Run name each attack before it tries them.
 	List bool
@@ -100,7 +100,7 @@ type trial struct {
 	Options
 	started time.Time
 
-	in     *fixture.Shared
+	shared *fixture.Shared
 	system system           // what system.yaml says
 	loaded *scenario.System // the same, as scenarios use it
 	mutex  sync.Mutex       // for system, loaded and baselines
@@ -108,24 +108,24 @@ type trial struct {
 	job         job
 	table       string   // in which the worker looks for work; empty if it looks elsewhere, or --job gives it some
 	unit        string   // the noun for a piece of work: order, letter, job, run
-	commits     int      // of the command that adds the job; the last makes the job visible
+	commits     int      // how often the --job command commits; the last commit makes the job visible
 	cronWorkers []string // workers that do what is due and exit; restarted after the clock moves
 
-	beforeQuiet run             // the database before the workers of quiet start
-	quiet       run             // the workers, with nothing to do
-	before      run             // the work, without any worker
-	busy        run             // the workers, with work
-	views       []view          // the values that show whether the work was done
-	timed       map[string]bool // calls that do not depend on the work, such as a heartbeat: they are not compared
-	normal      baseline        // the final state without a fault
+	beforeQuiet    run             // the database before the workers of quiet start
+	quiet          run             // the workers, with nothing to do
+	beforeBusy     run             // the database with the job, before any worker starts
+	busy           run             // the workers, with work
+	views          []view          // the values that show whether the work was done
+	heartbeatCalls map[string]bool // calls that do not depend on the work, such as a heartbeat: they are not compared
+	normal         baseline        // the final state without a fault
 
-	baselines map[setting]func() (baseline, error) // for runs with more workers, jobs or time
-	findings  map[string]*Finding                  // by outcome.finding
-	notTested []string
-	written   map[string]bool // files of scenarios
-	shown     []report.Result // a run of each finding
+	baselines   map[extras]func() (baseline, error) // for runs with more workers, jobs or time
+	findings    map[string]*Finding                 // by outcome.findingKey
+	notTested   []string
+	written     map[string]bool // files of scenarios
+	findingRuns []report.Result // a run of each finding
 
-	sayTimer, sayRestless sync.Once // to say only once why it takes long
+	sayTimer, sayRestless sync.Once // each notice about a long wait is printed once
 }
 
 func (t *trial) say(format string, arguments ...any) { t.Say(fmt.Sprintf(format, arguments...)) }
@@ -144,8 +144,8 @@ func (t *trial) current() *scenario.System {
 	return t.loaded
 }
 
-// save writes system.yaml, and loads it.
-func (t *trial) save() (err error) {
+// saveSystem writes system.yaml, and loads it.
+func (t *trial) saveSystem() (err error) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	t.loaded, err = t.system.save(t.Folder)
@@ -155,19 +155,20 @@ func (t *trial) save() (err error) {
 func (t *trial) fileOf(name string) string { return filepath.Join(t.Folder, name+".yaml") }
 
 // Run tries a worker. Its error is Stuck if the caller must supply more options.
-func Run(ctx context.Context, in *fixture.Shared, options Options) (result Report, err error) {
+func Run(ctx context.Context, shared *fixture.Shared, options Options) (result Report, err error) {
 	t := &trial{
-		Options: options, started: time.Now(), in: in, timed: map[string]bool{}, baselines: map[setting]func() (baseline, error){},
-		findings: map[string]*Finding{}, written: map[string]bool{},
+		Options: options, started: time.Now(), shared: shared, heartbeatCalls: map[string]bool{},
+		baselines: map[extras]func() (baseline, error){},
+		findings:  map[string]*Finding{}, written: map[string]bool{},
 	}
-	if err := mayWrite(t.Folder); err != nil {
+	if err := checkFolder(t.Folder); err != nil {
 		return Report{}, Stuck{err}
 	}
-	if err := t.describe(); err != nil {
+	if err := t.initSystem(); err != nil {
 		return Report{}, err
 	}
 	old, _ := os.ReadFile(filepath.Join(t.Folder, scenario.SystemFile))
-	if err = t.save(); err != nil {
+	if err = t.saveSystem(); err != nil {
 		return Report{}, err
 	}
 	defer func() {
@@ -180,22 +181,22 @@ func Run(ctx context.Context, in *fixture.Shared, options Options) (result Repor
 	}
 	places := placesIn(&t.busy, &t.quiet)
 	if len(places) == 0 {
-		requests := ""
+		hint := ""
 		if hosts := t.hosts(); hosts != "" {
-			requests = "\nA --job command can send requests to " + hosts
+			hint = "\nA --job command can send requests to " + hosts
 		}
-		return Report{}, stop("your worker ignored the job. Add one that it handles: --job \"insert into …\"%s%s",
-			requests, t.busy.jobOutput())
+		return Report{}, stuckf("your worker ignored the job. Add one that it handles: --job \"insert into …\"%s%s",
+			hint, t.busy.jobOutput())
 	}
 	t.say("it %s", t.describeWork())
-	if err := t.expect(ctx); err != nil {
+	if err := t.learnBaseline(ctx); err != nil {
 		return Report{}, err
 	}
 	if err := t.removeStaleScenarios(); err != nil {
 		return Report{}, err
 	}
 	if t.Watch {
-		file, err := t.write(&outcome{normal: t.normal},
+		file, err := t.writeScenario(&outcome{normal: t.normal},
 			"# What the worker does when nothing goes wrong. Add a breakpoint and a kill to it.\n")
 		t.say("wrote %s and %s", t.current().File, file)
 		return Report{}, err
@@ -213,25 +214,25 @@ func Run(ctx context.Context, in *fixture.Shared, options Options) (result Repor
 	}
 	result, err = t.report(outcomes)
 	result.Planned = len(planned)
-	picture, failure := t.draw()
+	picture, drawErr := t.draw()
 	result.Picture = picture
-	return result, errors.Join(err, failure)
+	return result, errors.Join(err, drawErr)
 }
 
-// describe fills in the system from the options.
-func (t *trial) describe() error {
-	working, err := os.Getwd()
+// initSystem fills in the system from the options.
+func (t *trial) initSystem() error {
+	workDir, err := os.Getwd()
 	if err != nil {
 		return fmt.Errorf("locate the worker's folder: %w", err)
 	}
 	folder, err := filepath.Abs(t.Folder)
 	if err == nil {
-		t.system.runs, err = filepath.Rel(folder, working)
+		t.system.workDir, err = filepath.Rel(folder, workDir)
 	}
 	if err != nil {
 		return fmt.Errorf("locate the worker's folder: %w", err)
 	}
-	t.system.name = nameFrom(filepath.Base(working), "-")
+	t.system.name = nameFrom(filepath.Base(workDir), "-")
 	if t.Setup != "" {
 		t.system.setup = true
 		t.system.programs = append(t.system.programs, program{name: setupProgram, command: t.Setup})
@@ -255,16 +256,16 @@ func (t *trial) describe() error {
 // plan chooses the attacks, the most harmful first.
 func (t *trial) plan(ctx context.Context, places []place) ([]attack, error) {
 	all := attacks(places)
-	if can, err := t.canOvertake(ctx); err != nil {
+	if ok, err := t.canOvertake(ctx); err != nil {
 		return nil, err
-	} else if can {
+	} else if ok {
 		all = append(all, t.lateCommitAttack())
 	}
-	all = t.share(all)
-	if most := cmp.Or(t.Most, len(all)); most < len(all) {
-		t.say("trying %d of %d crashes and lost replies, the most harmful ones (--most 0 tries all)", most, len(all))
-		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful crashes and lost replies (--most 0)", len(all)-most))
-		all = all[:most]
+	all = t.inShard(all)
+	if limit := cmp.Or(t.Most, len(all)); limit < len(all) {
+		t.say("trying %d of %d crashes and lost replies, the most harmful ones (--most 0 tries all)", limit, len(all))
+		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful crashes and lost replies (--most 0)", len(all)-limit))
+		all = all[:limit]
 	} else {
 		t.say("trying %d crashes and lost replies", len(all))
 	}
@@ -287,9 +288,9 @@ func (t *trial) hosts() string {
 	return strings.Join(hosts, " and ")
 }
 
-// share returns the attacks of the shard. It goes by a hash, not by the position in the list: a worker with several
-// connections does things in another order on each machine.
-func (o Options) share(all []attack) []attack {
+// inShard returns the attacks of the shard. It selects them by a hash, not by their position in the list: a worker with
+// several connections does things in another order on each machine.
+func (o Options) inShard(all []attack) []attack {
 	if o.Shards == 0 {
 		return all
 	}
@@ -302,8 +303,8 @@ func (o Options) share(all []attack) []attack {
 // describeWork says what the worker does with its work: each thing once, in order.
 func (t *trial) describeWork() string {
 	var parts, tables []string
-	told, always := map[string]bool{}, t.quiet.heartbeats()
-	saves := func() {
+	seen, heartbeats := map[string]bool{}, t.quiet.heartbeats()
+	flushTables := func() {
 		if len(tables) > 0 {
 			parts = append(parts, "changes "+strings.Join(slices.Compact(slices.Sorted(slices.Values(tables))), " and "))
 			tables = nil
@@ -312,23 +313,23 @@ func (t *trial) describeWork() string {
 	for _, e := range t.busy.result.History {
 		table, writes := story.Writes(e.Label)
 		switch {
-		case e.Phase != fault.Reply || e.Idle || told[e.Label] || always[e.Worker+" "+e.Label]:
+		case e.Phase != fault.Reply || e.Idle || seen[e.Label] || heartbeats[e.Worker+" "+e.Label]:
 		case e.Kind == fault.Call && !story.Reads(e.Label) && len(e.Names) > 0:
-			saves()
-			told[e.Label] = true
+			flushTables()
+			seen[e.Label] = true
 			service, _, _ := strings.Cut(e.Names[0], ".")
-			if known, _ := t.current().Call(e.Names[0]); service == scenario.MailName && len(known.Says) > 0 {
-				parts = append(parts, known.Says[0])
+			if call, _ := t.current().Call(e.Names[0]); service == scenario.MailName && len(call.Says) > 0 {
+				parts = append(parts, call.Says[0])
 			} else {
 				parts = append(parts, fmt.Sprintf("calls %s at %s", e.Label, t.current().ServiceName(service)))
 			}
 		case e.Server != "" && e.Access == fault.Changes:
-			saves()
-			parts, told[e.Label] = append(parts, story.RequestText(e)), true
-		case e.Kind == fault.Query && writes && !told[table]:
-			tables, told[table] = append(tables, table), true
+			flushTables()
+			parts, seen[e.Label] = append(parts, story.RequestText(e)), true
+		case e.Kind == fault.Query && writes && !seen[table]:
+			tables, seen[table] = append(tables, table), true
 		}
 	}
-	saves()
+	flushTables()
 	return strings.Join(parts, ", then ")
 }

@@ -11,7 +11,7 @@ func TestShardsTryEachAttackOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
 	tried := map[string]int{}
 	for shard := 1; shard <= 2; shard++ {
 		slices.Reverse(places)
-		for _, each := range (Options{Shard: shard, Shards: 2}).share(attacks(places)) {
+		for _, each := range (Options{Shard: shard, Shards: 2}).inShard(attacks(places)) {
 			tried[each.String()]++
 		}
 	}

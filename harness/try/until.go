@@ -20,23 +20,24 @@ import (
 // allDone is the fact that reads --until. Each of its rows must be true.
 const allDone, isTrue = "all_done", "true"
 
-// untilTimeout is how long --until may take to become true: several times as long as the work took without a fault. Work
-// that is unfinished by then needs the clock to move, or never finishes.
+// untilTimeout is how long --until may take to become true: several times as long as the work took without a fault.
+// Work that is unfinished by then needs the clock to move, or never finishes.
 func untilTimeout(took time.Duration) time.Duration {
-	const step, times = 10 * time.Second, 3
-	return (times * took).Truncate(step) + step
+	const step, factor = 10 * time.Second, 3
+	return (factor * took).Truncate(step) + step
 }
 
-// rests matches a step that waits until workers rest.
-var rests = regexp.MustCompile(`wait: \{worker: .*, rest: true\}`)
+// waitForRestStep matches a step that waits until workers rest.
+var waitForRestStep = regexp.MustCompile(`wait: \{worker: .*, rest: true\}`)
 
 // restOrUntil returns a step of a scenario. With --until, a wait for rest becomes a wait for that query.
 func (t *trial) restOrUntil(step string) string {
 	if t.Until == "" {
 		return step
 	}
-	awaits := fmt.Sprintf("await: {fact: %s, matches: %q, within: %s}", allDone, isTrue, untilTimeout(t.busy.result.Duration))
-	return rests.ReplaceAllLiteralString(step, awaits)
+	await := fmt.Sprintf("await: {fact: %s, matches: %q, within: %s}",
+		allDone, isTrue, untilTimeout(t.busy.result.Duration))
+	return waitForRestStep.ReplaceAllLiteralString(step, await)
 }
 
 const (
@@ -50,8 +51,8 @@ const (
 // repeats, such as "update heartbeat".
 func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Pointer[string]) *step.Wait {
 	wait := &step.Wait{Worker: names, Rest: true, Recording: true, StopAtUnknownCall: true}
-	wait.Restless = &fixture.Restless{After: restlessAfter, GiveUp: func(repeated string, looked bool) bool {
-		if looked || t.Until != "" {
+	wait.Restless = &fixture.Restless{After: restlessAfter, GiveUp: func(repeated string, polled bool) bool {
+		if polled || t.Until != "" {
 			restless.Store(&repeated)
 			return true
 		}
@@ -64,7 +65,7 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 	}}
 	switch {
 	case t.Until == "":
-	case work.none():
+	case work.isEmpty():
 		wait.Restless.After = restlessAfterWithUntil
 	default:
 		matches := isTrue
@@ -82,26 +83,26 @@ func (r *run) readUntil(ctx context.Context, on *fixture.Fixture, until string) 
 	rows, err := on.Rows(ctx, until)
 	switch {
 	case err != nil:
-		r.undone = err.Error()
+		r.whyNotDone = err.Error()
 	case len(rows.Rows) == 0:
-		r.undone = "it has no rows"
+		r.whyNotDone = "it has no rows"
 	}
 	for _, row := range rows.Rows {
-		if is, boolean := row[0].(bool); !boolean || len(row) > 1 {
-			r.undone = fmt.Sprintf("it returns %v, not true or false", row)
-		} else if !is {
-			r.undone = "it is false"
+		if done, ok := row[0].(bool); !ok || len(row) > 1 {
+			r.whyNotDone = fmt.Sprintf("it returns %v, not true or false", row)
+		} else if !done {
+			r.whyNotDone = "it is false"
 		}
 	}
 }
 
-// needsUntil asks for --until if a worker does not come to rest, and for another one if it is not true after the work.
-func (t *trial) needsUntil(r *run, work job) error {
+// checkUntil asks for --until if a worker does not come to rest, and for another one if it is not true after the work.
+func (t *trial) checkUntil(r *run, work job) error {
 	switch {
-	case t.Until != "" && !work.none() && r.undone != "":
-		return stop("--until is not true when your worker has done its work: %s", r.undone)
+	case t.Until != "" && !work.isEmpty() && r.whyNotDone != "":
+		return stuckf("--until is not true when your worker has done its work: %s", r.whyNotDone)
 	case t.Until == "" && r.restless != "":
-		return stop("your worker never comes to rest: it repeats `%s`, each time with new data.\n"+
+		return stuckf("your worker never comes to rest: it repeats `%s`, each time with new data.\n"+
 			"Give a query that is true once its work is done:\n  --until %s", r.restless, t.untilExample(r))
 	}
 	return nil

@@ -19,8 +19,8 @@ type view struct {
 	command string // the command that reads it from Redis; empty for PostgreSQL
 }
 
-// reads is the query or command of the fact, as written in system.yaml.
-func (v view) reads() string {
+// source is the query or command of the fact, as written in system.yaml.
+func (v view) source() string {
 	if v.command != "" {
 		return "redis: [" + v.command + ", " + quoted(v.table) + "]"
 	}
@@ -62,10 +62,10 @@ func (v view) changes(before, after, repeat *run) bool {
 	return !same(v.values(before), v.values(after)) && same(v.values(after), v.values(repeat))
 }
 
-// onlyRecordsStarts reports whether a view only records worker starts: its table gains rows even without work. Each start adds
-// more, so only new values in these rows matter, not their number.
-func (v view) onlyRecordsStarts(empty, quiet, busy *run) bool {
-	added := len(quiet.tables[v.table].Rows) > len(empty.tables[v.table].Rows)
+// onlyRecordsStarts reports whether a view only records worker starts: its table gains rows even without work. Each
+// start adds more, so only new values in these rows matter, not their number.
+func (v view) onlyRecordsStarts(beforeQuiet, quiet, busy *run) bool {
+	added := len(quiet.tables[v.table].Rows) > len(beforeQuiet.tables[v.table].Rows)
 	return added && (v.column == "" || same(distinct(v.values(quiet)), distinct(v.values(busy))))
 }
 
@@ -85,8 +85,8 @@ func without(values, others []any) []any {
 	return left
 }
 
-// number is the value of a view that counts something.
-func number(values []any) int {
+// countOf is the value of a view that counts something.
+func countOf(values []any) int {
 	if len(values) == 0 {
 		return 0
 	}
@@ -111,10 +111,10 @@ func same(a, b []any) bool {
 	return slices.EqualFunc(a, b, func(x, y any) bool { return check.Text(x) == check.Text(y) })
 }
 
-// counters matches columns, and records matches tables, that count or log attempts. They rightly differ after a fault.
+// These match columns and tables that count or log attempts. They are expected to differ after a fault.
 var (
-	counters = regexp.MustCompile(`(?i)attempt|tries|retry|retri|version|fail|error|lock|lease|heartbeat|worker`)
-	records  = regexp.MustCompile(`(?i)attempt|log|audit|error|histor|heartbeat|lock|lease|worker`)
+	bookkeepingColumn = regexp.MustCompile(`(?i)attempt|tries|retry|retri|version|fail|error|lock|lease|heartbeat|worker`)
+	bookkeepingTable  = regexp.MustCompile(`(?i)attempt|log|audit|error|histor|heartbeat|lock|lease|worker`)
 )
 
 // viewsOf returns the views that tell whether the work was done: each column that the workers change in the same way in
@@ -125,34 +125,36 @@ func viewsOf(before, after, repeat *run) []view {
 		views = append(views, view{name: "tables"})
 	}
 	for _, table := range tablesOf(after.columns) {
-		was, is := before.tables[table], after.tables[table]
-		if records.MatchString(table[strings.LastIndex(table, ".")+1:]) {
+		oldTable, newTable := before.tables[table], after.tables[table]
+		if bookkeepingTable.MatchString(table[strings.LastIndex(table, ".")+1:]) {
 			continue
 		}
 		name := nameFrom(table, "_")
-		added := len(was.Rows) != len(is.Rows)
-		if added {
+		countChanged := len(oldTable.Rows) != len(newTable.Rows)
+		if countChanged {
 			views = append(views, view{name: name, table: table})
 		}
-		var values, filled []view
+		var byValue, byPresence []view
 		for _, each := range after.columns {
-			if each.table != table || each.key || counters.MatchString(each.name) || added && !each.isStatus() {
+			if each.table != table || each.key || bookkeepingColumn.MatchString(each.name) || countChanged && !each.isStatus() {
 				continue
 			}
 			v := view{name: name + "_" + nameFrom(each.name, "_"), table: table, column: each.name}
-			set := v
-			set.isSet = true
+			presence := v
+			presence.isSet = true
 			switch {
-			case strings.Contains("SEBN", each.category) && v.changes(before, after, repeat) && !containIDs(after, v.values(after)):
-				values = append(values, v)
-			case set.changes(before, after, repeat):
-				filled = append(filled, set)
+			case strings.Contains("SEBN", each.category) && v.changes(before, after, repeat) &&
+				!containIDs(after, v.values(after)):
+				byValue = append(byValue, v)
+			case presence.changes(before, after, repeat):
+				byPresence = append(byPresence, presence)
 			}
 		}
-		if len(values) == 0 && len(filled) > 0 && !added { // the only sign may be the time at which the work was done
-			values = filled[:1]
+		// The only sign may be the time at which the work was done.
+		if len(byValue) == 0 && len(byPresence) > 0 && !countChanged {
+			byValue = byPresence[:1]
 		}
-		views = append(views, values...)
+		views = append(views, byValue...)
 	}
 	views = append(views, redisViews(before, after, repeat)...)
 	slices.SortStableFunc(views, func(a, b view) int { // a migration's effects say more than the list of migrations
@@ -161,19 +163,19 @@ func viewsOf(before, after, repeat *run) []view {
 	return views
 }
 
-// states matches the names of status columns.
-var states = regexp.MustCompile(`(?i)stat(e|us)$|phase$|stage$`)
+// statusColumn matches the names of status columns.
+var statusColumn = regexp.MustCompile(`(?i)stat(e|us)$|phase$|stage$`)
 
 // isStatus reports whether a column holds a job's status. In added rows, only such columns count.
 func (c column) isStatus() bool {
-	return c.category == "E" || c.category == "B" || states.MatchString(strings.Trim(c.name, `"`))
+	return c.category == "E" || c.category == "B" || statusColumn.MatchString(strings.Trim(c.name, `"`))
 }
 
 var notInNames = regexp.MustCompile(`[^A-Za-z0-9]+`)
 
-// nameFrom makes a name for a file or for YAML from any text. Joint replaces all but letters and digits.
-func nameFrom(text, joint string) string {
-	return strings.Trim(notInNames.ReplaceAllString(text, joint), joint)
+// nameFrom makes a name for a file or for YAML from any text. The separator replaces all but letters and digits.
+func nameFrom(text, separator string) string {
+	return strings.Trim(notInNames.ReplaceAllString(text, separator), separator)
 }
 
 // containIDs reports whether values hold ids that a service gave. After a retry, the ids may differ.
@@ -181,7 +183,7 @@ func containIDs(r *run, values []any) bool {
 	for _, calls := range r.calls {
 		for _, record := range calls {
 			for _, value := range values {
-				if text, is := value.(string); is && record.ID != "" && strings.Contains(text, record.ID) {
+				if text, ok := value.(string); ok && record.ID != "" && strings.Contains(text, record.ID) {
 					return true
 				}
 			}

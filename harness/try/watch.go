@@ -24,11 +24,11 @@ import (
 
 // run holds the observations of one run.
 type run struct {
-	result report.Result
-	whole  bool // all steps ran, and all fields below were read
+	result   report.Result
+	complete bool // all steps ran, and all fields below were read
 
 	calls        map[string][]fakes.Record // by service
-	repeats      bool                      // a call that is repeated with the same key may count again
+	exactlyOnce  bool                      // a call that is repeated with the same key may count again
 	refusedCalls []fixture.Call            // calls to services that have no fake yet
 	whyNoFake    string                    // why one of them can't have a fake
 
@@ -36,26 +36,26 @@ type run struct {
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
 	keys    []fixture.Key          // of Redis
 
-	commits int                      // of the program that adds a job, when it ran last
+	commits int                      // how often the --job command committed in its last run
 	serving []string                 // workers that listen on a port
 	wants   map[string]fixture.Wants // what statements look for, by their labels
 
-	sent  []string // the statements since the timestamps were moved back, or since the start
-	moved int      // how many events there had been by then
+	statements []string // the statements since the timestamps were moved back, or since the start
+	advancedAt int      // the length of the history at that moment
 
-	restless string // what a worker keeps repeating; empty if all come to rest
-	undone   string // why --until does not say that the work is done; empty if it does
+	restless   string // what a worker keeps repeating; empty if all come to rest
+	whyNotDone string // why --until does not say that the work is done; empty if it does
 }
 
-// rowsRead bounds how many rows of a table are read.
-const rowsRead = 1000
+// maxRows bounds how many rows of a table are read.
+const maxRows = 1000
 
 // observe runs a scenario, and reads the final state.
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
-	r := run{repeats: t.ExactlyOnce}
+	r := run{exactlyOnce: t.ExactlyOnce}
 	hooks := harness.Hooks{End: func(ctx context.Context, on *fixture.Fixture) error {
 		r.calls, r.refusedCalls, r.wants = on.Calls(), on.RefusedCalls(), on.Wants()
-		r.sent, r.moved = on.SentSince()
+		r.statements, r.advancedAt = on.SentSince()
 		for _, worker := range on.Workers() {
 			if len(worker.Ports()) > 0 {
 				r.serving = append(r.serving, worker.Name)
@@ -67,22 +67,22 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 		}
 		r.columns, r.tables = columnsOf(rows), map[string]check.Table{}
 		for _, table := range tablesOf(r.columns) {
-			r.tables[table], err = on.Rows(ctx, fmt.Sprintf("select * from %s limit %d", table, rowsRead))
+			r.tables[table], err = on.Rows(ctx, fmt.Sprintf("select * from %s limit %d", table, maxRows))
 			if err != nil {
 				return err
 			}
 		}
-		if r.keys, err = on.Keys(ctx, rowsRead); err != nil {
+		if r.keys, err = on.Keys(ctx, maxRows); err != nil {
 			return err
 		}
 		for _, key := range r.keys {
 			r.tables[key.Name] = key.Value
 		}
 		r.readUntil(ctx, on, t.Until)
-		r.whole = true
+		r.complete = true
 		return nil
 	}}
-	r.result = harness.RunScenario(ctx, t.in, s, hooks)
+	r.result = harness.RunScenario(ctx, t.shared, s, hooks)
 	latest := 0
 	for _, e := range r.result.History {
 		if e.Worker != jobProgram {
@@ -125,19 +125,19 @@ func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 	if len(names) > 0 {
 		s.Steps = append(s.Steps, scenario.Step{Kind: "wait", Action: t.untilRest(names, work, &restless)})
 	}
-	if work.alreadyThere {
-		var seconds scenario.Names
+	if work.seeded {
+		var secondNames scenario.Names
 		for _, name := range names {
 			as := yaml.Text{Value: secondWorker(name.Value)}
-			seconds = append(seconds, as)
+			secondNames = append(secondNames, as)
 			s.Steps = append(s.Steps, scenario.Step{Kind: "start", Action: &step.Start{Program: name, As: scenario.Names{as}}})
 		}
-		s.Steps = append(s.Steps, scenario.Step{Kind: "wait", Action: t.untilRest(seconds, work, &restless)})
+		s.Steps = append(s.Steps, scenario.Step{Kind: "wait", Action: t.untilRest(secondNames, work, &restless)})
 	}
 	s.Prepare()
 	r := t.observe(ctx, s)
-	if what := restless.Load(); what != nil {
-		r.restless = *what
+	if repeated := restless.Load(); repeated != nil {
+		r.restless = *repeated
 	}
 	return r
 }
@@ -147,16 +147,16 @@ func isUnknown(call fakes.Record) bool {
 	return call.Kind == fakes.StrayRecord && call.Outcome != fakes.OutcomeIncomplete
 }
 
-// heartbeats returns the heartbeats: everything that the programs do in a run without work, by program and label.
+// heartbeats returns everything that the programs do in a run without work, by program and label.
 func (r *run) heartbeats() map[string]bool {
-	signs := map[string]bool{}
+	found := map[string]bool{}
 	for _, e := range r.result.History {
 		done := e.Phase == fault.Reply && e.Kind != fault.Exit && !e.Idle
 		if done && !e.Has(fault.CommitName) && !strings.HasPrefix(e.Label, "select") {
-			signs[e.Worker+" "+e.Label] = true
+			found[e.Worker+" "+e.Label] = true
 		}
 	}
-	return signs
+	return found
 }
 
 // trouble says why a run did not finish; empty if it did.
@@ -164,7 +164,7 @@ func (r *run) trouble() string {
 	if why := cmp.Or(r.result.Skipped, r.whyNoFake); why != "" {
 		return why
 	}
-	if r.whole {
+	if r.complete {
 		return ""
 	}
 	for _, entry := range r.result.Entries {
@@ -175,16 +175,16 @@ func (r *run) trouble() string {
 	return "the run had no result"
 }
 
-// polls matches the label of a statement that may look for work, and the table in it.
-var polls = regexp.MustCompile(`^(?:select|update|delete|with-\w+) (\S+)$`)
+// pollLabel matches the label of a statement that may look for work, and the table in it.
+var pollLabel = regexp.MustCompile(`^(?:select|update|delete|with-\w+) (\S+)$`)
 
-// none matches a one-row reply that means "nothing", such as a count of 0.
-var none = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
+// emptyReply matches a one-row reply that means "nothing", such as a count of 0.
+var emptyReply = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
 
 // emptyPollTable returns the table of an empty poll; empty for any other event.
 func emptyPollTable(e fault.Event) string {
-	found := polls.FindStringSubmatch(e.Label)
-	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !none.MatchString(e.Text) {
+	found := pollLabel.FindStringSubmatch(e.Label)
+	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !emptyReply.MatchString(e.Text) {
 		return ""
 	}
 	return found[1]
@@ -192,18 +192,18 @@ func emptyPollTable(e fault.Event) string {
 
 // polledTables returns the tables that had empty polls, the most frequent first. They are named as in columns.
 func (r *run) polledTables() []string {
-	times := map[string]int{}
+	counts := map[string]int{}
 	var tables []string
 	for _, e := range r.result.History {
 		table := emptyPollTable(e)
 		if table == "" {
 			continue
 		}
-		if times[table]++; times[table] == 1 {
+		if counts[table]++; counts[table] == 1 {
 			tables = append(tables, table)
 		}
 	}
-	slices.SortStableFunc(tables, func(a, b string) int { return times[b] - times[a] })
+	slices.SortStableFunc(tables, func(a, b string) int { return counts[b] - counts[a] })
 	for i, table := range tables {
 		for _, known := range tablesOf(r.columns) {
 			if namesTable(known, table) {
@@ -214,8 +214,8 @@ func (r *run) polledTables() []string {
 	return tables
 }
 
-// failed is a program that ended with an error, and its last lines; empty if none did.
-func (r *run) failed() (name string, lines []string) {
+// firstFailure is a program that ended with an error, and its last lines; empty if none did.
+func (r *run) firstFailure() (name string, lines []string) {
 	for _, worker := range r.result.Workers {
 		if worker.Ending != "" && worker.Ending != "exit 0" {
 			return worker.Name, append(worker.Lines, "it ended: "+worker.Ending)
@@ -234,8 +234,8 @@ func (r *run) jobOutput() string {
 	return ""
 }
 
-// callsWithEffect returns a run's distinct calls that have an effect. Getting an access token (RFC 6749, section 3.2) does not
-// count: every start of a worker may need a new one.
+// callsWithEffect returns a run's distinct calls that have an effect. Getting an access token (RFC 6749, section 3.2)
+// does not count: every start of a worker may need a new one.
 func (r *run) callsWithEffect() []string {
 	var calls []string
 	for _, e := range r.result.History {
@@ -250,7 +250,7 @@ func (r *run) callsWithEffect() []string {
 // countsRepeats reports whether a call counts again if it is repeated with the same key. Ready-made services are known
 // to honour keys.
 func (r *run) countsRepeats(service string) bool {
-	return r.repeats && !slices.Contains(scenario.ReadyMadeNames(), service)
+	return r.exactlyOnce && !slices.Contains(scenario.ReadyMadeNames(), service)
 }
 
 // accepted returns the records of a call that the service accepted, without repeats that do not count.

@@ -17,8 +17,8 @@ func (o *outcome) isRepeatedAtOnce() bool {
 	return o.kind == twice && o.steps != nil && !o.kills && !o.twins && o.isRepeatedNext(o.run.result.History)
 }
 
-// nameQualifier distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and usually
-// empty.
+// nameQualifier distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and
+// usually empty.
 func (o *outcome) nameQualifier() string {
 	switch {
 	case o.isRepeatedAtOnce():
@@ -29,49 +29,52 @@ func (o *outcome) nameQualifier() string {
 	return ""
 }
 
-// varies matches the parts of a program's output that vary between runs: numbers and ids.
-var varies = regexp.MustCompile(`[0-9a-fA-F-]*\d[0-9a-fA-F-]*`)
+// numberOrID matches the parts of a program's output that vary between runs: numbers and ids.
+var numberOrID = regexp.MustCompile(`[0-9a-fA-F-]*\d[0-9a-fA-F-]*`)
 
-// finding is the same for outcomes that are reported as one. Two different reasons not to start are two findings.
-func (o *outcome) finding() string {
-	said := ""
+// findingKey is the same for outcomes that are reported as one. Two different start-up errors are two findings.
+func (o *outcome) findingKey() string {
+	reason := ""
 	for _, worker := range o.run.result.Workers {
 		if o.kind == wontStart && slices.Contains(o.broken, worker.Name) {
-			said = varies.ReplaceAllString(worker.Why(), "")
+			reason = numberOrID.ReplaceAllString(worker.Why(), "")
 		}
 	}
-	return o.cause() + o.nameQualifier() + " " + said
+	return o.cause() + o.nameQualifier() + " " + reason
 }
 
-// name is the name of an outcome's scenario. The same finding has the same name in the next try, and replaces its file.
-func (t *trial) name(o *outcome) string {
-	ends := map[kind]string{twice: "-twice", lost: "-lost", stuck: "-stuck", hangs: "-stuck", wontStart: "-starts-no-more"}
-	about := cmp.Or(o.of, o.worker)
-	if o.kind == nothing {
-		about = t.unit
+// scenarioName is the name of an outcome's scenario. The same finding has the same name in the next try, and replaces
+// its file.
+func (t *trial) scenarioName(o *outcome) string {
+	suffixes := map[kind]string{
+		twice: "-twice", lost: "-lost", stuck: "-stuck", hangs: "-stuck", wontStart: "-starts-no-more",
 	}
-	return nameFrom(about, "-") + ends[o.kind] + o.nameQualifier()
+	subject := cmp.Or(o.subject, o.worker)
+	if o.kind == noProblem {
+		subject = t.unit
+	}
+	return nameFrom(subject, "-") + suffixes[o.kind] + o.nameQualifier()
 }
 
 // title is the title of an outcome's scenario: what a correct worker guarantees.
 func (t *trial) title(o *outcome) string {
-	holds := t.work() + " is done in the end"
+	guarantee := t.oneJob() + " is done in the end"
 	switch {
 	case !o.isFault():
-		return t.work() + " is done"
+		return t.oneJob() + " is done"
 	case o.kind == wontStart:
-		holds = "the worker starts again"
+		guarantee = "the worker starts again"
 	case o.kind == twice:
-		holds = t.work() + " is done once"
+		guarantee = t.oneJob() + " is done once"
 	}
-	return fmt.Sprintf("%s, although the worker %s", holds, o.what())
+	return fmt.Sprintf("%s, although the worker %s", guarantee, o.faultText())
 }
 
 // headline is what happened, in capitals.
 func (t *trial) headline(o *outcome) string {
 	switch o.kind {
 	case twice:
-		if call, is := t.current().Call(o.of); is && len(call.Says) == 2 {
+		if call, ok := t.current().Call(o.subject); ok && len(call.Says) == 2 {
 			return strings.ToUpper(call.Says[1]) + " TWICE"
 		}
 		return "DONE TWICE"
@@ -92,7 +95,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	if unit == "run" { // the advice is about the run's items: after a crash, the run itself is new
 		unit = "job"
 	}
-	if o.overtakes && o.isUndone() {
+	if o.overtakes && o.hasWorkLeft() {
 		return "a job gets its id before it is committed, and the worker looks only for higher ids than it has seen",
 			"look for all unfinished jobs, whatever their id"
 	}
@@ -100,10 +103,10 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "the reply was lost, and a client library or a driver repeated the request at once",
 			"let it retry only idempotent requests: look for a setting, or a newer version"
 	}
-	service, _, _ := strings.Cut(o.of, ".")
-	shownAs := t.current().ServiceName(service)
-	call, isCall := t.current().Call(o.of)
-	if o.kind == lost && isCall && o.event == o.of && !o.kills && !o.twins {
+	service, _, _ := strings.Cut(o.subject, ".")
+	serviceName := t.current().ServiceName(service)
+	call, isCall := t.current().Call(o.subject)
+	if o.kind == lost && isCall && o.event == o.subject && !o.kills && !o.twins {
 		return "the call failed, but the worker ignored the error",
 			"save the " + unit + " as done only if the call succeeds, and otherwise retry later"
 	}
@@ -119,11 +122,11 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "the " + unit + " is saved, but nothing in the database shows that the call is still pending",
 			"save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards"
 	}
-	if t.isMarked(o) {
+	if t.isStuckMidway(o) {
 		return "the " + unit + " is marked before the work is done, and nothing picks it up if the worker dies",
 			"find jobs that stay in this state too long, and retry them if that is safe"
 	}
-	accepted := o.run.accepted(o.of)
+	accepted := o.run.accepted(o.subject)
 	if o.kind != twice || len(accepted) < 2 {
 		return "", ""
 	}
@@ -137,31 +140,31 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return mailTwiceOrNever,
 			"if a second mail is worse than a missing one, mark it as sent before sending; if not, delete this test"
 	case key == "" && !honoursKeys:
-		return "nothing tells " + shownAs + " that it is the same call",
+		return "nothing tells " + serviceName + " that it is the same call",
 			"if it takes idempotency keys, build one from the " + unit + "'s id; if not, ask it whether the call " +
 				"succeeded before you retry"
 	case key == "":
-		return "the call has no idempotency key, so " + shownAs + " can't detect the repeat",
+		return "the call has no idempotency key, so " + serviceName + " can't detect the repeat",
 			"send a key built from the " + unit + "'s id"
 	case key == nextKey:
 		return "the call was repeated with the same key, but with --exactly-once that counts as a second one",
-			"ask " + shownAs + " whether the call succeeded before you retry"
+			"ask " + serviceName + " whether the call succeeded before you retry"
 	}
-	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", shownAs, t.noun(o.of)),
+	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", serviceName, t.noun(o.subject)),
 		"build the key from the " + unit + "'s id, so each attempt sends the same one"
 }
 
-// isMarked reports whether the job is stuck in a state other than its initial one.
-func (t *trial) isMarked(o *outcome) bool {
+// isStuckMidway reports whether the job is stuck in a state other than its initial one.
+func (t *trial) isStuckMidway(o *outcome) bool {
 	return o.kind == stuck && slices.ContainsFunc(t.views, func(v view) bool {
-		known := append(v.values(&t.before), v.values(&t.busy)...)
-		return v.name == o.of && (v.table == t.table || t.unit == "run" && states.MatchString(v.column)) &&
+		known := append(v.values(&t.beforeBusy), v.values(&t.busy)...)
+		return v.name == o.subject && (v.table == t.table || t.unit == "run" && statusColumn.MatchString(v.column)) &&
 			v.column != "" && len(without(distinct(v.values(&o.run)), known)) > 0
 	})
 }
 
-// work is what the worker was given: 1 order.
-func (t *trial) work() string { return "1 " + t.unit }
+// oneJob is what the worker was given: 1 order.
+func (t *trial) oneJob() string { return "1 " + t.unit }
 
 // unitOf is the noun for a row of a table. ORMs have tables "Order" or "orders".
 func unitOf(table string) string {
@@ -169,12 +172,12 @@ func unitOf(table string) string {
 }
 
 // noun is the noun for a call: charge for "charges", and mail for "sends a mail".
-func (t *trial) noun(call string) string {
-	of, _ := t.current().Call(call)
-	if len(of.Says) != 2 {
+func (t *trial) noun(name string) string {
+	call, _ := t.current().Call(name)
+	if len(call.Says) != 2 {
 		return "call"
 	}
-	words := strings.Fields(of.Says[0])
+	words := strings.Fields(call.Says[0])
 	if len(words) == 1 {
 		return strings.TrimSuffix(words[0], "s")
 	}
