@@ -13,26 +13,26 @@ import (
 	"lostreply/harness/network"
 )
 
-// connection is a connection of a worker, with the connection to its server.
+// connection pairs a worker's connection with the proxy's connection to the server.
 type connection struct {
 	listener               *Listener
 	protocol               Protocol
 	session                uint32
 	client, server         *network.Counted
 	fromWorker, fromServer network.Stream
-	silent                 atomic.Bool // nothing more is sent to either side
+	silenced               atomic.Bool // nothing more is sent to either side
 	// clientDone is closed when the worker's side has been read to its end, serverDone when the server's has.
 	clientDone, serverDone chan struct{}
 
-	// request and reply are what the gate holds now. There is at most one of each.
-	request request
-	reply   reply
+	// request and reply are the messages now at the gate: at most one in each direction.
+	request heldRequest
+	reply   heldReply
 
-	mutex       sync.Mutex // guards protocol and what follows
+	mutex       sync.Mutex // guards protocol and the fields below
 	queue       []pending  // unanswered requests, the oldest first
-	room        []pending  // the memory of an empty queue, to use again
+	queueBuffer []pending  // queue's backing array, reused when queue is empty
 	undelivered int        // the number of requests whose reply the worker does not have yet
-	pushes      bool       // the worker has subscribed: the server sends messages without a request
+	subscribed  bool       // the server may push messages without a request
 	// delivered is signalled when the worker has all replies, or will get no more.
 	delivered *sync.Cond
 }
@@ -42,35 +42,37 @@ type pending struct {
 	Request
 	names    []string
 	numbers  fault.Numbers
-	failure  []byte         // what the worker gets instead of the reply, if the scenario wants that
-	decision fault.Decision // done when the worker has got it
+	failure  []byte         // the error that replaces the reply after Fail; otherwise nil
+	decision fault.Decision // after Fail, it counts as applied once the worker has the error
 }
 
-// enqueue notes that the server gets a request that it will answer.
-func (c *connection) enqueue(asked *pending) {
+// enqueue records a request to which the server will reply.
+func (c *connection) enqueue(req *pending) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if len(c.queue) == 0 {
-		c.queue = c.room
+		c.queue = c.queueBuffer
 	}
-	if c.queue = append(c.queue, *asked); cap(c.queue) > cap(c.room) {
-		c.room = c.queue[:0]
+	if c.queue = append(c.queue, *req); cap(c.queue) > cap(c.queueBuffer) {
+		c.queueBuffer = c.queue[:0]
 	}
 	c.undelivered++
 }
 
 func newConnection(l *Listener, client, server net.Conn, protocol Protocol) *connection {
-	near, far := &network.Counted{Conn: client, Total: &l.traffic}, &network.Counted{Conn: server, Total: &l.traffic}
+	workerSide := &network.Counted{Conn: client, Total: &l.traffic}
+	serverSide := &network.Counted{Conn: server, Total: &l.traffic}
 	c := &connection{
-		listener: l, protocol: protocol, client: near, server: far,
-		fromWorker: network.Stream{From: near, To: far}, fromServer: network.Stream{From: far, To: near},
+		listener: l, protocol: protocol, client: workerSide, server: serverSide,
+		fromWorker: network.Stream{From: workerSide, To: serverSide},
+		fromServer: network.Stream{From: serverSide, To: workerSide},
 		clientDone: make(chan struct{}), serverDone: make(chan struct{}),
 	}
 	c.delivered = sync.NewCond(&c.mutex)
 	return c
 }
 
-// serve carries both directions until both sides have ended.
+// serve forwards both directions until both sides have ended.
 func (c *connection) serve() {
 	defer context.AfterFunc(c.listener.ctx, func() {
 		c.mutex.Lock()
@@ -78,12 +80,12 @@ func (c *connection) serve() {
 		c.delivered.Broadcast()
 	})()
 	go c.pumpRequests()
-	if err := c.forwardReplies(); !errors.Is(err, io.EOF) { // the worker has gone, or must hear nothing more
+	if err := c.forwardReplies(); !errors.Is(err, io.EOF) { // the worker has gone, or the connection is silenced
 		_, _ = io.Copy(io.Discard, c.server)
 	}
 	c.dropQueue()
 	close(c.serverDone)
-	if !c.silent.Load() {
+	if !c.silenced.Load() {
 		_ = c.client.Close()
 	}
 	<-c.clientDone
@@ -93,16 +95,16 @@ func (c *connection) serve() {
 	_, _ = c.client.Close(), c.server.Close()
 }
 
-// errSilent ends a direction of a silent connection.
-var errSilent = errors.New("the connection has been silenced")
+// errSilenced stops the forwarding on a silenced connection.
+var errSilenced = errors.New("the connection has been silenced")
 
-// pumpRequests carries what the worker sends, until the worker has gone.
+// pumpRequests forwards the worker's requests, until the worker has gone.
 func (c *connection) pumpRequests() {
 	defer close(c.clientDone)
 	if err := c.forwardRequests(); !errors.Is(err, io.EOF) {
 		_, _ = io.Copy(io.Discard, c.client)
 	}
-	if c.silent.Load() { // the server must not notice when the worker gives up
+	if c.silenced.Load() { // the server must not notice when the worker gives up
 		select {
 		case <-c.listener.ctx.Done():
 		case <-c.serverDone:
@@ -114,21 +116,21 @@ func (c *connection) pumpRequests() {
 func (c *connection) forwardRequests() error {
 	for {
 		c.mutex.Lock()
-		asked, size, err := c.protocol.Request(c.fromWorker.Waiting())
+		req, size, err := c.protocol.Request(c.fromWorker.Waiting())
 		c.mutex.Unlock()
 		switch {
 		case err != nil:
-			return c.carryRaw(&c.fromWorker,
+			return c.forwardRaw(&c.fromWorker,
 				fmt.Errorf("worker %s sent data that can't be parsed: %w", c.listener.config.Worker, err))
 		case size > 0:
-			err = c.askRequest(&asked, size)
+			err = c.handleRequest(&req, size)
 		default:
 			if err = c.fromWorker.Flush(); err == nil {
 				err = c.fromWorker.Fill()
 			}
 		}
-		if err == nil && c.silent.Load() {
-			err = errSilent
+		if err == nil && c.silenced.Load() {
+			err = errSilenced
 		}
 		if err != nil {
 			return err
@@ -136,15 +138,15 @@ func (c *connection) forwardRequests() error {
 	}
 }
 
-// askRequest asks the gate about a request. The server has seen nothing of it.
-func (c *connection) askRequest(asked *Request, size int) error {
-	c.request = request{connection: c, size: size, pending: pending{Request: *asked}}
+// handleRequest reports a request to the gate and applies its decision. The server has not seen the request yet.
+func (c *connection) handleRequest(req *Request, size int) error {
+	c.request = heldRequest{connection: c, size: size, pending: pending{Request: *req}}
 	r := &c.request
-	if asked.NoEvent {
+	if req.NoEvent {
 		r.Release()
 		return r.err
 	}
-	r.names = c.listener.namesOf(asked, c.protocol.Server())
+	r.names = c.listener.namesOf(req, c.protocol.Server())
 	var err error
 	r.numbers, r.decision, r.held, err = c.arrive(&c.fromWorker, c.event(fault.Request, &r.pending))
 	if err != nil {
@@ -154,31 +156,31 @@ func (c *connection) askRequest(asked *Request, size int) error {
 	return r.err
 }
 
-// forwardReplies carries what the server sends, until its end.
+// forwardReplies forwards the server's messages until it closes the connection.
 func (c *connection) forwardReplies() error {
 	for {
 		c.mutex.Lock()
-		var to *Request
+		var oldest *Request
 		if len(c.queue) > 0 {
-			to = &c.queue[0].Request
+			oldest = &c.queue[0].Request
 		}
-		said, size, err := c.protocol.Reply(c.fromServer.Waiting(), to)
+		parsed, size, err := c.protocol.Reply(c.fromServer.Waiting(), oldest)
 		c.mutex.Unlock()
 		switch {
 		case err != nil:
-			return c.carryRaw(&c.fromServer, fmt.Errorf("a server sent worker %s data that can't be parsed: %w",
+			return c.forwardRaw(&c.fromServer, fmt.Errorf("a server sent worker %s data that can't be parsed: %w",
 				c.listener.config.Worker, err))
 		case size == 0:
 			if err = c.deliver(); err == nil {
 				err = c.fromServer.Fill()
 			}
-		case said.Pushed || to == nil:
+		case parsed.Pushed || oldest == nil:
 			c.fromServer.Pass(size)
 		default:
-			err = c.askReply(&said, size)
+			err = c.handleReply(&parsed, size)
 		}
-		if err == nil && c.silent.Load() {
-			err = errSilent
+		if err == nil && c.silenced.Load() {
+			err = errSilenced
 		}
 		if err != nil {
 			return err
@@ -186,31 +188,32 @@ func (c *connection) forwardReplies() error {
 	}
 }
 
-// askReply asks the gate about a reply, unless it belongs to no event. The worker does not have the reply yet.
-func (c *connection) askReply(said *Reply, size int) error {
+// handleReply reports a reply to the gate and applies its decision, unless the reply is not an event. The worker does
+// not have the reply yet.
+func (c *connection) handleReply(parsed *Reply, size int) error {
 	c.mutex.Lock()
 	c.queue[0].Replies--
-	of := c.queue[0]
-	if of.Replies == 0 {
-		c.pushes = c.pushes || of.Subscribes && of.failure == nil && said.Error == ""
+	req := c.queue[0]
+	if req.Replies == 0 {
+		c.subscribed = c.subscribed || req.Subscribes && req.failure == nil && parsed.Error == ""
 		c.queue = c.queue[1:]
 	}
 	c.mutex.Unlock()
-	if of.Replies > 0 || of.NoEvent && of.failure == nil {
+	if req.Replies > 0 || req.NoEvent && req.failure == nil {
 		c.fromServer.Pass(size)
 		return nil
 	}
-	c.reply = reply{connection: c, size: size, of: of}
+	c.reply = heldReply{connection: c, size: size, req: req}
 	r := &c.reply
-	if of.failure != nil {
-		r.replace(of.failure)
-		of.decision.ReportApplied()
+	if req.failure != nil {
+		r.replace(req.failure)
+		req.decision.ReportApplied()
 		return r.err
 	}
-	e := c.event(fault.Reply, &of)
-	e.Idle, e.ErrorCode = said.Idle, said.Error
-	if said.Detail != "" {
-		e.Detail = said.Detail
+	e := c.event(fault.Reply, &req)
+	e.Idle, e.ErrorCode = parsed.Idle, parsed.Error
+	if parsed.Detail != "" {
+		e.Detail = parsed.Detail
 	}
 	var err error
 	if _, r.decision, r.held, err = c.arrive(&c.fromServer, e); err != nil {
@@ -220,7 +223,7 @@ func (c *connection) askReply(said *Reply, size int) error {
 	return r.err
 }
 
-// deliver sends the worker the replies that the gate has let go.
+// deliver sends the worker the replies that the gate has released.
 func (c *connection) deliver() error {
 	err := c.fromServer.Flush()
 	c.mutex.Lock()
@@ -231,21 +234,21 @@ func (c *connection) deliver() error {
 	return err
 }
 
-// event is the event of a request or its reply.
-func (c *connection) event(phase fault.Phase, of *pending) fault.Event {
+// event builds the event for a request or its reply.
+func (c *connection) event(phase fault.Phase, req *pending) fault.Event {
 	config, kind := &c.listener.config, fault.Query
-	if of.Peer {
+	if req.Peer {
 		kind = fault.PeerCall
 	}
 	return fault.Event{
 		Worker: config.Worker, Incarnation: config.Incarnation, Kind: kind, Phase: phase,
-		Server: c.protocol.Server(), Names: of.names,
-		Nth: of.numbers, Label: of.Label, Story: of.Story, Detail: of.Detail, Access: of.Access,
-		Session: c.session, Blocking: of.Blocking,
+		Server: c.protocol.Server(), Names: req.names,
+		Nth: req.numbers, Label: req.Label, Story: req.Story, Detail: req.Detail, Access: req.Access,
+		Session: c.session, Blocking: req.Blocking,
 	}
 }
 
-// arrive asks the gate about an event, and waits while the gate holds it. It first sends what came before the event.
+// arrive reports an event to the gate, and waits while the gate holds it. Before waiting, it flushes earlier messages.
 // The bool is true if the event was held.
 func (c *connection) arrive(s *network.Stream, e fault.Event) (fault.Numbers, fault.Decision, bool, error) {
 	gate := c.listener.config.Gate
@@ -261,9 +264,9 @@ func (c *connection) arrive(s *network.Stream, e fault.Event) (fault.Numbers, fa
 	return e.Nth, decision, true, nil
 }
 
-// carryRaw copies the rest of a direction without events, because it can't be read.
-func (c *connection) carryRaw(s *network.Stream, why error) error {
-	c.listener.addTrouble(why)
+// forwardRaw copies the rest of a stream that can't be parsed. It reports no events.
+func (c *connection) forwardRaw(s *network.Stream, cause error) error {
+	c.listener.addTrouble(cause)
 	s.Pass(len(s.Waiting()))
 	if err := s.Flush(); err != nil {
 		return err
@@ -274,13 +277,13 @@ func (c *connection) carryRaw(s *network.Stream, why error) error {
 	return io.EOF
 }
 
-// dropQueue tells the gate that the server will answer nothing more. Call it before the worker can notice: the worker's
-// next request must not come first.
+// dropQueue tells the gate that the server will send no more replies. Call it before the worker can notice: the
+// worker's next request must not come first.
 func (c *connection) dropQueue() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for _, each := range c.queue {
-		c.unanswered(each.numbers)
+		c.reportMissingReply(each.numbers)
 		each.decision.ReportTooLate(errEnded)
 	}
 	c.queue, c.undelivered = nil, 0
@@ -290,27 +293,27 @@ func (c *connection) dropQueue() {
 // errEnded is why a fault had no effect.
 var errEnded = errors.New("its connection ended first")
 
-// unanswered tells the gate that no reply will come to a request.
-func (c *connection) unanswered(asked fault.Numbers) {
+// reportMissingReply tells the gate that no reply will come to a request.
+func (c *connection) reportMissingReply(numbers fault.Numbers) {
 	config := &c.listener.config
-	config.Gate.CountMissingReply(config.Worker, config.Incarnation, asked)
+	config.Gate.CountMissingReply(config.Worker, config.Incarnation, numbers)
 }
 
-// cut closes both sides at once.
-func (c *connection) cut() { _, _ = c.client.Close(), c.server.Close() }
+// closeBoth closes both sides at once.
+func (c *connection) closeBoth() { _, _ = c.client.Close(), c.server.Close() }
 
-// waitingFor is the oldest request that the server has not answered, or "". If the worker only waits for new work, what
-// is empty and waits is true.
-func (c *connection) waitingFor() (what string, waits bool) {
+// waitingFor returns the label of the oldest unanswered request, or "". If the worker only waits for new work, label is
+// empty and waitsForWork is true.
+func (c *connection) waitingFor() (label string, waitsForWork bool) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for i := range c.queue {
 		if c.queue[i].Blocking {
-			return "", !c.silent.Load()
+			return "", !c.silenced.Load()
 		}
 		if !c.queue[i].NoEvent && !c.queue[i].Peer {
 			return c.queue[i].Label, false
 		}
 	}
-	return "", c.pushes && !c.silent.Load()
+	return "", c.subscribed && !c.silenced.Load()
 }

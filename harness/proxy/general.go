@@ -7,63 +7,63 @@ import (
 	"strings"
 )
 
-// general reads a protocol that has no file of its own. It takes everything that the worker sends until the server
-// answers as one request. What the server sends before a request, such as a greeting, is not a reply.
+// general is the fallback for unknown protocols. It treats everything that the worker sends until the server
+// replies as one request. Data that the server sends before a request, such as a greeting, is not a reply.
 type general struct {
-	label   func(text string) string // finds a label for a request's text
-	waiting bool                     // for a reply
+	label       func(text string) string // finds a label for a request's text
+	awaitsReply bool
 }
 
-// Server returns "": it could be any.
+// Server returns "": the server is unknown.
 func (g *general) Server() string { return "" }
 
-// Request is an event only for the first bytes after a reply. The others belong to the same request.
-func (g *general) Request(sent []byte) (Request, int, error) {
+// Request returns an event only for the first bytes after a reply. Later bytes belong to the same request.
+func (g *general) Request(data []byte) (Request, int, error) {
 	switch {
-	case len(sent) == 0:
+	case len(data) == 0:
 		return Request{}, 0, nil
-	case bytes.HasPrefix(sent, []byte{0x16, 3}): // a TLS handshake: RFC 8446, section 5.1
+	case bytes.HasPrefix(data, []byte{0x16, 3}): // a TLS handshake: RFC 8446, section 5.1
 		return Request{}, 0, errors.New("it is encrypted")
-	case bytes.HasPrefix(sent, []byte("PRI * HTTP/2")): // RFC 9113, section 3.4
+	case bytes.HasPrefix(data, []byte("PRI * HTTP/2")): // RFC 9113, section 3.4
 		return Request{}, 0, errors.New("HTTP/2 multiplexes requests")
-	case g.waiting:
-		return Request{NoEvent: true}, len(sent), nil
+	case g.awaitsReply:
+		return Request{NoEvent: true}, len(data), nil
 	}
-	g.waiting = true
-	text := firstText(sent)
-	return Request{Label: g.label(text), Detail: detailOf(text), Replies: 1}, len(sent), nil
+	g.awaitsReply = true
+	text := firstText(data)
+	return Request{Label: g.label(text), Detail: detailOf(text), Replies: 1}, len(data), nil
 }
 
-// Reply is whatever the server sends first. If more follows, that is not a reply.
-func (g *general) Reply(said []byte, to *Request) (Reply, int, error) {
-	if to != nil && len(said) > 0 {
-		g.waiting = false
+// Reply treats the server's first bytes after a request as the whole reply.
+func (g *general) Reply(data []byte, req *Request) (Reply, int, error) {
+	if req != nil && len(data) > 0 {
+		g.awaitsReply = false
 	}
-	return Reply{}, len(said), nil
+	return Reply{}, len(data), nil
 }
 
 // Failure returns nothing: the protocol's error format is unknown.
-func (*general) Failure(string, *Request) (told, instead []byte) { return nil, nil }
+func (*general) Failure(string, *Request) (errorReply, substitute []byte) { return nil, nil }
 
-// word finds a word among bytes. Numbers and keys hardly ever look like one.
-var word = regexp.MustCompile(`[a-z]{4}|[A-Z]{4}|[A-Z][a-z]{3}|([a-z]{3}|[A-Z]{3})\s`)
+// wordPattern matches a word in binary data. Numbers and keys hardly ever look like one.
+var wordPattern = regexp.MustCompile(`[a-z]{4}|[A-Z]{4}|[A-Z][a-z]{3}|([a-z]{3}|[A-Z]{3})\s`)
 
-// firstText is the first readable text with a word in it.
-func firstText(sent []byte) string {
-	found := word.FindIndex(sent)
+// firstText returns the first run of printable characters that contains a word.
+func firstText(data []byte) string {
+	found := wordPattern.FindIndex(data)
 	if found == nil {
 		return ""
 	}
 	unreadable := func(r rune) bool { return (r < ' ' || r > '~') && !strings.ContainsRune("\t\r\n", r) }
-	text := sent[bytes.LastIndexFunc(sent[:found[0]], unreadable)+1:]
+	text := data[bytes.LastIndexFunc(data[:found[0]], unreadable)+1:]
 	if end := bytes.IndexFunc(text, unreadable); end >= 0 {
 		text = text[:end]
 	}
 	return string(text)
 }
 
-// detailOf is the beginning of a text, on one line.
+// detailOf returns the beginning of a text, on one line.
 func detailOf(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
-	return text[:min(len(text), longestDetail)]
+	return text[:min(len(text), maxDetail)]
 }

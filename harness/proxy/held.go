@@ -7,20 +7,20 @@ import (
 	"lostreply/harness/fault"
 )
 
-// errNoFailure is the error of Fail for a protocol whose errors are not known.
-var errNoFailure = errors.New("lostreply doesn't know this server's error format: use sever")
+// errUnknownErrorFormat is the error of Fail for a protocol whose errors are not known.
+var errUnknownErrorFormat = errors.New("lostreply doesn't know this server's error format: use sever")
 
-// request is a request that the server has not seen. It implements fault.Target.
-type request struct {
+// heldRequest is a request at the gate: the server has not seen it. It implements fault.Target.
+type heldRequest struct {
 	pending
 	*connection
 	size int
-	held bool  // the gate has held it
-	err  error // ends the worker's direction
+	held bool  // a breakpoint has delayed it
+	err  error // stops forwardRequests
 }
 
-// Release sends the request to the server. If it was not held, that happens with the next ones, in one write.
-func (r *request) Release() {
+// Release sends the request to the server. If it was not held, it is buffered until the next flush.
+func (r *heldRequest) Release() {
 	if r.Replies > 0 {
 		r.enqueue(&r.pending)
 	}
@@ -37,29 +37,29 @@ func (r *request) Release() {
 
 // Fail makes the request fail with a code. The server gets a harmless request instead, and its reply is replaced by
 // the error: so the error comes in the right place among the replies.
-func (r *request) Fail(code string) {
-	told, instead := r.protocol.Failure(code, &r.Request)
-	if told == nil {
-		r.decision.ReportUnsupported(errNoFailure)
+func (r *heldRequest) Fail(code string) {
+	errorReply, substitute := r.protocol.Failure(code, &r.Request)
+	if errorReply == nil {
+		r.decision.ReportUnsupported(errUnknownErrorFormat)
 		r.Sever()
 		return
 	}
-	r.fromWorker.Replace(r.size, instead)
-	r.unanswered(r.numbers)
-	r.numbers, r.failure, r.Replies = nil, told, 1
+	r.fromWorker.Replace(r.size, substitute)
+	r.reportMissingReply(r.numbers)
+	r.numbers, r.failure, r.Replies = nil, errorReply, 1
 	r.enqueue(&r.pending)
 	r.err = r.fromWorker.Flush()
 }
 
 // Blackhole sends nothing more to either side until the worker has ended.
-func (r *request) Blackhole() {
+func (r *heldRequest) Blackhole() {
 	defer r.decision.ReportApplied()
 	r.awaitReplies()
-	r.silent.Store(true)
+	r.silenced.Store(true)
 }
 
 // Sever ends the connection. The server has not seen the request.
-func (r *request) Sever() {
+func (r *heldRequest) Sever() {
 	defer r.decision.ReportApplied()
 	r.awaitReplies()
 	r.sever()
@@ -67,7 +67,7 @@ func (r *request) Sever() {
 
 // sever ends the connection. The worker notices once the server has finished.
 func (c *connection) sever() {
-	c.silent.Store(true)
+	c.silenced.Store(true)
 	_ = c.server.CloseWrite()
 	select {
 	case <-c.serverDone:
@@ -77,9 +77,9 @@ func (c *connection) sever() {
 }
 
 // awaitReplies waits until the worker has the replies to all earlier requests. This keeps runs deterministic.
-func (r *request) awaitReplies() {
+func (r *heldRequest) awaitReplies() {
 	r.err = r.fromWorker.Flush()
-	r.unanswered(r.numbers)
+	r.reportMissingReply(r.numbers)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for r.undelivered > 0 && r.err == nil && r.listener.ctx.Err() == nil {
@@ -87,18 +87,19 @@ func (r *request) awaitReplies() {
 	}
 }
 
-// reply is a held reply: the server has done the request, and the worker does not know. It implements fault.Target.
-type reply struct {
+// heldReply is a reply at the gate: the server has executed the request, and the worker does not know. It implements
+// fault.Target.
+type heldReply struct {
 	*connection
-	of       pending
+	req      pending
 	decision fault.Decision
 	size     int
-	held     bool  // the gate has held it
-	err      error // ends the server's direction
+	held     bool  // a breakpoint has delayed it
+	err      error // stops forwardReplies
 }
 
-// Release sends the reply to the worker. If it was not held, that happens with the next ones, in one write.
-func (r *reply) Release() {
+// Release sends the reply to the worker. If it was not held, it is buffered until the next flush.
+func (r *heldReply) Release() {
 	r.fromServer.Pass(r.size)
 	if r.held {
 		r.err = r.deliver()
@@ -107,34 +108,34 @@ func (r *reply) Release() {
 }
 
 // Fail tells the worker that the request has failed, although it has not.
-func (r *reply) Fail(code string) {
-	told, _ := r.protocol.Failure(code, &r.of.Request)
-	if told == nil {
-		r.decision.ReportUnsupported(errNoFailure)
+func (r *heldReply) Fail(code string) {
+	errorReply, _ := r.protocol.Failure(code, &r.req.Request)
+	if errorReply == nil {
+		r.decision.ReportUnsupported(errUnknownErrorFormat)
 		r.Sever()
 		return
 	}
 	defer r.decision.ReportApplied()
-	r.replace(told)
+	r.replace(errorReply)
 }
 
-// replace sends the worker something else instead of the reply.
-func (r *reply) replace(told []byte) {
-	r.fromServer.Replace(r.size, told)
+// replace sends the worker an error instead of the reply.
+func (r *heldReply) replace(errorReply []byte) {
+	r.fromServer.Replace(r.size, errorReply)
 	r.err = r.fromServer.Flush()
 }
 
 // Blackhole sends nothing more to either side until the worker has ended.
-func (r *reply) Blackhole() {
+func (r *heldReply) Blackhole() {
 	defer r.decision.ReportApplied()
-	r.silent.Store(true)
+	r.silenced.Store(true)
 }
 
 // Sever ends the connection. It first waits until the server has handled all requests.
-func (r *reply) Sever() {
+func (r *heldReply) Sever() {
 	defer r.decision.ReportApplied()
 	r.err = r.fromServer.Flush()
-	r.silent.Store(true)
+	r.silenced.Store(true)
 	_ = r.server.CloseWrite()
 	_, _ = io.Copy(io.Discard, r.server)
 	r.dropQueue()

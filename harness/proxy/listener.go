@@ -56,7 +56,7 @@ func New(ctx context.Context, config Config) *Listener {
 	return l
 }
 
-// Serve starts to carry a worker's connection to a server, and returns at once.
+// Serve starts to forward a worker's connection to a server, and returns at once.
 func (l *Listener) Serve(client, server net.Conn, protocol Protocol) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -83,20 +83,20 @@ func (l *Listener) Close(ctx context.Context) error {
 	l.closing = true
 	l.mutex.Unlock()
 	l.stop(ErrClosed)
-	gone := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
 		l.serving.Wait()
-		close(gone)
+		close(done)
 	}()
 	select {
-	case <-gone:
+	case <-done:
 		return nil
 	case <-ctx.Done():
 	}
 	for _, c := range l.connections() {
-		c.cut()
+		c.closeBoth()
 	}
-	<-gone
+	<-done
 	return fmt.Errorf("a server has not finished the requests of worker %s: %w", l.config.Worker, context.Cause(ctx))
 }
 
@@ -113,20 +113,20 @@ func (l *Listener) connections() []*connection {
 // Traffic is how many bytes all sides have sent so far.
 func (l *Listener) Traffic() uint64 { return l.traffic.Load() }
 
-// Open is a request that has not been answered, or "" if there is none. If waits is true, the worker waits for a server
-// to send it new work.
-func (l *Listener) Open() (what string, waits bool) {
+// Open returns the label of an unanswered request, or "" if there is none. If waitsForWork is true, the worker waits
+// for a server to send it new work.
+func (l *Listener) Open() (label string, waitsForWork bool) {
 	for _, c := range l.connections() {
-		asked, waiting := c.waitingFor()
-		what, waits = cmp.Or(what, asked), waits || waiting
+		unanswered, waiting := c.waitingFor()
+		label, waitsForWork = cmp.Or(label, unanswered), waitsForWork || waiting
 		if !c.client.AllHandled() || !c.server.AllHandled() {
-			what = cmp.Or(what, "a message in flight")
+			label = cmp.Or(label, "a message in flight")
 		}
 	}
-	return what, waits
+	return label, waitsForWork
 }
 
-// Troubles returns the errors of connections that could not be read. The oldest comes first.
+// Troubles returns the errors of connections that could not be parsed. The oldest comes first.
 func (l *Listener) Troubles() []error {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -140,16 +140,16 @@ func (l *Listener) addTrouble(err error) {
 }
 
 // namesOf returns the named events that a request matches.
-func (l *Listener) namesOf(asked *Request, server string) []string {
+func (l *Listener) namesOf(req *Request, server string) []string {
 	var names []string
-	if asked.Peer {
+	if req.Peer {
 		names = append(names, server)
 	}
 	if len(l.named) == 0 {
 		return names
 	}
-	for _, label := range append([]string{asked.Label}, asked.Aliases...) {
-		if name, is := l.named[strings.ToLower(label)]; is && !slices.Contains(names, name) {
+	for _, label := range append([]string{req.Label}, req.Aliases...) {
+		if name, ok := l.named[strings.ToLower(label)]; ok && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -9,54 +9,59 @@ import (
 	"strings"
 )
 
-// mysqlBegins is how the greeting of MySQL and MariaDB begins.
-var mysqlBegins = regexp.MustCompile(`(?s)^..\x00\x00\x0a\d`)
+// mysqlGreeting matches the start of a MySQL or MariaDB handshake.
+var mysqlGreeting = regexp.MustCompile(`(?s)^..\x00\x00\x0a\d`)
 
 // mysql reads the protocol of MySQL and MariaDB (https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html).
 type mysql struct {
-	label    func(text string) string
-	prepared map[uint32]string // the labels of prepared statements, by their numbers
-	latest   string            // the label of the statement that was prepared last
-	loggedIn bool
-	opaque   error // why nothing more can be read, or nil
-	brief    bool  // there is no packet between definitions and rows (CLIENT_DEPRECATE_EOF)
+	label        func(text string) string
+	prepared     map[uint32]string // the labels of prepared statements, by id
+	lastPrepared string            // the label of the statement that was prepared last
+	loggedIn     bool
+	unreadable   error // why nothing more can be read, or nil
+	deprecateEOF bool  // there is no packet between definitions and rows (CLIENT_DEPRECATE_EOF)
 
 	// How far the current reply has been read:
-	at   int  // in bytes
-	left int  // how many definitions of columns and parameters are still to come
-	rows bool // rows come after them, and a packet that ends them
+	offset          int  // in bytes
+	definitionsLeft int  // how many definitions of columns and parameters are still to come
+	inRows          bool // rows come after them, and a packet that ends them
 }
 
 func newMySQL(label func(text string) string) *mysql {
 	return &mysql{label: label, prepared: map[uint32]string{}}
 }
 
-// Flags in a client's login: CLIENT_COMPRESS and its zstd variant, CLIENT_SSL, CLIENT_DEPRECATE_EOF.
+// Capability flags in a client's login. clientCompress covers both zlib and zstd.
 const (
-	compresses = 1<<5 | 1<<26
-	encrypts   = 1 << 11
-	isBrief    = 1 << 24
+	clientCompress     = 1<<5 | 1<<26
+	clientSSL          = 1 << 11
+	clientDeprecateEOF = 1 << 24
 )
 
 // Commands of a client.
 const (
-	quits, queries, prepares, executes, sendsMore, forgets = 0x01, 0x03, 0x16, 0x17, 0x18, 0x19
+	comQuit             = 0x01
+	comQuery            = 0x03
+	comStmtPrepare      = 0x16
+	comStmtExecute      = 0x17
+	comStmtSendLongData = 0x18
+	comStmtClose        = 0x19
 )
 
-// preparing begins the label of a request that prepares a statement. Only its execution is an event.
-const preparing = "prepare "
+// preparePrefix begins the label of a request that prepares a statement. Only its execution is an event.
+const preparePrefix = "prepare "
 
 // padding is how many zeros are added to a packet, so that every field can be read even if the packet is too short.
 const padding = 32
 
-// packet is the first packet in a text, or nil if a part of it is missing. Its header has the body's length, and the
+// firstPacket returns the first packet in data, or nil if it is incomplete. Its header has the body's length, and the
 // packet's number within its command.
-func packet(of []byte) []byte {
-	if len(of) < 4 {
+func firstPacket(data []byte) []byte {
+	if len(data) < 4 {
 		return nil
 	}
-	if size := 4 + int(of[0]) + int(of[1])<<8 + int(of[2])<<16; size <= len(of) {
-		return of[:size]
+	if size := 4 + int(data[0]) + int(data[1])<<8 + int(data[2])<<16; size <= len(data) {
+		return data[:size]
 	}
 	return nil
 }
@@ -64,118 +69,119 @@ func packet(of []byte) []byte {
 // Server returns MySQL.
 func (*mysql) Server() string { return "MySQL" }
 
-// Request reads a packet. Only one with number 0 is a command. The others belong to what came before, such as the
+// Request reads a packet. Only one with number 0 is a command. The others continue an earlier exchange, such as the
 // login.
-func (m *mysql) Request(sent []byte) (Request, int, error) {
-	if m.opaque != nil && len(sent) > 0 {
-		return Request{}, 0, m.opaque
+func (m *mysql) Request(data []byte) (Request, int, error) {
+	if m.unreadable != nil && len(data) > 0 {
+		return Request{}, 0, m.unreadable
 	}
-	own := packet(sent)
-	if own == nil {
+	packet := firstPacket(data)
+	if packet == nil {
 		return Request{}, 0, nil
 	}
-	body := append(own[4:len(own):len(own)], make([]byte, padding)...)
-	if own[3] > 0 || len(own) == 4 {
+	body := append(packet[4:len(packet):len(packet)], make([]byte, padding)...)
+	if packet[3] > 0 || len(packet) == 4 {
 		if !m.loggedIn {
-			m.logIn(binary.LittleEndian.Uint32(body))
+			m.noteLogin(binary.LittleEndian.Uint32(body))
 		}
-		return Request{NoEvent: true}, len(own), nil
+		return Request{NoEvent: true}, len(packet), nil
 	}
-	asked := Request{Replies: 1}
-	switch text := firstText(own[5:]); body[0] {
-	case queries:
-		asked.Label, asked.Detail = m.label(text), detailOf(text)
-	case prepares:
-		m.latest = m.label(text)
-		asked.Label, asked.NoEvent = preparing+m.latest, true
-	case executes:
-		asked.Label = cmp.Or(m.prepared[binary.LittleEndian.Uint32(body[1:])], m.latest)
-	case quits, sendsMore, forgets:
-		asked.NoEvent, asked.Replies = true, 0
+	req := Request{Replies: 1}
+	switch text := firstText(packet[5:]); body[0] {
+	case comQuery:
+		req.Label, req.Detail = m.label(text), detailOf(text)
+	case comStmtPrepare:
+		m.lastPrepared = m.label(text)
+		req.Label, req.NoEvent = preparePrefix+m.lastPrepared, true
+	case comStmtExecute:
+		req.Label = cmp.Or(m.prepared[binary.LittleEndian.Uint32(body[1:])], m.lastPrepared)
+	case comQuit, comStmtSendLongData, comStmtClose:
+		req.NoEvent, req.Replies = true, 0
 	default:
-		asked.NoEvent = true
+		req.NoEvent = true
 	}
-	return asked, len(own), nil
+	return req, len(packet), nil
 }
 
-func (m *mysql) logIn(how uint32) {
-	m.loggedIn, m.brief = true, how&isBrief != 0
+func (m *mysql) noteLogin(flags uint32) {
+	m.loggedIn, m.deprecateEOF = true, flags&clientDeprecateEOF != 0
 	switch {
-	case how&encrypts != 0:
-		m.opaque = errors.New("it is encrypted")
-	case how&compresses != 0:
-		m.opaque = errors.New("it is compressed")
+	case flags&clientSSL != 0:
+		m.unreadable = errors.New("it is encrypted")
+	case flags&clientCompress != 0:
+		m.unreadable = errors.New("it is compressed")
 	}
 }
 
 // Reply reads all packets of the reply to a command.
-func (m *mysql) Reply(said []byte, to *Request) (Reply, int, error) {
-	if to == nil {
-		return Reply{}, len(said), nil
+func (m *mysql) Reply(data []byte, req *Request) (Reply, int, error) {
+	if req == nil {
+		return Reply{}, len(data), nil
 	}
 	for {
-		own := packet(said[m.at:])
-		if own == nil {
+		packet := firstPacket(data[m.offset:])
+		if packet == nil {
 			return Reply{}, 0, nil
 		}
-		m.at += len(own)
-		if reply, ends := m.read(append(own[4:len(own):len(own)], make([]byte, padding)...), len(own)-4, to); ends {
-			size := m.at
-			m.at, m.left, m.rows = 0, 0, false
+		m.offset += len(packet)
+		body := append(packet[4:len(packet):len(packet)], make([]byte, padding)...)
+		if reply, last := m.readReplyPacket(body, len(packet)-4, req); last {
+			size := m.offset
+			m.offset, m.definitionsLeft, m.inRows = 0, 0, false
 			return reply, size, nil
 		}
 	}
 }
 
-// read reads a packet of a reply, and tells whether that is the last one. Size is the body's real length, without
-// padding.
-func (m *mysql) read(body []byte, size int, to *Request) (reply Reply, ends bool) {
-	name, prepares := strings.CutPrefix(to.Label, preparing)
-	prepares = prepares && to.NoEvent
-	const goesOn = 8 // the status flag for another result
+// readReplyPacket reads a packet of a reply, and reports whether it is the last one. Size is the body's real length,
+// without padding.
+func (m *mysql) readReplyPacket(body []byte, size int, req *Request) (reply Reply, last bool) {
+	name, isPrepare := strings.CutPrefix(req.Label, preparePrefix)
+	isPrepare = isPrepare && req.NoEvent
+	const moreResults = 8 // SERVER_MORE_RESULTS_EXISTS
 	switch first := body[0]; {
-	case m.left > 0:
-		m.left--
-		return reply, m.left == 0 && prepares
-	case first == 0xff:
+	case m.definitionsLeft > 0:
+		m.definitionsLeft--
+		return reply, m.definitionsLeft == 0 && isPrepare
+	case first == 0xff: // ERR
 		return Reply{Error: string(bytes.TrimPrefix(body[3:9], []byte("#")))}, true
-	case m.rows && first == 0xfe && size < 9 && !m.brief:
-		m.rows = false
-		return reply, body[3]&goesOn == 0
-	case m.rows && (first != 0xfe || size >= 1<<24-1):
+	case m.inRows && first == 0xfe && size < 9 && !m.deprecateEOF: // EOF after the rows
+		m.inRows = false
+		return reply, body[3]&moreResults == 0
+	case m.inRows && (first != 0xfe || size >= 1<<24-1): // a row
 		return reply, false
-	case prepares:
+	case isPrepare:
 		m.prepared[binary.LittleEndian.Uint32(body[1:])] = name
 		for _, count := range []uint16{binary.LittleEndian.Uint16(body[5:]), binary.LittleEndian.Uint16(body[7:])} {
-			m.left += m.definitions(int(count))
+			m.definitionsLeft += m.definitionPackets(int(count))
 		}
-		return reply, m.left == 0
-	case first == 0 || first == 0xfe || to.NoEvent:
-		m.rows = false
+		return reply, m.definitionsLeft == 0
+	case first == 0 || first == 0xfe || req.NoEvent: // OK
+		m.inRows = false
 		status := body[1+numberSize(body[1:]):]
-		return reply, to.NoEvent || status[numberSize(status)]&goesOn == 0
+		return reply, req.NoEvent || status[numberSize(status)]&moreResults == 0
 	}
 	columns := int(body[0])
 	if columns == 0xfc {
 		columns = int(binary.LittleEndian.Uint16(body[1:]))
 	}
-	m.left, m.rows = m.definitions(columns), true
+	m.definitionsLeft, m.inRows = m.definitionPackets(columns), true
 	return reply, false
 }
 
-// definitions is how many packets come for a number of columns.
-func (m *mysql) definitions(columns int) int {
-	if columns > 0 && !m.brief {
+// definitionPackets returns how many packets define these columns, including any EOF packet.
+func (m *mysql) definitionPackets(columns int) int {
+	if columns > 0 && !m.deprecateEOF {
 		columns++
 	}
 	return columns
 }
 
 // numberSize returns the size of a length-encoded integer, from its first byte.
-func numberSize(at []byte) int { return max(1, map[byte]int{0xfc: 3, 0xfd: 4, 0xfe: 9}[at[0]]) }
+func numberSize(data []byte) int { return max(1, map[byte]int{0xfc: 3, 0xfd: 4, 0xfe: 9}[data[0]]) }
 
-// Failure is an error with an SQLSTATE. The server gets a ping instead of the request.
-func (*mysql) Failure(code string, _ *Request) (told, instead []byte) {
+// Failure returns an error with an SQLSTATE. The server gets a ping instead of the request.
+func (*mysql) Failure(code string, _ *Request) (errorReply, substitute []byte) {
 	if len(code) != 5 {
 		code = "HY000"
 	}

@@ -8,10 +8,10 @@ type peer struct {
 	program string
 }
 
-// ProtocolOf chooses the protocol for a connection to another program of the system, by what the first read from either
-// side has returned.
+// ProtocolOf chooses the protocol for a connection to another program of the system, by the first bytes that either
+// side has sent.
 func ProtocolOf(program string, first []byte, label func(text string) string) Protocol {
-	if mysqlBegins.Match(first) {
+	if mysqlGreeting.Match(first) {
 		return peer{newMySQL(label), program}
 	}
 	return peer{&general{label: label}, program}
@@ -20,9 +20,9 @@ func ProtocolOf(program string, first []byte, label func(text string) string) Pr
 // Server returns the program's name.
 func (p peer) Server() string { return p.program }
 
-// Request reads a request, and marks it as one to another program.
-func (p peer) Request(sent []byte) (Request, int, error) {
-	asked, size, err := p.Protocol.Request(sent)
-	asked.Peer, asked.Label = true, cmp.Or(asked.Label, p.program)
-	return asked, size, err
+// Request reads a request, and marks it as a call to another program.
+func (p peer) Request(data []byte) (Request, int, error) {
+	req, size, err := p.Protocol.Request(data)
+	req.Peer, req.Label = true, cmp.Or(req.Label, p.program)
+	return req, size, err
 }

@@ -9,16 +9,16 @@ import "lostreply/harness/fault"
 type Protocol interface {
 	// Server is the server's display name, such as Redis.
 	Server() string
-	// Request reads the next request in what the worker has sent, and returns its size. The size is 0 if a part is
-	// missing: then Request is called again, with the same bytes and more. After an error, the connection goes on
+	// Request parses the next request in the worker's data, and returns its size. The size is 0 if the request is
+	// incomplete: then Request is called again, with the same bytes and more. After an error, the connection goes on
 	// without events.
-	Request(sent []byte) (Request, int, error)
-	// Reply does the same with what the server has sent. To is the request that the server must answer next, or nil.
-	Reply(said []byte, to *Request) (Reply, int, error)
-	// Failure is for a request that must fail. Code is the `code` or `sqlstate` of the step `fail`. The worker gets that
-	// error. The server gets another request instead, which it must answer with one message. If both are nil, the
-	// protocol's errors are not known, and the scenario ends as inconclusive.
-	Failure(code string, of *Request) (told, instead []byte)
+	Request(data []byte) (Request, int, error)
+	// Reply does the same for the server's data. Req is the request that the server must answer next, or nil.
+	Reply(data []byte, req *Request) (Reply, int, error)
+	// Failure returns the messages that make a request fail. Code is the `code` or `sqlstate` of the step `fail`. The
+	// worker gets errorReply. The server gets substitute instead of the request, and must reply with one message. If both
+	// are nil, the protocol's errors are not known, and the scenario ends as inconclusive.
+	Failure(code string, req *Request) (errorReply, substitute []byte)
 }
 
 // Request is a request of a worker.
@@ -35,7 +35,7 @@ type Request struct {
 	Detail string
 	// Access is fault.Reads if it changes nothing. By default, it may change anything.
 	Access fault.Access
-	// NoEvent says that it is only about the connection, or a part of another request.
+	// NoEvent says that it only manages the connection, or is part of another request.
 	NoEvent bool
 	// Instead is what the server gets in place of the request; nil for the request itself.
 	Instead []byte
@@ -45,7 +45,7 @@ type Request struct {
 	Subscribes bool
 	// Polls says that it takes work if there is any. The server answers at once.
 	Polls bool
-	// Replies is how many messages answer it. It is 0 if the server says nothing.
+	// Replies is how many messages answer it. It is 0 if the server does not reply.
 	Replies int
 }
 
@@ -55,7 +55,7 @@ type Reply struct {
 	Pushed bool
 	// Idle marks a poll that found no work.
 	Idle bool
-	// Error is why the request was not done. It is empty if it was.
+	// Error is the server's error code. It is empty on success.
 	Error string
 	// Detail is extra text for reports.
 	Detail string

@@ -2,21 +2,21 @@ package proxy
 
 import "strings"
 
-// kind is what a command does. Commands without a kind count as writes.
-type kind int
+// commandKind is what a command does. Commands without a kind count as writes.
+type commandKind int
 
 const (
-	_       kind = iota
-	noEvent      // it is about the connection or the server
-	reads        // it changes no data. PUBLISH only reaches current subscribers: Celery uses it for heartbeats.
-	writes       // it changes something
-	pops         // it takes work if there is any
-	blocks       // it waits for work, and takes it
-	runs         // it runs a script or a function
+	_          commandKind = iota
+	noEvent                // it is about the connection or the server
+	reads                  // it changes no data. This includes PUBLISH, which Celery uses for heartbeats.
+	writes                 // it changes something
+	pops                   // it takes work if there is any
+	blocks                 // it waits for work, and takes it
+	runsScript             // it runs a script or a function
 )
 
-// commands are the kinds of Redis's commands (https://redis.io/docs/latest/commands).
-var commands = kindsOf(map[kind]string{
+// commandKinds classifies Redis commands (https://redis.io/docs/latest/commands).
+var commandKinds = indexByCommand(map[commandKind]string{
 	noEvent: `acl asking auth client cluster command config debug discard echo function hello info latency memory module
 		monitor multi ping psync quit readonly readwrite replconf reset role script select sentinel slowlog time unwatch
 		wait waitaof watch`,
@@ -30,20 +30,20 @@ var commands = kindsOf(map[kind]string{
 		hsetnx incr incrby incrbyfloat linsert lpush lpushx lrem lset ltrim mset msetnx persist pexpire pexpireat pfadd
 		rename renamenx rpush rpushx sadd set setbit setex setnx setrange smove spublish srem unlink xack xadd xdel
 		xtrim zadd zincrby zrem zremrangebylex zremrangebyrank zremrangebyscore`,
-	pops:   `lmove lmpop lpop rpop rpoplpush spop xclaim xreadgroup zmpop zpopmax zpopmin`,
-	blocks: `blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin`,
-	runs:   `eval eval_ro evalsha evalsha_ro fcall fcall_ro`,
+	pops:       `lmove lmpop lpop rpop rpoplpush spop xclaim xreadgroup zmpop zpopmax zpopmin`,
+	blocks:     `blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin`,
+	runsScript: `eval eval_ro evalsha evalsha_ro fcall fcall_ro`,
 })
 
-func kindsOf(lists map[kind]string) map[string]kind {
-	all := map[string]kind{}
-	for how, list := range lists {
+func indexByCommand(lists map[commandKind]string) map[string]commandKind {
+	all := map[string]commandKind{}
+	for kind, list := range lists {
 		for _, name := range strings.Fields(list) {
-			all[name] = how
+			all[name] = kind
 		}
 	}
 	return all
 }
 
 // IsRedisRead reports whether a command reads data, and changes nothing.
-func IsRedisRead(command string) bool { return commands[strings.ToLower(command)] == reads }
+func IsRedisRead(command string) bool { return commandKinds[strings.ToLower(command)] == reads }

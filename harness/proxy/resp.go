@@ -7,23 +7,23 @@ import (
 	"strconv"
 )
 
-// resp finds the end of a value in Redis's protocol, version 2 or 3. It remembers how far it has read, so that it reads
-// a long value only once, even if that arrives in pieces. The protocol is described at
+// respScanner finds the end of a value in Redis's protocol, version 2 or 3. It remembers how far it has read, so that
+// it reads a long value only once, even if that arrives in pieces. The protocol is described at
 // https://redis.io/docs/latest/develop/reference/protocol-spec.
-type resp struct {
-	at   int // how many bytes have been read
-	left int // how many values are still to come
+type respScanner struct {
+	offset    int // how many bytes have been read
+	remaining int // how many values are still to come
 }
 
-// next is the size of the value at the beginning of said, or 0 if a part of it is missing.
-func (r *resp) next(said []byte) (int, error) {
-	if r.at == 0 {
-		r.left = 1
+// next returns the size of the first value in data, or 0 if it is incomplete.
+func (r *respScanner) next(data []byte) (int, error) {
+	if r.offset == 0 {
+		r.remaining = 1
 	}
-	for r.left > 0 {
-		line, _, whole := bytes.Cut(said[r.at:], crlf)
-		if !whole {
-			return 0, tooLong(line)
+	for r.remaining > 0 {
+		line, _, complete := bytes.Cut(data[r.offset:], crlf)
+		if !complete {
+			return 0, checkLineLength(line)
 		}
 		if len(line) == 0 {
 			return 0, errors.New("an empty line")
@@ -32,18 +32,18 @@ func (r *resp) next(said []byte) (int, error) {
 		switch line[0] {
 		case '+', '-', ':', '_', ',', '#', '(':
 		case '$', '=', '!':
-			length, err := number(line)
+			length, err := parseLength(line)
 			if err != nil {
 				return 0, err
 			}
 			if length >= 0 {
 				size += length + len(crlf)
 			}
-			if size > len(said)-r.at {
+			if size > len(data)-r.offset {
 				return 0, nil
 			}
 		case '*', '~', '>', '%', '|':
-			length, err := number(line)
+			length, err := parseLength(line)
 			if err != nil {
 				return 0, err
 			}
@@ -57,21 +57,21 @@ func (r *resp) next(said []byte) (int, error) {
 		default:
 			return 0, fmt.Errorf("%q is not the start of a value", shorten(line))
 		}
-		r.at += size
-		r.left += values - 1
+		r.offset += size
+		r.remaining += values - 1
 	}
-	size := r.at
-	*r = resp{}
+	size := r.offset
+	*r = respScanner{}
 	return size, nil
 }
 
 var crlf = []byte("\r\n")
 
-// longestLine is the longest line that servers accept, in bytes.
-const longestLine = 64 << 10
+// maxLine is the longest line that servers accept, in bytes.
+const maxLine = 64 << 10
 
-func tooLong(line []byte) error {
-	if len(line) > longestLine {
+func checkLineLength(line []byte) error {
+	if len(line) > maxLine {
 		return fmt.Errorf("%q… is too long", shorten(line))
 	}
 	return nil
@@ -79,8 +79,8 @@ func tooLong(line []byte) error {
 
 func shorten(line []byte) []byte { return line[:min(len(line), 20)] }
 
-// number is the length in a line, after its first byte.
-func number(line []byte) (int, error) {
+// parseLength parses the length that follows a line's type byte.
+func parseLength(line []byte) (int, error) {
 	length, err := strconv.Atoi(string(line[1:]))
 	if err != nil || length < -1 || length > 1<<30 {
 		return 0, fmt.Errorf("%q is not a valid length", shorten(line))
@@ -88,16 +88,16 @@ func number(line []byte) (int, error) {
 	return length, nil
 }
 
-// words reads the words of a command.
-type words struct{ rest []byte }
+// wordReader reads the words of a command.
+type wordReader struct{ rest []byte }
 
-// next is the next word, or nil after the last one.
-func (w *words) next() []byte {
+// next returns the next word, or nil after the last one.
+func (w *wordReader) next() []byte {
 	line, rest, _ := bytes.Cut(w.rest, crlf)
 	if len(line) == 0 || line[0] != '$' {
 		return nil
 	}
-	length, err := number(line)
+	length, err := parseLength(line)
 	if err != nil || length < 0 || length > len(rest) {
 		return nil
 	}
