@@ -123,7 +123,7 @@ func perform(
 		}
 	}
 	r.Entries = append(causesFirst(r.Entries, calls), others...)
-	for _, note := range on.Notes(ctx) {
+	for _, note := range on.Notes() {
 		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: at(s.At)})
 	}
 	if !hasTrouble(r) {

@@ -89,9 +89,8 @@ func (c counters) numberReply(e Event, request Numbers) (numbers Numbers) {
 		return nil
 	}
 	for _, name := range e.Names {
-		isCallOrCommit := e.Kind == Call || e.Kind == PeerCall || name == CommitName
-		if nth := request.Of(name); nth != 0 && isCallOrCommit {
-			numbers = append(numbers, Number{Name: name, Nth: nth})
+		if e.Kind == Call || e.Kind == PeerCall || name == CommitName {
+			numbers = append(numbers, Number{Name: name, Nth: request.Of(name)})
 		} else {
 			numbers = append(numbers, c.next(e, name))
 		}

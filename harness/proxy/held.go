@@ -24,10 +24,10 @@ func (r *heldRequest) Release() {
 	if r.Replies > 0 {
 		r.enqueue(&r.pending)
 	}
-	if r.Instead == nil {
+	if r.Replacement == nil {
 		r.fromWorker.Pass(r.size)
 	} else {
-		r.fromWorker.Replace(r.size, r.Instead)
+		r.fromWorker.Replace(r.size, r.Replacement)
 	}
 	if r.held {
 		r.err = r.fromWorker.Flush()

@@ -37,8 +37,8 @@ type Request struct {
 	Access fault.Access
 	// NoEvent says that it only manages the connection, or is part of another request.
 	NoEvent bool
-	// Instead is what the server gets in place of the request; nil for the request itself.
-	Instead []byte
+	// Replacement is what the server gets in place of the request; nil for the request itself.
+	Replacement []byte
 	// Blocking says that the server answers when there is new work, so the worker has none now.
 	Blocking bool
 	// Subscribes says that the server sends work without a request from now on.

@@ -80,11 +80,11 @@ func (r *redis) parseCommand(name string, arguments wordReader) Request {
 		r.scripts.load(arguments)
 		kind = noEvent
 	case name == "auth":
-		req.Instead = encodeCommand("AUTH", defaultUser, "any")
+		req.Replacement = encodeCommand("AUTH", defaultUser, "any")
 	case name == "hello":
-		req.Instead = helloAsDefaultUser(arguments)
+		req.Replacement = helloAsDefaultUser(arguments)
 	case name == "select": // facts and `advance` only use database 0
-		req.Instead = encodeCommand("SELECT", "0")
+		req.Replacement = encodeCommand("SELECT", "0")
 	case kind == runsScript:
 		script := r.scripts.resolve(name, &arguments)
 		req.Label, req.Story, req.Access, req.Polls = script.label, script.story, script.access, script.polls

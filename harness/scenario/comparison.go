@@ -16,7 +16,7 @@ type Subject struct {
 	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
 	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
 	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file that a worker wrote into ${scratch}."`
-	Field   string    `key:"field" doc:"The column for column, set and matches. Default: the only one."`
+	Field   string    `key:"field" doc:"The column to compare. Default: the only one."`
 }
 
 // Comparison is what the subject must be. It has exactly one of these keys, but event needs count, and line may
@@ -28,8 +28,8 @@ type Comparison struct {
 	Set            *[]yaml.Value         `key:"set" doc:"The values of one column, in any order."`
 	Count          *Count                `key:"count" doc:"The number of rows, or a journal's counts: {effects: 1}. Bounds are {min: 1, max: 2}."`
 	Matches        *string               `key:"matches" doc:"Regular expression (RE2) for each value of a column."`
-	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"A check's name (as). The value must be the same."`
-	ChangedSince   yaml.Text             `key:"changed_since" doc:"A check's name (as). The value must differ."`
+	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"The value must equal that of this earlier check."`
+	ChangedSince   yaml.Text             `key:"changed_since" doc:"The value must differ from that of this earlier check."`
 	Ended          *Ended                `key:"ended" doc:"How a worker ended."`
 	Event          yaml.Text             `key:"event" doc:"An event of the worker, with count."`
 	Line           *string               `key:"line" min:"1" doc:"Part of a line that the worker printed."`

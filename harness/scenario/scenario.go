@@ -27,7 +27,7 @@ type Scenario struct {
 	Limits   []string               `key:"limits" doc:"What the scenario does not prove."`
 	Matrix   yaml.Map[[]yaml.Value] `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
 	Services yaml.Map[[]Entry]      `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
-	Ends     string                 `key:"ends" enum:"now" doc:"now: check at once. Default: when the workers are at rest."`
+	Ends     string                 `key:"ends" enum:"now" doc:"Check without waiting until the workers are at rest."`
 	Steps    []Step                 `key:"steps,required" doc:"The steps, in order."`
 	Expect   []Step                 `key:"expect" doc:"Checks at the end, read in one snapshot."`
 

@@ -26,7 +26,7 @@ type Call struct {
 	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
 	Headers Strings              `key:"headers" doc:"Required headers. Without them, the call gets a 400 and the scenario fails."`
 	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first answer again."`
-	Ref     string               `key:"ref" doc:"The field or header that names what the call is about. Default: id."`
+	Ref     string               `key:"ref" doc:"The field or header that groups calls, such as order_id. Default: id."`
 	ID      string               `key:"id" doc:"Prefix of the ids in its replies. Default: SERVICE-msg-."`
 	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
 	Says    Strings              `key:"says" doc:"How reports describe it, such as [charges, charged]."`
@@ -38,7 +38,7 @@ type Key struct {
 	At      yaml.Position `key:"-"`
 	Header  string        `key:"header,required" doc:"Name of the header."`
 	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first answer again. Default: true."`
-	Reused  int           `key:"reused" min:"200" max:"499" doc:"The status for a known key with another body. Below 300, the new call replaces the first. Default: 422."`
+	Reused  int           `key:"reused" min:"200" max:"499" doc:"The status when a key is reused with a different request. 2xx accepts it as a repeat. Default: 422."`
 }
 
 // Answer is what a caller gets: an answer, silence or a reset. Its headers and its body can use these placeholders:

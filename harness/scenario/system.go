@@ -28,7 +28,7 @@ type System struct {
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Names for statements."`
 	Facts     yaml.Map[Fact]       `key:"facts" doc:"Queries that checks use."`
 	Evidence  string               `key:"evidence" doc:"Folder of the evidence. Default: evidence."`
-	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"The mutation that each scenario was written for. Its evidence with that mutation is kept too."`
+	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"Maps a scenario to the mutation that restores its bug. Both runs get evidence."`
 	Install   *Install             `key:"install" doc:"Packages that the programs need."`
 	Needs     *Needs               `key:"needs" doc:"What must be on the machine."`
 	Ignore    Places               `key:"ignore" doc:"Hosts without a fake. Calls to them are refused, and don't fail the scenario."`

@@ -16,19 +16,19 @@ import (
 // until the event comes.
 type Breakpoint struct {
 	At     yaml.Position  `key:"-"`
-	Worker scenario.Names `key:"worker,required" doc:"The worker. Of several, the first to arrive is held, and takes the first name."`
+	Worker scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
 	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, commit or exit."`
 	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
-	Phase  string         `key:"phase" enum:"request,reply" doc:"request: nothing is done yet; reply: it is done, and the worker does not know."`
+	Phase  string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: nothing is done yet; reply: it is done, and the worker does not know."`
 	Empty  bool           `key:"empty" doc:"Hold the first query that matches no row, or the COMMIT after it."`
-	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The statement must fail with this SQLSTATE, or ROLLBACK. Otherwise, a failed one is inconclusive."`
+	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
 
 	breakpoint *scenario.Breakpoint
 }
 
 // Doc is the step's line in the reference.
 func (*Breakpoint) Doc() string {
-	return "Wait for an event, and hold it until the next step on its worker."
+	return "Wait for an event, and hold it."
 }
 
 // Plan adds the breakpoint to those that are set before anything starts.

@@ -20,11 +20,11 @@ import (
 // Check compares a value with an expectation. It gives one `ok` or `FAIL` line, or one for each named column.
 type Check struct {
 	At      yaml.Position `key:"-"`
-	Title   string        `key:"title" doc:"The line's title. Default: the subject's name."`
+	Title   string        `key:"title" doc:"Its name in the output. Default: the subject's name."`
 	As      string        `key:"as" doc:"A name for unchanged_since and changed_since."`
 	Within  time.Duration `key:"within" doc:"Retry for this long, until it passes."`
 	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise nothing was proved."`
-	Exposes string        `key:"exposes" doc:"In a negative control, the damage that this check shows."`
+	Exposes string        `key:"exposes" doc:"In a negative control: the damage that this check proves by passing."`
 	scenario.Subject
 	scenario.Comparison
 }

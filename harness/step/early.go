@@ -7,7 +7,7 @@ import (
 
 // Early is a key of the steps that need no breakpoint.
 type Early struct {
-	Early bool `key:"early" doc:"Go on even if the worker has done nothing yet."`
+	Early bool `key:"early" doc:"Allow this before the worker has done anything."`
 }
 
 // activeWorker returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would

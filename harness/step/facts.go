@@ -17,7 +17,7 @@ const maxRows = 5
 func allFacts(ctx context.Context, on *fixture.Fixture, fresh bool) []string {
 	var lines, empty []string
 	for _, entry := range on.Scenario().Under.Facts.Entries {
-		table, err := on.FactAside(ctx, entry.Name, fresh)
+		table, err := on.FactInSavepoint(ctx, entry.Name, fresh)
 		if err != nil {
 			lines = append(lines, entry.Name+": "+check.Shorten(err.Error()))
 			if ctx.Err() != nil { // a locked table used up the time for all facts

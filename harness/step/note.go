@@ -16,7 +16,7 @@ import (
 // Note prints a fact that varies from run to run, such as how workers shared the work. It checks nothing.
 type Note struct {
 	At    yaml.Position `key:"-"`
-	Title string        `key:"title" doc:"The line's title. Default: the fact's name."`
+	Title string        `key:"title" doc:"Its name in the output. Default: the fact's name."`
 	Fact  yaml.Text     `key:"fact,required" doc:"A fact of the system."`
 }
 

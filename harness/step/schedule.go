@@ -19,7 +19,7 @@ type Schedule struct {
 	At    yaml.Position  `key:"-"`
 	Order Order          `key:"order" doc:"The turns: a worker's name for one event, or a mapping for more."`
 	Rest  scenario.Names `key:"rest" doc:"Workers that then run until they exit."`
-	Exit  int            `key:"exit" min:"0" max:"255" doc:"The exit status of workers that are not named under rest. Default: 0."`
+	Exit  int            `key:"exit" min:"0" max:"255" doc:"The required exit status, except for workers under rest. Default: 0."`
 
 	mustEnd []string // the workers whose last schedule step this is
 }
@@ -154,7 +154,7 @@ func (s *Schedule) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry,
 func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	var entries []report.Entry
 	for _, name := range s.mustEnd {
-		if !on.HasSettled(name) {
+		if !on.ScheduledWorkerEnded(name) {
 			return entries, fixture.Inconclusive{
 				Reason: fmt.Sprintf("the order never lets worker %s finish", name),
 				Seen:   on.WorkerStates(),

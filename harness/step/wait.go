@@ -19,7 +19,7 @@ type Wait struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker" one:"what" doc:"The worker, or several."`
 	Reply  yaml.Text      `key:"reply" one:"what" doc:"Wait for the reply to this named send."`
-	Line   string         `key:"line" doc:"Part of a line to wait for. With an exit other than 0, the worker must have printed it by its exit."`
+	Line   string         `key:"line" doc:"Wait until the worker prints this text. With a nonzero exit, also wait until it exits."`
 	Exit   int            `key:"exit" min:"0" max:"255" doc:"The exit status that it must end with. Default: 0."`
 	Rest   bool           `key:"rest" doc:"Wait until it has nothing more to do: no open call or transaction, and no new work."`
 	// Recording ignores a worker that does not come to rest. What it did so far is enough.

@@ -239,7 +239,7 @@ func (t *trial) calledAny(r *run) bool {
 func (t *trial) effectSummary(r *run) string {
 	for _, each := range t.normal.expected {
 		if each.call != "" {
-			return counted(r.effects(each.call), t.noun(each.call)) + " came"
+			return counted(r.effects(each.call), t.noun(each.call)) + " arrived"
 		}
 	}
 	return "it was done"

@@ -55,7 +55,7 @@ func TestCompare(t *testing.T) {
 		"charged twice":    {2, states("paid"), verdict{twice, "shop.charge", "1 order, 2 calls", ""}},
 		"never charged":    {0, states("paid"), verdict{lost, "shop.charge", "1 order, no call to shop", ""}},
 		"never marked":     {1, states("new"), verdict{stuck, "orders_state", "1 order stays new", ""}},
-		"charged, says no": {1, states("failed"), verdict{lost, "orders_state", "1 call came, and the order says failed", ""}},
+		"charged, says no": {1, states("failed"), verdict{lost, "orders_state", "1 call arrived, and the order says failed", ""}},
 		"failed, says so":  {0, states("failed"), verdict{subject: "orders_state"}},
 		"a row too many":   {1, states("paid", "paid"), verdict{twice, "orders", "2 rows in orders, and not 1", ""}},
 	} {

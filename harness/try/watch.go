@@ -228,7 +228,7 @@ func (r *run) firstFailure() (name string, lines []string) {
 func (r *run) jobOutput() string {
 	for _, worker := range r.result.Workers {
 		if worker.Name == jobProgram && len(worker.Lines) > 1 {
-			return "\nWhat yours said:\n" + strings.Join(worker.Lines[1:], "\n")
+			return "\nYour command printed:\n" + strings.Join(worker.Lines[1:], "\n")
 		}
 	}
 	return ""
