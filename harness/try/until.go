@@ -81,19 +81,27 @@ func (r *run) readUntil(ctx context.Context, on *fixture.Fixture, until string) 
 		return
 	}
 	rows, err := on.Rows(ctx, until)
-	switch {
-	case err != nil:
+	if err != nil {
 		r.whyNotDone = err.Error()
-	case len(rows.Rows) == 0:
-		r.whyNotDone = "it has no rows"
+	} else {
+		r.whyNotDone = whyNotTrue(rows.Rows)
 	}
-	for _, row := range rows.Rows {
-		if done, ok := row[0].(bool); !ok || len(row) > 1 {
-			r.whyNotDone = fmt.Sprintf("it returns %v, not true or false", row)
-		} else if !done {
-			r.whyNotDone = "it is false"
+}
+
+// whyNotTrue returns "" if there are rows, and each is the single value true.
+func whyNotTrue(rows [][]any) string {
+	if len(rows) == 0 {
+		return "it has no rows"
+	}
+	for _, row := range rows {
+		switch {
+		case slices.Equal(row, []any{false}):
+			return "it is false"
+		case !slices.Equal(row, []any{true}):
+			return fmt.Sprintf("it returns %v, not true or false", row)
 		}
 	}
+	return ""
 }
 
 // checkUntil asks for --until if a worker does not come to rest, and for another one if it is not true after the work.
