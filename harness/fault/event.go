@@ -26,7 +26,7 @@ type Kind string
 const (
 	Query    Kind = "query"     // a round trip to PostgreSQL or Redis
 	Call     Kind = "call"      // a round trip to a service
-	PeerCall Kind = "peer call" // a round trip to another program in system.yaml; a MySQL server is one of these
+	PeerCall Kind = "peer call" // a round trip to another program in system.yaml, such as a MySQL server
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
 
@@ -54,7 +54,8 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server names the server of a Query or PeerCall, such as "Redis". PostgreSQL and HTTP leave it empty.
+	// Server is "Redis" for a Query to Redis, and the program's name for a PeerCall that is not HTTP. Otherwise it is
+	// empty.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
@@ -92,8 +93,8 @@ type Event struct {
 	Label string `json:"label,omitempty"`
 	// Story replaces the label in stories and pictures, if it is set: "adds a job to Redis".
 	Story string `json:"story,omitempty"`
-	// Detail follows the label in the history: "key=order-1", "SELECT 1". It may differ between runs, so evidence leaves
-	// it out.
+	// Detail follows the label in the history: "key=order-1", "SELECT 1". It may differ between runs, so evidence files
+	// leave it out.
 	Detail string `json:"detail,omitempty"`
 	// Text is the whole request or reply, such as SQL with its parameters, for the HTML and JSON reports. Formatting it
 	// would slow the worker down. So a protocol sets Raw, and FormatRaw turns that into Text after the run.
@@ -135,8 +136,8 @@ type Address struct {
 	Event       string // one of Event.Names
 	Nth         int
 	Phase       Phase
-	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0. It works at a reply, and
-	// for a COMMIT also at the request.
+	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0. A statement is known to be
+	// empty only at its reply; a COMMIT already at its request.
 	Empty bool `json:",omitempty"`
 }
 

@@ -29,7 +29,7 @@ type Fault struct {
 	// Do applies the fault. It calls one method of its target.
 	Do func(Target)
 	// Times is how many events in a row get the fault: the held event, and the next ones with the same name, worker and
-	// phase. 0 stands for 1.
+	// phase. It is the step's key `times`; 0 stands for 1. If fewer such events come, the scenario is inconclusive.
 	Times int
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // Policy chooses the events that are held. A run uses a Scheduler, which handles the workers of `schedule` steps and
-// leaves all others to the other Policy, Breakpoints.
+// passes the remaining events to the Policy named Breakpoints.
 type Policy interface {
 	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
 	// for one event after the other, in the order of their arrival, under its lock. So it must not block.

@@ -59,7 +59,7 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //	poll B, request   #2
 //	poll A, reply     idle: the request counter drops to 1
 //	poll B, reply     #1
-//	poll C, request   #2 again, so no breakpoint can hold this request: B came first
+//	poll C, request   #2 again; B has already used up any breakpoint at request #2
 //
 // The reply to a call or a COMMIT simply copies its request's number. A call is never idle, and an idle COMMIT gets no
 // number in the first place.

@@ -8,11 +8,11 @@ import "slices"
 // The rest of the scenario refers to the winner as w1. So if w2 wins, two things must change:
 //
 //   - Their breakpoints: see endRace. This happens at once, because the loser keeps running.
-//   - Their names: see SwapNames. This waits until the scenario gets to the step, because an earlier step may still be
-//     using the old names.
+//   - Their names: see SwapNames. This waits until the scenario gets to the step, because their `start` step may still
+//     be waiting for them under the old names.
 //
 // Until somebody wins, it is unknown which worker is w1. So scenario.Plan refuses a scenario in which an earlier step
-// acts on one of them.
+// holds, kills or signals one of them.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {

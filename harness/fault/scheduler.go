@@ -9,8 +9,9 @@ import (
 // Scheduler is the Policy of a `schedule` step, which makes workers take turns in a given order.
 //
 // Scheduler holds every event of these workers, and reports their Statuses. The fixture runs the turns. In each turn,
-// it releases one request. Then it waits until each worker is held, is blocked by a database lock, or has exited. Then
-// it releases the held replies and exits, sorted by worker name, so that each run has the same history.
+// it releases one request. Then it waits until each worker is held, is blocked by a lock (the fixture asks PostgreSQL),
+// or has exited. Then it releases the held replies and exits, sorted by worker name, so that each run has the same
+// history.
 type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.

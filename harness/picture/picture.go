@@ -3,7 +3,8 @@
 //
 // Each participant has a column, its lane. PostgreSQL is on the left, workers follow in the order of their starts,
 // and other servers and services are on the right. Each story.Line becomes a row: a call, a whole transaction, or a
-// fault. Line.Worker and Line.To are its two sides. There are no arrows between workers.
+// fault. Line.Worker and Line.To are its two sides. A call to another program is not drawn as an arrow, because that
+// program's own rows show what it did.
 package picture
 
 import (
@@ -19,7 +20,8 @@ type Picture struct {
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
 	Starts []Start
-	// Other is a run to compare with, or nil. Lines of this run that are not in Other are highlighted.
+	// Other is the second run of `lostreply diff`, such as the one before a fix; otherwise nil. Lines of this run that are
+	// not in Other are highlighted.
 	Other []story.Line
 	// Failed are the checks that failed, in words. They are drawn in red.
 	Failed []string
