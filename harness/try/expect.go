@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/check"
 )
 
-// baseline is the final state of a run without a fault. Each attack is compared with one.
+// baseline is the final state of a run without a fault. Each fault is compared with one.
 type baseline struct {
 	expected []expectation
 	crashed  []string // workers that crash even without a fault
@@ -113,8 +113,8 @@ func yamlValue(value any) string {
 
 // extras are what a run has besides the worker and its job. They change the final state even without a fault.
 type extras struct {
-	twins, overtakes bool // as in act
-	advanceClock     bool // as in followUp
+	twoWorkers, overtakes bool // as in faultType
+	advanceClock          bool // as in followUp
 }
 
 // baseline returns the baseline for a run with these extras. It is computed only once.
@@ -133,8 +133,8 @@ func (t *trial) baseline(ctx context.Context, with extras) (baseline, error) {
 }
 
 func (t *trial) findBaseline(ctx context.Context, with extras) (baseline, error) {
-	noFault := attack{act: act{twins: with.twins, overtakes: with.overtakes}}
-	r, err := t.runAttack(ctx, noFault, followUp{advanceClock: with.advanceClock})
+	noFault := plannedFault{faultType: faultType{twoWorkers: with.twoWorkers, overtakes: with.overtakes}}
+	r, err := t.runFault(ctx, noFault, followUp{advanceClock: with.advanceClock})
 	if err != nil || ctx.Err() != nil {
 		return baseline{}, err
 	}

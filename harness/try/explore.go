@@ -11,21 +11,21 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// attacksPerCPU is how many attacks run in parallel on each CPU: programs mostly sleep between polls.
-const attacksPerCPU = 4
+// runsPerCPU is how many scenarios run in parallel on each CPU: programs mostly sleep between polls.
+const runsPerCPU = 4
 
-// explore runs every attack, and reports each finding once it is confirmed. Unfinished work is not a finding yet: after
-// all attacks, expireLeases lets time pass for it.
-func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
+// explore runs every fault, and reports each finding once it is confirmed. Unfinished work is not a finding yet: after
+// all faults, expireLeases lets time pass for it.
+func (t *trial) explore(ctx context.Context, all []plannedFault) ([]*outcome, error) {
 	outcomes := make([]*outcome, len(all))
 	group, groupCtx := errgroup.WithContext(ctx)
-	slots := semaphore.NewWeighted(int64(attacksPerCPU * runtime.NumCPU()))
+	slots := semaphore.NewWeighted(int64(runsPerCPU * runtime.NumCPU()))
 	var mutex sync.Mutex
 	done, next := 0, 0
 	for i, each := range all {
 		weight := int64(1)
 		if i == 0 { // the most likely to find something, so it gets more CPU
-			weight += int64((attacksPerCPU - 1) * runtime.NumCPU())
+			weight += int64((runsPerCPU - 1) * runtime.NumCPU())
 		}
 		if slots.Acquire(groupCtx, weight) != nil {
 			break
@@ -66,15 +66,15 @@ func (t *trial) explore(ctx context.Context, all []attack) ([]*outcome, error) {
 }
 
 const (
-	// An attack is inconclusive if its runs fail in maxCauses different ways.
+	// A fault is inconclusive if its runs fail in maxCauses different ways.
 	maxCauses = 3
 	// maxRestarts is how often a worker is restarted after it crashes by itself.
 	maxRestarts = 2
 )
 
-// attempt repeats an attack until two runs fail in the same way, or one passes. A pass after a failure is inconclusive.
+// attempt repeats a fault until two runs fail in the same way, or one passes. A pass after a failure is inconclusive.
 // Each run's result decides the followUp of the next. It returns nil if it was interrupted.
-func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome, error) {
+func (t *trial) attempt(ctx context.Context, a plannedFault, then followUp) (*outcome, error) {
 	causes := map[string]bool{} // of the runs so far
 	unconfirmed := ""           // the problem that this run must confirm
 	for {
@@ -117,8 +117,8 @@ func (t *trial) attempt(ctx context.Context, a attack, then followUp) (*outcome,
 	}
 }
 
-// mustRestart reports whether to start the attacked worker again after it crashed by itself, as a supervisor would. The
-// first restart is unconditional, unless the attack was a kill. Later ones happen only if it does not crash without a
+// mustRestart reports whether to start the worker again after it crashed by itself, as a supervisor would. The
+// first restart is unconditional, unless the fault was a kill. Later ones happen only if it does not crash without a
 // fault.
 func (o *outcome) mustRestart() bool {
 	switch {
@@ -130,21 +130,21 @@ func (o *outcome) mustRestart() bool {
 	return slices.Contains(o.broken, o.worker)
 }
 
-// attemptOnce runs an attack once, and judges it. It returns nil if it was interrupted.
-func (t *trial) attemptOnce(ctx context.Context, a attack, then followUp) (*outcome, error) {
-	o := &outcome{attack: a, then: then}
+// attemptOnce runs a fault once, and judges it. It returns nil if it was interrupted.
+func (t *trial) attemptOnce(ctx context.Context, a plannedFault, then followUp) (*outcome, error) {
+	o := &outcome{plannedFault: a, then: then}
 	var beforeAdvance baseline // as o.normal, but before time has passed
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) {
-		if beforeAdvance, err = t.baseline(ctx, extras{twins: a.twins, overtakes: a.overtakes}); err != nil {
+		if beforeAdvance, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, overtakes: a.overtakes}); err != nil {
 			return err
 		}
-		o.normal, err = t.baseline(ctx, extras{twins: a.twins, overtakes: a.overtakes, advanceClock: then.advanceClock})
+		o.normal, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, overtakes: a.overtakes, advanceClock: then.advanceClock})
 		return err
 	})
-	group.Go(func() (err error) { o.run, err = t.runAttack(groupCtx, a, then); return err })
+	group.Go(func() (err error) { o.run, err = t.runFault(groupCtx, a, then); return err })
 	err := group.Wait()
-	if a.twins && errors.As(err, new(Stuck)) { // such as a standby that waits for the leader's lock
+	if a.twoWorkers && errors.As(err, new(Stuck)) { // such as a standby that waits for the leader's lock
 		o.verdict = verdict{kind: inconclusive, doubt: "a second worker never comes to rest, even without a fault"}
 		return o, nil
 	}
@@ -158,7 +158,7 @@ func (t *trial) attemptOnce(ctx context.Context, a attack, then followUp) (*outc
 	return o, nil
 }
 
-// brokenBy returns the workers that crashed because of an attack. It omits workers that also crash without a fault,
+// brokenBy returns the workers that crashed because of a fault. It omits workers that also crash without a fault,
 // either before or after the work is done.
 func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 	crashesAnyway := func(name string) bool { return slices.Contains(o.normal.crashed, name) }
@@ -166,13 +166,13 @@ func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 	if len(crashed) == 0 {
 		return nil, nil
 	}
-	withTwins, err := t.baseline(ctx, extras{twins: true}) // its second worker finds the work done
+	withTwoWorkers, err := t.baseline(ctx, extras{twoWorkers: true}) // its second worker finds the work done
 	if err != nil && !errors.As(err, new(Stuck)) {
 		return nil, err
 	}
-	thirdStarts := o.twins && !slices.Contains(crashed, thirdWorker(o.worker)) // so a start can succeed
+	thirdStarts := o.twoWorkers && !slices.Contains(crashed, thirdWorker(o.worker)) // so a start can succeed
 	return slices.DeleteFunc(crashed, func(name string) bool {
-		return slices.Contains(withTwins.crashed, secondWorker(name)) ||
+		return slices.Contains(withTwoWorkers.crashed, secondWorker(name)) ||
 			thirdStarts && (name == o.worker || name == secondWorker(o.worker))
 	}), nil
 }

@@ -13,8 +13,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// This file has two reasons why an attack is inconclusive. The others are that its runs end in different ways
-// (explore.go), it was interrupted, or its job waits for the worker's own clock (later.go).
+// This file has two reasons why a fault is inconclusive. The others are that its runs end in different ways
+// (explore.go), it was interrupted, or its job waits for the worker's own clock (leases.go).
 
 // whyUnfinished says why a run's final state proves nothing; empty if the programs came to rest.
 func (r *run) whyUnfinished() string {

@@ -100,7 +100,7 @@ func (r *run) polledCall() (call, service string) {
 // polls continued. A heartbeat would recur between them.
 func (r *run) getsWorkFrom(poll string) bool {
 	pollsSince := map[string]int{} // by action: how many polls followed it
-	for _, each := range placesIn(r, &run{}) {
+	for _, each := range pointsIn(r, &run{}) {
 		pollsSince[each.label] = 0
 	}
 	for _, e := range r.result.History {

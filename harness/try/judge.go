@@ -25,7 +25,7 @@ const (
 	inconclusive      // the runs do not show whether anything is wrong
 )
 
-// verdict is what is wrong after an attack.
+// verdict is what is wrong after a fault.
 type verdict struct {
 	kind    kind
 	subject string // the call or view that shows it
@@ -36,20 +36,20 @@ type verdict struct {
 // hasWorkLeft reports whether work is left that a worker may still do.
 func (v verdict) hasWorkLeft() bool { return v.kind == lost || v.kind == stuck }
 
-// cause is the same for runs of one attack that go wrong in the same way.
+// cause is the same for runs of one fault that go wrong in the same way.
 func (v verdict) cause() string { return fmt.Sprint(v.kind, " ", v.subject) }
 
-// outcome is a run with an attack, and its verdict.
+// outcome is a run with a fault, and its verdict.
 type outcome struct {
-	attack
+	plannedFault
 	then followUp
 	run  run
 	verdict
 	normal baseline // the same run without the fault
-	broken []string // workers that ended with an error because of the attack
+	broken []string // workers that ended with an error because of the fault
 }
 
-// judge returns the verdict of an attack. Each rule overrides those above it. beforeAdvance holds the baseline's
+// judge returns the verdict of a fault. Each rule overrides those above it. beforeAdvance holds the baseline's
 // expectations before time has passed.
 func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 	v := t.compare(&o.run, o.event, o.normal.expected)
@@ -75,10 +75,10 @@ func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 }
 
 // compare says how a run differs from what is expected. It looks for a call that was made too often, then for a view
-// that differs, and then for a missing call. Attacked is the event that got the fault.
-func (t *trial) compare(r *run, attacked string, expected []expectation) verdict {
+// that differs, and then for a missing call. Faulted is the event that got the fault.
+func (t *trial) compare(r *run, faulted string, expected []expectation) verdict {
 	var missing expectation
-	wentThrough := false // the attacked call, in spite of the fault
+	wentThrough := false // the call that got the fault
 	for _, each := range expected {
 		if each.call == "" {
 			continue
@@ -87,7 +87,7 @@ func (t *trial) compare(r *run, attacked string, expected []expectation) verdict
 			return verdict{kind: twice, subject: each.call, summary: t.callSummary(each, counted(effects, t.noun(each.call)))}
 		} else if effects < each.wantEffects {
 			missing = each
-		} else if each.call == attacked {
+		} else if each.call == faulted {
 			wentThrough = true
 		}
 	}
@@ -197,10 +197,10 @@ func overshot(before, want, got []any) bool {
 	return wantedChange*excess > 0
 }
 
-// doesHang reports whether the worker, which normally exits, keeps running and has changed nothing since the attack. It
+// doesHang reports whether the worker, which normally exits, keeps running and has changed nothing since the fault. It
 // may still have polled, reconnected, or been refused.
 func (o *outcome) doesHang() bool {
-	if !slices.Contains(o.normal.ended, o.worker) || o.kills || o.twins || o.overtakes || !o.reached() {
+	if !slices.Contains(o.normal.ended, o.worker) || o.kills || o.twoWorkers || o.overtakes || !o.reached() {
 		return false
 	}
 	for _, worker := range o.run.result.Workers {
@@ -221,7 +221,7 @@ func (o *outcome) doesHang() bool {
 	return true
 }
 
-// reached reports whether the attack took place.
+// reached reports whether the fault took place.
 func (o *outcome) reached() bool {
 	return o.overtakes || slices.ContainsFunc(o.run.result.Entries, func(e report.Entry) bool {
 		return e.Kind == report.Held

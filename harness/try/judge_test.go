@@ -17,8 +17,8 @@ var ordered = []fault.Event{
 }
 
 func lostReply(kind kind, after ...fault.Event) *outcome {
-	o := &outcome{verdict: verdict{kind: kind}, normal: baseline{ended: []string{"w"}}, attack: attack{
-		place: place{worker: "w", event: "POST /orders", nth: 1}, act: act{phase: fault.Reply, steps: sever},
+	o := &outcome{verdict: verdict{kind: kind}, normal: baseline{ended: []string{"w"}}, plannedFault: plannedFault{
+		point: point{worker: "w", event: "POST /orders", nth: 1}, faultType: faultType{phase: fault.Reply, steps: sever},
 	}}
 	o.run.result = report.Result{
 		History: append(ordered[:2:2], after...),
@@ -130,7 +130,7 @@ func TestChargedButFailedJobIsLostEvenWithoutLaterCalls(t *testing.T) {
 		{call: "shop.charge", wantEffects: 1}, {call: "shop.ship", wantEffects: 1},
 		{view: view{table: "orders", column: "state"}, wantValues: []any{"paid"}},
 	}
-	o := &outcome{attack: attack{place: place{event: "shop.charge"}}, normal: shop.normal, run: run{
+	o := &outcome{plannedFault: plannedFault{point: point{event: "shop.charge"}}, normal: shop.normal, run: run{
 		complete: true,
 		tables:   map[string]check.Table{"orders": {Columns: []string{"state"}, Rows: [][]any{{"failed"}}}},
 		calls:    map[string][]fakes.Record{"shop": {{Call: "charge", Accepted: true}}},

@@ -63,7 +63,7 @@ func (r *run) ranOnce() bool {
 			return false
 		}
 	}
-	return len(placesIn(r, &run{})) > 0
+	return len(pointsIn(r, &run{})) > 0
 }
 
 // maxHosts bounds how often a run is repeated because a program called a new service.

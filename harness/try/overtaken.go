@@ -12,13 +12,13 @@ import (
 // earlyName is the name of the database session, or of the program, that adds a job first and commits it last.
 const earlyName = "early"
 
-// lateCommitAttack is the attack that hits a job instead of a worker: a later job is committed before it. A worker that
+// lateCommitFault is the fault that hits a job instead of a worker: a later job is committed before it. A worker that
 // remembers the highest id that it has read never sees the early one.
-func (t *trial) lateCommitAttack() attack {
+func (t *trial) lateCommitFault() plannedFault {
 	const text = "gets two jobs in the wrong order"
-	return attack{
-		place: place{worker: t.workers()[0].name},
-		act:   act{name: "overtaken", overtakes: true, callText: text, writeText: text},
+	return plannedFault{
+		point:     point{worker: t.workers()[0].name},
+		faultType: faultType{name: "overtaken", overtakes: true, callText: text, writeText: text},
 	}
 }
 

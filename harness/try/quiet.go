@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// findQuiet finds out what the workers do without work, such as a heartbeat. That is neither attacked nor compared.
+// findQuiet finds out what the workers do without work, such as a heartbeat. That is no place for a fault, and is not compared.
 //
 // Usually the first run shows it. But the set-up may have left jobs, and their calls must not count as heartbeats. Then
 // the history is built from two parts: the events before the first poll for these jobs, and the events after a second

@@ -103,7 +103,7 @@ func (t *trial) report(all []*outcome) (Report, error) {
 		case noProblem:
 			t.countRepeats(each, r.Repeats)
 		case inconclusive:
-			r.Doubts = append(r.Doubts, strings.Replace(each.attack.String(), ": ", ", ", 1)+": "+each.doubt)
+			r.Doubts = append(r.Doubts, strings.Replace(each.plannedFault.String(), ": ", ", ", 1)+": "+each.doubt)
 		default:
 			finding := t.findings[each.findingKey()]
 			if finding.Times++; finding.Times == 1 {
@@ -129,7 +129,7 @@ func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 		if number > 1 {
 			name = fmt.Sprintf("%s-%d", name, number)
 		}
-		text, file := signed(comment, t.scenarioText(name, t.title(o), o.attack, o.then, o.normal.expected)), t.fileOf(name)
+		text, file := signed(comment, t.scenarioText(name, t.title(o), o.plannedFault, o.then, o.normal.expected)), t.fileOf(name)
 		if existing, err := os.ReadFile(file); err == nil && string(existing) != text && !t.mayReplace(file, existing, text) {
 			continue
 		}

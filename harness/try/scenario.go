@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/step"
 )
 
-// followUp is what a run does after the attack.
+// followUp is what a run does after the fault.
 type followUp struct {
 	restarts     int    // how often to restart the worker after it crashes by itself
 	advanceClock bool   // the clock moves past every lease and delay, and the programs do what is due then
@@ -25,8 +25,8 @@ type followUp struct {
 // clockAdvances are applied one after the other: a retry may come after a minute, or after a day.
 var clockAdvances = []string{"1h", "25h"}
 
-// scenarioText is the scenario of an attack and what follows it.
-func (t *trial) scenarioText(name, title string, a attack, then followUp, expected []expectation) string {
+// scenarioText is the scenario of a fault and what follows it.
+func (t *trial) scenarioText(name, title string, a plannedFault, then followUp, expected []expectation) string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) {
 		fmt.Fprintln(&text, t.restOrUntil(fmt.Sprintf(format, arguments...)))
@@ -69,7 +69,7 @@ func (t *trial) scenarioText(name, title string, a attack, then followUp, expect
 	for range then.restarts {
 		write("  - check: {worker: %s, ended: {any: true}, within: 30s}\n  - start: {program: %s}", worker, worker)
 	}
-	if a.twins {
+	if a.twoWorkers {
 		if a.isFault() { // its steps have started the second one
 			running = append(running, secondWorker(worker))
 		} else {
@@ -90,7 +90,7 @@ func (t *trial) scenarioText(name, title string, a attack, then followUp, expect
 	}
 	if then.newWorker { // libraries look for abandoned jobs at start-up, and rarely afterwards
 		waitForRest()
-		start(worker, worker+"-anew")
+		start(worker, worker+"-new")
 	}
 	if then.awaited != "" {
 		waitForRest() // the timers begin only when the program is up
@@ -116,10 +116,10 @@ func (t *trial) scenarioText(name, title string, a attack, then followUp, expect
 	return text.String()
 }
 
-// runAttack runs an attack and what follows it. The programs may call a service that they never called before, such as
-// an alert hook. That call is refused, which no real service would do. So runAttack adds a fake for the service, and
+// runFault runs a fault and what follows it. The programs may call a service that they never called before, such as
+// an alert hook. That call is refused, which no real service would do. So runFault adds a fake for the service, and
 // starts over.
-func (t *trial) runAttack(ctx context.Context, a attack, then followUp) (r run, err error) {
+func (t *trial) runFault(ctx context.Context, a plannedFault, then followUp) (r run, err error) {
 	const name = "tried"
 	text := t.scenarioText(name, "what is left", a, then, t.normal.expected)
 	for range maxHosts {

@@ -1,7 +1,7 @@
 // Package try finds out by itself what a worker does, and what goes wrong after a crash or a lost reply. For each
 // finding it writes a scenario, which fails until the worker is fixed.
 //
-// Start reading at Run. judge.go decides what is a finding, and inconclusive.go what is inconclusive. later.go handles
+// Start reading at Run. judge.go decides what is a finding, and inconclusive.go what is inconclusive. leases.go handles
 // work that waits for a lease or a timer.
 package try
 
@@ -41,13 +41,13 @@ type Options struct {
 	// ExactlyOnce also reports calls that are repeated with the same idempotency key, except at ready-made services:
 	// others may ignore keys.
 	ExactlyOnce bool
-	// Most limits the number of attacks; 0 means no limit.
+	// Most limits the number of faults; 0 means no limit.
 	Most int
-	// List makes Run name each attack before it tries them.
+	// List makes Run name each fault before it tries them.
 	List bool
 	// Watch makes Run write a scenario of what the worker does without a fault, and try nothing.
 	Watch bool
-	// Shard is the part of the attacks that is tried, from 1 to Shards. Both are 0 to try all.
+	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
 	Shard, Shards int
 	// Folder is the folder for the scenarios and the report.
 	Folder string
@@ -57,7 +57,7 @@ type Options struct {
 	Say func(text string)
 	// Found is called for each finding as soon as it is confirmed. Its Times is still 0.
 	Found func(Finding)
-	// Progress is called after each attack, and never twice at the same time. Now says what was or is being done.
+	// Progress is called after each fault, and never twice at the same time. Now says what was or is being done.
 	Progress func(done, planned int, now string)
 }
 
@@ -68,30 +68,30 @@ type Program struct {
 	Env map[string]string
 }
 
-// Finding is one thing that goes wrong, with all attacks that lead to it.
+// Finding is one thing that goes wrong, with all faults that lead to it.
 type Finding struct {
 	Headline string   `json:"headline"`      // CHARGED TWICE
 	Sum      string   `json:"sum"`           // 1 order, 2 charges
 	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
 	Why      string   `json:"why,omitempty"` // empty if no rule applies
 	Fix      string   `json:"fix,omitempty"`
-	Times    int      `json:"times"` // how many attacks end like this
+	Times    int      `json:"times"` // how many faults end like this
 	File     string   `json:"file"`  // the scenario that shows it
 }
 
 // Report is the result of Run.
 type Report struct {
-	// Tried is how many of the Planned attacks were tried: fewer after an interruption.
+	// Tried is how many of the Planned faults were tried: fewer after an interruption.
 	Tried    int       `json:"tried"`
 	Planned  int       `json:"planned"`
 	Findings []Finding `json:"findings"`
 	// Picture is the file of the page that shows the findings; empty without any.
 	Picture string `json:"picture,omitempty"`
-	// Repeats counts, by service, the attacks after which a call was repeated with the same key and took effect once.
+	// Repeats counts, by service, the faults after which a call was repeated with the same key and took effect once.
 	Repeats map[string]int `json:"repeats,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
 	NotTested []string `json:"not_tested,omitempty"`
-	// Doubts are the inconclusive attacks, each with the reason.
+	// Doubts are the inconclusive faults, each with the reason.
 	Doubts []string `json:"cannot_tell,omitempty"`
 }
 
@@ -179,8 +179,8 @@ func Run(ctx context.Context, shared *fixture.Shared, options Options) (result R
 	if err := t.learn(ctx); err != nil {
 		return Report{}, err
 	}
-	places := placesIn(&t.busy, &t.quiet)
-	if len(places) == 0 {
+	points := pointsIn(&t.busy, &t.quiet)
+	if len(points) == 0 {
 		hint := ""
 		if hosts := t.hosts(); hosts != "" {
 			hint = "\nA --job command can send requests to " + hosts
@@ -204,7 +204,7 @@ func Run(ctx context.Context, shared *fixture.Shared, options Options) (result R
 	if hosts := t.hosts(); hosts != "" && !t.job.command {
 		t.notTested = append(t.notTested, "requests to "+hosts+" (--job 'curl …' sends one)")
 	}
-	planned, err := t.plan(ctx, places)
+	planned, err := t.plan(ctx, points)
 	if err != nil {
 		return Report{}, err
 	}
@@ -253,13 +253,13 @@ func (t *trial) initSystem() error {
 	return nil
 }
 
-// plan chooses the attacks, the most harmful first.
-func (t *trial) plan(ctx context.Context, places []place) ([]attack, error) {
-	all := attacks(places)
+// plan chooses the faults, the most harmful first.
+func (t *trial) plan(ctx context.Context, points []point) ([]plannedFault, error) {
+	all := planFaults(points)
 	if ok, err := t.canOvertake(ctx); err != nil {
 		return nil, err
 	} else if ok {
-		all = append(all, t.lateCommitAttack())
+		all = append(all, t.lateCommitFault())
 	}
 	all = t.inShard(all)
 	if limit := cmp.Or(t.Most, len(all)); limit < len(all) {
@@ -288,13 +288,13 @@ func (t *trial) hosts() string {
 	return strings.Join(hosts, " and ")
 }
 
-// inShard returns the attacks of the shard. It selects them by a hash, not by their position in the list: a worker with
+// inShard returns the faults of the shard. It selects them by a hash, not by their position in the list: a worker with
 // several connections does things in another order on each machine.
-func (o Options) inShard(all []attack) []attack {
+func (o Options) inShard(all []plannedFault) []plannedFault {
 	if o.Shards == 0 {
 		return all
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(a attack) bool {
+	return slices.DeleteFunc(slices.Clone(all), func(a plannedFault) bool {
 		sum := sha256.Sum256(fmt.Append(nil, a.worker, a.event, a.nth, a.name))
 		return int(binary.BigEndian.Uint32(sum[:]))%o.Shards != o.Shard-1
 	})

@@ -14,7 +14,7 @@ import (
 // isRepeatedAtOnce reports whether a call or a statement was done twice because it was repeated at once, after a lost
 // reply. That needs a different fix from a worker that records the failure and retries later.
 func (o *outcome) isRepeatedAtOnce() bool {
-	return o.kind == twice && o.steps != nil && !o.kills && !o.twins && o.isRepeatedNext(o.run.result.History)
+	return o.kind == twice && o.steps != nil && !o.kills && !o.twoWorkers && o.isRepeatedNext(o.run.result.History)
 }
 
 // nameQualifier distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and
@@ -106,7 +106,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	service, _, _ := strings.Cut(o.subject, ".")
 	serviceName := t.current().ServiceName(service)
 	call, isCall := t.current().Call(o.subject)
-	if o.kind == lost && isCall && o.event == o.subject && !o.kills && !o.twins {
+	if o.kind == lost && isCall && o.event == o.subject && !o.kills && !o.twoWorkers {
 		return "the call failed, but the worker ignored the error",
 			"save the " + unit + " as done only if the call succeeds, and otherwise retry later"
 	}
@@ -133,7 +133,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	key, nextKey := accepted[0].Key, accepted[1].Key
 	honoursKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // unknown for other services
 	switch {
-	case o.twins && key == "" && accepted[0].Worker != accepted[1].Worker && !honoursKeys:
+	case o.twoWorkers && key == "" && accepted[0].Worker != accepted[1].Worker && !honoursKeys:
 		return "both workers took the same " + unit,
 			"claim it in one statement that only one worker can win, such as select … for update skip locked"
 	case service == scenario.MailName:

@@ -17,24 +17,24 @@ func TestWhy(t *testing.T) {
 	mail.Calls.Entries = []yaml.Entry[scenario.Call]{{Name: "send"}}
 	shop := &trial{unit: "order", loaded: &scenario.System{}}
 	shop.loaded.Services.Entries = []yaml.Entry[scenario.Service]{{Name: "mail", Value: mail}}
-	atCall := place{event: "mail.send", isCall: true}
-	atUpdate := place{event: "update orders"}
-	slow := act{phase: fault.Request, steps: startSecondWorker, twins: true}
+	atCall := point{event: "mail.send", isCall: true}
+	atUpdate := point{event: "update orders"}
+	slow := faultType{phase: fault.Request, steps: startSecondWorker, twoWorkers: true}
 	for name, each := range map[string]struct {
-		attack attack
-		kind   kind
-		second string // the worker that sends the second mail
-		want   string
+		plannedFault plannedFault
+		kind         kind
+		second       string // the worker that sends the second mail
+		want         string
 	}{
-		"the call is lost": {attack{atCall, act{steps: sever}}, lost, "", "the call failed"},
-		"the update is lost": {attack{atUpdate, act{steps: sever}}, lost, "",
+		"the call is lost": {plannedFault{atCall, faultType{steps: sever}}, lost, "", "the call failed"},
+		"the update is lost": {plannedFault{atUpdate, faultType{steps: sever}}, lost, "",
 			"nothing in the database shows that the call is still pending"},
-		"killed after the call": {attack{atCall, act{steps: killAndRestart, kills: true}}, twice, "w", "nothing tells mail"},
-		"two workers":           {attack{atCall, slow}, twice, "w-2", "both workers took the same order"},
-		"one that timed out":    {attack{atCall, slow}, twice, "w", "nothing tells mail"},
-		"a later one":           {attack{atCall, act{steps: sever}}, twice, "w-anew", "nothing tells mail"},
+		"killed after the call": {plannedFault{atCall, faultType{steps: killAndRestart, kills: true}}, twice, "w", "nothing tells mail"},
+		"two workers":           {plannedFault{atCall, slow}, twice, "w-2", "both workers took the same order"},
+		"one that timed out":    {plannedFault{atCall, slow}, twice, "w", "nothing tells mail"},
+		"a later one":           {plannedFault{atCall, faultType{steps: sever}}, twice, "w-new", "nothing tells mail"},
 	} {
-		o := &outcome{attack: each.attack, verdict: verdict{kind: each.kind, subject: "mail.send"}}
+		o := &outcome{plannedFault: each.plannedFault, verdict: verdict{kind: each.kind, subject: "mail.send"}}
 		if each.kind == twice {
 			o.run.calls = map[string][]fakes.Record{"mail": {
 				{Call: "send", Accepted: true, Worker: "w"}, {Call: "send", Accepted: true, Worker: each.second},

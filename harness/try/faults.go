@@ -4,21 +4,21 @@ import (
 	"lostreply/harness/fault"
 )
 
-// act is a kind of fault that can hit a worker at a place.
-type act struct {
+// faultType is one way to disturb a worker, such as a kill.
+type faultType struct {
 	name string
 	// phase is Request before the other side has done anything, and Reply when it is done but the worker has no reply.
 	phase fault.Phase
-	// callRank and writeRank rank the act at a call and at a write. The lowest is tried first.
+	// callRank and writeRank rank the fault at a call and at a write. The lowest is tried first.
 	callRank, writeRank int
 	// steps writes the scenario's steps at the breakpoint; nil without a breakpoint.
-	steps func(write writer, a attack)
+	steps func(write writer, a plannedFault)
 	// callText describes the fault at a call or a Redis command, and writeText at a write to PostgreSQL.
 	callText, writeText string
 	// kills: the worker is killed, and started again.
 	kills bool
-	// twins: a second worker like the first one runs beside it, and a third one starts when both are done.
-	twins bool
+	// twoWorkers: a second worker like the first one runs beside it, and a third one starts when both are done.
+	twoWorkers bool
 	// overtakes: two more jobs are added while the worker runs.
 	overtakes bool
 }
@@ -26,12 +26,12 @@ type act struct {
 // writer writes a line of a scenario.
 type writer func(format string, arguments ...any)
 
-// acts returns all acts that are tried at a place. To add one, add it here.
-func acts() []act {
-	return []act{
+// faultTypes returns all faults that are tried at a point. To add one, add it here.
+func faultTypes() []faultType {
+	return []faultType{
 		{name: "killed", phase: fault.Reply, callRank: 0, writeRank: 4, steps: killAndRestart, kills: true,
 			callText: "is killed before the reply arrives", writeText: "is killed before it hears that this is saved"},
-		{name: "twins", phase: fault.Request, callRank: 2, writeRank: 5, steps: startSecondWorker, twins: true,
+		{name: "twins", phase: fault.Request, callRank: 2, writeRank: 5, steps: startSecondWorker, twoWorkers: true,
 			callText: "is slow here, and a second worker starts", writeText: "is slow here, and a second worker starts"},
 		{name: "lost-reply", phase: fault.Reply, callRank: 1, writeRank: 3, steps: sever,
 			callText: "never gets the reply", writeText: "loses its connection, and does not hear that this is saved"},
@@ -40,15 +40,15 @@ func acts() []act {
 	}
 }
 
-func killAndRestart(write writer, a attack) {
+func killAndRestart(write writer, a plannedFault) {
 	write("  - kill: {worker: %s}", a.worker)
 	write("  - start: {program: %s}", a.worker)
 }
 
-func sever(write writer, a attack) { write("  - sever: {worker: %s}", a.worker) }
+func sever(write writer, a plannedFault) { write("  - sever: {worker: %s}", a.worker) }
 
 // startSecondWorker lets a second worker run while the first one is held.
-func startSecondWorker(write writer, a attack) {
+func startSecondWorker(write writer, a plannedFault) {
 	write("  - start: {program: %s, as: %s}", a.worker, secondWorker(a.worker))
 	write("  - wait: {worker: %s, rest: true}", secondWorker(a.worker))
 	write("  - release: {worker: %s}", a.worker)
@@ -60,12 +60,12 @@ func secondWorker(worker string) string { return worker + "-2" }
 // thirdWorker is the name of the third one.
 func thirdWorker(worker string) string { return worker + "-3" }
 
-// isFault reports whether anything goes wrong. Without a fault, an attack still says how many workers and jobs there
+// isFault reports whether anything goes wrong. If not, the value still says how many workers and jobs there
 // are.
-func (a attack) isFault() bool { return a.name != "" }
+func (a plannedFault) isFault() bool { return a.name != "" }
 
 // faultText describes what happens to the worker.
-func (a attack) faultText() string {
+func (a plannedFault) faultText() string {
 	if a.isCall || a.server != "" {
 		return a.callText
 	}

@@ -17,8 +17,8 @@ import (
 	"lostreply/harness/report"
 )
 
-// expireLeases reruns the attacks that left work undone, and lets time pass: a lease or a delay may have to expire
-// first. Attacks that leave the same state behind end the same way, so only the first of them is rerun.
+// expireLeases reruns the faults that left work undone, and lets time pass: a lease or a delay may have to expire
+// first. Faults that leave the same state behind end the same way, so only the first of them is rerun.
 func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 	undone := map[string][]*outcome{} // by final state
 	for _, each := range all {
@@ -31,12 +31,12 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 		t.Progress(len(all), len(all), "retrying with more time where work was left undone")
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(attacksPerCPU * runtime.NumCPU())
+	group.SetLimit(runsPerCPU * runtime.NumCPU())
 	for _, sameState := range undone {
 		group.Go(func() error {
 			then := sameState[0].then
 			then.advanceClock = true
-			o, err := t.attempt(ctx, sameState[0].attack, then)
+			o, err := t.attempt(ctx, sameState[0].plannedFault, then)
 			if err != nil {
 				return err
 			}
@@ -48,9 +48,9 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 					"your worker's own clock: shorten its retry delay or lease to under a minute for this test"}
 			}
 			for _, each := range sameState {
-				original := each.attack
+				original := each.plannedFault
 				*each = *o
-				each.attack = original
+				each.plannedFault = original
 			}
 			return nil
 		})
@@ -58,12 +58,12 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 	return group.Wait()
 }
 
-// stateOf returns a key for the state of all expected calls and views after an attack.
+// stateOf returns a key for the state of all expected calls and views after a fault.
 func (t *trial) stateOf(o *outcome) string {
 	parkedIn, _ := t.parkedJobKey(&o.run)
-	state := fmt.Sprint(o.twins, o.overtakes, o.then, parkedIn)
+	state := fmt.Sprint(o.twoWorkers, o.overtakes, o.then, parkedIn)
 	if !o.kills && o.then.restarts == 0 { // the worker keeps running, and remembers what happened
-		state += fmt.Sprint(o.place, o.act.name)
+		state += fmt.Sprint(o.point, o.faultType.name)
 	}
 	for _, each := range t.normal.expected {
 		if each.call != "" {

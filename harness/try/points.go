@@ -12,8 +12,8 @@ import (
 	"lostreply/harness/story"
 )
 
-// place is an event at which a crash or a lost reply can hurt: a call with an effect, or a write.
-type place struct {
+// place is an event at which a fault can hurt: a call with an effect, or a write.
+type point struct {
 	worker        string
 	event         string // as a scenario names it: stripe.pay, commit, or what a statement does, such as "update orders"
 	label         string // for display: POST /v1/payment_intents
@@ -23,14 +23,14 @@ type place struct {
 	inTransaction bool   // inside a transaction, which a fault rolls back
 }
 
-// maxPlacesPerEvent limits the places for each event name: more would show nothing new.
-const maxPlacesPerEvent = 2
+// maxPointsPerEvent limits the points for each event name: more would show nothing new.
+const maxPointsPerEvent = 2
 
-// placesIn returns the places of a run with work, in order. It omits events that also occur without work, such as
+// pointsIn returns the points of a run with work, in order. It omits events that also occur without work, such as
 // heartbeats.
-func placesIn(busy, quiet *run) []place {
+func pointsIn(busy, quiet *run) []point {
 	heartbeats := quiet.heartbeats()
-	var places []place
+	var points []point
 	counts := map[string]int{}
 	requests := map[string]fault.Event{} // the last request, by worker and label
 	for _, e := range busy.result.History {
@@ -42,7 +42,7 @@ func placesIn(busy, quiet *run) []place {
 		if e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync() || e.Kind == fault.Exit || e.Kind == fault.PeerCall {
 			continue
 		}
-		p := place{
+		p := point{
 			worker: e.Worker, event: nameOfEvent(e), label: e.Label,
 			isCall: e.Kind == fault.Call, server: e.Server, inTransaction: e.InTransaction,
 		}
@@ -54,11 +54,11 @@ func placesIn(busy, quiet *run) []place {
 		}
 		harmful := p.event == fault.CommitName || p.isCall && !story.Reads(e.Label) ||
 			!p.isCall && mayWriteData(requests[key])
-		if harmful && !heartbeats[key] && p.nth <= maxPlacesPerEvent {
-			places = append(places, p)
+		if harmful && !heartbeats[key] && p.nth <= maxPointsPerEvent {
+			points = append(points, p)
 		}
 	}
-	return places
+	return points
 }
 
 // nameOfEvent is the name of an event in a scenario.
@@ -91,15 +91,15 @@ func mayWriteData(query fault.Event) bool {
 	return query.Access == fault.Unknown || query.Access == fault.Changes && !strings.HasPrefix(query.Label, "select ")
 }
 
-// attack is an act at a place.
-type attack struct {
-	place
-	act
+// plannedFault is a type of fault at one point.
+type plannedFault struct {
+	point
+	faultType
 }
 
-// eventsAfter returns the events of the worker's first incarnation after the attack. It omits other requests on the
-// broken connection: they come before the attack in some runs, and after it in others.
-func (a attack) eventsAfter(history []fault.Event) []fault.Event {
+// eventsAfter returns the events of the worker's first incarnation after the fault. It omits other requests on the
+// broken connection: they come before the fault in some runs, and after it in others.
+func (a plannedFault) eventsAfter(history []fault.Event) []fault.Event {
 	events := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
 		return e.Worker != a.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
 	})
@@ -117,9 +117,9 @@ func (a attack) eventsAfter(history []fault.Event) []fault.Event {
 	return nil
 }
 
-// isRepeatedNext reports whether the same request came again right after the attack. If so, a client library retried it
+// isRepeatedNext reports whether the same request came again right after the fault. If so, a client library retried it
 // without the worker's knowledge. To resend a mail, the library first sends other SMTP commands.
-func (a attack) isRepeatedNext(history []fault.Event) bool {
+func (a plannedFault) isRepeatedNext(history []fault.Event) bool {
 	for _, e := range a.eventsAfter(history) {
 		if !story.Reads(e.Label) || !strings.HasPrefix(nameOfEvent(e), scenario.MailName+".") {
 			return nameOfEvent(e) == a.event && e.Phase == fault.Request
@@ -128,7 +128,7 @@ func (a attack) isRepeatedNext(history []fault.Event) bool {
 	return false
 }
 
-func (a attack) rank() int {
+func (a plannedFault) rank() int {
 	if a.isCall {
 		return a.callRank
 	}
@@ -136,7 +136,7 @@ func (a attack) rank() int {
 }
 
 // String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
-func (a attack) String() string {
+func (a plannedFault) String() string {
 	where := a.worker
 	if a.event != "" {
 		where += ", at " + a.event
@@ -150,18 +150,18 @@ func (a attack) String() string {
 	return where + ": " + a.faultText()
 }
 
-// attacks returns the acts to try at each place, the most harmful first. Within a transaction, only twins is tried: any
+// planFaults returns the faults to try at each point, the most harmful first. Within a transaction, only a second worker is tried: any
 // other fault just rolls it back.
-func attacks(places []place) []attack {
-	var all []attack
-	for _, each := range places {
-		for _, act := range acts() {
-			if !each.inTransaction || act.twins {
-				all = append(all, attack{each, act})
+func planFaults(points []point) []plannedFault {
+	var all []plannedFault
+	for _, each := range points {
+		for _, how := range faultTypes() {
+			if !each.inTransaction || how.twoWorkers {
+				all = append(all, plannedFault{each, how})
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b attack) int {
+	slices.SortStableFunc(all, func(a, b plannedFault) int {
 		return cmp.Or(cmp.Compare(a.redundancy(), b.redundancy()), cmp.Compare(a.rank(), b.rank()))
 	})
 	return all
@@ -170,8 +170,8 @@ func attacks(places []place) []attack {
 // schemaStatement matches statements that make tables. A program that starts with an empty database sends hundreds.
 var schemaStatement = regexp.MustCompile(`^(create|alter|drop|comment|grant|revoke|do|set) ?`)
 
-// redundancy is higher for an attack that is unlikely to show anything new. Such attacks are tried later.
-func (a attack) redundancy() int {
+// redundancy is higher for a fault that is unlikely to show anything new. Such faults are tried later.
+func (a plannedFault) redundancy() int {
 	switch {
 	case !a.isCall && schemaStatement.MatchString(a.event):
 		return 2

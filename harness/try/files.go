@@ -15,12 +15,15 @@ import (
 // The user may have written files in the folder, or changed files that try wrote. Those stay as they are.
 
 // generatedHeader is the first line of a system.yaml that try may replace.
-const generatedHeader = "# Written by `lostreply try`, which writes it anew as long as this line is here."
+const generatedHeader = generatedMark + ", which replaces this file unless you delete this line."
+
+// generatedMark is the part of the header that older versions of lostreply wrote, too.
+const generatedMark = "# Written by `lostreply try`"
 
 // checkFolder returns an error if the system.yaml in a folder belongs to the user.
 func checkFolder(folder string) error {
 	text, err := os.ReadFile(filepath.Join(folder, scenario.SystemFile))
-	if err == nil && !strings.HasPrefix(string(text), generatedHeader) {
+	if err == nil && !strings.HasPrefix(string(text), generatedMark) {
 		return fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file",
 			folder)
 	}
@@ -56,7 +59,7 @@ func (t *trial) mayReplace(file string, old []byte, text string) bool {
 // breakpointStep matches the step that says where a scenario has its fault.
 var breakpointStep = regexp.MustCompile(`\n  - breakpoint: .*`)
 
-// removeStaleScenarios removes scenarios of earlier tries that name something that the system no longer has, such as a
+// removeStaleScenarios removes old scenarios that name something that the system no longer has, such as a
 // program. They would keep all scenarios in the folder from running.
 func (t *trial) removeStaleScenarios() error {
 	files, err := filepath.Glob(t.fileOf("*"))
