@@ -8,4 +8,4 @@ steps:
   - wait: {worker: order}
   - run: {program: orders}
 expect:
-  - check: {exposes: one order is there twice, file: orders, column: [ann, ann]}
+  - check: {exposes: the order is inserted twice, file: orders, column: [ann, ann]}

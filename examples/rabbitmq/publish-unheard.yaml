@@ -9,4 +9,4 @@ steps:
   - wait: {worker: publish}
   - run: {program: read}
 expect:
-  - check: {exposes: one job is there twice, file: jobs, column: [receipt 7, receipt 7]}
+  - check: {exposes: the job is queued twice, file: jobs, column: [receipt 7, receipt 7]}

@@ -7,7 +7,7 @@ steps:
   - start: {program: "${matrix.language}", as: [a, b]}
   - breakpoint: {worker: a, event: look, phase: reply}
   - breakpoint: {worker: b, event: look, phase: reply}
-  - check: {title: job that both have read, fact: job, row: {state: due, attempt: 0}}
+  - check: {title: job after both reads, fact: job, row: {state: due, attempt: 0}}
   - release: {worker: a}
   - wait: {worker: a}
   - release: {worker: b}

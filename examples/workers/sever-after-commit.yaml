@@ -8,7 +8,7 @@ steps:
   - breakpoint: {worker: a, event: commit, nth: 2, phase: reply}
   - sever: {worker: a}
   - wait: {worker: a, exit: 1}
-  - check: {title: job although the worker failed, fact: job, row: {state: done, attempt: 1}}
+  - check: {title: job after the worker failed, fact: job, row: {state: done, attempt: 1}}
   - advance: {by: 31s}
   - run: {program: "${matrix.language}", as: b, prints: NOTHING}
 expect:

@@ -2,7 +2,7 @@ scenario: C1-drain
 title: 4 workers drain 20 tasks together; each task is called exactly once
 system: dispatcher
 limits:
-  - "How the 20 tasks were split between the workers varies; nothing is claimed about fairness."
+  - "The split of the 20 tasks between the workers varies. Fairness is not tested."
 steps:
   - sql:
       run: |
@@ -22,11 +22,11 @@ steps:
   - sql: {session: doorkeeper, run: "begin; lock table delivery_task in exclusive mode"}
   - start: {program: drain, as: [w1, w2, w3, w4]}
   - await: {fact: waiting_for_locks, count: 4}
-  - check: {title: claims that are under way, fact: waiting_for_locks, count: 4}
+  - check: {title: claims in progress, fact: waiting_for_locks, count: 4}
   - sql: {session: doorkeeper, run: "commit"}
   - wait: {worker: [w1, w2, w3, w4]}
 expect:
-  - note: {title: calls of each worker, fact: split}
+  - note: {title: calls per worker, fact: split}
   - check: {fact: outcomes, rows: [[ACCEPTED, 20]]}
   - check: {fact: states, rows: [[SENT, 20]]}
   - check: {fact: not_called_once, of: tasks, rows: []}
@@ -39,12 +39,12 @@ expect:
             task-20]
   - check: {fact: distinct_tokens, count: 20}
   - check:
-      title: attempts that workers say they made
+      title: reported attempts
       worker: [w1, w2, w3, w4]
       line: "CALLED outcome=ACCEPTED"
       count: 20
   - check:
-      title: workers that ended with nothing left to do
+      title: workers that drained the queue
       worker: [w1, w2, w3, w4]
       line: "RESULT NOTHING"
       count: 4

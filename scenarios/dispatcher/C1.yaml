@@ -7,7 +7,7 @@ steps:
   # All 8 poll before any of them writes. w1 is first and locks the row; the others skip it.
   - start: {program: work, as: [w1, w2, w3, w4, w5, w6, w7, w8]}
   - schedule: {order: [{worker: [w1, w2, w3, w4, w5, w6, w7, w8], after: look}]}
-  - check: {title: claims that are under way, fact: open_transactions, count: 8}
+  - check: {title: claims in progress, fact: open_transactions, count: 8}
   - schedule: {order: [{worker: [w1, w2, w3, w4, w5, w6, w7, w8], after: exit}]}
 expect:
   - check: {journal: sms, count: {requests: 1, queries: 0, effects: 1}}
@@ -17,12 +17,12 @@ expect:
       row: {state: SENT, attempt_count: 1, outcome_uncertain: false, needs_review: false,
             provider_msg_id: sms-msg-0001, scheduled: false}
   - check:
-      title: workers that say they won
+      title: reported wins
       worker: [w1, w2, w3, w4, w5, w6, w7, w8]
       line: "CLAIMED task=1 attempt=1 action=SEND"
       count: 1
   - check:
-      title: workers that say they sent
+      title: reported sends
       worker: [w1, w2, w3, w4, w5, w6, w7, w8]
       line: "RESULT SENT"
       count: 1

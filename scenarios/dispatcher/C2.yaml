@@ -10,7 +10,7 @@ steps:
   - breakpoint: {worker: w1, event: look, phase: reply}
   - start: {program: work, as: w2}
   - check:
-      title: attempts beside a claim that is under way
+      title: attempts during another claim
       fact: attempts_of_each_task
       rows: [[2, [ACCEPTED]]]
       within: 15s

@@ -10,7 +10,7 @@ steps:
   - wait: {worker: w1}
   - run: {program: work, as: w2, prints: "W w2 RESULT NOTHING"}
 expect:
-  - check: {title: w1 asked again, worker: w1, event: finish, count: 2}
+  - check: {title: w1 retried, worker: w1, event: finish, count: 2}
   - check: {worker: w1, line: "W w1 RESULT SENT"}
   - check:
       fact: task

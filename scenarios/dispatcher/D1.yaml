@@ -6,12 +6,12 @@ steps:
   - run: {program: create, args: {user: u1, event: ord-1001}}
   - start: {program: work, as: w1}
   - breakpoint: {worker: w1, event: commit, nth: 2, phase: reply}
-  - check: {title: task before the worker hears, fact: task, row: {state: SENT}}
+  - check: {title: task before the reply, fact: task, row: {state: SENT}}
   - sever: {worker: w1}
   - wait: {worker: w1}
   - run: {program: work, as: w2, prints: "W w2 RESULT NOTHING"}
 expect:
-  - check: {title: w1 asked again, worker: w1, event: finish, count: 2}
+  - check: {title: w1 retried, worker: w1, event: finish, count: 2}
   - check: {worker: w1, line: "W w1 RESULT SENT"}
   - check:
       fact: task

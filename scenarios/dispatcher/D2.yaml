@@ -9,7 +9,7 @@ steps:
   - sever: {worker: w1}
   - wait: {worker: w1, exit: 1}
   - check:
-      title: task that nobody knows to be claimed
+      title: task after the unconfirmed claim
       fact: task
       row: {state: SENDING, attempt_count: 1, lease_owner: w1}
   - run: {program: work, as: probe, prints: "W probe RESULT NOTHING"}

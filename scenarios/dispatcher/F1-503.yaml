@@ -16,7 +16,7 @@ steps:
       fact: task
       row: {state: PENDING, outcome_uncertain: false, needs_review: false, scheduled: true}
   - run: {program: work, as: early, prints: "W early RESULT NOTHING"}
-  - check: {title: requests before the retry delay is over, journal: push, count: {requests: 1}}
+  - check: {title: requests during the retry delay, journal: push, count: {requests: 1}}
   - advance: {by: 5001ms}
   - run:
       program: work

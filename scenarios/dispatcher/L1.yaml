@@ -7,7 +7,7 @@ steps:
   # The request is in flight for longer than the lease, and its worker keeps waiting.
   - start: {program: work, as: w1, args: {lease: 3s, timeout: 30s, allow-overlap: true}}
   - breakpoint: {worker: w1, event: sms.send, phase: request}
-  - check: {title: on its way, journal: sms, count: {requests: 0, acceptances: 0}}
+  - check: {title: in flight, journal: sms, count: {requests: 0, acceptances: 0}}
   - check: {title: the first attempt held a token, as: first, fact: token, count: 1}
   - advance: {by: 3001ms}
   - run:
@@ -18,7 +18,7 @@ steps:
         - "CALLED outcome=QUERY_NOT_FOUND msg=null"
         - "W w2 RESULT UNKNOWN"
   - check:
-      title: task that waits for its next attempt
+      title: task before the retry
       as: waiting
       fact: task
       row: {state: UNKNOWN, outcome_uncertain: true, needs_review: false, scheduled: true}

@@ -15,7 +15,7 @@ steps:
       prints: ["CLAIMED task=1 attempt=1 action=NONE", "W w2 RESULT UNKNOWN"]
   - check: {title: the token of the last call, fact: token, count: 1}
   - check:
-      title: task that was left to a person
+      title: task parked for review
       as: parked
       fact: task
       row: {state: UNKNOWN, outcome_uncertain: true, needs_review: true, scheduled: false}

@@ -32,4 +32,4 @@ expect:
       rows:
         - [u1, ord-1001, shipped, 5]
         - [u1, ord-1002, shipped, 5]
-  - check: {title: channels of the tasks, fact: tasks, field: channel, column: [push, push, sms]}
+  - check: {title: task channels, fact: tasks, field: channel, column: [push, push, sms]}

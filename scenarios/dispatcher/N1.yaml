@@ -13,7 +13,7 @@ steps:
       as: [c1, c2, c3, c4, c5, c6, c7, c8]
       args: {user: u1, event: ord-1001}
   - await: {fact: waiting_for_locks, count: 8}
-  - check: {title: creates that are under way, fact: waiting_for_locks, count: 8}
+  - check: {title: creates in progress, fact: waiting_for_locks, count: 8}
   - sql: {session: doorkeeper, run: "commit"}
   - wait: {worker: [c1, c2, c3, c4, c5, c6, c7, c8]}
 expect:
@@ -23,18 +23,18 @@ expect:
       fact: logical_notifications
       row: {user_id: u1, event_key: ord-1001, body: shipped}
   - check:
-      title: one task a channel
+      title: one task per channel
       fact: tasks
       rows:
         - {channel: push, state: PENDING, attempt_count: 0}
         - {channel: sms, state: PENDING, attempt_count: 0}
   - check:
-      title: creates that say they wrote it
+      title: creates that report an insert
       worker: [c1, c2, c3, c4, c5, c6, c7, c8]
       line: "created=true"
       count: 1
   - check:
-      title: creates that say it was there
+      title: creates that report a duplicate
       worker: [c1, c2, c3, c4, c5, c6, c7, c8]
       line: "created=false"
       count: 7

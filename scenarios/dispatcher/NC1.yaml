@@ -8,15 +8,15 @@ steps:
   # Both read before either writes.
   - start: {program: work, as: [w1, w2]}
   - schedule: {order: [{worker: [w1, w2], after: look}]}
-  - check: {title: claims that have read and want to write, fact: open_transactions, count: 2}
+  - check: {title: claims between read and write, fact: open_transactions, count: 2}
   - check:
-      title: what both have read
+      title: task after both reads
       fact: task
       row: {state: PENDING, attempt_count: 0, scheduled: true}
   - schedule: {order: [{worker: [w1, w2], after: exit}]}
 expect:
   - check:
-      exposes: two claims of one task, and it went out twice
+      exposes: one task is claimed and sent twice
       journal: sms
       count: {effects: 2}
   - check: {fact: logical_notifications, count: 1}
@@ -31,5 +31,5 @@ expect:
   - check: {journal: sms, field: ref, column: [task-1, task-1]}
   - check: {journal: sms, field: worker, column: [w1, w2]}
   - check: {journal: sms, field: message, column: [sms-msg-0001, sms-msg-0002]}
-  - check: {title: the second claim knew of no doubt, journal: sms, count: {queries: 0}}
-  - check: {title: external duplicates on record, fact: external_duplicates, row: {acceptances: 2}}
+  - check: {title: the second claim made no query, journal: sms, count: {queries: 0}}
+  - check: {title: recorded external duplicates, fact: external_duplicates, row: {acceptances: 2}}

@@ -14,15 +14,15 @@ steps:
   - run: {program: work, as: w2, prints: "W w2 RESULT SENT"}
 expect:
   - check:
-      exposes: one notification went out twice, and the task says SENT
+      exposes: one notification is sent twice, and the task says SENT
       journal: sms
       count: {effects: 2}
   - check: {fact: attempts, column: [TIMEOUT, ACCEPTED]}
   - check: {fact: logical_notifications, count: 1}
   - check: {fact: task, row: {state: SENT, attempt_count: 2, needs_review: false}}
-  - check: {title: nobody asked the channel, journal: sms, count: {queries: 0}}
+  - check: {title: no status query, journal: sms, count: {queries: 0}}
   - check:
-      title: the same key was no protection
+      title: both sends had the same key
       journal: sms
       field: key
       column: [ntf-task-1, ntf-task-1]

@@ -16,7 +16,7 @@ steps:
   - run: {program: work, as: w-nc3-b, prints: "W w-nc3-b RESULT SENT"}
   - check: {title: the token was changed, as: successor, fact: token, changed_since: overtaken}
   - check:
-      title: task before the stopped worker goes on
+      title: task before the stopped worker resumes
       as: settled
       fact: task
       row: {state: SENT, outcome_uncertain: false, provider_msg_id: push-msg-0001}
@@ -27,12 +27,12 @@ steps:
   - wait: {worker: w-nc3-a}
 expect:
   - check:
-      exposes: SENT is overwritten by UNKNOWN, through a worker that had been superseded
+      exposes: a superseded worker overwrites SENT with UNKNOWN
       fact: task
       row: {state: UNKNOWN, outcome_uncertain: true}
-  - check: {title: the successor's token was no protection, fact: token, unchanged_since: successor}
+  - check: {title: the successor's token was ignored, fact: token, unchanged_since: successor}
   - check: {worker: w-nc3-a, line: "W w-nc3-a RESULT UNKNOWN"}
-  - check: {title: nothing says that the result came late, fact: late, of: attempts, rows: []}
+  - check: {title: no late outcome is recorded, fact: late, of: attempts, rows: []}
   - check: {fact: attempts, column: [LEASE_EXPIRED, ACCEPTED_REPLAY]}
   - check: {title: the delivered task is due again, fact: due, count: 1}
   - check: {journal: push, count: {requests: 2, effects: 1}}

@@ -27,7 +27,7 @@ steps:
   - breakpoint: {worker: w-p2-b, event: push.send, phase: reply}
   - check: {title: the token was changed again, as: of-b, fact: token, changed_since: of-c}
   - check:
-      title: task while its holder is in the call
+      title: task during its holder's call
       as: in-call
       fact: task
       row: {state: SENDING, attempt_count: 3, lease_owner: w-p2-b}
@@ -38,7 +38,7 @@ steps:
   - release: {worker: w-p2-b}
   - wait: {worker: w-p2-b}
   - check:
-      title: task before w-p2-a goes on
+      title: task before w-p2-a resumes
       as: settled
       fact: task
       row: {state: SENT, attempt_count: 3, provider_msg_id: push-msg-0001}

@@ -15,7 +15,7 @@ steps:
   - breakpoint: {worker: new, event: push.send, phase: reply}
   - release: {worker: old}
   - wait: {worker: old}
-  - check: {title: who had taken a task when the old one ended, fact: attempt_workers, column: [old, new]}
+  - check: {title: claimants when the old worker exited, fact: attempt_workers, column: [old, new]}
   - release: {worker: new}
   - wait: {worker: new}
 expect:

@@ -28,16 +28,16 @@ steps:
       as: w3
       prints: ["CLAIMED task=1 attempt=3 action=SEND", "CALLED outcome=ACCEPTED msg=sms-msg-0001"]
   - check:
-      title: task before the paused worker goes on
+      title: task before the paused worker resumes
       as: settled
       fact: task
       row: {state: SENT, attempt_count: 3, provider_msg_id: sms-msg-0001}
-  - check: {title: sends before the paused worker goes on, journal: sms, count: {effects: 1}}
+  - check: {title: sends before the paused worker resumes, journal: sms, count: {effects: 1}}
   - continue: {worker: w1}
   - wait: {worker: w1}
 expect:
   - check:
-      title: stated limit (one notification goes out twice)
+      title: known limit (one notification is sent twice)
       journal: sms
       field: message
       column: [null, sms-msg-0001, sms-msg-0002]
@@ -51,6 +51,6 @@ expect:
       fact: late
       row: {worker: w1, late_outcome: ACCEPTED, late_msg_id: sms-msg-0002}
   - check:
-      title: the duplicate is on record
+      title: the duplicate is recorded
       fact: external_duplicates
       row: {channel: sms, state: SENT, acceptances: 2}

@@ -20,11 +20,11 @@ steps:
       fact: task
       row: {state: UNKNOWN, outcome_uncertain: true, needs_review: false, scheduled: true,
             provider_msg_id: null}
-  - check: {title: the channel accepted it all the same, journal: push, count: {acceptances: 1}}
+  - check: {title: accepted despite the timeout, journal: push, count: {acceptances: 1}}
   - check: {title: the first attempt held a token, as: first, fact: token, count: 1}
   - check: {title: leases after the timeout, fact: leases_left, of: task, rows: []}
   - run: {program: work, as: early, prints: "W early RESULT NOTHING"}
-  - check: {title: requests before the retry delay is over, journal: push, count: {requests: 1}}
+  - check: {title: requests during the retry delay, journal: push, count: {requests: 1}}
   - advance: {by: 5001ms}
   - run:
       program: work

@@ -13,24 +13,24 @@ steps:
   - sql: {session: doorkeeper, run: "begin; select id from delivery_task for update"}
   - start: {program: resolve, as: [ann, bob], args: {task: 1, state: FAILED, note: it came back}}
   - await: {fact: waiting_for_locks, count: 2}
-  - check: {title: manual exits that are under way, fact: waiting_for_locks, count: 2}
+  - check: {title: manual resolutions in progress, fact: waiting_for_locks, count: 2}
   - sql: {session: doorkeeper, run: "commit"}
   - wait: {worker: [ann, bob]}
 expect:
   - check: {fact: attempts, column: [TIMEOUT, MANUAL_FAILED]}
   - check: {fact: manual, count: 1}
-  - check: {title: note on record, fact: manual, field: note, column: [it came back]}
+  - check: {title: recorded note, fact: manual, field: note, column: [it came back]}
   - check:
       fact: task
       row: {state: FAILED, attempt_count: 1, outcome_uncertain: false, needs_review: false,
             scheduled: false}
   - check:
-      title: people who are told of 1 row
+      title: operators who updated 1 row
       worker: [ann, bob]
       line: "RESOLVED rows=1"
       count: 1
   - check:
-      title: people who are told of 0 rows
+      title: operators who updated 0 rows
       worker: [ann, bob]
       line: "RESOLVED rows=0"
       count: 1

@@ -41,7 +41,7 @@ steps:
       args: {task: 1, state: SENT, note: the channel's report lists it}
       prints: "RESOLVED rows=1"
   - check:
-      title: task after the manual exit
+      title: task after the resolution
       as: resolved
       fact: task
       row: {state: SENT, attempt_count: 3, outcome_uncertain: false, needs_review: false,
@@ -53,14 +53,14 @@ steps:
       prints: "RESOLVED rows=0"
   - run: {program: work, as: w5, prints: "W w5 RESULT NOTHING"}
 expect:
-  - check: {title: task after the second manual try, fact: task, unchanged_since: resolved}
+  - check: {title: task after the second resolution, fact: task, unchanged_since: resolved}
   - check:
-      title: attempts after the manual exit
+      title: attempts after the resolution
       fact: attempts
       column: [TIMEOUT, QUERY_FAILED, QUERY_FAILED, MANUAL_SENT]
   - check: {fact: actions, column: [SEND, QUERY, QUERY, NONE]}
   - check: {fact: manual, rows: [[MANUAL_SENT, operator, the channel's report lists it]]}
-  - check: {title: tasks for review after the manual exit, fact: for_review, of: task, rows: []}
+  - check: {title: tasks for review after the resolution, fact: for_review, of: task, rows: []}
   - check: {title: sends at the end, journal: sms, count: {effects: 1}}
   - check: {fact: distinct_tokens, count: 4}
   - check: {fact: logical_notifications, count: 1}

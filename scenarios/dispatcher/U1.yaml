@@ -26,9 +26,9 @@ steps:
         select id, 'push', max_attempts from notification order by id
       changes: 6
   - run: {program: drain, as: w1}
-  - check: {title: tasks after answers without a promise, fact: states, rows: [[UNKNOWN, 6]]}
+  - check: {title: tasks after ambiguous replies, fact: states, rows: [[UNKNOWN, 6]]}
   - check:
-      title: doubts after answers without a promise
+      title: uncertainty after ambiguous replies
       fact: tasks
       field: outcome_uncertain
       column: [true, true, true, true, true, true]

@@ -6,8 +6,8 @@ steps:
   - refuse: {worker: first, database: queue, until: {event: exit}}
   - run: {program: publish, as: first, exit: 1}
   - await: {worker: first, line: connections are refused now}
-  - check: {title: rest while it is away, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
-  - check: {title: deliveries while it is away, fact: deliveries, of: outbox, rows: []}
+  - check: {title: backoff during the outage, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
+  - check: {title: deliveries during the outage, fact: deliveries, of: outbox, rows: []}
   - advance: {database: sender, by: 1s}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - run: {program: consume, prints: "RESULT BOOKED"}

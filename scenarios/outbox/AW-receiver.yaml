@@ -6,8 +6,8 @@ steps:
   - run: {program: publish-all}
   - refuse: {worker: first, database: receiver, until: {event: exit}}
   - run: {program: consume, as: first, exit: 1, prints: ["TAKEN delivery=1 msg=M1", "RESULT PUT_OFF"]}
-  - check: {title: rest while it is away, fact: rests, rows: [[1, 1, 1, true]]}
-  - check: {title: inbox while it is away, fact: inbox, of: deliveries, rows: []}
+  - check: {title: backoff during the outage, fact: rests, rows: [[1, 1, 1, true]]}
+  - check: {title: inbox during the outage, fact: inbox, of: deliveries, rows: []}
   - run: {program: consume, as: too-early, prints: "RESULT NOTHING"}
   - advance: {database: queue, by: 1s}
   - run: {program: consume, as: second, prints: ["TAKEN delivery=1 msg=M1 failures=1", "RESULT BOOKED"]}

@@ -11,7 +11,7 @@ steps:
   - breakpoint: {worker: c1, event: remember, nth: 1, phase: request}
   - start: {program: consume, as: c2}
   - breakpoint: {worker: c2, event: remember, nth: 1, phase: request}
-  - check: {title: inbox that both have looked into, fact: inbox, of: deliveries, rows: []}
+  - check: {title: inbox after both reads, fact: inbox, of: deliveries, rows: []}
   - release: {worker: c1}
   - breakpoint: {worker: c1, event: commit, nth: 1, phase: request}
   - release: {worker: c2}
@@ -28,5 +28,5 @@ expect:
   - check: {fact: inbox, rows: [[M1, '{"amount": 25, "contract": "R1"}']]}
   - check: {fact: ledger, rows: [[contracts, 25]]}
   - check: {fact: acked, rows: [[1, M1], [2, M1]]}
-  - check: {title: failures on record, fact: failures, column: [0, 0]}
+  - check: {title: recorded failures, fact: failures, column: [0, 0]}
   - check: {fact: dead_letters, of: deliveries, rows: []}

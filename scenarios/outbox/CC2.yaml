@@ -2,7 +2,7 @@ scenario: CC2
 title: 4 consumers drain 12 messages that were each delivered twice; each is booked exactly once
 system: outbox
 limits:
-  - "How the deliveries were split between the consumers varies; nothing is claimed about fairness."
+  - "The split of the deliveries between the consumers varies. Fairness is not tested."
 steps:
   - sql:
       database: queue
@@ -16,7 +16,7 @@ steps:
   - sql: {database: queue, session: doorkeeper, run: "begin; lock table delivery in exclusive mode"}
   - start: {program: consume-all, as: [c1, c2, c3, c4]}
   - await: {fact: waiting_at_queue, count: 4}
-  - check: {title: consumers that are under way, fact: waiting_at_queue, count: 4}
+  - check: {title: consumers in progress, fact: waiting_at_queue, count: 4}
   - sql: {database: queue, session: doorkeeper, run: "commit"}
   - wait: {worker: [c1, c2, c3, c4]}
 expect:
@@ -27,12 +27,12 @@ expect:
   - check: {fact: unacked, of: deliveries, rows: []}
   - check: {fact: dead_letters, of: deliveries, rows: []}
   - check:
-      title: deliveries that consumers say they booked
+      title: reported bookings
       worker: [c1, c2, c3, c4]
       line: "RESULT BOOKED"
       count: 12
   - check:
-      title: deliveries that consumers say they knew
+      title: reported duplicates
       worker: [c1, c2, c3, c4]
       line: "RESULT DUPLICATE"
       count: 12

@@ -2,7 +2,7 @@ scenario: CP2
 title: 4 publishers drain 20 messages together; each is delivered exactly once
 system: outbox
 limits:
-  - "How the messages were split between the publishers varies; nothing is claimed about fairness."
+  - "The split of the messages between the publishers varies. Fairness is not tested."
 steps:
   - sql:
       database: sender
@@ -19,7 +19,7 @@ steps:
   - sql: {database: sender, session: doorkeeper, run: "begin; lock table outbox in exclusive mode"}
   - start: {program: publish-all, as: [p1, p2, p3, p4]}
   - await: {fact: waiting_at_sender, count: 4}
-  - check: {title: publishers that are under way, fact: waiting_at_sender, count: 4}
+  - check: {title: publishers in progress, fact: waiting_at_sender, count: 4}
   - sql: {database: sender, session: doorkeeper, run: "commit"}
   - wait: {worker: [p1, p2, p3, p4]}
 expect:
@@ -29,7 +29,7 @@ expect:
   - check: {fact: delivered_messages, count: 20}
   - check: {fact: delivered_twice, of: deliveries, rows: []}
   - check:
-      title: messages that publishers say they sent
+      title: reported sends
       worker: [p1, p2, p3, p4]
       line: "RESULT SENT"
       count: 20

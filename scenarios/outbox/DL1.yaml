@@ -8,7 +8,7 @@ steps:
   - breakpoint: {worker: c1, event: book, nth: 1, phase: request}
   - fail: {worker: c1, sqlstate: "40001"}
   - wait: {worker: c1, exit: 1}
-  - check: {title: rest after 1 failure, fact: rests, rows: [[1, 1, 1, true]]}
+  - check: {title: backoff after 1 failure, fact: rests, rows: [[1, 1, 1, true]]}
   - check: {title: inbox after 1 failure, fact: inbox, of: deliveries, rows: []}
   # During its backoff, M1 is not retried and doesn't block later messages.
   - run: {program: accept, as: accept-2, args: {contract: R2, amount: "7", msg: M2}}
@@ -19,7 +19,7 @@ steps:
   - breakpoint: {worker: c2, event: book, nth: 1, phase: request}
   - fail: {worker: c2, sqlstate: "40001"}
   - wait: {worker: c2, exit: 1}
-  - check: {title: rest after 2 failures, fact: rests, rows: [[1, 2, 2, true]]}
+  - check: {title: backoff after 2 failures, fact: rests, rows: [[1, 2, 2, true]]}
   - advance: {database: queue, by: 1999ms}
   - run: {program: consume, as: too-early, prints: "RESULT NOTHING"}
   - advance: {database: queue, by: 1ms}

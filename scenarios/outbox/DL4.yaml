@@ -7,14 +7,14 @@ steps:
   - breakpoint: {worker: p1, event: queue-write, nth: 1, phase: request}
   - fail: {worker: p1, sqlstate: "53100"}
   - wait: {worker: p1, exit: 1}
-  - check: {title: rest after 1 failure, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
+  - check: {title: backoff after 1 failure, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
   - run: {program: publish, as: too-early, prints: "RESULT NOTHING"}
   - advance: {database: sender, by: 1s}
   - start: {program: publish, as: p2}
   - breakpoint: {worker: p2, event: queue-write, nth: 1, phase: request}
   - fail: {worker: p2, sqlstate: "53100"}
   - wait: {worker: p2, exit: 1}
-  - check: {title: rest after 2 failures, fact: outbox_rests, rows: [[M1, 2, 2, true]]}
+  - check: {title: backoff after 2 failures, fact: outbox_rests, rows: [[M1, 2, 2, true]]}
   - check: {title: queue after 2 failures, fact: deliveries, of: unsent, rows: []}
   - advance: {database: sender, by: 2s}
   - run: {program: publish-all, as: p3, prints: ["LOCKED msg=M1", "RESULT SENT"]}

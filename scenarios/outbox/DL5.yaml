@@ -19,5 +19,5 @@ steps:
   - run: {program: redrive, as: r3, prints: "REDRIVEN letters=0"}
 expect:
   - check: {fact: deliveries, count: 2}
-  - check: {title: the letter and what it became, fact: dead_letters, field: redriven_as, column: [3]}
+  - check: {title: the redriven dead letter, fact: dead_letters, field: redriven_as, column: [3]}
   - check: {fact: unacked, count: 1}

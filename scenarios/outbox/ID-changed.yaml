@@ -34,7 +34,7 @@ expect:
   - check: {fact: inbox, rows: [[M1, '{"amount": 25, "contract": "R1"}']]}
   - check: {fact: ledger, rows: [[contracts, 25]]}
   - check:
-      title: reasons of the dead letters
+      title: dead letter reasons
       fact: dead_letters
       field: reason
       column: [CONFLICT, CONFLICT, CONFLICT, CONFLICT]

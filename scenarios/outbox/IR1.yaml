@@ -32,7 +32,7 @@ steps:
       exit: 1
       prints: ["out of balance", "the ledger holds 50, and 25 was acknowledged"]
 expect:
-  - check: {title: ledger outside the window (the stated limit), fact: ledger, rows: [[contracts, 50]]}
+  - check: {title: ledger outside the window (known limit), fact: ledger, rows: [[contracts, 50]]}
   - check: {fact: inbox, count: 1}
   - check: {fact: acked, count: 3}
   - check: {fact: contracts, rows: [[R1, 25]]}

@@ -13,7 +13,7 @@ steps:
       program: accept
       as: again
       prints: "ACCEPTED contract=R1 amount=25 msg=M1 created=false"
-  - check: {title: outbox after the repetition, fact: outbox, unchanged_since: killed}
+  - check: {title: outbox after the retry, fact: outbox, unchanged_since: killed}
   - run: {program: publish-all, prints: "QUEUED msg=M1 delivery=1"}
   - run: {program: consume-all, prints: "RECEIVED msg=M1 BOOKED"}
   - run: {program: verify, as: verify-end, prints: "BOOKS BALANCED"}

@@ -6,7 +6,7 @@ steps:
   - start: {program: publish}
   - breakpoint: {worker: publish, event: commit, nth: 1, phase: reply}
   - kill: {worker: publish}
-  - check: {title: what the publisher was told by then, worker: publish, line: QUEUED, count: 0}
+  - check: {title: publisher output before the kill, worker: publish, line: QUEUED, count: 0}
   - run:
       program: verify
       prints:

@@ -10,7 +10,7 @@ steps:
   - start: {program: consume}
   - breakpoint: {worker: consume, event: commit, nth: 1, phase: reply}
   - kill: {worker: consume}
-  - check: {title: told of nothing, worker: consume, line: RECEIVED, count: 0}
+  - check: {title: no booking reported, worker: consume, line: RECEIVED, count: 0}
   - run:
       program: verify
       prints:

@@ -2,7 +2,7 @@ scenario: O5
 title: recovery from both crashes; two deliveries acknowledged, one inbox row, 25 booked
 system: outbox
 limits:
-  - "Effectively once in the receiver's database; physical deliveries repeat, here 2 of 1 message."
+  - "Effectively once in the receiver's database; a message can still be delivered twice."
 steps:
   - run: {program: accept}
   - start: {program: publish, as: first}
@@ -33,7 +33,7 @@ steps:
 expect:
   - check: {worker: first, ended: {signal: KILL}}
   - check: {worker: third, ended: {signal: KILL}}
-  - check: {title: bookings by the recovery, worker: fourth, line: BOOKED, count: 0}
+  - check: {title: bookings during recovery, worker: fourth, line: BOOKED, count: 0}
   - check: {fact: sent, column: [M1]}
   - check: {fact: acked, rows: [[1, M1], [2, M1]]}
   - check: {fact: unacked, of: deliveries, rows: []}

@@ -3,9 +3,9 @@ title: nothing goes wrong; one contract, one message, one delivery, one booking
 system: outbox
 steps:
   - run: {program: accept, prints: "ACCEPTED contract=R1 amount=25 msg=M1 created=true"}
-  - check: {title: unsent after the acceptance, fact: unsent, column: [M1]}
+  - check: {title: unsent after accept, fact: unsent, column: [M1]}
   - run: {program: publish, prints: ["LOCKED msg=M1", "QUEUED msg=M1 delivery=1", "RESULT SENT"]}
-  - check: {title: unacked after the publication, fact: unacked, row: {delivery_id: 1, msg_id: M1}}
+  - check: {title: unacked after publish, fact: unacked, row: {delivery_id: 1, msg_id: M1}}
   - run:
       program: consume
       prints: ["TAKEN delivery=1 msg=M1 failures=0", "RECEIVED msg=M1 BOOKED", "RESULT BOOKED"]

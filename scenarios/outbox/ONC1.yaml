@@ -7,7 +7,7 @@ steps:
   - start: {program: publish}
   - breakpoint: {worker: publish, event: commit, nth: 1, phase: reply}
   - kill: {worker: publish}
-  - check: {title: marked by then, fact: sent, column: [M1]}
+  - check: {title: already marked sent, fact: sent, column: [M1]}
   - run: {program: publish-all, prints: "RESULT NOTHING"}
   - advance: {database: sender, by: 24h}
   - run: {program: publish-all, as: a-day-later, prints: "RESULT NOTHING"}
@@ -18,7 +18,7 @@ steps:
       prints: ["SENDER contracts=1 unsent=0 sent=1", "marked sent and never delivered: M1"]
 expect:
   - check:
-      exposes: a message that is marked sent and was never delivered; nothing will ever send it
+      exposes: a message is marked sent, but will never be delivered
       title: deliveries of M1
       fact: deliveries
       of: sent

@@ -18,7 +18,7 @@ steps:
       prints: ["RECEIVER inbox=1 ledger=0", "the ledger holds 0, and 25 was acknowledged"]
 expect:
   - check:
-      exposes: a message that counts as processed and was never booked
+      exposes: a message is marked processed, but was never booked
       title: bookings
       fact: ledger
       of: inbox

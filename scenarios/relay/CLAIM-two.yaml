@@ -6,7 +6,7 @@ steps:
   - start: {program: deliver, as: one}
   - breakpoint: {worker: one, event: claim, phase: reply}
   - start: {program: deliver, as: other}
-  - check: {title: acked beside a claim that is under way, fact: acked, column: [t1-2], within: 15s}
+  - check: {title: acked during another claim, fact: acked, column: [t1-2], within: 15s}
   - release: {worker: one}
   - wait: {worker: [one, other]}
 expect:

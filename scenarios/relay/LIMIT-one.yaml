@@ -12,7 +12,7 @@ steps:
   - run: {program: run}
   - check: {title: at the limit, fact: unacked, count: 8}
   - run: {program: collect, prints: "RESULT asked=8 acks=1"}
-  - check: {title: one ACK below it, fact: unacked, column: [t1-1, t1-2, t1-3, t1-4, t1-5, t1-6, t1-7]}
+  - check: {title: after one ACK, fact: unacked, column: [t1-1, t1-2, t1-3, t1-4, t1-5, t1-6, t1-7]}
   - run:
       program: push
       as: push-more

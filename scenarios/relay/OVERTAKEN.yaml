@@ -7,7 +7,7 @@ steps:
   - breakpoint: {worker: slow, event: sink.send, phase: reply}
   - advance: {by: 61s}
   - run: {program: deliver, as: quick, prints: "RESULT ACKED item=t1-1 acks=1"}
-  - check: {title: acked by the quick one, fact: acked, column: [t1-1]}
+  - check: {title: acked by the faster relay, fact: acked, column: [t1-1]}
   - release: {worker: slow}
   - wait: {worker: slow}
   - run: {program: health, prints: ['"degraded":false,"issues":[]', '"acks_repeated":1']}

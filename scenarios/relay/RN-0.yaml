@@ -16,7 +16,7 @@ steps:
       prints: [PROBE sink_acks=0, BAD acked_without_ack=8, "RESULT: BAD"]
 expect:
   - check:
-      exposes: eight items acked, of which the sink has acknowledged none
+      exposes: eight items are marked acked without an ACK from the sink
       fact: acked
       count: 8
   - check: {fact: unacked, of: items, rows: []}

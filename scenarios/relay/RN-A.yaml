@@ -9,7 +9,7 @@ steps:
   - run: {program: probe, exit: 2, prints: [BAD version_mismatch_in_queue=3, "RESULT: BAD"]}
 expect:
   - check:
-      exposes: three events of a wrong version lie in the queue and were delivered
+      exposes: three events with the wrong version were queued and delivered
       fact: acked
       column: [t1-101, t1-102, t1-103]
   - check: {fact: refused, rows: [[t1, core-version-mismatch, 3]]}

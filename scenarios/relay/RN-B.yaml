@@ -15,7 +15,7 @@ steps:
         - "RESULT: BAD"
 expect:
   - check:
-      exposes: eight events measured against 16384 bytes, which no queue here has
+      exposes: eight events were checked against the wrong capacity, 16384 bytes
       fact: mismatches
       rows: [[t1, 8]]
   - check: {fact: queue, row: {records: 8, used_bytes: 0, capacity_bytes: 262144}}

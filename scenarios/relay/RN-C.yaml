@@ -24,7 +24,7 @@ steps:
         - "RESULT: BAD"
 expect:
   - check:
-      exposes: of twelve events that were called written six are nowhere
+      exposes: six of twelve events reported as written are lost
       fact: queue
       row: {records: 6, written_bytes: 510}
   - check: {fact: counted, row: {pushed: 12, dropped: 0}}

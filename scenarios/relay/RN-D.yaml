@@ -26,7 +26,7 @@ steps:
   - run: {program: probe, exit: 2, prints: [PROBE unacked=12, BAD overlimit_pushes=4, "RESULT: BAD"]}
 expect:
   - check:
-      exposes: twelve unacked items of a tenant that may have eight
+      exposes: a tenant has twelve unacked items; its limit is eight
       fact: unacked_by_tenant
       rows: [[t1, 12], [t2, 0], [t3, 0], [t4, 0]]
   - check: {fact: refused, of: items, rows: []}

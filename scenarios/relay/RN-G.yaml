@@ -16,7 +16,7 @@ steps:
   - run: {program: probe, exit: 2, prints: [BAD overlimit_pushes=1, "RESULT: BAD"]}
 expect:
   - check:
-      exposes: nine unacked items of a tenant that may have eight
+      exposes: a tenant has nine unacked items; its limit is eight
       fact: unacked
       count: 9
   - check: {fact: refused, of: items, rows: []}

@@ -9,7 +9,7 @@ steps:
   - run: {program: probe, prints: [PROBE acked=1, PROBE parked=2]}
 expect:
   - check:
-      exposes: 12 kB are parked, which the buffer of 16384 bytes would have taken
+      exposes: a 12 kB item is parked, although it fits the 16384-byte buffer
       fact: waiting
       field: id
       column: [t1-2, t1-3]

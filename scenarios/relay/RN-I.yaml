@@ -14,7 +14,7 @@ steps:
   - run: {program: probe, exit: 2, prints: ["BAD the relay claims acked=2, and it is 1", "RESULT: BAD"]}
 expect:
   - check:
-      exposes: two items acked, where one was pushed
+      exposes: two ACKs are counted for one item
       fact: counted
       row: {pushed: 1, acked: 2}
   - check: {fact: acked, column: [t1-1]}

@@ -12,4 +12,4 @@ expect:
   - check: {fact: counted, row: {acked: 8, acks_repeated: 0}}
   - check: {journal: sink, count: {requests: 8, effects: 8}}
 limits:
-  - How the eight items were split between the two relays varies; nothing is claimed about fairness.
+  - The split of the eight items between the two relays varies. Fairness is not tested.

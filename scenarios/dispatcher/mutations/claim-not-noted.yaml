@@ -8,6 +8,6 @@ edit:
     old: state = 'SENDING',
     new: state = state,
 fails:
-  - {scenario: D2, check: task that nobody knows to be claimed state}
+  - {scenario: D2, check: task after the unconfirmed claim state}
   - {scenario: P1, check: task after the kill state}
 also: [S1]

@@ -8,4 +8,4 @@ edit:
     old: FOR UPDATE OF t SKIP LOCKED
     new: FOR UPDATE OF t
 fails:
-  - {scenario: C2, check: attempts beside a claim that is under way}
+  - {scenario: C2, check: attempts during another claim}

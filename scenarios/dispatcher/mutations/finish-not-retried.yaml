@@ -11,6 +11,6 @@ edit:
     new: |
       }
 fails:
-  - {scenario: D1, check: w1 asked again}
+  - {scenario: D1, check: w1 retried}
   - {scenario: D1-before, check: w1 prints}
   - {scenario: D1-before, check: task state}

@@ -18,4 +18,4 @@ edits:
       old: ORDER BY channel RETURNING id
       new: ORDER BY channel ON CONFLICT DO NOTHING RETURNING id
 fails:
-  - {scenario: N1-conflict, check: channels of the tasks}
+  - {scenario: N1-conflict, check: task channels}

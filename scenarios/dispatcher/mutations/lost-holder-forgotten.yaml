@@ -8,5 +8,5 @@ edit:
     old: s.SeesAtOnce && !s.LostHolder
     new: s.SeesAtOnce
 fails:
-  - {scenario: L1, check: task that waits for its next attempt state}
+  - {scenario: L1, check: task before the retry state}
   - {scenario: Q1, check: task after the query state}

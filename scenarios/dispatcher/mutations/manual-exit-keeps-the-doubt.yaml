@@ -8,5 +8,5 @@ edit:
     old: needs_review = false, outcome_uncertain = false,
     new: ""
 fails:
-  - {scenario: T3, check: task after the manual exit needs_review}
+  - {scenario: T3, check: task after the resolution needs_review}
   - {scenario: T3-concurrent, check: task needs_review}

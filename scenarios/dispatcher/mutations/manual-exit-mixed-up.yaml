@@ -9,5 +9,5 @@ edit:
     new: |
       SET state = CASE $2 WHEN 'SENT' THEN 'FAILED' ELSE 'SENT' END,
 fails:
-  - {scenario: T3, check: task after the manual exit state}
+  - {scenario: T3, check: task after the resolution state}
   - {scenario: T3-concurrent, check: task state}

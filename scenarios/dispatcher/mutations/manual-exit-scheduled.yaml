@@ -8,5 +8,5 @@ edit:
     old: next_attempt_at = NULL
     new: next_attempt_at = now()
 fails:
-  - {scenario: T3, check: task after the manual exit scheduled}
+  - {scenario: T3, check: task after the resolution scheduled}
   - {scenario: T3-concurrent, check: task scheduled}

@@ -8,4 +8,4 @@ edit:
     old: SET state = $2, needs_review = false,
     new: SET state = coalesce(state, $2),
 fails:
-  - {scenario: T3, check: tasks for review after the manual exit}
+  - {scenario: T3, check: tasks for review after the resolution}

@@ -8,4 +8,4 @@ edit:
     old: needs_review = false, outcome_uncertain = false,
     new: outcome_uncertain = false,
 fails:
-  - {scenario: T3, check: task after the manual exit needs_review}
+  - {scenario: T3, check: task after the resolution needs_review}

@@ -9,4 +9,4 @@ edit:
     new: |
       d.settings.Name, "")
 fails:
-  - {scenario: T3-concurrent, check: note on record}
+  - {scenario: T3-concurrent, check: recorded note}

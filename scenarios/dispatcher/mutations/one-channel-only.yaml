@@ -8,5 +8,5 @@ edit:
     old: ORDER BY channel
     new: ORDER BY channel LIMIT 1
 fails:
-  - {scenario: N1, check: one task a channel}
+  - {scenario: N1, check: one task per channel}
   - {scenario: N2, check: create prints}

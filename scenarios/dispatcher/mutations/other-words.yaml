@@ -25,6 +25,6 @@ edits:
         "resolved %d rows\n"
 fails:
   - {scenario: T1, check: w1 prints}
-  - {scenario: N1, check: creates that say they wrote it}
-  - {scenario: T3-concurrent, check: people who are told of 1 row}
+  - {scenario: N1, check: creates that report an insert}
+  - {scenario: T3-concurrent, check: operators who updated 1 row}
 also: [N1-conflict]

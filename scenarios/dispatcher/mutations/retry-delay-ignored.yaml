@@ -8,5 +8,5 @@ edit:
     old: delay := d.settings.RetryDelay
     new: delay := time.Duration(0)
 fails:
-  - {scenario: T1, check: requests before the retry delay is over}
-  - {scenario: F1-503, check: requests before the retry delay is over}
+  - {scenario: T1, check: requests during the retry delay}
+  - {scenario: F1-503, check: requests during the retry delay}

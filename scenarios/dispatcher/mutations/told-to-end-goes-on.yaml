@@ -8,5 +8,5 @@ edit:
     old: for stopping.Err() == nil
     new: for ctx.Err() == nil
 fails:
-  - {scenario: P4, check: who had taken a task when the old one ended}
+  - {scenario: P4, check: claimants when the old worker exited}
   - {scenario: P4, check: attempt_workers}

@@ -4,16 +4,16 @@ unfailed:
     why: lostreply kills the worker, and its own tests cover that (harness/process)
   - scenario: [C1, C1-drain, N1, NC1, T3-concurrent]
     check:
-      - "* that are under way"
-      - claims that have read and want to write
-      - what both have read *
-      - the second claim knew of no doubt
+      - "* in progress"
+      - claims between read and write
+      - task after both reads *
+      - the second claim made no query
     why: they confirm the overlap that the scenario forces with a lock or a schedule
   - scenario: [L1, P1, P1-sms, P2]
-    check: [accepted before the *, on its way *]
+    check: [accepted before the *, in flight *]
     why: the breakpoint's phase decides whether the held call has been accepted
   - scenario: P2
-    check: task while its holder is in the call state
+    check: task during its holder's call state
     why: it repeats the check of the task at the stop, which a mutation does fail
   - scenario: B1-off
     check: preference *

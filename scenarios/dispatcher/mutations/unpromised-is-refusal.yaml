@@ -10,4 +10,4 @@ edit:
     new: |
       return HTTP5xx
 fails:
-  - {scenario: U1, check: doubts after answers without a promise}
+  - {scenario: U1, check: uncertainty after ambiguous replies}

@@ -17,7 +17,7 @@ steps:
   - wait: {worker: publish}
   - run: {program: status, as: status-next}
   - check: {title: n1 leads after its kill, fact: n1_leads, row: {stream: false, consumer: false}}
-  - check: {title: the next leader's answer, fact: broker, row: {messages: 1, ack_pending: 0, dead: 0}}
+  - check: {title: new leader's status, fact: broker, row: {messages: 1, ack_pending: 0, dead: 0}}
   - run: {program: consume, prints: ["RECEIVED msg=M1 BOOKED", "RESULT NOTHING"]}
   - run: {program: status}
 expect:

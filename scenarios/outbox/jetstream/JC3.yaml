@@ -19,7 +19,7 @@ steps:
   - check: {title: ledger when the ack is lost, fact: ledger, rows: [[contracts, 25]]}
   - run: {program: status, as: status-next}
   - check: {title: n1 leads after its kill, fact: n1_leads, row: {stream: false, consumer: false}}
-  - check: {title: the next leader's answer, fact: broker, row: {messages: 1, pending: 0, ack_pending: 1}}
+  - check: {title: new leader's status, fact: broker, row: {messages: 1, pending: 0, ack_pending: 1}}
   - run: {program: consume, as: again, prints: ["RECEIVED msg=M1 DUPLICATE", "RESULT NOTHING"]}
   - run: {program: status}
 expect:

@@ -20,14 +20,14 @@ steps:
   - run: {program: lead, as: lead-again, args: {node: n1}}
   - run: {program: status}
   - check: {title: leaders again, fact: leaders, row: {stream: n1, consumer: n1}}
-  - check: {title: what n1 answers, fact: broker, row: {messages: 2, pending: 0, ack_pending: 0, dead: 0}}
+  - check: {title: n1's status, fact: broker, row: {messages: 2, pending: 0, ack_pending: 0, dead: 0}}
   - run: {program: accept, as: accept-3, args: {contract: R3, amount: "10", msg: M3}}
   - run: {program: publish, as: publish-3, prints: "QUEUED msg=M3 delivery=3"}
   - run: {program: consume, as: next, prints: ["TAKEN delivery=3.1 msg=M3", "RECEIVED msg=M3 BOOKED", "RESULT NOTHING"]}
   - run: {program: status, as: status-last}
 expect:
   - check: {fact: broker, row: {messages: 3, pending: 0, ack_pending: 0, dead: 0}}
-  - check: {title: what n1 delivered again, worker: next, line: DUPLICATE, count: 0}
+  - check: {title: redeliveries by n1, worker: next, line: DUPLICATE, count: 0}
   - check: {fact: sent, column: [M1, M2, M3]}
   - check: {fact: inbox, count: 3}
   - check: {fact: ledger, rows: [[contracts, 42]]}

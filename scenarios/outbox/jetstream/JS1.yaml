@@ -7,7 +7,7 @@ steps:
   - run: {program: accept}
   - run: {program: publish, prints: ["QUEUED msg=M1 delivery=1", "RESULT SENT", "RESULT NOTHING"]}
   - run: {program: status, as: status-sent}
-  - check: {title: broker after the publication, fact: broker, row: {messages: 1}}
+  - check: {title: broker after publish, fact: broker, row: {messages: 1}}
   - run: {program: consume, prints: ["TAKEN delivery=1.1 msg=M1 failures=0", "RESULT BOOKED"]}
   - run: {program: status}
 expect:

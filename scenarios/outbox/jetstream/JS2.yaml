@@ -8,13 +8,13 @@ steps:
   - start: {program: publish}
   - breakpoint: {worker: publish, event: mark-sent, phase: request}
   - kill: {worker: publish}
-  - check: {title: what the publisher had heard, worker: publish, line: "QUEUED msg=M1 delivery=1"}
+  - check: {title: publisher output before the kill, worker: publish, line: "QUEUED msg=M1 delivery=1"}
   - run: {program: status, as: status-killed}
   - check: {title: broker after the kill, fact: broker, row: {messages: 1}}
   - check: {title: unsent after the kill, fact: unsent, column: [M1]}
   - run: {program: publish, as: again, prints: ["QUEUED msg=M1 delivery=1(known)", "RESULT SENT"]}
   - run: {program: status, as: status-again}
-  - check: {title: broker after the repetition, fact: broker, row: {messages: 1}}
+  - check: {title: broker after the retry, fact: broker, row: {messages: 1}}
   - run: {program: consume, prints: "RESULT BOOKED"}
   - run: {program: status}
 expect:

@@ -11,7 +11,7 @@ steps:
   - run: {program: outlast, prints: "WINDOW OVER"}
   - run: {program: publish, as: again, prints: ["QUEUED msg=M1", "RESULT SENT"]}
   - run: {program: status, as: status-again}
-  - check: {title: broker after the repetition, fact: broker, row: {messages: 2}}
+  - check: {title: broker after the retry, fact: broker, row: {messages: 2}}
   - run: {program: consume, prints: ["RECEIVED msg=M1 BOOKED", "RECEIVED msg=M1 DUPLICATE", "RESULT NOTHING"]}
   - run: {program: status}
 expect:

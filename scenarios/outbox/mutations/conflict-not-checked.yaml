@@ -9,4 +9,4 @@ edit:
     new: 'case !same && message.ID == processed:'
 fails:
   - {scenario: O6, check: dead_letters}
-  - {scenario: ID-changed, check: reasons of the dead letters}
+  - {scenario: ID-changed, check: dead letter reasons}

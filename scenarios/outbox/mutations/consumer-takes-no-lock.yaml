@@ -8,4 +8,4 @@ edit:
     old: LIMIT 1 FOR UPDATE SKIP LOCKED
     new: LIMIT 1
 fails:
-  - {scenario: CC2, check: deliveries that consumers say they knew}
+  - {scenario: CC2, check: reported duplicates}

@@ -8,5 +8,5 @@ edit:
     old: SET failures = failures + 1, last_error = $2,
     new: SET last_error = $2,
 fails:
-  - {scenario: DL4, check: rest after 2 failures}
+  - {scenario: DL4, check: backoff after 2 failures}
   - {scenario: DL4, check: outbox failures}

@@ -8,5 +8,5 @@ edit:
     old: SET failures = failures + 1, last_error = $2,
     new: SET last_error = $2,
 fails:
-  - {scenario: AW-receiver, check: rest while it is away}
-  - {scenario: DL1, check: rest after 1 failure}
+  - {scenario: AW-receiver, check: backoff during the outage}
+  - {scenario: DL1, check: backoff after 1 failure}

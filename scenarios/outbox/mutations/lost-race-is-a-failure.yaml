@@ -8,5 +8,5 @@ edit:
     old: if lostTheRace(err) {
     new: if lostTheRace(err) && message.ID == "" {
 fails:
-  - {scenario: CC1, check: failures on record}
+  - {scenario: CC1, check: recorded failures}
   - {scenario: CC1, check: acked}

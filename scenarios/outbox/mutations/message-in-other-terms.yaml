@@ -8,7 +8,7 @@ edit:
     old: contract.MessageID, contract.ID, contract.Amount
     new: contract.ID, contract.ID, contract.Amount+"00"
 fails:
-  - {scenario: OK, check: unsent after the acceptance}
+  - {scenario: OK, check: unsent after accept}
   - {scenario: OK, check: ledger}
   - {scenario: FO-queue, check: queue after the failover}
   - {scenario: FO-receiver, check: ledger before the failover}

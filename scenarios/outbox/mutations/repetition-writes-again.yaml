@@ -15,4 +15,4 @@ edit:
       }
       return false, err
 fails:
-  - {scenario: O1-kill, check: outbox after the repetition}
+  - {scenario: O1-kill, check: outbox after the retry}

@@ -8,5 +8,5 @@ edit:
     old: delay *= 2
     new: ""
 fails:
-  - {scenario: DL4, check: rest after 2 failures}
-  - {scenario: DL1, check: rest after 2 failures}
+  - {scenario: DL4, check: backoff after 2 failures}
+  - {scenario: DL1, check: backoff after 2 failures}

@@ -9,5 +9,5 @@ edit:
     new: |
       p.settings.say("FAILED msg=%s: %v", held.ID, err)
 fails:
-  - {scenario: AW-queue, check: rest while it is away}
-  - {scenario: DL4, check: rest after 1 failure}
+  - {scenario: AW-queue, check: backoff during the outage}
+  - {scenario: DL4, check: backoff after 1 failure}

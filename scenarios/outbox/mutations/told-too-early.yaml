@@ -17,5 +17,5 @@ edits:
         c.settings.say("RECEIVED msg=%s", delivery.Message().ID)
         result, err := c.receive(ctx, delivery.Message())
 fails:
-  - {scenario: O2-kill, check: what the publisher was told by then}
-  - {scenario: O4-kill, check: told of nothing}
+  - {scenario: O2-kill, check: publisher output before the kill}
+  - {scenario: O4-kill, check: no booking reported}

@@ -4,13 +4,13 @@ unfailed:
     why: lostreply kills the worker, and its own tests cover that (harness/process)
   - scenario: [CC1, CC1-conflict, CC2, CP2]
     check:
-      - "* that are under way"
-      - inbox that both have looked into
+      - "* in progress"
+      - inbox after both reads
       - the second waits for the first
       - the conflict waits for the booking
     why: they confirm the overlap that the scenario forces with breakpoints and locks
   - scenario: [AW-queue, AW-receiver]
-    check: [deliveries while it is away, inbox while it is away]
+    check: [deliveries during the outage, inbox during the outage]
     why: lostreply blocks all connections, so nothing can write there
   - scenario: FOLLOW
     check: ["* before M1 is written", unsent before M1 is marked]

@@ -8,4 +8,4 @@ edit:
     old: LIMIT 1 FOR UPDATE SKIP LOCKED
     new: LIMIT 1 FOR UPDATE
 fails:
-  - {scenario: CLAIM-two, check: acked beside a claim that is under way}
+  - {scenario: CLAIM-two, check: acked during another claim}

@@ -25,6 +25,6 @@ edits:
       old: return settled, err
       new: return settled && !pace.Drain, err
 fails:
-  - {scenario: JS1, check: broker after the publication}
+  - {scenario: JS1, check: broker after publish}
   - {scenario: JS1, check: broker pending}
 also: [JS10, JS2, JS3, JS4, JS4-before, JS6, JS7, JS8]

@@ -13,5 +13,5 @@ edits:
       old: d.message.Headers().Get(broker.MsgIDHeader)
       new: strings.Split(d.message.Headers().Get(broker.MsgIDHeader), "@")[0]
 fails:
-  - {scenario: JS2, check: broker after the repetition}
+  - {scenario: JS2, check: broker after the retry}
   - {scenario: JS2, check: again prints}

@@ -12,5 +12,5 @@ unfailed:
     check: [publish ended, n1 ended]
     why: lostreply kills the worker, and its own tests cover that (harness/process)
   - scenario: JC2
-    check: [the next leader's answer ack_pending, the next leader's answer dead]
+    check: [new leader's status ack_pending, new leader's status dead]
     why: no consumer has started yet

@@ -13,5 +13,5 @@ edits:
       old: 'for forgotten := -1; forgotten < 1; {'
       new: 'for forgotten := 1; forgotten < 1; {'
 fails:
-  - {scenario: JS3, check: broker after the repetition}
+  - {scenario: JS3, check: broker after the retry}
   - {scenario: JS3, check: 'again prints "(known)"'}
