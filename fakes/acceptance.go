@@ -11,11 +11,11 @@ import (
 // acceptance is what the service remembers of a call that it accepted. Its zero value stands for a call that it did not
 // accept.
 type acceptance struct {
-	id       string
-	key      string         // under which the service finds the acceptance again; empty for none
-	request  string         // the whole call, to compare it with later calls that have the same key
-	answered map[string]any // the fields of the default answer
-	replayed bool           // a call with the same key was accepted before, so this call did nothing new
+	id           string
+	key          string         // its key in Service.acceptances; empty for none
+	request      string         // the whole call, to compare it with later calls that have the same key
+	answerFields map[string]any // the fields of the default answer
+	replayed     bool           // a call with the same key was accepted before, so this call did nothing new
 }
 
 // accept does what a call asks for. If its key is known, the call gets the first acceptance again, and nothing new is
@@ -23,18 +23,18 @@ type acceptance struct {
 //
 // With Web Push, a message with a known Topic replaces the previous one. That is `reused` below 300: the different call
 // is accepted, but it counts as a replay, because the user still sees one message.
-func (c *Service) accept(number int, call call) (accepted acceptance, refused int) {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	request, key := call.method+" "+call.path+" "+string(encoded(call.fields)), ""
-	if call.key != "" && call.defined.Key.Repeats() {
+func (s *Service) accept(number int, call call) (accepted acceptance, refusalStatus int) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	request, key := call.method+" "+call.path+" "+string(mustMarshal(call.fields)), ""
+	if call.key != "" && call.definition.Key.Repeats() {
 		key = call.key
-		reused := cmp.Or(call.defined.Key.Reused, http.StatusUnprocessableEntity)
+		reused := cmp.Or(call.definition.Key.Reused, http.StatusUnprocessableEntity)
 		replaces := scenario.IsSuccess(reused)
 		if replaces {
 			key += " " + call.path // only a message to the same receiver is replaced
 		}
-		accepted, accepted.replayed = c.acceptances[key]
+		accepted, accepted.replayed = s.acceptances[key]
 		if accepted.replayed && accepted.request != request && !replaces {
 			return acceptance{}, reused
 		}
@@ -42,45 +42,45 @@ func (c *Service) accept(number int, call call) (accepted acceptance, refused in
 	if !accepted.replayed {
 		accepted = acceptance{id: idOf(call), key: key, request: request}
 		if accepted.id == "" {
-			accepted.id = c.newID(call)
+			accepted.id = s.newID(call)
 		}
 		if key != "" {
-			c.acceptances[key] = accepted
+			s.acceptances[key] = accepted
 		}
 		if call.ref != "" {
-			c.idsByRef[call.ref] = append(c.idsByRef[call.ref], accepted.id)
+			s.idsByRef[call.ref] = append(s.idsByRef[call.ref], accepted.id)
 		}
 	}
-	record := &c.journal[number-1]
+	record := &s.journal[number-1]
 	record.Accepted, record.Replayed, record.ID = true, accepted.replayed, accepted.id
-	c.notify()
+	s.notify()
 	return accepted, 0
 }
 
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
-func (c *Service) newID(call call) string {
-	begins := call.defined.ID
-	if begins == "" {
-		begins = c.name + "-msg-"
+func (s *Service) newID(call call) string {
+	prefix := call.definition.ID
+	if prefix == "" {
+		prefix = s.name + "-msg-"
 	}
-	c.lastIDs[begins]++
-	number := strconv.Itoa(c.lastIDs[begins])
-	if call.defined.ID != "" {
-		return begins + number
+	s.lastIDs[prefix]++
+	number := strconv.Itoa(s.lastIDs[prefix])
+	if call.definition.ID != "" {
+		return prefix + number
 	}
-	return begins + "0000"[min(4, len(number)):] + number
+	return prefix + "0000"[min(4, len(number)):] + number
 }
 
-// remember keeps the fields of a default answer, for later calls about the same id, and for replays of the same call.
-func (c *Service) remember(accepted acceptance, fields map[string]any) {
+// saveAnswer keeps the fields of a default answer, for later calls about the same id, and for replays of the same call.
+func (s *Service) saveAnswer(accepted acceptance, fields map[string]any) {
 	if accepted.id == "" || accepted.replayed {
 		return
 	}
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	c.objects[accepted.id] = fields
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.objects[accepted.id] = fields
 	if accepted.key != "" {
-		accepted.answered = fields
-		c.acceptances[accepted.key] = accepted
+		accepted.answerFields = fields
+		s.acceptances[accepted.key] = accepted
 	}
 }

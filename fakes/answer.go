@@ -30,11 +30,11 @@ func refusal(status int, explanation string) answer {
 	if scenario.Status(status).OfGRPC() {
 		return answer{status: status, body: []byte(explanation)}
 	}
-	why := map[string]any{"error": map[string]any{"message": explanation}}
-	return answer{status: status, body: append(encoded(why), '\n')}
+	body := map[string]any{"error": map[string]any{"message": explanation}}
+	return answer{status: status, body: append(mustMarshal(body), '\n')}
 }
 
-func encoded(value any) []byte {
+func mustMarshal(value any) []byte {
 	text, err := json.Marshal(value)
 	if err != nil {
 		panic(err) // impossible: the value was read from JSON or YAML
@@ -44,69 +44,69 @@ func encoded(value any) []byte {
 
 // answer makes the answer to a call. The script's answer changes the usual answer of system.yaml. If the script refuses
 // the call, it replaces the usual answer, which may report things that were not done.
-func (c *Service) answer(call call, entry *scenario.Entry, accepted acceptance) answer {
-	usual, scripted := &scenario.Answer{}, &scenario.Answer{}
-	if call.defined.Answer != nil {
-		usual = call.defined.Answer
+func (s *Service) answer(call call, entry *scenario.Entry, accepted acceptance) answer {
+	base, scripted := &scenario.Answer{}, &scenario.Answer{}
+	if call.definition.Answer != nil {
+		base = call.definition.Answer
 	}
 	if entry != nil && entry.Answer != nil {
 		scripted = entry.Answer
 	}
 	if status := int(scripted.Status); scripted.Silence == "" && status != 0 && !scenario.IsSuccess(status) {
 		refused := refusal(status, http.StatusText(status))
-		usual = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
+		base = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
 	}
-	if scripted.Silence != "" || usual.Silence != "" {
-		return answer{silence: cmp.Or(scripted.Silence, usual.Silence)}
+	if scripted.Silence != "" || base.Silence != "" {
+		return answer{silence: cmp.Or(scripted.Silence, base.Silence)}
 	}
-	values := c.placeholdersFor(call, accepted)
+	values := s.placeholdersFor(call, accepted)
 	result := answer{status: http.StatusOK, headers: map[string]string{}}
-	fields := c.fieldsFor(call, accepted)
+	fields := s.fieldsFor(call, accepted)
 	if call.grpc {
 		call.dropUnknownFields(fields)
 	}
-	for _, each := range []*scenario.Answer{usual, scripted} {
-		if each.Status != 0 {
-			result.status = int(each.Status)
+	for _, layer := range []*scenario.Answer{base, scripted} {
+		if layer.Status != 0 {
+			result.status = int(layer.Status)
 		}
-		for _, header := range each.Headers.Entries {
+		for _, header := range layer.Headers.Entries {
 			result.headers[http.CanonicalHeaderKey(header.Name)] = values.fill(header.Value, false)
 		}
-		switch body := each.Body.Data.(type) {
+		switch body := layer.Body.Data.(type) {
 		case nil:
 		case string:
 			result.body, fields = []byte(values.fill(body, true)), map[string]any{}
 		case yaml.Map[yaml.Value]:
-			maps.Copy(fields, values.fillAll(each.Body.Plain()).(map[string]any))
+			maps.Copy(fields, values.fillAll(layer.Body.Plain()).(map[string]any))
 			result.body = nil
 		default:
-			result.body = encoded(values.fillAll(each.Body.Plain()))
+			result.body = mustMarshal(values.fillAll(layer.Body.Plain()))
 		}
-		if each.Truncate != nil || each.Stall != nil {
-			result.truncate, result.stall = each.Truncate, each.Stall
+		if layer.Truncate != nil || layer.Stall != nil {
+			result.truncate, result.stall = layer.Truncate, layer.Stall
 		}
 	}
 	if result.body == nil {
-		result.body = encoded(fields)
-		c.remember(accepted, fields)
+		result.body = mustMarshal(fields)
+		s.saveAnswer(accepted, fields)
 	}
 	return result
 }
 
 // fieldsFor returns the fields of the default answer: those of the call, an id, and what was answered about that id
 // before. A replay gets the fields of the first answer.
-func (c *Service) fieldsFor(call call, accepted acceptance) map[string]any {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if accepted.replayed && accepted.answered != nil {
-		return maps.Clone(accepted.answered)
+func (s *Service) fieldsFor(call call, accepted acceptance) map[string]any {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if accepted.replayed && accepted.answerFields != nil {
+		return maps.Clone(accepted.answerFields)
 	}
 	fields := map[string]any{}
 	id := cmp.Or(accepted.id, idOf(call))
 	if id != "" {
 		fields["id"] = id
 	}
-	older, newer := c.objects[id], call.fields
+	older, newer := s.objects[id], call.fields
 	if call.kind == QueryRecord { // its fields change nothing
 		older, newer = newer, older
 	}

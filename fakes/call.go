@@ -22,20 +22,20 @@ const MaxBodyBytes = 1 << 20
 
 // call is a call that was read, and matched with the calls in system.yaml.
 type call struct {
-	kind      RecordKind
-	name      string        // in system.yaml; empty if the call is not listed there
-	defined   scenario.Call // in system.yaml
-	method    string
-	path      string
-	key       string // the idempotency key; empty for none
-	ref       string // what the call is about; empty if unknown
-	body      string
-	raw       fault.RawText
-	grpc      bool
-	procedure protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
-	fields    map[string]any                // from the URL and the body
-	violation string                        // what is wrong with the call; empty if nothing is
-	status    int                           // of the answer to a violation
+	kind       RecordKind
+	name       string        // in system.yaml; empty if the call is not listed there
+	definition scenario.Call // in system.yaml
+	method     string
+	path       string
+	key        string // the idempotency key; empty for none
+	ref        string // what the call is about; empty if unknown
+	body       string
+	raw        fault.RawText
+	grpc       bool
+	procedure  protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
+	fields     map[string]any                // from the URL and the body
+	violation  string                        // what is wrong with the call; empty if nothing is
+	status     int                           // of the answer to a violation
 	// incomplete is true if the connection ended in the middle of the call. That is not a violation: the worker may have
 	// been killed while it was writing. The service ignores the call, but has a record of it.
 	incomplete bool
@@ -49,15 +49,15 @@ func (c *call) reject(status int, format string, arguments ...any) {
 }
 
 // read reads a call to its end, and matches it with the calls in system.yaml.
-func (c *Service) read(r *http.Request) call {
+func (s *Service) read(r *http.Request) call {
 	call := call{kind: StrayRecord, method: r.Method, path: r.URL.Path, grpc: IsGRPC(r)}
-	call.procedure = c.procedure(call.path)
+	call.procedure = s.procedure(call.path)
 	if call.grpc && call.procedure != nil && call.procedure.IsStreamingClient() {
 		r.Body = http.NoBody // a stream of messages may have no end; unpack rejects it
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, MaxBodyBytes+1))
 	call.body = string(body[:min(len(body), MaxBodyBytes)])
-	call.incomplete = hasEndedEarly(err) || err != nil && r.ProtoMajor > 1 // HTTP/2 gives other errors for that
+	call.incomplete = isDisconnect(err) || err != nil && r.ProtoMajor > 1 // HTTP/2 gives other errors for that
 	if call.grpc && err == nil {
 		call.body, err = call.unpack(body, r.Header.Get("Grpc-Encoding"))
 	}
@@ -66,45 +66,45 @@ func (c *Service) read(r *http.Request) call {
 		return call
 	}
 	call.fields = fieldsOf(r, call.body)
-	c.match(&call)
+	s.match(&call)
 	switch {
 	case err != nil:
 		call.reject(http.StatusBadRequest, "the body can't be read: %v", err)
 	case len(body) > MaxBodyBytes:
 		call.reject(http.StatusRequestEntityTooLarge, "the body is longer than %d bytes", MaxBodyBytes)
 	case call.name == "":
-		c.takeUnlisted(&call, r)
+		s.handleUnlisted(&call, r)
 	default:
 		call.readHeaders(r)
 	}
 	return call
 }
 
-// hasEndedEarly reports whether a body can't be read because the connection ended. Other errors mean that the body is
+// isDisconnect reports whether a body can't be read because the connection ended. Other errors mean that the body is
 // not valid HTTP.
-func hasEndedEarly(err error) bool {
-	var broken net.Error
-	return errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &broken)
+func isDisconnect(err error) bool {
+	var netErr net.Error
+	return errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &netErr)
 }
 
 // match finds the first call in system.yaml that fits, if any.
-func (c *Service) match(call *call) {
-	for _, each := range c.endpoints {
-		parts, fits := each.fits(call)
-		if !fits {
+func (s *Service) match(call *call) {
+	for _, endpoint := range s.endpoints {
+		params, ok := endpoint.match(call)
+		if !ok {
 			continue
 		}
-		call.name, call.defined, call.kind = each.name, each.call, RequestRecord
-		if each.call.Reads() {
+		call.name, call.definition, call.kind = endpoint.name, endpoint.call, RequestRecord
+		if endpoint.call.Reads() {
 			call.kind = QueryRecord
 		}
-		maps.Copy(call.fields, parts)
+		maps.Copy(call.fields, params)
 		return
 	}
 }
 
-// fits reports whether a call is one to the endpoint. Parts has the parts of the path that stand for {NAME}.
-func (e *endpoint) fits(call *call) (parts map[string]any, fits bool) {
+// match reports whether a call goes to the endpoint. Params has the value of each {NAME} in the path.
+func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 	if e.method != call.method {
 		return nil, false
 	}
@@ -114,24 +114,24 @@ func (e *endpoint) fits(call *call) (parts map[string]any, fits bool) {
 		}
 	}
 	for _, pattern := range e.patterns {
-		found := pattern.FindStringSubmatch(call.path)
-		if found == nil {
+		match := pattern.FindStringSubmatch(call.path)
+		if match == nil {
 			continue
 		}
-		parts = map[string]any{}
+		params = map[string]any{}
 		for i, name := range pattern.SubexpNames() {
 			if name != "" {
-				parts[name] = found[i]
+				params[name] = match[i]
 			}
 		}
-		return parts, true
+		return params, true
 	}
 	return nil, false
 }
 
-// takeUnlisted handles a call that system.yaml does not list. A GET or HEAD changes nothing, so it gets a default
+// handleUnlisted handles a call that system.yaml does not list. A GET or HEAD changes nothing, so it gets a default
 // answer. Any other call is rejected: the checks may be about this very call, and would not see it.
-func (c *Service) takeUnlisted(call *call, r *http.Request) {
+func (s *Service) handleUnlisted(call *call, r *http.Request) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		call.kind = QueryRecord
 		if last := path.Base(call.path); call.fields["id"] == nil && last != "/" {
@@ -140,11 +140,11 @@ func (c *Service) takeUnlisted(call *call, r *http.Request) {
 		return
 	}
 	call.reject(http.StatusNotFound, "%s has no such call: add it to its calls in system.yaml, "+
-		"such as `%s`", c.name, proposal(r))
+		"such as `%s`", s.name, suggestCallLine(r))
 }
 
-// proposal returns a line for system.yaml that lists the call.
-func proposal(r *http.Request) string {
+// suggestCallLine returns a line for system.yaml that lists the call.
+func suggestCallLine(r *http.Request) string {
 	key := ""
 	for header := range r.Header {
 		if strings.Contains(strings.ToLower(header), "idempotency") {
@@ -155,8 +155,8 @@ func proposal(r *http.Request) string {
 }
 
 // CallNameFor proposes a name for the calls to a path: the last part of the path, or "NAME" if that is not a word.
-func CallNameFor(called string) string {
-	name := strings.ToLower(path.Base(called))
+func CallNameFor(urlPath string) string {
+	name := strings.ToLower(path.Base(urlPath))
 	if strings.Trim(name, "abcdefghijklmnopqrstuvwxyz_") != "" {
 		return "NAME"
 	}
@@ -166,15 +166,15 @@ func CallNameFor(called string) string {
 // readHeaders rejects the call if a required header is missing. It reads the key, and the ref, which can also be a
 // field.
 func (c *call) readHeaders(r *http.Request) {
-	for _, header := range c.defined.Headers {
+	for _, header := range c.definition.Headers {
 		if len(r.Header.Values(header)) == 0 {
 			c.reject(http.StatusBadRequest, "header %s is missing", header)
 		}
 	}
-	if key := c.defined.Key; key != nil {
+	if key := c.definition.Key; key != nil {
 		c.key = r.Header.Get(key.Header)
 	}
-	name := cmp.Or(c.defined.Ref, "id")
+	name := cmp.Or(c.definition.Ref, "id")
 	if value := field(c.fields, name); value != nil {
 		c.ref = fmt.Sprint(value)
 	} else {

@@ -17,18 +17,18 @@ import (
 // The connection notices that reply, and writes the worker's mistake into the journal.
 type connection struct {
 	net.Conn
-	// ahead reads everything that has arrived, even if net/http wants only a few bytes. Otherwise, if net/http closed the
+	// reader reads everything that has arrived, even if net/http wants only a few bytes. Otherwise, if net/http closed the
 	// connection after these bytes, the kernel would reset it because of the rest, and the worker would lose the reply.
-	ahead   *bufio.Reader
-	started bool     // a read has begun
-	streams *streams // nil for HTTP/1.1
+	reader  *bufio.Reader
+	started bool           // a read has begun
+	streams *streamCounter // nil for HTTP/1.1
 	server  *Server
 	program *program // at the other end; nil for a service
-	// answering is true from the beginning of a call until net/http has flushed its reply.
-	answering atomic.Bool
-	ended     atomic.Bool // the worker's side has ended, or was reset
-	refused   atomic.Bool // the journal records that net/http refused a request
-	silent    atomic.Bool // a fault has silenced it: all input is discarded
+	// replying is true from the beginning of a call until net/http has flushed its reply.
+	replying atomic.Bool
+	ended    atomic.Bool // the worker's side has ended, or was reset
+	refused  atomic.Bool // the journal records that net/http refused a request
+	silent   atomic.Bool // a fault has silenced it: all input is discarded
 }
 
 // connectionKey finds the connection in a request's context.
@@ -44,7 +44,7 @@ func (s *Server) Serve(raw net.Conn) {
 }
 
 func (s *Server) newConnection(raw net.Conn) *connection {
-	return &connection{Conn: raw, ahead: bufio.NewReader(raw), server: s}
+	return &connection{Conn: raw, reader: bufio.NewReader(raw), server: s}
 }
 
 // add notes an open connection. If the server is closed, it closes the connection instead, and returns false.
@@ -130,15 +130,15 @@ func (l listener) Addr() net.Addr { return &net.TCPAddr{} }
 
 // connState is called by net/http. A connection is idle between two calls.
 func (s *Server) connState(conn net.Conn, state http.ConnState) {
-	own := conn.(*connection)
+	c := conn.(*connection)
 	switch state {
 	case http.StateIdle:
-		own.answering.Store(false)
-		if own.program != nil && own.program.gone.Load() {
-			_ = own.Close()
+		c.replying.Store(false)
+		if c.program != nil && c.program.closed.Load() {
+			_ = c.Close()
 		}
 	case http.StateClosed:
-		s.remove(own)
+		s.remove(c)
 	}
 }
 
@@ -146,13 +146,13 @@ func (s *Server) connState(conn net.Conn, state http.ConnState) {
 func (c *connection) Read(data []byte) (int, error) {
 	if !c.started {
 		c.started = true
-		if first, _ := c.ahead.Peek(3); string(first) == "PRI" { // the HTTP/2 preface
-			c.streams = newStreams()
+		if first, _ := c.reader.Peek(3); string(first) == "PRI" { // the HTTP/2 preface
+			c.streams = newStreamCounter()
 		}
 	}
-	n, err := c.ahead.Read(data)
+	n, err := c.reader.Read(data)
 	for err == nil && c.silent.Load() {
-		n, err = c.ahead.Read(data)
+		n, err = c.reader.Read(data)
 	}
 	if c.streams != nil {
 		c.countCalls(data[:n], err)
@@ -170,15 +170,15 @@ func (c *connection) RemoteAddr() net.Addr { return &net.TCPAddr{} }
 // Write sends what net/http writes. If no call is being answered, an HTTP/1 reply is net/http's own: it could not read
 // what the worker sent.
 func (c *connection) Write(data []byte) (int, error) {
-	refuses := bytes.HasPrefix(data, []byte("HTTP/1.")) && !c.answering.Load() && c.program == nil
-	if refuses && !c.refused.Swap(true) {
+	isRefusal := bytes.HasPrefix(data, []byte("HTTP/1.")) && !c.replying.Load() && c.program == nil
+	if isRefusal && !c.refused.Swap(true) {
 		line, _, _ := bytes.Cut(data, []byte("\r\n"))
-		c.server.service.noteRefusal(c.server.id, string(line), c.ended.Load())
+		c.server.service.recordRefusal(c.server.id, string(line), c.ended.Load())
 	}
-	count, err := c.Conn.Write(data)
+	n, err := c.Conn.Write(data)
 	if c.streams != nil {
 		// After an error, the HTTP/2 server would end at once, and forget calls that it has read.
 		return len(data), nil
 	}
-	return count, err
+	return n, err
 }

@@ -16,32 +16,32 @@ type exchange struct {
 }
 
 // serve handles one request: a call, or a read of the service's log.
-func (c *Service) serve(p gatedCall, r *http.Request) ending {
-	if c.log != "" && r.Method == http.MethodGet && r.URL.Path == c.log {
-		c.writeLog(p.writer)
-		return keep
+func (s *Service) serve(gated gatedCall, r *http.Request) connAction {
+	if s.logPath != "" && r.Method == http.MethodGet && r.URL.Path == s.logPath {
+		s.writeLog(gated.writer)
+		return keepOpen
 	}
-	x := &exchange{gatedCall: p, call: c.read(r)}
+	x := &exchange{gatedCall: gated, call: s.read(r)}
 	return x.run()
 }
 
 // run handles one call, from its request to its reply. The package comment explains the order. An incomplete call is
 // only recorded: it has no event.
-func (x *exchange) run() ending {
+func (x *exchange) run() connAction {
 	service, e := x.server.service, x.event()
 	if !x.call.incomplete && !x.askGate(&e) {
-		return x.after
+		return x.action
 	}
 	x.number, x.entry = service.record(x.server.id, x.call)
 	if x.call.incomplete {
 		return hangUp
 	}
 	answer := x.process()
-	service.note(x.number, func(record *Record) { record.Answer = string(answer.body) })
+	service.updateRecord(x.number, func(record *Record) { record.Answer = string(answer.body) })
 	x.decision.ReportApplied()
 	e.Phase, e.Raw = fault.Reply, answer.raw()
 	if !x.askGate(&e) {
-		return x.after
+		return x.action
 	}
 	return x.reply(answer)
 }
@@ -75,9 +75,9 @@ func (x *exchange) process() answer {
 	service := x.server.service
 	var accepted acceptance
 	if x.call.kind == RequestRecord && (x.entry == nil || x.entry.Accept == nil || *x.entry.Accept) {
-		var refused int
-		if accepted, refused = service.accept(x.number, x.call); refused != 0 {
-			return refusal(refused, "the key "+x.call.key+" was used before, for another request")
+		var refusalStatus int
+		if accepted, refusalStatus = service.accept(x.number, x.call); refusalStatus != 0 {
+			return refusal(refusalStatus, "the key "+x.call.key+" was used before, for another request")
 		}
 	}
 	answer := service.answer(x.call, x.entry, accepted)
@@ -85,7 +85,7 @@ func (x *exchange) process() answer {
 		return answer
 	}
 	if err := answer.pack(&x.call); err != nil {
-		service.note(x.number, func(record *Record) { record.Violation = err.Error() })
+		service.updateRecord(x.number, func(record *Record) { record.Violation = err.Error() })
 		return refusal(http.StatusInternalServerError, err.Error())
 	}
 	return answer

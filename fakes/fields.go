@@ -15,8 +15,8 @@ import (
 // object or a form.
 func fieldsOf(r *http.Request, body string) map[string]any {
 	fields := formFields(r.URL.RawQuery)
-	kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
-	if strings.TrimSpace(kind) == "application/x-www-form-urlencoded" {
+	mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
+	if strings.TrimSpace(mediaType) == "application/x-www-form-urlencoded" {
 		maps.Copy(fields, formFields(body))
 		return fields
 	}
@@ -31,12 +31,12 @@ func fieldsOf(r *http.Request, body string) map[string]any {
 
 // field returns the field with a name, or nil. The name a.b stands for the field b of the object a.
 func field(fields map[string]any, name string) any {
-	if value, is := fields[name]; is {
+	if value, ok := fields[name]; ok {
 		return value
 	}
-	first, rest, inner := strings.Cut(name, ".")
-	if within, is := fields[first].(map[string]any); inner && is {
-		return field(within, rest)
+	first, rest, nested := strings.Cut(name, ".")
+	if object, ok := fields[first].(map[string]any); nested && ok {
+		return field(object, rest)
 	}
 	return nil
 }
@@ -50,15 +50,15 @@ func formFields(form string) map[string]any {
 		switch {
 		case len(parts) == 0:
 		case strings.HasSuffix(name, "[]"):
-			put(fields, parts, anyList(values[name]))
+			setField(fields, parts, anyList(values[name]))
 		case len(parts) == 1:
-			put(fields, parts, plainValue(values[name][0]))
+			setField(fields, parts, parseScalar(values[name][0]))
 		default:
-			put(fields, parts, values[name][0])
+			setField(fields, parts, values[name][0])
 		}
 	}
 	for name, value := range fields {
-		fields[name] = withLists(value)
+		fields[name] = convertLists(value)
 	}
 	return fields
 }
@@ -71,23 +71,23 @@ func anyList(values []string) []any {
 	return list
 }
 
-// put sets a nested field, and creates missing objects on the way. Parts is the field's path.
-func put(into map[string]any, parts []string, value any) {
-	for _, part := range parts[:len(parts)-1] {
-		inner, is := into[part].(map[string]any)
-		if !is {
+// setField sets a nested field, and creates missing objects on the way.
+func setField(object map[string]any, path []string, value any) {
+	for _, part := range path[:len(path)-1] {
+		inner, ok := object[part].(map[string]any)
+		if !ok {
 			inner = map[string]any{}
-			into[part] = inner
+			object[part] = inner
 		}
-		into = inner
+		object = inner
 	}
-	into[parts[len(parts)-1]] = value
+	object[path[len(path)-1]] = value
 }
 
-// withLists turns objects whose fields are 0, 1, 2 … into lists.
-func withLists(value any) any {
-	object, is := value.(map[string]any)
-	if !is {
+// convertLists turns objects whose fields are 0, 1, 2 … into lists.
+func convertLists(value any) any {
+	object, ok := value.(map[string]any)
+	if !ok {
 		return value
 	}
 	list := make([]any, 0, len(object))
@@ -96,22 +96,22 @@ func withLists(value any) any {
 		if !numbered {
 			break
 		}
-		list = append(list, withLists(item))
+		list = append(list, convertLists(item))
 	}
 	if len(list) == len(object) {
 		return list
 	}
 	for name, inner := range object {
-		object[name] = withLists(inner)
+		object[name] = convertLists(inner)
 	}
 	return object
 }
 
 var plainNumber = regexp.MustCompile(`^(0|-?[1-9][0-9]{0,14})$`)
 
-// plainValue returns the number or boolean that a form's text stands for, because SDKs expect amount=4900 to come back
+// parseScalar returns the number or boolean that a form's text stands for, because SDKs expect amount=4900 to come back
 // as a number. That is only for fields at the top: inner fields, such as those of metadata, are free texts.
-func plainValue(text string) any {
+func parseScalar(text string) any {
 	switch {
 	case strings.EqualFold(text, "true") || strings.EqualFold(text, "false"): // Python writes True
 		return strings.EqualFold(text, "true")

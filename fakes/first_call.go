@@ -18,7 +18,7 @@ func ReadFirstCall(conn *network.Connection) *http.Request {
 		request, _ := http.ReadRequest(bufio.NewReader(conn))
 		return request
 	}
-	for count := range len(http2.ClientPreface) { // a byte at a time, for the reason that Begins gives
+	for count := range len(http2.ClientPreface) { // a byte at a time: see Begins
 		if first := conn.Peek(count + 1); len(first) <= count || first[count] != http2.ClientPreface[count] {
 			return nil
 		}
@@ -32,7 +32,7 @@ func ReadFirstCall(conn *network.Connection) *http.Request {
 		if err != nil {
 			return nil
 		}
-		if headers, is := frame.(*http2.MetaHeadersFrame); is {
+		if headers, ok := frame.(*http2.MetaHeadersFrame); ok {
 			request, err := http.NewRequest(headers.PseudoValue("method"), headers.PseudoValue("path"), nil)
 			if err != nil {
 				return nil

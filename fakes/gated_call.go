@@ -13,152 +13,152 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// ending is what happens to the connection at the end of a call.
-type ending int
+// connAction is what happens to the connection at the end of a call.
+type connAction int
 
 const (
-	keep   ending = iota // the reply was sent whole; the connection can carry another call
-	hangUp               // the connection is closed, unless it is already
+	keepOpen connAction = iota // the reply was sent whole; the connection can carry another call
+	hangUp                     // the connection is closed, unless it is already
 )
 
-// gatedCall takes a call past the gate, whoever answers the call. It is the fault.Target of the call.
+// gatedCall takes a call to a fake or to another program through the gate. It is the fault.Target of the call.
 type gatedCall struct {
-	server *Server
-	conn   *connection
-	writer http.ResponseWriter
-	caller context.Context // ends when the caller goes away
-	number int             // of the call's record in the journal; 0 while there is none
+	server    *Server
+	conn      *connection
+	writer    http.ResponseWriter
+	callerCtx context.Context // ends when the caller goes away
+	number    int             // of the call's record in the journal; 0 while there is none
 
-	decision  fault.Decision // of the gate, about the current phase
+	decision  fault.Decision // the gate's, for the current phase
 	forwarded bool           // the decision lets the call go on
-	after     ending         // if the call does not go on
+	action    connAction     // if the call does not go on
 }
 
 // ServeHTTP handles one call of the worker, for net/http.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	conn := r.Context().Value(connectionKey{}).(*connection)
 	defer s.beginCall(conn)()
-	conn.answering.Store(true)
-	p := gatedCall{server: s, conn: conn, writer: w, caller: r.Context()}
-	var after ending
+	conn.replying.Store(true)
+	gated := gatedCall{server: s, conn: conn, writer: w, callerCtx: r.Context()}
+	var action connAction
 	if conn.program != nil {
-		after = conn.program.serve(p, r)
+		action = conn.program.serve(gated, r)
 	} else {
-		after = s.service.serve(p, r)
+		action = s.service.serve(gated, r)
 	}
-	if after != keep {
+	if action != keepOpen {
 		panic(http.ErrAbortHandler) // so net/http closes the connection, and logs nothing
 	}
 }
 
 // requestEvent returns the event of a call at its request.
-func (p *gatedCall) requestEvent(kind fault.Kind, method, path string) fault.Event {
+func (g *gatedCall) requestEvent(kind fault.Kind, method, path string) fault.Event {
 	return fault.Event{
-		Worker: p.server.id.worker, Incarnation: p.server.id.incarnation,
+		Worker: g.server.id.worker, Incarnation: g.server.id.incarnation,
 		Kind: kind, Phase: fault.Request, Label: strings.TrimSpace(method + " " + path),
 	}
 }
 
 // askGate waits while the gate holds the call, and applies the gate's decision. It returns whether the call goes on. A
 // caller that hangs up does not end the wait, because it has sent its request.
-func (p *gatedCall) askGate(e *fault.Event) (goesOn bool) {
-	p.forwarded, p.after = false, hangUp
-	p.server.noteConnection(p.conn, e.Names)
-	*e, p.decision, _ = p.server.gate.Arrive(p.server.ctx, *e)
-	p.decision.ApplyTo(p)
-	return p.forwarded
+func (g *gatedCall) askGate(e *fault.Event) (forward bool) {
+	g.forwarded, g.action = false, hangUp
+	g.server.recordConnection(g.conn, e.Names)
+	*e, g.decision, _ = g.server.gate.Arrive(g.server.ctx, *e)
+	g.decision.ApplyTo(g)
+	return g.forwarded
 }
 
 // noteOutcome writes an outcome into the call's record, if it has one. Call it before the worker can see the outcome.
-func (p *gatedCall) noteOutcome(outcome string, status int) {
-	if p.number > 0 {
-		p.server.service.note(p.number, func(record *Record) { record.Outcome, record.Status = outcome, status })
+func (g *gatedCall) noteOutcome(outcome string, status int) {
+	if g.number > 0 {
+		g.server.service.updateRecord(g.number, func(record *Record) { record.Outcome, record.Status = outcome, status })
 	}
 }
 
 // Release lets the call go on. The caller of askGate reports the decision as applied: at the request when the service
 // has the call, at the reply when the worker has its reply.
-func (p *gatedCall) Release() { p.forwarded = true }
+func (g *gatedCall) Release() { g.forwarded = true }
 
 // Fail sends an HTTP status in place of the real reply.
-func (p *gatedCall) Fail(code string) {
+func (g *gatedCall) Fail(code string) {
 	status, err := strconv.Atoi(code)
 	if err != nil {
 		status = http.StatusInternalServerError
 	}
-	p.after = p.reply(refusal(status, "this call fails, as the scenario says"))
+	g.action = g.reply(refusal(status, "this call fails, as the scenario says"))
 }
 
 // Blackhole keeps the connection open until the caller goes away, or the server is closed. A worker that is about to be
 // killed gets silence too. If it saw its connection end, it could still react.
-func (p *gatedCall) Blackhole() {
-	if p.decision.Abandoned {
-		p.noteOutcome(OutcomeAbandoned, 0)
+func (g *gatedCall) Blackhole() {
+	if g.decision.Abandoned {
+		g.noteOutcome(OutcomeAbandoned, 0)
 	} else {
-		p.noteOutcome(OutcomeBlackHoled, 0)
+		g.noteOutcome(OutcomeBlackHoled, 0)
 	}
-	p.decision.ReportApplied()
+	g.decision.ReportApplied()
 	select {
-	case <-p.caller.Done():
-	case <-p.server.ctx.Done():
+	case <-g.callerCtx.Done():
+	case <-g.server.ctx.Done():
 	}
 }
 
 // Sever closes the connection without a reply.
-func (p *gatedCall) Sever() {
-	p.noteOutcome(OutcomeSevered, 0)
-	_ = network.Beneath(p.conn.Conn).Close()
-	p.decision.ReportApplied()
+func (g *gatedCall) Sever() {
+	g.noteOutcome(OutcomeSevered, 0)
+	_ = network.Beneath(g.conn.Conn).Close()
+	g.decision.ReportApplied()
 }
 
 // reply sends the reply, or as much of it as the script says. The gate's decision counts as applied when the last byte
 // is sent, even if reply then waits for the caller to go away.
-func (p *gatedCall) reply(a answer) ending {
-	defer p.decision.ReportApplied()
+func (g *gatedCall) reply(a answer) connAction {
+	defer g.decision.ReportApplied()
 	if a.message != nil {
 		a.body = a.message
 	}
 	switch {
 	case a.silence == scenario.Hang:
-		p.noteOutcome(OutcomeHung, 0)
-		p.decision.ReportApplied()
-		<-p.caller.Done()
+		g.noteOutcome(OutcomeHung, 0)
+		g.decision.ReportApplied()
+		<-g.callerCtx.Done()
 	case a.silence == scenario.Reset:
-		p.noteOutcome(OutcomeReset, 0)
-		network.Reset(p.conn.Conn)
+		g.noteOutcome(OutcomeReset, 0)
+		network.Reset(g.conn.Conn)
 	case a.truncate != nil:
-		p.noteOutcome(OutcomeTruncated, a.status)
-		p.sendPart(a, *a.truncate)
+		g.noteOutcome(OutcomeTruncated, a.status)
+		g.sendPart(a, *a.truncate)
 	case a.stall != nil:
-		p.noteOutcome(OutcomeStalled, a.status)
-		p.sendPart(a, *a.stall)
-		p.decision.ReportApplied()
-		<-p.caller.Done()
+		g.noteOutcome(OutcomeStalled, a.status)
+		g.sendPart(a, *a.stall)
+		g.decision.ReportApplied()
+		<-g.callerCtx.Done()
 	default:
-		p.noteOutcome(OutcomeAnswered, a.status)
+		g.noteOutcome(OutcomeAnswered, a.status)
 		if a.isGRPC() {
-			p.sendGRPC(a)
+			g.sendGRPC(a)
 		} else {
-			p.send(a, len(a.body))
+			g.send(a, len(a.body))
 		}
-		return keep
+		return keepOpen
 	}
 	return hangUp
 }
 
 // sendPart sends the first bytes of the body. The headers always announce more than that, so that the caller notices.
-func (p *gatedCall) sendPart(a answer, bytes int) {
-	announced := len(a.body)
-	if bytes >= announced {
-		bytes, announced = announced, announced+1
+func (g *gatedCall) sendPart(a answer, size int) {
+	contentLength := len(a.body)
+	if size >= contentLength {
+		size, contentLength = contentLength, contentLength+1
 	}
-	a.body = a.body[:bytes]
-	p.send(a, announced)
+	a.body = a.body[:size]
+	g.send(a, contentLength)
 }
 
 // setHeaders sets the headers of a reply. There is no Date, so that a reply has the same bytes in each run.
-func (p *gatedCall) setHeaders(a answer) http.Header {
-	header := p.writer.Header()
+func (g *gatedCall) setHeaders(a answer) http.Header {
+	header := g.writer.Header()
 	header["Date"] = nil
 	header.Set("Content-Type", "application/json")
 	if a.isGRPC() {
@@ -172,14 +172,14 @@ func (p *gatedCall) setHeaders(a answer) http.Header {
 
 // send writes a reply to the socket. It ignores errors: they mean that the caller has gone away, and its request
 // counts all the same.
-func (p *gatedCall) send(a answer, announced int) {
-	defer func() { _ = http.NewResponseController(p.writer).Flush() }()
-	header := p.setHeaders(a)
+func (g *gatedCall) send(a answer, contentLength int) {
+	defer func() { _ = http.NewResponseController(g.writer).Flush() }()
+	header := g.setHeaders(a)
 	if scenario.HasNoBody(a.status) {
-		p.writer.WriteHeader(a.status)
+		g.writer.WriteHeader(a.status)
 		return
 	}
-	header.Set("Content-Length", strconv.Itoa(announced))
-	p.writer.WriteHeader(a.status)
-	_, _ = p.writer.Write(a.body)
+	header.Set("Content-Length", strconv.Itoa(contentLength))
+	g.writer.WriteHeader(a.status)
+	_, _ = g.writer.Write(a.body)
 }

@@ -27,13 +27,13 @@ const prefixBytes = 5
 
 // IsGRPC reports whether a request is a gRPC call.
 func IsGRPC(r *http.Request) bool {
-	kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), "+")
-	return kind == "application/grpc"
+	mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), "+")
+	return mediaType == "application/grpc"
 }
 
 // procedure returns the gRPC method at a path, or nil if no .proto file has it.
-func (c *Service) procedure(path string) protoreflect.MethodDescriptor {
-	for _, procedure := range c.procedures {
+func (s *Service) procedure(path string) protoreflect.MethodDescriptor {
+	for _, procedure := range s.procedures {
 		if scenario.MethodPath(procedure) == path {
 			return procedure
 		}
@@ -42,12 +42,12 @@ func (c *Service) procedure(path string) protoreflect.MethodDescriptor {
 }
 
 // unpack returns the message of a gRPC call as JSON. Without a .proto file, it returns the bytes as a quoted text.
-func (c *call) unpack(sent []byte, compression string) (string, error) {
-	if len(sent) < prefixBytes || int(binary.BigEndian.Uint32(sent[1:])) != len(sent)-prefixBytes {
+func (c *call) unpack(body []byte, compression string) (string, error) {
+	if len(body) < prefixBytes || int(binary.BigEndian.Uint32(body[1:])) != len(body)-prefixBytes {
 		return "", errors.New("streaming calls are not supported")
 	}
-	message := sent[prefixBytes:]
-	if sent[0] != 0 {
+	message := body[prefixBytes:]
+	if body[0] != 0 {
 		if compression != "gzip" {
 			return "", fmt.Errorf("compression %q is not supported: use gzip or none", compression)
 		}
@@ -62,11 +62,11 @@ func (c *call) unpack(sent []byte, compression string) (string, error) {
 	if c.procedure == nil {
 		return strconv.Quote(string(message)), nil
 	}
-	read := dynamicpb.NewMessage(c.procedure.Input())
-	if proto.Unmarshal(message, read) != nil {
+	input := dynamicpb.NewMessage(c.procedure.Input())
+	if proto.Unmarshal(message, input) != nil {
 		return "", fmt.Errorf("the message is not a valid %s", c.procedure.Input().FullName())
 	}
-	text, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(read)
+	text, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(input)
 	if err != nil {
 		return "", err
 	}
@@ -79,28 +79,28 @@ func (c *call) unpack(sent []byte, compression string) (string, error) {
 func (c *call) dropUnknownFields(fields map[string]any) {
 	maps.DeleteFunc(fields, func(name string, value any) bool {
 		return c.procedure == nil ||
-			protojson.Unmarshal(encoded(map[string]any{name: value}), dynamicpb.NewMessage(c.procedure.Output())) != nil
+			protojson.Unmarshal(mustMarshal(map[string]any{name: value}), dynamicpb.NewMessage(c.procedure.Output())) != nil
 	})
 }
 
 // pack makes the gRPC message from the answer's body, which is JSON. Without a .proto file, only an empty message is
-// possible, which is valid forevery type.
-func (a *answer) pack(of *call) error {
+// possible, which is valid for every type.
+func (a *answer) pack(c *call) error {
 	var message []byte
 	switch {
-	case !of.grpc:
+	case !c.grpc:
 		return errors.New("only a gRPC call can get a gRPC status")
 	case !scenario.IsSuccess(a.status):
 		return nil
-	case of.procedure != nil:
-		written := dynamicpb.NewMessage(of.procedure.Output())
-		err := protojson.Unmarshal(a.body, written)
+	case c.procedure != nil:
+		output := dynamicpb.NewMessage(c.procedure.Output())
+		err := protojson.Unmarshal(a.body, output)
 		if err == nil {
-			message, err = proto.MarshalOptions{Deterministic: true}.Marshal(written)
+			message, err = proto.MarshalOptions{Deterministic: true}.Marshal(output)
 		}
 		if err != nil {
-			_, why, _ := strings.Cut(err.Error(), "): ") // skip the position and the random spaces
-			return fmt.Errorf("the answer is not a valid %s: %s", of.procedure.Output().FullName(), why)
+			_, reason, _ := strings.Cut(err.Error(), "): ") // skip the position and the random spaces
+			return fmt.Errorf("the answer is not a valid %s: %s", c.procedure.Output().FullName(), reason)
 		}
 	case string(a.body) != "{}":
 		return errors.New("the answer's message type is unknown: name the .proto file in system.yaml, with `proto: FILE`")
@@ -115,27 +115,27 @@ func (a answer) isGRPC() bool { return a.message != nil || scenario.Status(a.sta
 
 // sendGRPC sends a whole answer. A success is a message, with the status at the end. A refusal is a status in the
 // headers, and nothing else: then a client knows that it may try again.
-func (p *gatedCall) sendGRPC(a answer) {
-	header := p.setHeaders(a)
+func (g *gatedCall) sendGRPC(a answer) {
+	header := g.setHeaders(a)
 	if a.message != nil {
-		_, _ = p.writer.Write(a.message)
+		_, _ = g.writer.Write(a.message)
 		header.Set(http.TrailerPrefix+"Grpc-Status", "0")
 		return
 	}
 	header.Set("Grpc-Status", strconv.Itoa(a.status))
 	header.Set("Grpc-Message", grpcMessage(a.body))
-	p.writer.WriteHeader(http.StatusOK)
+	g.writer.WriteHeader(http.StatusOK)
 }
 
 // grpcMessage encodes a text for the header Grpc-Message: only what gRPC says must be encoded, as some clients decode
 // nothing else (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md, "Percent-Encoded").
 func grpcMessage(text []byte) string {
 	var encoded strings.Builder
-	for _, each := range text {
-		if each < ' ' || each > '~' || each == '%' {
-			fmt.Fprintf(&encoded, "%%%02X", each)
+	for _, b := range text {
+		if b < ' ' || b > '~' || b == '%' {
+			fmt.Fprintf(&encoded, "%%%02X", b)
 		} else {
-			encoded.WriteByte(each)
+			encoded.WriteByte(b)
 		}
 	}
 	return encoded.String()

@@ -7,30 +7,30 @@ import (
 
 // Connection returns the connection of the last call with this name, so that a fault can hit it between two calls. It
 // is nil if that connection has ended or was cut. Quiet is false while a call is being answered there.
-func (s *Server) Connection(event string) (of fault.Connection, quiet bool) {
+func (s *Server) Connection(event string) (_ fault.Connection, quiet bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	conn := s.last[event]
+	conn := s.lastConn[event]
 	if conn == nil || !s.open[conn] || conn.silent.Load() {
 		return nil, false
 	}
-	return idleConnection{conn}, !conn.answering.Load()
+	return idleConnection{conn}, !conn.replying.Load()
 }
 
 // idleConnection is a connection that the worker keeps for its next call.
 type idleConnection struct{ *connection }
 
 // Blackhole discards all further input.
-func (k idleConnection) Blackhole() { k.silent.Store(true) }
+func (c idleConnection) Blackhole() { c.silent.Store(true) }
 
 // Sever closes the connection, as a server does when the next call takes too long.
-func (k idleConnection) Sever() { _ = network.Beneath(k.Conn).Close() }
+func (c idleConnection) Sever() { _ = network.Beneath(c.Conn).Close() }
 
-// noteConnection records a call's connection before the gate sees the call.
-func (s *Server) noteConnection(over *connection, names []string) {
+// recordConnection records a call's connection before the gate sees the call.
+func (s *Server) recordConnection(conn *connection, names []string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	for _, name := range names {
-		s.last[name] = over
+		s.lastConn[name] = conn
 	}
 }

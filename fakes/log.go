@@ -7,8 +7,8 @@ import (
 
 // writeLog answers with the journal so far, for programs that read it: {"service": NAME, "records": [{COLUMN: VALUE,
 // …}, …]}. The columns are those of JournalColumns. The records are in the order of arrival.
-func (c *Service) writeLog(w http.ResponseWriter) {
-	table := c.Table("")
+func (s *Service) writeLog(w http.ResponseWriter) {
+	table := s.Table("")
 	records := make([]map[string]any, len(table.Rows))
 	for i, row := range table.Rows {
 		records[i] = make(map[string]any, len(row))
@@ -16,7 +16,7 @@ func (c *Service) writeLog(w http.ResponseWriter) {
 			records[i][column] = row[j]
 		}
 	}
-	content, err := json.Marshal(map[string]any{"service": c.name, "records": records})
+	content, err := json.Marshal(map[string]any{"service": s.name, "records": records})
 	if err != nil {
 		panic(err) // texts, numbers and booleans always encode
 	}

@@ -38,8 +38,8 @@ func (s *Server) serveMail(raw net.Conn) {
 	}))
 	server.Domain, server.ErrorLog = "lostreply", log.New(io.Discard, "", 0)
 	server.AllowInsecureAuth, server.EnableSMTPUTF8 = true, true
-	if opened, is := raw.(*network.Connection); is && !(scenario.Place{Host: opened.Host}).IsLocal() {
-		server.TLSConfig = opened.StartTLS()
+	if routed, ok := raw.(*network.Connection); ok && !(scenario.Place{Host: routed.Host}).IsLocal() {
+		server.TLSConfig = routed.StartTLS()
 	}
 	go func() {
 		defer s.remove(c)
@@ -64,8 +64,8 @@ func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 }
 
 // Data handles the command that sends the mail.
-func (s *mailSession) Data(from io.Reader) error {
-	text, err := io.ReadAll(from)
+func (s *mailSession) Data(r io.Reader) error {
+	text, err := io.ReadAll(r)
 	if err != nil {
 		s.server.service.record(s.server.id, call{kind: StrayRecord, method: "DATA", incomplete: true})
 		return err
@@ -102,14 +102,14 @@ func (s *mailSession) handleCommand(command, ref string, fields map[string]any) 
 	}
 	s.server.service.match(&call)
 	call.method, call.path = command, ref // as the journal shows them
-	writer := &statusWriter{to: s.mail, statuses: make(chan int)}
+	writer := &statusWriter{conn: s.mail, statuses: make(chan int)}
 	x := &exchange{call: call, gatedCall: gatedCall{
-		server: s.server, conn: s.connection, writer: writer, caller: s.mail.ctx,
+		server: s.server, conn: s.connection, writer: writer, callerCtx: s.mail.ctx,
 	}}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		if x.run() != keep {
+		if x.run() != keepOpen {
 			_ = s.Conn.Close()
 		}
 	}()

@@ -16,27 +16,27 @@ type mailConnection struct {
 	net.Conn
 	ctx context.Context // ends when the worker hangs up
 
-	mutex  sync.Mutex // guards the fields below
-	more   *sync.Cond // there is more to read, or the end
-	unread bytes.Buffer
-	ended  error
-	writes chan struct{} // closed, and replaced, by each write
-	lines  []byte        // the first lines of an incomplete reply
+	mutex        sync.Mutex // guards the fields below
+	readable     *sync.Cond // signalled when data or an error arrives
+	unread       bytes.Buffer
+	readErr      error
+	writes       chan struct{} // closed, and replaced, by each write
+	partialReply []byte        // the first lines of an incomplete reply
 }
 
 func newMailConnection(conn net.Conn) *mailConnection {
-	ctx, hangUp := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.Background())
 	c := &mailConnection{Conn: conn, ctx: ctx, writes: make(chan struct{})}
-	c.more = sync.NewCond(&c.mutex)
+	c.readable = sync.NewCond(&c.mutex)
 	go func() {
-		defer hangUp()
-		part := make([]byte, 4<<10)
+		defer cancel()
+		buffer := make([]byte, 4<<10)
 		for {
-			count, err := conn.Read(part)
+			n, err := conn.Read(buffer)
 			c.mutex.Lock()
-			c.unread.Write(part[:count])
-			c.ended = err
-			c.more.Broadcast()
+			c.unread.Write(buffer[:n])
+			c.readErr = err
+			c.readable.Broadcast()
 			c.mutex.Unlock()
 			if err != nil {
 				return
@@ -47,32 +47,32 @@ func newMailConnection(conn net.Conn) *mailConnection {
 }
 
 // Read waits for the next bytes, or for the end of the connection.
-func (c *mailConnection) Read(into []byte) (int, error) {
+func (c *mailConnection) Read(p []byte) (int, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	for c.unread.Len() == 0 && c.ended == nil {
-		c.more.Wait()
+	for c.unread.Len() == 0 && c.readErr == nil {
+		c.readable.Wait()
 	}
 	if c.unread.Len() == 0 {
-		return 0, c.ended
+		return 0, c.readErr
 	}
-	return c.unread.Read(into)
+	return c.unread.Read(p)
 }
 
-// continues matches a line of a reply that is not its last one: see RFC 5321, section 4.2.1.
-var continues = regexp.MustCompile(`^\d{3}-`)
+// continuationLine matches a line of a reply that is not its last one: see RFC 5321, section 4.2.1.
+var continuationLine = regexp.MustCompile(`^\d{3}-`)
 
 // Write sends a multi-line reply in one piece, as mail servers do. The SMTP server writes each line by itself, and some
 // clients then lose lines.
 func (c *mailConnection) Write(text []byte) (int, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.lines = append(c.lines, text...)
-	if continues.Match(text) {
+	c.partialReply = append(c.partialReply, text...)
+	if continuationLine.Match(text) {
 		return len(text), nil
 	}
-	_, err := c.Conn.Write(c.lines)
-	c.lines = nil
+	_, err := c.Conn.Write(c.partialReply)
+	c.partialReply = nil
 	close(c.writes)
 	c.writes = make(chan struct{})
 	return len(text), err
@@ -88,12 +88,12 @@ func (c *mailConnection) nextWrite() <-chan struct{} {
 // singleListener is a net.Listener with one connection. It ends with that connection.
 type singleListener struct {
 	*mailConnection
-	first sync.Once
+	once sync.Once
 }
 
 // Accept returns the connection. The second call waits until the worker hangs up, and returns io.EOF.
 func (l *singleListener) Accept() (conn net.Conn, err error) {
-	l.first.Do(func() { conn = l.mailConnection })
+	l.once.Do(func() { conn = l.mailConnection })
 	if conn == nil {
 		<-l.ctx.Done()
 		err = io.EOF
@@ -106,7 +106,7 @@ func (l *singleListener) Addr() net.Addr { return &net.TCPAddr{} }
 
 // statusWriter is an http.ResponseWriter for a mail server. It passes the status on, and drops headers and body.
 type statusWriter struct {
-	to       *mailConnection
+	conn     *mailConnection
 	status   int
 	statuses chan int // gets the status once
 }
@@ -122,10 +122,10 @@ func (w *statusWriter) Write(body []byte) (int, error) { return len(body), nil }
 
 // Flush passes the status on, and returns when the mail server has answered, or the worker has hung up.
 func (w *statusWriter) Flush() {
-	written := w.to.nextWrite()
+	written := w.conn.nextWrite()
 	w.statuses <- w.status
 	select {
 	case <-written:
-	case <-w.to.ctx.Done():
+	case <-w.conn.ctx.Done():
 	}
 }

@@ -29,8 +29,8 @@ func readMail(raw []byte) map[string]any {
 
 // textOf returns the first text of a mail, or of one of its parts (RFC 2045 and 2046).
 func textOf(header func(string) string, body io.Reader) string {
-	kind, parameters, _ := mime.ParseMediaType(header("Content-Type"))
-	if strings.HasPrefix(kind, "multipart/") {
+	mediaType, parameters, _ := mime.ParseMediaType(header("Content-Type"))
+	if strings.HasPrefix(mediaType, "multipart/") {
 		part, err := multipart.NewReader(body, parameters["boundary"]).NextRawPart()
 		if err != nil {
 			return ""

@@ -17,14 +17,14 @@ type placeholders struct {
 }
 
 // placeholdersFor returns the values for the answer to a call.
-func (c *Service) placeholdersFor(call call, accepted acceptance) placeholders {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	ids := append([]string{}, c.idsByRef[call.ref]...)
+func (s *Service) placeholdersFor(call call, accepted acceptance) placeholders {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	ids := append([]string{}, s.idsByRef[call.ref]...)
 	return placeholders{
 		texts: map[string]string{"id": accepted.id, "ref": call.ref},
 		json: map[string]string{
-			"replayed": strconv.FormatBool(accepted.replayed), "count": strconv.Itoa(len(ids)), "ids": string(encoded(ids)),
+			"replayed": strconv.FormatBool(accepted.replayed), "count": strconv.Itoa(len(ids)), "ids": string(mustMarshal(ids)),
 		},
 		fields: call.fields,
 	}
@@ -34,23 +34,23 @@ var placeholder = regexp.MustCompile(`\$\{([^}]*)\}`)
 
 // fill replaces each ${NAME} that has a value. It does so in one pass, so that a value such as "${id}" stays as it is.
 func (p placeholders) fill(template string, insideJSON bool) string {
-	return placeholder.ReplaceAllStringFunc(template, func(found string) string {
-		name := found[2 : len(found)-1]
-		if value, is := p.json[name]; is {
+	return placeholder.ReplaceAllStringFunc(template, func(match string) string {
+		name := match[2 : len(match)-1]
+		if value, ok := p.json[name]; ok {
 			return value
 		}
-		value, is := p.texts[name]
-		if fieldName, ofCall := strings.CutPrefix(name, scenario.FieldPrefix); ofCall {
-			value, is = "", true
-			if given := field(p.fields, fieldName); given != nil {
-				value = fmt.Sprint(given)
+		value, ok := p.texts[name]
+		if fieldName, isField := strings.CutPrefix(name, scenario.FieldPrefix); isField {
+			value, ok = "", true
+			if fieldValue := field(p.fields, fieldName); fieldValue != nil {
+				value = fmt.Sprint(fieldValue)
 			}
 		}
 		switch {
-		case !is:
-			return found
+		case !ok:
+			return match
 		case insideJSON:
-			quoted := encoded(value)
+			quoted := mustMarshal(value)
 			return string(quoted[1 : len(quoted)-1])
 		default:
 			return value

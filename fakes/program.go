@@ -41,24 +41,24 @@ func Begins(peek func(count int) []byte) bool {
 // two ends, so does the other.
 type program struct {
 	net.Conn
-	name   string // of the calls' events; empty for none
+	name   string // the name of the calls' events; empty for none
 	caller *connection
 	client http.Transport // uses this connection only
-	gone   atomic.Bool    // the connection is closed
+	closed atomic.Bool    // the connection is closed
 }
 
-// ServeProgram passes the HTTP calls on a connection of the worker on to another program. Near is the worker's end, and
-// far the program's. The events of the calls get the name, if there is one. ServeProgram returns at once.
-func (s *Server) ServeProgram(near, far net.Conn, name string) {
-	conn := s.newConnection(near)
-	conn.program = &program{Conn: far, name: name, caller: conn}
-	only := make(chan net.Conn, 1)
-	only <- conn.program
+// ServeProgram passes the HTTP calls on a connection of the worker on to another program. Client is the worker's end,
+// and upstream the program's. The events of the calls get the name, if there is one. ServeProgram returns at once.
+func (s *Server) ServeProgram(client, upstream net.Conn, name string) {
+	conn := s.newConnection(client)
+	conn.program = &program{Conn: upstream, name: name, caller: conn}
+	conns := make(chan net.Conn, 1)
+	conns <- conn.program
 	conn.program.client = http.Transport{
 		DisableCompression: true, MaxConnsPerHost: 1,
 		DialContext: func(context.Context, string, string) (net.Conn, error) {
 			select {
-			case first := <-only:
+			case first := <-conns:
 				return first, nil
 			default:
 				return nil, net.ErrClosed // so net/http does not repeat a request on a second connection
@@ -70,16 +70,16 @@ func (s *Server) ServeProgram(near, far net.Conn, name string) {
 
 // Close closes the connection to the program. net/http calls it, also when the program has closed its end. The worker's
 // connection is closed too, but only after the worker has its reply: see connState.
-func (to *program) Close() error {
-	to.gone.Store(true)
-	if !to.caller.answering.Load() && !to.caller.silent.Load() {
-		_ = to.caller.Conn.Close()
+func (p *program) Close() error {
+	p.closed.Store(true)
+	if !p.caller.replying.Load() && !p.caller.silent.Load() {
+		_ = p.caller.Conn.Close()
 	}
-	return to.Conn.Close()
+	return p.Conn.Close()
 }
 
 // serve handles one call, from its request to its reply.
-func (to *program) serve(p gatedCall, r *http.Request) ending {
+func (p *program) serve(gated gatedCall, r *http.Request) connAction {
 	var body []byte
 	var err error
 	if r.ContentLength != 0 {
@@ -87,47 +87,47 @@ func (to *program) serve(p gatedCall, r *http.Request) ending {
 			return hangUp
 		}
 	}
-	e := p.requestEvent(fault.PeerCall, r.Method, r.URL.Path)
+	e := gated.requestEvent(fault.PeerCall, r.Method, r.URL.Path)
 	e.Raw = rawRequest(r, body)
-	if to.name != "" {
-		e.Names = []string{to.name}
+	if p.name != "" {
+		e.Names = []string{p.name}
 	}
-	if !p.askGate(&e) {
-		return p.after
+	if !gated.askGate(&e) {
+		return gated.action
 	}
-	ctx, cancel := context.WithCancel(p.server.ctx)
+	ctx, cancel := context.WithCancel(gated.server.ctx)
 	defer cancel()
-	sent := p.decision
-	reply, err := to.forward(ctx, r, func() {
-		sent.ReportApplied()
+	requestDecision := gated.decision
+	reply, err := p.forward(ctx, r, func() {
+		requestDecision.ReportApplied()
 		// Not earlier: the program must get the whole request, even if the caller hangs up first.
-		context.AfterFunc(p.caller, cancel)
+		context.AfterFunc(gated.callerCtx, cancel)
 	})
-	sent.ReportApplied()
+	requestDecision.ReportApplied()
 	if err != nil {
 		return hangUp
 	}
 	defer reply.Body.Close()
 	body = nil
-	if !isEndless(reply) {
+	if !isStreaming(reply) {
 		reply.Body, body, _ = readAhead(reply.Body)
 	}
 	e.Phase, e.Raw = fault.Reply, rawReply(reply.StatusCode, reply.Header, body)
-	if !p.askGate(&e) {
-		return p.after
+	if !gated.askGate(&e) {
+		return gated.action
 	}
-	return p.sendBack(reply)
+	return gated.relayReply(reply)
 }
 
 // forward sends the request to the program unchanged, and returns when the headers of the reply have arrived. It calls
-// sent when the whole request is sent.
-func (to *program) forward(ctx context.Context, r *http.Request, sent func()) (*http.Response, error) {
+// onSent when the whole request is sent.
+func (p *program) forward(ctx context.Context, r *http.Request, onSent func()) (*http.Response, error) {
 	r.URL.Scheme, r.URL.Host = "http", r.Host
 	if r.Header["User-Agent"] == nil {
 		r.Header["User-Agent"] = []string{""} // or net/http would add its own
 	}
-	return to.client.RoundTrip(r.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		WroteRequest: func(httptrace.WroteRequestInfo) { sent() },
+	return p.client.RoundTrip(r.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		WroteRequest: func(httptrace.WroteRequestInfo) { onSent() },
 	})))
 }
 
@@ -141,63 +141,63 @@ func readAhead(body io.ReadCloser) (whole io.ReadCloser, start []byte, err error
 	}{io.MultiReader(bytes.NewReader(start), body), body}, start, err
 }
 
-// isEndless reports whether the end of a reply may never come: it is a stream of events, or another protocol follows.
-func isEndless(reply *http.Response) bool {
+// isStreaming reports whether the end of a reply may never come: it is a stream of events, or another protocol follows.
+func isStreaming(reply *http.Response) bool {
 	return reply.StatusCode == http.StatusSwitchingProtocols ||
 		strings.HasPrefix(reply.Header.Get("Content-Type"), "text/event-stream")
 }
 
-// sendBack sends the program's reply to the worker.
-func (p *gatedCall) sendBack(reply *http.Response) ending {
-	defer p.decision.ReportApplied()
-	header := p.writer.Header()
+// relayReply sends the program's reply to the worker.
+func (g *gatedCall) relayReply(reply *http.Response) connAction {
+	defer g.decision.ReportApplied()
+	header := g.writer.Header()
 	header["Date"], header["Content-Type"] = nil, nil // or net/http would add them
 	maps.Copy(header, reply.Header)
 	if reply.Close {
 		header.Set("Connection", "close")
 	}
-	if program, switches := reply.Body.(io.ReadWriteCloser); switches {
-		return p.switchProtocol(reply, program)
+	if program, upgraded := reply.Body.(io.ReadWriteCloser); upgraded {
+		return g.switchProtocol(reply, program)
 	}
-	p.writer.WriteHeader(reply.StatusCode)
-	if isEndless(reply) {
-		_ = http.NewResponseController(p.writer).Flush()
-		p.decision.ReportApplied()
+	g.writer.WriteHeader(reply.StatusCode)
+	if isStreaming(reply) {
+		_ = http.NewResponseController(g.writer).Flush()
+		g.decision.ReportApplied()
 	}
-	_, err := io.Copy(flushing{p.writer}, reply.Body)
+	_, err := io.Copy(flushWriter{g.writer}, reply.Body)
 	for name, values := range reply.Trailer {
 		header[http.TrailerPrefix+name] = values
 	}
 	if err != nil {
 		return hangUp
 	}
-	return keep
+	return keepOpen
 }
 
-// flushing sends each part of a reply at once.
-type flushing struct{ to http.ResponseWriter }
+// flushWriter sends each part of a reply at once.
+type flushWriter struct{ writer http.ResponseWriter }
 
-func (f flushing) Write(part []byte) (int, error) {
-	n, err := f.to.Write(part)
-	return n, errors.Join(err, http.NewResponseController(f.to).Flush())
+func (f flushWriter) Write(p []byte) (int, error) {
+	n, err := f.writer.Write(p)
+	return n, errors.Join(err, http.NewResponseController(f.writer).Flush())
 }
 
 // switchProtocol copies bytes both ways until one side ends. That is for other protocols that begin with an HTTP call,
 // such as WebSocket.
-func (p *gatedCall) switchProtocol(reply *http.Response, program io.ReadWriteCloser) ending {
-	worker, fromWorker, err := http.NewResponseController(p.writer).Hijack()
+func (g *gatedCall) switchProtocol(reply *http.Response, program io.ReadWriteCloser) connAction {
+	worker, fromWorker, err := http.NewResponseController(g.writer).Hijack()
 	if err != nil {
 		return hangUp
 	}
-	defer p.server.remove(p.conn)
+	defer g.server.remove(g.conn)
 	defer worker.Close()
 	reply.Body = nil
 	_ = reply.Write(worker)
-	p.decision.ReportApplied()
+	g.decision.ReportApplied()
 	go func() {
 		defer program.Close()
 		_, _ = io.Copy(program, fromWorker)
 	}()
 	_, _ = io.Copy(worker, program)
-	return keep
+	return keepOpen
 }

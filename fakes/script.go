@@ -27,16 +27,16 @@ func (c call) selections() []selection {
 
 // findEntry counts a call, and returns the first entry of the script that fits, with its number from 1. It returns nil
 // if none fits. The caller holds the mutex.
-func (c *Service) findEntry(call call) (entry *scenario.Entry, number int) {
+func (s *Service) findEntry(call call) (entry *scenario.Entry, number int) {
 	for _, selection := range call.selections() {
-		c.counts[selection]++
+		s.counts[selection]++
 	}
-	script := c.script[call.name]
+	script := s.script[call.name]
 	for i := range script {
 		entry := &script[i]
-		fits := (entry.Key == "" || entry.Key == call.key) && (entry.Ref == "" || entry.Ref == call.ref)
-		if fits && (entry.Request == 0 ||
-			c.counts[selection{name: call.name, key: entry.Key, ref: entry.Ref}] == entry.Request) {
+		matches := (entry.Key == "" || entry.Key == call.key) && (entry.Ref == "" || entry.Ref == call.ref)
+		if matches && (entry.Request == 0 ||
+			s.counts[selection{name: call.name, key: entry.Key, ref: entry.Ref}] == entry.Request) {
 			return entry, i + 1
 		}
 	}

@@ -26,47 +26,47 @@ func (id workerID) String() string { return fmt.Sprintf("%s.%d", id.worker, id.i
 // Server answers the calls of one incarnation of a worker to a service, or to the other programs of its system. It
 // listens nowhere: the caller passes it the worker's connections by Serve or ServeProgram.
 type Server struct {
-	service  *Service // nil for the other programs
-	serves   string   // the service or the programs, for messages
-	gate     *fault.Gate
-	id       workerID
-	http     *http.Server
-	incoming chan *connection // for net/http, which takes them by Accept
-	stopped  chan struct{}    // closed when net/http takes no further connections
-	ctx      context.Context  // ends when the server is closed
-	cancel   context.CancelCauseFunc
+	service     *Service // nil for the other programs
+	description string   // the service or the programs, for messages
+	gate        *fault.Gate
+	id          workerID
+	http        *http.Server
+	incoming    chan *connection // for net/http, which takes them by Accept
+	stopped     chan struct{}    // closed when net/http takes no further connections
+	ctx         context.Context  // ends when the server is closed
+	cancel      context.CancelCauseFunc
 
-	mutex  sync.Mutex // guards the fields below
-	closed bool
-	open   map[*connection]bool
-	last   map[string]*connection // the connection of the last call, by name
-	calls  int                    // in progress. Over HTTP/2, they can outlive their connection.
+	mutex    sync.Mutex // guards the fields below
+	closed   bool
+	open     map[*connection]bool
+	lastConn map[string]*connection // the connection of the last call, by name
+	calls    int                    // in progress. Over HTTP/2, they can outlive their connection.
 	// changed is closed, and replaced, when a connection or a call ends. Over HTTP/2, also when a call begins.
 	changed chan struct{}
 }
 
 // NewServer makes the service's server for one incarnation of a worker. It must be closed. It fails if that incarnation
 // has one already, or with ErrClosed if the service is closed.
-func (c *Service) NewServer(worker string, incarnation int) (*Server, error) {
-	own := workerID{worker, incarnation}
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if c.closed {
-		return nil, fmt.Errorf("service %s: connect %s: %w", c.name, own, ErrClosed)
+func (s *Service) NewServer(worker string, incarnation int) (*Server, error) {
+	id := workerID{worker, incarnation}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.closed {
+		return nil, fmt.Errorf("service %s: connect %s: %w", s.name, id, ErrClosed)
 	}
-	if c.servers[own] != nil {
-		return nil, fmt.Errorf("service %s: %s is already connected", c.name, own)
+	if s.servers[id] != nil {
+		return nil, fmt.Errorf("service %s: %s is already connected", s.name, id)
 	}
-	c.servers[own] = newServer("service "+c.name, c, c.gate, own)
-	return c.servers[own], nil
+	s.servers[id] = newServer("service "+s.name, s, s.gate, id)
+	return s.servers[id], nil
 }
 
-func newServer(serves string, service *Service, gate *fault.Gate, own workerID) *Server {
+func newServer(description string, service *Service, gate *fault.Gate, id workerID) *Server {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	s := &Server{
-		serves: serves, service: service, gate: gate, id: own, ctx: ctx, cancel: cancel,
+		description: description, service: service, gate: gate, id: id, ctx: ctx, cancel: cancel,
 		incoming: make(chan *connection), stopped: make(chan struct{}),
-		open: map[*connection]bool{}, last: map[string]*connection{}, changed: make(chan struct{}),
+		open: map[*connection]bool{}, lastConn: map[string]*connection{}, changed: make(chan struct{}),
 	}
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
@@ -116,7 +116,7 @@ func (s *Server) Close() {
 // be missing there. Held calls must be released first, or Settle waits until ctx ends and returns an error.
 func (s *Server) Settle(ctx context.Context) error {
 	if err := s.waitUntilEmpty(ctx); err != nil {
-		return fmt.Errorf("%s: settle the calls of %s: %w", s.serves, s.id, err)
+		return fmt.Errorf("%s: settle the calls of %s: %w", s.description, s.id, err)
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ type Script map[string][]scenario.Entry
 // Service is the fake of one service in one run. All its methods are safe for concurrent use.
 type Service struct {
 	name       string
-	log        string
+	logPath    string
 	endpoints  []endpoint
 	procedures []protoreflect.MethodDescriptor
 	script     Script
@@ -53,40 +53,40 @@ type endpoint struct {
 
 // New makes a service that answers as system.yaml and the script say, and whose calls pass the gate. The definition and
 // the script must be valid: see scenario.CheckService and scenario.CheckScript. The service must be closed.
-func New(name string, defined scenario.Service, script Script, gate *fault.Gate) *Service {
-	c := &Service{
-		name: name, log: defined.Log, procedures: defined.Proto.Methods, script: script, gate: gate,
+func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
+	s := &Service{
+		name: name, logPath: definition.Log, procedures: definition.Proto.Methods, script: script, gate: gate,
 		kinds: map[RecordKind]int{}, counts: map[selection]int{}, used: map[*scenario.Entry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
 		objects: map[string]map[string]any{}, servers: map[workerID]*Server{}, changed: make(chan struct{}),
 	}
-	for _, entry := range defined.Calls.Entries {
+	for _, entry := range definition.Calls.Entries {
 		method, _ := entry.Value.Method()
-		c.endpoints = append(c.endpoints, endpoint{entry.Name, entry.Value, method, entry.Value.Patterns()})
+		s.endpoints = append(s.endpoints, endpoint{entry.Name, entry.Value, method, entry.Value.Patterns()})
 	}
-	return c
+	return s
 }
 
 // Changed returns a channel that is closed when the journal changes. Call it before Journal, or a change between the
 // two calls is missed.
-func (c *Service) Changed() <-chan struct{} {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	return c.changed
+func (s *Service) Changed() <-chan struct{} {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.changed
 }
 
 // notify wakes everything that waits for Changed. The caller holds the mutex.
-func (c *Service) notify() {
-	close(c.changed)
-	c.changed = make(chan struct{})
+func (s *Service) notify() {
+	close(s.changed)
+	s.changed = make(chan struct{})
 }
 
 // Close closes the servers of all workers. The journal can still be read.
-func (c *Service) Close() {
-	c.mutex.Lock()
-	c.closed = true
-	servers := slices.Collect(maps.Values(c.servers))
-	c.mutex.Unlock()
+func (s *Service) Close() {
+	s.mutex.Lock()
+	s.closed = true
+	servers := slices.Collect(maps.Values(s.servers))
+	s.mutex.Unlock()
 	for _, server := range servers {
 		server.Close()
 	}

@@ -47,10 +47,10 @@ func Use(folder string) (release func() error, err error) {
 	}
 	return func() error {
 		err := lock.Unlock()
-		if alone, failure := lock.TryLock(); alone {
-			err = errors.Join(err, shrink(folder, Limit), lock.Unlock())
+		if locked, lockErr := lock.TryLock(); locked {
+			err = errors.Join(err, prune(folder, Limit), lock.Unlock())
 		} else {
-			err = errors.Join(err, failure)
+			err = errors.Join(err, lockErr)
 		}
 		if err != nil {
 			return fmt.Errorf("prune the cache %s: %w", folder, err)
@@ -69,8 +69,8 @@ func PrivateFolder(path string, mode os.FileMode) error {
 	if err != nil {
 		return err
 	}
-	owner, known := info.Sys().(*syscall.Stat_t)
-	if !info.IsDir() || !known || int(owner.Uid) != os.Geteuid() || info.Mode().Perm()&0o022 != 0 {
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	if !info.IsDir() || !ok || int(stat.Uid) != os.Geteuid() || info.Mode().Perm()&0o022 != 0 {
 		return fmt.Errorf("%s exists, but is not a folder that only uid %d can write", path,
 			os.Geteuid())
 	}
@@ -83,27 +83,27 @@ func Touch(entry string) bool {
 	return os.Chtimes(entry, now, now) == nil
 }
 
-// shrink removes the least recently used entries, until the others fit into the limit.
-func shrink(folder string, limit int64) error {
+// prune removes the least recently used entries, until the others fit into the limit.
+func prune(folder string, limit int64) error {
 	// Each entry is moved here before it is deleted, so that no process sees a partial entry.
-	removed := filepath.Join(folder, "removed")
-	if err := os.RemoveAll(removed); err != nil {
+	trash := filepath.Join(folder, "removed")
+	if err := os.RemoveAll(trash); err != nil {
 		return err
 	}
 	entries, err := filepath.Glob(filepath.Join(folder, "*", "*"))
 	if err != nil {
 		return err
 	}
-	used := map[string]time.Time{}
+	lastUsed := map[string]time.Time{}
 	for _, entry := range entries {
 		info, err := os.Lstat(entry)
 		if err != nil {
 			return err
 		}
-		used[entry] = info.ModTime()
+		lastUsed[entry] = info.ModTime()
 	}
 	slices.SortFunc(entries, func(a, b string) int {
-		return cmp.Or(used[b].Compare(used[a]), cmp.Compare(a, b))
+		return cmp.Or(lastUsed[b].Compare(lastUsed[a]), cmp.Compare(a, b))
 	})
 	var total int64
 	for _, entry := range entries {
@@ -114,7 +114,7 @@ func shrink(folder string, limit int64) error {
 		if total += bytes; total <= limit {
 			continue
 		}
-		if err := errors.Join(os.Rename(entry, removed), os.RemoveAll(removed)); err != nil {
+		if err := errors.Join(os.Rename(entry, trash), os.RemoveAll(trash)); err != nil {
 			return err
 		}
 	}

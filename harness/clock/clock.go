@@ -62,7 +62,7 @@ func Until(ctx context.Context, condition func(context.Context) (bool, error)) e
 // check comes just before it.
 func pause(ctx context.Context, waited time.Duration) time.Duration {
 	wait := min(waited/pauseDivisor, longestPause)
-	if deadline, bounded := ctx.Deadline(); bounded {
+	if deadline, ok := ctx.Deadline(); ok {
 		wait = min(wait, time.Until(deadline)-shortestPause)
 	}
 	return max(wait, shortestPause)

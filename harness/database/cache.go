@@ -20,8 +20,8 @@ const partialPrefix = "partial-"
 
 func cacheFolder(cacheDir string) string { return filepath.Join(cacheDir, "postgres") }
 
-func cachedBinaries(options Options, from source) string {
-	return filepath.Join(cacheFolder(options.CacheDir), options.release()+"-"+from.key)
+func cachedBinaries(options Options, src source) string {
+	return filepath.Join(cacheFolder(options.CacheDir), options.release()+"-"+src.key)
 }
 
 // lockCache waits until no other process fills the cache, and removes the partial folders of killed processes.
@@ -35,8 +35,8 @@ func lockCache(ctx context.Context, cacheDir string) (unlock func(), err error) 
 		return nil, err
 	}
 	partial, err := filepath.Glob(filepath.Join(folder, partialPrefix+"*"))
-	for _, left := range partial {
-		err = errors.Join(err, os.RemoveAll(left))
+	for _, path := range partial {
+		err = errors.Join(err, os.RemoveAll(path))
 	}
 	if err != nil {
 		unlock()
@@ -55,7 +55,7 @@ func fromCache(ctx context.Context, options Options, sources []source) (Binaries
 		binaries, err := probe(ctx, filepath.Join(folder, "bin"))
 		if err == nil && cache.Touch(folder) {
 			binaries.Source = candidate.name + ", cached"
-			binaries.options, binaries.from, binaries.entry = options, candidate, folder
+			binaries.options, binaries.origin, binaries.entry = options, candidate, folder
 			options.Log("postgres: " + describe(binaries))
 			return binaries, true
 		}
@@ -65,27 +65,27 @@ func fromCache(ctx context.Context, options Options, sources []source) (Binaries
 
 // obtain gets binaries from one source, and puts them into the cache if the source has a key. The caller holds the
 // cache's lock. Only binaries that run get their final name.
-func obtain(ctx context.Context, options Options, from source) (Binaries, error) {
+func obtain(ctx context.Context, options Options, src source) (Binaries, error) {
 	folder := cacheFolder(options.CacheDir)
 	partial, err := os.MkdirTemp(folder, partialPrefix)
 	if err != nil {
 		return Binaries{}, fmt.Errorf("make a folder in the cache: %w", err)
 	}
-	dir, err := from.find(ctx, partial)
+	dir, err := src.find(ctx, partial)
 	if err != nil {
 		_ = os.RemoveAll(partial) // if that fails, the next lockCache does it
 		return Binaries{}, err
 	}
 	binaries, err := probe(ctx, dir)
-	if err == nil && from.key != "" {
-		final := cachedBinaries(options, from)
+	if err == nil && src.key != "" {
+		final := cachedBinaries(options, src)
 		err = replace(filepath.Dir(dir), final)
 		binaries.Dir, binaries.entry = filepath.Join(final, "bin"), final
 	}
-	if removal := os.RemoveAll(partial); err == nil && removal != nil {
-		err = removal
+	if removeErr := os.RemoveAll(partial); err == nil && removeErr != nil {
+		err = removeErr
 	}
-	binaries.Source, binaries.options, binaries.from = from.name, options, from
+	binaries.Source, binaries.options, binaries.origin = src.name, options, src
 	return binaries, err
 }
 

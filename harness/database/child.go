@@ -22,7 +22,7 @@ type child struct {
 // spawn starts a program of PostgreSQL, which gets the signal when this process ends. The kernel sends it when the
 // *thread* that started the program ends. So a goroutine starts the program, keeps its thread, and waits for the
 // program's end. The program gets its own session, so that Ctrl-C in a terminal does not reach it.
-func spawn(who identity, dir runDir, deathSignal syscall.Signal, path string, arguments ...string) (*child, error) {
+func spawn(runAs identity, dir runDir, deathSignal syscall.Signal, path string, arguments ...string) (*child, error) {
 	log, err := os.OpenFile(dir.log(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open the server's log: %w", err)
@@ -35,7 +35,7 @@ func spawn(who identity, dir runDir, deathSignal syscall.Signal, path string, ar
 	started := make(chan error)
 	go func() {
 		runtime.LockOSThread() // without an unlock: the thread ends with this goroutine
-		err := who.become(command)
+		err := runAs.applyTo(command)
 		if err == nil {
 			err = command.Start()
 		}
@@ -73,14 +73,14 @@ func (c *child) signal(signal syscall.Signal) error {
 
 // lastLines returns the last lines of the server's log, for an error message.
 func (c *child) lastLines() string {
-	const wanted = 20
+	const maxLines = 20
 	content, err := os.ReadFile(c.log)
 	if err != nil {
 		return fmt.Sprintf("(its log can't be read: %v)", err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(content)), "\n")
-	if len(lines) > wanted {
-		lines = lines[len(lines)-wanted:]
+	if len(lines) > maxLines {
+		lines = lines[len(lines)-maxLines:]
 	}
 	return "its last lines:\n  " + strings.Join(lines, "\n  ")
 }

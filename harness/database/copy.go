@@ -19,20 +19,20 @@ const (
 // copyTree copies a folder, which may hold only folders and regular files, as a data directory does.
 func copyTree(from, to string) error {
 	paths := make(chan string)
-	var working errgroup.Group
+	var group errgroup.Group
 	for range copiers {
-		working.Go(func() error {
+		group.Go(func() error {
 			buffer := make([]byte, copyBuffer)
-			var failure error
+			var copyErr error
 			for path := range paths { // to the end even after an error, or the send below would block
-				if failure == nil {
-					failure = copyFile(filepath.Join(from, path), filepath.Join(to, path), buffer)
+				if copyErr == nil {
+					copyErr = copyFile(filepath.Join(from, path), filepath.Join(to, path), buffer)
 				}
 			}
-			return failure
+			return copyErr
 		})
 	}
-	walking := fs.WalkDir(os.DirFS(from), ".", func(path string, entry fs.DirEntry, err error) error {
+	walkErr := fs.WalkDir(os.DirFS(from), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -45,7 +45,7 @@ func copyTree(from, to string) error {
 		return nil
 	})
 	close(paths)
-	if err := errors.Join(walking, working.Wait()); err != nil {
+	if err := errors.Join(walkErr, group.Wait()); err != nil {
 		return fmt.Errorf("copy %s: %w", from, err)
 	}
 	return nil
@@ -67,9 +67,9 @@ func copyFile(from, to string, buffer []byte) (err error) {
 	}
 	defer func() { err = errors.Join(err, target.Close()) }()
 	for {
-		count, err := source.Read(buffer)
-		if count > 0 {
-			if _, err := target.Write(buffer[:count]); err != nil {
+		n, err := source.Read(buffer)
+		if n > 0 {
+			if _, err := target.Write(buffer[:n]); err != nil {
 				return err
 			}
 		}

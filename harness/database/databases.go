@@ -11,14 +11,14 @@ import (
 	"lostreply/harness/clock"
 )
 
-// maintenance is the database to connect to for CREATE DATABASE and DROP DATABASE.
-const maintenance = "postgres"
+// maintenanceDB is the database to connect to for CREATE DATABASE and DROP DATABASE.
+const maintenanceDB = "postgres"
 
-// idleConnections is how many unused connections to that database stay open.
-const idleConnections = 4
+// maxIdleConnections is how many unused connections to that database stay open.
+const maxIdleConnections = 4
 
-// changeLimit is how long it may take to make or drop a database.
-const changeLimit = 60 * time.Second
+// executeTimeout is how long it may take to make or drop a database.
+const executeTimeout = 60 * time.Second
 
 // Clock is the clock of a database.
 type Clock int
@@ -34,10 +34,10 @@ const (
 // name is conn.Config().Database. All connections of these programs must have ended when Loader returns.
 type Loader func(ctx context.Context, conn *pgx.Conn) error
 
-// putBack keeps a connection for the next take, or closes it if there are enough.
-func (s *Server) putBack(conn *pgx.Conn) {
+// releaseConn keeps a connection for the next acquireConn, or closes it if there are enough.
+func (s *Server) releaseConn(conn *pgx.Conn) {
 	s.mutex.Lock()
-	if len(s.idle) < idleConnections && !conn.IsClosed() {
+	if len(s.idle) < maxIdleConnections && !conn.IsClosed() {
 		s.idle = append(s.idle, conn)
 		conn = nil
 	}
@@ -47,8 +47,8 @@ func (s *Server) putBack(conn *pgx.Conn) {
 	}
 }
 
-// take returns an unused connection to the maintenance database, or a new one. The caller gives it back with putBack.
-func (s *Server) take(ctx context.Context) (*pgx.Conn, error) {
+// acquireConn returns an unused connection to the maintenance database, or a new one. Call releaseConn afterwards.
+func (s *Server) acquireConn(ctx context.Context) (*pgx.Conn, error) {
 	s.mutex.Lock()
 	if last := len(s.idle) - 1; last >= 0 {
 		defer s.mutex.Unlock()
@@ -57,7 +57,7 @@ func (s *Server) take(ctx context.Context) (*pgx.Conn, error) {
 		return conn, nil
 	}
 	s.mutex.Unlock()
-	return s.connect(ctx, maintenance)
+	return s.connect(ctx, maintenanceDB)
 }
 
 // closeIdle closes the unused connections. It is for a server that has ended, or is about to.
@@ -67,8 +67,8 @@ func (s *Server) closeIdle() {
 	s.idle = nil
 	s.mutex.Unlock()
 	for _, conn := range idle {
-		closing, cancel := clock.WithDeadline(context.Background(), time.Second)
-		_ = conn.Close(closing)
+		ctx, cancel := clock.WithDeadline(context.Background(), time.Second)
+		_ = conn.Close(ctx)
 		cancel()
 	}
 }
@@ -79,13 +79,13 @@ func (s *Server) execute(ctx context.Context, statements ...string) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	ctx, cancel := clock.WithDeadline(context.WithoutCancel(ctx), changeLimit)
+	ctx, cancel := clock.WithDeadline(context.WithoutCancel(ctx), executeTimeout)
 	defer cancel()
-	conn, err := s.take(ctx)
+	conn, err := s.acquireConn(ctx)
 	if err != nil {
 		return err
 	}
-	defer s.putBack(conn)
+	defer s.releaseConn(conn)
 	for _, statement := range statements {
 		if _, err := conn.Exec(ctx, statement, pgx.QueryExecModeSimpleProtocol); err != nil {
 			return err
@@ -94,14 +94,14 @@ func (s *Server) execute(ctx context.Context, statements ...string) error {
 	return nil
 }
 
-// identifier writes a name in SQL's double quotes.
-func identifier(name string) string { return pgx.Identifier{name}.Sanitize() }
+// quoteIdentifier writes a name in SQL's double quotes.
+func quoteIdentifier(name string) string { return pgx.Identifier{name}.Sanitize() }
 
 // Create makes a database with the given clock, and calls load to fill it.
 func (s *Server) Create(ctx context.Context, name string, kind Clock, load Loader) error {
-	base := clockBase
+	base := clockTemplate
 	if kind == RealClock {
-		base = plainBase
+		base = plainTemplate
 	}
 	err := s.copy(ctx, name, base)
 	if err == nil {
@@ -110,7 +110,7 @@ func (s *Server) Create(ctx context.Context, name string, kind Clock, load Loade
 		}
 	}
 	if err == nil {
-		err = s.execute(ctx, keepSettings)
+		err = s.execute(ctx, saveSettingsSQL)
 	}
 	if err != nil {
 		return fmt.Errorf("create database %s: %w", name, err)
@@ -123,15 +123,15 @@ func (s *Server) load(ctx context.Context, name string, load Loader) error {
 	if err != nil {
 		return err
 	}
-	if _, err = conn.Exec(ctx, s.handOver(), pgx.QueryExecModeSimpleProtocol); err == nil {
+	if _, err = conn.Exec(ctx, s.grantOwnerSQL(), pgx.QueryExecModeSimpleProtocol); err == nil {
 		err = load(ctx, conn)
 	}
 	return errors.Join(err, conn.Close(context.WithoutCancel(ctx)))
 }
 
-// handOver is SQL that gives the owner rights which CREATE DATABASE does not give: on tables, sequences and
+// grantOwnerSQL is SQL that gives the owner rights which CREATE DATABASE does not give: on tables, sequences and
 // schemas that lostreply will create, and on the schema public before PostgreSQL 15.
-func (s *Server) handOver() string {
+func (s *Server) grantOwnerSQL() string {
 	statements := "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO " + owner +
 		"; ALTER DEFAULT PRIVILEGES GRANT ALL ON SEQUENCES TO " + owner +
 		"; ALTER DEFAULT PRIVILEGES GRANT ALL ON SCHEMAS TO " + owner
@@ -141,14 +141,14 @@ func (s *Server) handOver() string {
 	return statements
 }
 
-// As calls do while the connection acts as another role, which then owns what do creates. After an error, the
+// As calls fn while the connection acts as another role, which then owns what fn creates. After an error, the
 // connection stays in that role.
-func As(ctx context.Context, conn *pgx.Conn, role string, do func() error) error {
-	_, err := conn.Exec(ctx, "SET SESSION AUTHORIZATION "+identifier(role))
+func As(ctx context.Context, conn *pgx.Conn, role string, fn func() error) error {
+	_, err := conn.Exec(ctx, "SET SESSION AUTHORIZATION "+quoteIdentifier(role))
 	if err != nil {
 		return err
 	}
-	if err := do(); err != nil {
+	if err := fn(); err != nil {
 		return err
 	}
 	_, err = conn.Exec(ctx, "RESET SESSION AUTHORIZATION")
@@ -156,7 +156,7 @@ func As(ctx context.Context, conn *pgx.Conn, role string, do func() error) error
 }
 
 func (s *Server) copy(ctx context.Context, name, template string) error {
-	statement := "CREATE DATABASE " + identifier(name) + " TEMPLATE " + identifier(template) + " OWNER " + owner
+	statement := "CREATE DATABASE " + quoteIdentifier(name) + " TEMPLATE " + quoteIdentifier(template) + " OWNER " + owner
 	if s.binaries.Major >= 15 { // older versions always copy files
 		statement += " STRATEGY file_copy"
 	}
@@ -174,17 +174,17 @@ func (s *Server) Clone(ctx context.Context, template string) (string, error) {
 
 // All databases share the settings of roles (ALTER ROLE … SET). Those that the last Create has left are kept in a table.
 const (
-	keepSettings = `SELECT pg_advisory_xact_lock(1);
+	saveSettingsSQL = `SELECT pg_advisory_xact_lock(1);
 		DROP TABLE IF EXISTS kept;
 		CREATE TABLE kept AS SELECT * FROM pg_db_role_setting WHERE setdatabase = 0`
-	resetSettings = `SELECT pg_advisory_xact_lock(1);
+	resetSettingsSQL = `SELECT pg_advisory_xact_lock(1);
 		DELETE FROM pg_db_role_setting WHERE setdatabase = 0;
 		INSERT INTO pg_db_role_setting SELECT * FROM kept`
 )
 
 // ResetSettings gives all roles the settings that they had after the last Create.
 func (s *Server) ResetSettings(ctx context.Context) error {
-	if err := s.execute(ctx, resetSettings); err != nil {
+	if err := s.execute(ctx, resetSettingsSQL); err != nil {
 		return fmt.Errorf("reset the settings of roles: %w", err)
 	}
 	return nil
@@ -192,7 +192,7 @@ func (s *Server) ResetSettings(ctx context.Context) error {
 
 // Drop removes a database and ends all connections to it. It returns no error if there is no such database.
 func (s *Server) Drop(ctx context.Context, name string) error {
-	if err := s.execute(ctx, "DROP DATABASE IF EXISTS "+identifier(name)+" WITH (FORCE)"); err != nil {
+	if err := s.execute(ctx, "DROP DATABASE IF EXISTS "+quoteIdentifier(name)+" WITH (FORCE)"); err != nil {
 		return fmt.Errorf("drop database %s: %w", name, err)
 	}
 	return nil

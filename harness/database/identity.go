@@ -17,9 +17,9 @@ import (
 // initdb refuses a user without an account, as in `docker run --user 1234`. Then the identity is an ordinary account.
 type identity struct {
 	account *syscall.Credential // nil for this user
-	// shown means that the programs run as this user, in a user namespace that shows it as the account. Otherwise they
+	// mapped means that the programs run as this user, in a user namespace that shows it as the account. Otherwise they
 	// really run as the account, which takes root. They may still open all files, as they can be in root's home folder.
-	shown bool
+	mapped bool
 }
 
 // chooseIdentity finds an account if this user is root, or has none.
@@ -30,53 +30,53 @@ func chooseIdentity() (identity, error) {
 	}
 	// nobody comes last: other programs run as nobody too, and could reach the server.
 	for _, uid := range []uint32{1, 2, 33, 99, 100, 1000, 65534} {
-		found, err := user.LookupId(strconv.Itoa(int(uid)))
+		account, err := user.LookupId(strconv.Itoa(int(uid)))
 		if err != nil {
 			continue
 		}
-		if group, err := strconv.ParseUint(found.Gid, 10, 32); err == nil {
-			return identity{&syscall.Credential{Uid: uid, Gid: uint32(group)}, !isRoot || isAlone()}, nil
+		if group, err := strconv.ParseUint(account.Gid, 10, 32); err == nil {
+			return identity{&syscall.Credential{Uid: uid, Gid: uint32(group)}, !isRoot || isOnlyUser()}, nil
 		}
 	}
 	return identity{}, errors.New("PostgreSQL runs only as a non-root user, and this machine has none: add one (useradd)")
 }
 
-// isAlone reports whether this user namespace has no other user, as in some containers of ordinary users.
-func isAlone() bool {
+// isOnlyUser reports whether this user namespace has no other user, as in some containers of ordinary users.
+func isOnlyUser() bool {
 	users, _ := os.ReadFile("/proc/self/uid_map") // lines of three numbers; the last is how many users there are
 	fields := strings.Fields(string(users))
 	return len(fields) == 3 && fields[2] == "1"
 }
 
-// become makes a command run as this identity. It must be called on the thread that starts the command, and that thread
-// must not be used for anything else.
-func (who identity) become(command *exec.Cmd) error {
-	if who.account == nil {
+// applyTo makes a command run as this identity. It must be called on the thread that starts the command, and that
+// thread must not be used for anything else.
+func (id identity) applyTo(command *exec.Cmd) error {
+	if id.account == nil {
 		return nil
 	}
-	if who.shown {
+	if id.mapped {
 		command.SysProcAttr.Cloneflags = unix.CLONE_NEWUSER
 		command.SysProcAttr.UidMappings = []syscall.SysProcIDMap{
-			{ContainerID: int(who.account.Uid), HostID: os.Geteuid(), Size: 1}}
+			{ContainerID: int(id.account.Uid), HostID: os.Geteuid(), Size: 1}}
 		command.SysProcAttr.GidMappings = []syscall.SysProcIDMap{
-			{ContainerID: int(who.account.Gid), HostID: os.Getegid(), Size: 1}}
+			{ContainerID: int(id.account.Gid), HostID: os.Getegid(), Size: 1}}
 		return nil
 	}
-	command.SysProcAttr.Credential = who.account
+	command.SysProcAttr.Credential = id.account
 	command.SysProcAttr.AmbientCaps = []uintptr{unix.CAP_DAC_OVERRIDE}
-	const noSetuidFixup = 1 << 2 // capabilities(7): the right also counts before the program runs, and for access(2)
+	const noSetuidFixup = 1 << 2 // capabilities(7): the capability also applies before exec, and for access(2)
 	return unix.Prctl(unix.PR_SET_SECUREBITS, noSetuidFixup, 0, 0, 0)
 }
 
-// own makes the identity the owner of a path and everything below it, if it is another user than this process's.
-func (who identity) own(path string) error {
-	if who.account == nil || who.shown {
+// chown makes the identity the owner of a path and everything below it, unless it is the current user.
+func (id identity) chown(path string) error {
+	if id.account == nil || id.mapped {
 		return nil
 	}
 	return filepath.WalkDir(path, func(entry string, _ os.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		return os.Lchown(entry, int(who.account.Uid), int(who.account.Gid))
+		return os.Lchown(entry, int(id.account.Uid), int(id.account.Gid))
 	})
 }

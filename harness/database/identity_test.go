@@ -9,7 +9,7 @@ import (
 
 // initdb needs a passwd entry, which `docker run --user 1234` lacks. Root may also be a container's only user.
 func TestServerStartsInASingleUserContainer(t *testing.T) {
-	if isAlone() {
+	if isOnlyUser() {
 		who, err := chooseIdentity()
 		if err == nil {
 			err = makeCluster(t.Context(), realBinaries(t), who, shortDir(t), t.TempDir())

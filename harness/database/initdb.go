@@ -15,20 +15,20 @@ import (
 )
 
 const (
-	// clockBase is copied for a database with the movable clock. CREATE DATABASE copies template1 by default, so
+	// clockTemplate is copied for a database with the movable clock. CREATE DATABASE copies template1 by default, so
 	// databases that a program creates have the clock, too.
-	clockBase = "template1"
-	// plainBase is copied for a database without that clock.
-	plainBase = "template0"
+	clockTemplate = "template1"
+	// plainTemplate is copied for a database without that clock.
+	plainTemplate = "template0"
 )
 
-const makeOwner = "CREATE ROLE " + owner + " LOGIN"
+const createOwnerSQL = "CREATE ROLE " + owner + " LOGIN"
 
 // preparedPath is the place of the prepared data directory for these binaries. Another version of PostgreSQL, the
 // settings or the clock has another place.
 func preparedPath(binaries Binaries) string {
 	digest := sha256.Sum256([]byte(strings.Join(
-		[]string{binaries.Version, binaries.Dir, settings, clock.InstallSQL(), makeOwner,
+		[]string{binaries.Version, binaries.Dir, settings, clock.InstallSQL(), createOwnerSQL,
 			strings.Join(initdbArguments("C.UTF-8"), " ")}, "\x00")))
 	return filepath.Join(cacheFolder(binaries.options.CacheDir),
 		fmt.Sprintf("cluster-%s-%x", binaries.Version, digest[:6]))
@@ -36,7 +36,7 @@ func preparedPath(binaries Binaries) string {
 
 // preparedCluster returns the prepared data directory, and makes it if it is missing. A server starts on a copy
 // of it, because initdb takes seconds.
-func preparedCluster(ctx context.Context, binaries Binaries, who identity,
+func preparedCluster(ctx context.Context, binaries Binaries, runAs identity,
 	base string) (string, error) {
 	final := preparedPath(binaries)
 	if cache.Touch(final) {
@@ -53,7 +53,7 @@ func preparedCluster(ctx context.Context, binaries Binaries, who identity,
 	binaries.options.Log("postgres: preparing a data directory")
 	partial, err := os.MkdirTemp(cacheFolder(binaries.options.CacheDir), partialPrefix)
 	if err == nil {
-		err = makeCluster(ctx, binaries, who, base, partial)
+		err = makeCluster(ctx, binaries, runAs, base, partial)
 	}
 	if err == nil {
 		err = replace(partial, final)
@@ -64,34 +64,34 @@ func preparedCluster(ctx context.Context, binaries Binaries, who identity,
 	return final, nil
 }
 
-// makeCluster makes a data directory and copies it to `into`. It works in the base, because PostgreSQL may run
+// makeCluster makes a data directory and copies it to target. It works in base, because PostgreSQL may run
 // as a user who can't reach the cache.
-func makeCluster(ctx context.Context, binaries Binaries, who identity,
-	base, into string) (err error) {
+func makeCluster(ctx context.Context, binaries Binaries, runAs identity,
+	base, target string) (err error) {
 	dir, err := newRunDir(ctx, base)
 	if err != nil {
 		return err
 	}
-	server := newServer(binaries, who, dir, leastConnections)
+	server := newServer(binaries, runAs, dir, minConnections)
 	defer func() { err = errors.Join(err, server.Close(ctx)) }()
-	if err := initdb(binaries, who, dir); err != nil {
+	if err := initdb(binaries, runAs, dir); err != nil {
 		return err
 	}
 	if err := server.launch(ctx); err != nil {
 		return err
 	}
-	conn, err := server.connect(ctx, clockBase)
+	conn, err := server.connect(ctx, clockTemplate)
 	if err != nil {
 		return err
 	}
-	_, err = conn.Exec(ctx, makeOwner)
+	_, err = conn.Exec(ctx, createOwnerSQL)
 	if err := errors.Join(err, clock.Install(ctx, conn), conn.Close(ctx)); err != nil {
 		return err
 	}
 	if err := server.Stop(ctx); err != nil {
 		return err
 	}
-	return os.CopyFS(into, os.DirFS(dir.data()))
+	return os.CopyFS(target, os.DirFS(dir.data()))
 }
 
 func initdbArguments(locale string) []string {
@@ -101,16 +101,16 @@ func initdbArguments(locale string) []string {
 
 // initdb makes a data directory in dir. Texts are sorted by code point, by the locale C.UTF-8, or by C on a machine
 // without C.UTF-8.
-func initdb(binaries Binaries, who identity, dir runDir) error {
-	var failures []error
+func initdb(binaries Binaries, runAs identity, dir runDir) error {
+	var errs []error
 	for _, locale := range []string{"C.UTF-8", "C"} {
 		if err := os.Mkdir(dir.data(), 0o700); err != nil {
 			return err
 		}
-		if err := who.own(dir.data()); err != nil {
+		if err := runAs.chown(dir.data()); err != nil {
 			return fmt.Errorf("change the owner of %s: %w", dir.data(), err)
 		}
-		initdb, err := spawn(who, dir, syscall.SIGKILL, filepath.Join(binaries.Dir, "initdb"),
+		initdb, err := spawn(runAs, dir, syscall.SIGKILL, filepath.Join(binaries.Dir, "initdb"),
 			append(initdbArguments(locale), "--pgdata="+dir.data())...)
 		if err != nil {
 			return err
@@ -119,13 +119,13 @@ func initdb(binaries Binaries, who identity, dir runDir) error {
 		if initdb.err == nil {
 			return appendTo(filepath.Join(dir.data(), "postgresql.conf"), settings)
 		}
-		failures = append(failures, fmt.Errorf("initdb with locale %s: %w; %s", locale, initdb.err,
+		errs = append(errs, fmt.Errorf("initdb with locale %s: %w; %s", locale, initdb.err,
 			initdb.lastLines()))
 		if err := os.RemoveAll(dir.data()); err != nil {
 			return err
 		}
 	}
-	return errors.Join(failures...)
+	return errors.Join(errs...)
 }
 
 func appendTo(path, text string) error {

@@ -21,40 +21,40 @@ type pidFile struct {
 }
 
 // readPidFile also reads a file that the server has not written completely.
-func readPidFile(data string) (pidFile, error) {
-	content, err := os.ReadFile(filepath.Join(data, pidFileName))
+func readPidFile(dataDir string) (pidFile, error) {
+	content, err := os.ReadFile(filepath.Join(dataDir, pidFileName))
 	if err != nil {
 		return pidFile{}, err
 	}
 	lines := append(strings.Split(string(content), "\n"), make([]string, 8)...)
-	read := pidFile{segment: -1, status: strings.TrimSpace(lines[7])}
-	if read.pid, err = strconv.Atoi(lines[0]); err != nil {
+	file := pidFile{segment: -1, status: strings.TrimSpace(lines[7])}
+	if file.pid, err = strconv.Atoi(lines[0]); err != nil {
 		return pidFile{}, fmt.Errorf("read the pid file of a server: %w", err)
 	}
 	if memory := strings.Fields(lines[6]); len(memory) == 2 { // its key and its id
 		if id, err := strconv.Atoi(memory[1]); err == nil {
-			read.segment = id
+			file.segment = id
 		}
 	}
-	return read, nil
+	return file, nil
 }
 
 // isReady reports whether the postmaster accepts connections. It costs less than a connection attempt, for which the
 // server would start a backend.
-func isReady(data string, postmaster int) bool {
-	read, err := readPidFile(data)
-	return err == nil && read.pid == postmaster && (read.status == "ready" || read.status == "standby")
+func isReady(dataDir string, postmaster int) bool {
+	file, err := readPidFile(dataDir)
+	return err == nil && file.pid == postmaster && (file.status == "ready" || file.status == "standby")
 }
 
 // removeReusedPid removes the pid file of a killed server if another process has its pid now: the server would
 // refuse to start. If no process has this pid, the file stays, because the server needs it to free the shared
 // memory of the killed one.
-func removeReusedPid(data string) error {
-	read, err := readPidFile(data)
-	if err != nil || read.pid <= 0 || isMember(read.pid, data) || syscall.Kill(read.pid, 0) != nil {
+func removeReusedPid(dataDir string) error {
+	file, err := readPidFile(dataDir)
+	if err != nil || file.pid <= 0 || isMember(file.pid, dataDir) || syscall.Kill(file.pid, 0) != nil {
 		return nil
 	}
-	if err := os.Remove(filepath.Join(data, pidFileName)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := os.Remove(filepath.Join(dataDir, pidFileName)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("remove the pid file of a killed server: %w", err)
 	}
 	return nil

@@ -18,8 +18,8 @@ import (
 // DirectoryVariable is the environment variable for Options.Directory. The caller reads it.
 const DirectoryVariable = "LOSTREPLY_POSTGRES_BIN"
 
-// fetchLimit is how long a download may take.
-const fetchLimit = 5 * time.Minute
+// fetchTimeout is how long a download may take.
+const fetchTimeout = 5 * time.Minute
 
 // Options say which binaries Provision looks for, and where.
 type Options struct {
@@ -50,7 +50,7 @@ type Binaries struct {
 	Source string
 
 	options Options
-	from    source
+	origin  source
 	entry   string // their folder in the cache; empty if they are not in the cache
 }
 
@@ -107,10 +107,10 @@ func Provision(ctx context.Context, options Options) (Binaries, error) {
 	if binaries, found := fromCache(ctx, options, sources); found {
 		return binaries, nil
 	}
-	return firstOf(ctx, options, sources)
+	return fromFirstSource(ctx, options, sources)
 }
 
-func firstOf(ctx context.Context, options Options, sources []source) (Binaries, error) {
+func fromFirstSource(ctx context.Context, options Options, sources []source) (Binaries, error) {
 	var tried []string
 	for _, candidate := range sources {
 		if ctx.Err() != nil { // then fromCache may have missed binaries that are there
@@ -124,8 +124,8 @@ func firstOf(ctx context.Context, options Options, sources []source) (Binaries, 
 		if ctx.Err() != nil {
 			return Binaries{}, fmt.Errorf("provision PostgreSQL: %w", context.Cause(ctx))
 		}
-		why := strings.ReplaceAll(err.Error(), "\n", "\n    ")
-		tried = append(tried, fmt.Sprintf("  %s: %s\n    fix: %s", candidate.name, why, candidate.fix))
+		reason := strings.ReplaceAll(err.Error(), "\n", "\n    ")
+		tried = append(tried, fmt.Sprintf("  %s: %s\n    fix: %s", candidate.name, reason, candidate.fix))
 	}
 	return Binaries{}, fmt.Errorf("no PostgreSQL found; tried, in this order:\n"+
 		"  a directory of binaries: none was given\n"+
@@ -145,7 +145,7 @@ func describe(binaries Binaries) string {
 }
 
 func fromDirectory(ctx context.Context, options Options) (Binaries, error) {
-	var failures []error
+	var errs []error
 	for _, dir := range []string{options.Directory, filepath.Join(options.Directory, "bin")} {
 		binaries, err := probe(ctx, dir)
 		if err == nil {
@@ -154,13 +154,13 @@ func fromDirectory(ctx context.Context, options Options) (Binaries, error) {
 			options.Log("postgres: " + describe(binaries))
 			return binaries, nil
 		}
-		failures = append(failures, err)
+		errs = append(errs, err)
 	}
 	return Binaries{}, fmt.Errorf("no usable PostgreSQL in the given directory %s: %w; "+
 		"name the directory that holds postgres and initdb, or give none",
-		options.Directory, errors.Join(failures...))
+		options.Directory, errors.Join(errs...))
 }
 
-func withFetchLimit(ctx context.Context) (context.Context, context.CancelFunc) {
-	return clock.WithDeadline(ctx, fetchLimit)
+func withFetchTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return clock.WithDeadline(ctx, fetchTimeout)
 }

@@ -44,18 +44,18 @@ func runsName() string { return fmt.Sprintf("lostreply-%d", os.Geteuid()) }
 // RunBase is the folder in which servers get their directories. It is in memory if /dev/shm has room, and otherwise
 // with the temporary files. RunBase creates the folder if it is missing. Only this user can write to it.
 func RunBase() (string, error) {
-	var failures []error
+	var errs []error
 	for _, parent := range []string{"/dev/shm", os.TempDir(), "/tmp"} {
-		if parent == "/dev/shm" && !memoryWithRoom(parent) {
+		if parent == "/dev/shm" && !isTmpfsWithSpace(parent) {
 			continue
 		}
-		if real, err := filepath.EvalSymlinks(parent); err == nil {
-			parent = real // isMember compares with the path that the kernel reports
+		if resolved, err := filepath.EvalSymlinks(parent); err == nil {
+			parent = resolved // isMember compares with the path that the kernel reports
 		}
 		base := filepath.Join(parent, runsName())
 		longest := filepath.Join(base, runPrefix+"4294967295", "s", socketName)
 		if len(longest) > socketPathLimit {
-			failures = append(failures, fmt.Errorf("%s: a socket's path there would have more than"+
+			errs = append(errs, fmt.Errorf("%s: a socket's path there would have more than"+
 				" %d bytes", base, socketPathLimit))
 			continue
 		}
@@ -64,10 +64,10 @@ func RunBase() (string, error) {
 		if err == nil {
 			return base, nil
 		}
-		failures = append(failures, err)
+		errs = append(errs, err)
 	}
 	return "", fmt.Errorf("no folder for the run's data: %w; make /dev/shm or /tmp writable",
-		errors.Join(failures...))
+		errors.Join(errs...))
 }
 
 // newRunDir makes and locks a directory. The lock of the base keeps SweepStale away until the directory is locked.
@@ -117,11 +117,11 @@ func SweepStale(ctx context.Context, base string) ([]string, error) {
 	paths, err := filepath.Glob(filepath.Join(base, runPrefix+"*"))
 	var swept []string
 	for _, path := range paths {
-		line, failure := sweepRun(ctx, path)
+		line, sweepErr := sweepRun(ctx, path)
 		if line != "" {
 			swept = append(swept, line)
 		}
-		err = errors.Join(err, failure)
+		err = errors.Join(err, sweepErr)
 	}
 	return swept, err
 }
@@ -129,14 +129,14 @@ func SweepStale(ctx context.Context, base string) ([]string, error) {
 // sweepRun returns a line about what it did. The line is empty if the run is alive, or has just ended.
 func sweepRun(ctx context.Context, path string) (string, error) {
 	dir := runDirAt(path)
-	free, err := dir.lock.TryLock()
-	if _, gone := os.Stat(path); errors.Is(gone, os.ErrNotExist) {
+	locked, err := dir.lock.TryLock()
+	if _, statErr := os.Stat(path); errors.Is(statErr, os.ErrNotExist) {
 		return "", dir.lock.Unlock() // the run has just removed its directory
 	}
 	if err != nil {
 		return "", fmt.Errorf("inspect the left-over run %s: %w", path, err)
 	}
-	if !free {
+	if !locked {
 		return "", nil
 	}
 	killed, err := killMembers(ctx, dir.data(), 0)
@@ -153,14 +153,14 @@ func sweepRun(ctx context.Context, path string) (string, error) {
 	return fmt.Sprintf("swept %s (%d processes killed)", path, len(killed)), nil
 }
 
-// runRoom is how many bytes must be free in memory for a run. A server takes 30 MB, and each database 8 MB.
-const runRoom = 1 << 30
+// minFreeBytes is how many bytes must be free in memory for a run. A server takes 30 MB, and each database 8 MB.
+const minFreeBytes = 1 << 30
 
-// memoryWithRoom reports whether a path is in a memory file system that has enough room for a run.
-func memoryWithRoom(path string) bool {
+// isTmpfsWithSpace reports whether a path is in a memory file system that has enough room for a run.
+func isTmpfsWithSpace(path string) bool {
 	var stat unix.Statfs_t
 	if err := unix.Statfs(path, &stat); err != nil {
 		return false
 	}
-	return stat.Type == unix.TMPFS_MAGIC && int64(stat.Bavail)*stat.Bsize >= runRoom
+	return stat.Type == unix.TMPFS_MAGIC && int64(stat.Bavail)*stat.Bsize >= minFreeBytes
 }

@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	startLimit = 60 * time.Second // for a start
-	stopLimit  = 10 * time.Second // for one step of a stop, or one change of a standby
+	startTimeout = 60 * time.Second // for a start
+	stopTimeout  = 10 * time.Second // for one step of a stop, or one change of a standby
 )
 
 // The roles of a server that is started here. They need no password, because only this user can reach the server's
@@ -43,13 +43,13 @@ type StartOptions struct {
 	Connections int
 }
 
-const leastConnections = 200
+const minConnections = 200
 
 // Server is a PostgreSQL server that lostreply has started. Its data and its socket are in a directory of its
 // own. It ends when this process does, even if that is killed.
 type Server struct {
 	binaries    Binaries
-	who         identity
+	runAs       identity
 	dir         runDir
 	connections int          // max_connections
 	clones      atomic.Int64 // how many Clone has made
@@ -59,8 +59,8 @@ type Server struct {
 	idle    []*pgx.Conn
 }
 
-func newServer(binaries Binaries, who identity, dir runDir, connections int) *Server {
-	return &Server{binaries: binaries, who: who, dir: dir, connections: connections}
+func newServer(binaries Binaries, runAs identity, dir runDir, connections int) *Server {
+	return &Server{binaries: binaries, runAs: runAs, dir: dir, connections: connections}
 }
 
 // Start starts a server on a fresh copy of the prepared data directory and returns when it accepts
@@ -82,10 +82,10 @@ func Start(ctx context.Context, binaries Binaries, options StartOptions) (*Serve
 	if err != nil {
 		return nil, err
 	}
-	who, err := chooseIdentity()
+	runAs, err := chooseIdentity()
 	prepared := ""
 	if err == nil {
-		prepared, err = preparedCluster(ctx, binaries, who, base)
+		prepared, err = preparedCluster(ctx, binaries, runAs, base)
 	}
 	if err == nil {
 		err = copyTree(prepared, dir.data())
@@ -93,7 +93,7 @@ func Start(ctx context.Context, binaries Binaries, options StartOptions) (*Serve
 	if err != nil {
 		return nil, errors.Join(err, dir.remove())
 	}
-	server := newServer(binaries, who, dir, max(options.Connections, leastConnections))
+	server := newServer(binaries, runAs, dir, max(options.Connections, minConnections))
 	if err := server.launch(ctx); err != nil {
 		return nil, fmt.Errorf("start PostgreSQL: %w", errors.Join(err, server.Close(ctx)))
 	}
@@ -102,10 +102,10 @@ func Start(ctx context.Context, binaries Binaries, options StartOptions) (*Serve
 
 // launch starts the postmaster on the data directory and waits until it accepts connections.
 func (s *Server) launch(ctx context.Context) error {
-	ctx, cancel := clock.WithDeadline(ctx, startLimit)
+	ctx, cancel := clock.WithDeadline(ctx, startTimeout)
 	defer cancel()
 	for _, path := range []string{s.dir.data(), s.dir.sockets()} {
-		if err := errors.Join(os.Chmod(path, 0o700), s.who.own(path)); err != nil {
+		if err := errors.Join(os.Chmod(path, 0o700), s.runAs.chown(path)); err != nil {
 			return fmt.Errorf("prepare %s: %w", path, err)
 		}
 	}
@@ -114,7 +114,7 @@ func (s *Server) launch(ctx context.Context) error {
 	}
 	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
 		// SIGQUIT makes the postmaster end at once, with all its backends.
-		process, err := spawn(s.who, s.dir, syscall.SIGQUIT, filepath.Join(s.binaries.Dir, "postgres"),
+		process, err := spawn(s.runAs, s.dir, syscall.SIGQUIT, filepath.Join(s.binaries.Dir, "postgres"),
 			"-D", s.dir.data(), "-c", "unix_socket_directories="+s.dir.sockets(),
 			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", s.connections))
 		if err != nil {
@@ -133,7 +133,7 @@ func (s *Server) launch(ctx context.Context) error {
 
 // awaitReady waits until the server accepts a connection, or has exited.
 func (s *Server) awaitReady(ctx context.Context, process *child) error {
-	last := errors.New("it is not ready yet")
+	lastErr := errors.New("it is not ready yet")
 	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
 		if process.hasExited() {
 			return false, fmt.Errorf("postgres exited (%w); %s", process.err, process.lastLines())
@@ -142,14 +142,14 @@ func (s *Server) awaitReady(ctx context.Context, process *child) error {
 			return false, nil
 		}
 		var conn *pgx.Conn
-		if conn, last = s.connect(ctx, maintenance); last != nil {
+		if conn, lastErr = s.connect(ctx, maintenanceDB); lastErr != nil {
 			return false, nil
 		}
-		s.putBack(conn)
+		s.releaseConn(conn)
 		return true, nil
 	})
 	if errors.Is(err, clock.ErrDeadline) {
-		return fmt.Errorf("postgres accepts no connection: %w (%w); %s", err, last, process.lastLines())
+		return fmt.Errorf("postgres accepts no connection: %w (%w); %s", err, lastErr, process.lastLines())
 	}
 	return err
 }
@@ -184,9 +184,6 @@ func (s *Server) running() *child {
 
 // SocketDir is the directory of the server's Unix socket, for a driver's host parameter.
 func (s *Server) SocketDir() string { return s.dir.sockets() }
-
-// User is the superuser that every connection string names.
-func (s *Server) User() string { return superuser }
 
 // ConnString is a URL for a database of this server, through its Unix socket.
 func (s *Server) ConnString(database string) string {

@@ -8,8 +8,8 @@ import (
 
 // removeSharedMemory removes the System V shared memory of a killed server. A server that was stopped has
 // removed it, and its pid file.
-func removeSharedMemory(data string) error {
-	server, err := readPidFile(data)
+func removeSharedMemory(dataDir string) error {
+	server, err := readPidFile(dataDir)
 	if err != nil {
 		return nil
 	}

@@ -39,7 +39,7 @@ func condaCreate(ctx context.Context, release, dir, final string) error {
 	if err != nil {
 		return errors.New("neither micromamba nor mamba is installed")
 	}
-	ctx, cancel := withFetchLimit(ctx)
+	ctx, cancel := withFetchTimeout(ctx)
 	defer cancel()
 	command := exec.CommandContext(ctx, client, "create", "--yes", "--quiet", "--override-channels",
 		"--channel", "conda-forge", "--prefix", dir, "--relocate-prefix", final, "postgresql="+release)

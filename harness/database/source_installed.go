@@ -41,8 +41,8 @@ func installedDirectories(ctx context.Context) []string {
 		dirs = append(dirs, found...)
 	}
 	if server, err := exec.LookPath("postgres"); err == nil {
-		if real, err := filepath.EvalSymlinks(server); err == nil {
-			dirs = append(dirs, filepath.Dir(real))
+		if resolved, err := filepath.EvalSymlinks(server); err == nil {
+			dirs = append(dirs, filepath.Dir(resolved))
 		}
 	}
 	slices.Sort(dirs)
@@ -52,10 +52,10 @@ func installedDirectories(ctx context.Context) []string {
 // newestInstalled is the folder with the newest PostgreSQL, among those with this major version (0: any).
 func newestInstalled(ctx context.Context, major int, dirs []string) (string, error) {
 	var usable []Binaries
-	var failures []error
+	var errs []error
 	for _, dir := range dirs {
 		if binaries, err := probe(ctx, dir); err != nil {
-			failures = append(failures, err)
+			errs = append(errs, err)
 		} else if major == 0 || binaries.Major == major {
 			usable = append(usable, binaries)
 		}
@@ -64,8 +64,8 @@ func newestInstalled(ctx context.Context, major int, dirs []string) (string, err
 		newest := slices.MaxFunc(usable, func(a, b Binaries) int { return cmp.Compare(a.Major, b.Major) })
 		return newest.Dir, nil
 	}
-	if len(failures) > 0 {
-		return "", errors.Join(failures...)
+	if len(errs) > 0 {
+		return "", errors.Join(errs...)
 	}
 	return "", errors.New("not found by pg_config or in the usual directories")
 }

@@ -21,7 +21,7 @@ func librarySource(options Options) source {
 		fix:  "let this machine reach that repository; HTTPS_PROXY is supported",
 		find: func(ctx context.Context, dir string) (string, error) {
 			options.Log("postgres: downloading PostgreSQL " + options.release())
-			ctx, cancel := withFetchLimit(ctx)
+			ctx, cancel := withFetchTimeout(ctx)
 			defer cancel()
 			ended := make(chan error, 1)
 			go func() { ended <- libraryFetch(dir, options) }()
@@ -41,19 +41,19 @@ func librarySource(options Options) source {
 // directory in which no server can start. It fails there, after the binaries have been unpacked.
 func libraryFetch(dir string, options Options) (err error) {
 	defer func() { // the library panics when it can't remove a temporary file
-		if trouble := recover(); trouble != nil {
-			err = fmt.Errorf("the library panicked: %v", trouble)
+		if recovered := recover(); recovered != nil {
+			err = fmt.Errorf("the library panicked: %v", recovered)
 		}
 	}()
 	port, err := freePort()
 	if err != nil {
 		return err
 	}
-	data := filepath.Join(dir, "data")
-	if err := os.Mkdir(data, 0o700); err != nil {
+	dataDir := filepath.Join(dir, "data")
+	if err := os.Mkdir(dataDir, 0o700); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(data, "PG_VERSION"), fmt.Appendln(nil, options.major()), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dataDir, "PG_VERSION"), fmt.Appendln(nil, options.major()), 0o600); err != nil {
 		return err
 	}
 	var output bytes.Buffer
@@ -62,7 +62,7 @@ func libraryFetch(dir string, options Options) (err error) {
 		BinariesPath(filepath.Join(dir, "native")).
 		RuntimePath(filepath.Join(dir, "runtime")).
 		CachePath(filepath.Join(dir, "archive")).
-		DataPath(data).
+		DataPath(dataDir).
 		Port(uint32(port)).
 		Locale("C").
 		Logger(&output)
@@ -83,17 +83,17 @@ func libraryFetch(dir string, options Options) (err error) {
 // say which ones belong to this process, so they are those that this process has open.
 func removeLibraryLogs() {
 	logs, _ := filepath.Glob(filepath.Join(os.TempDir(), "embedded_postgres_log*"))
-	descriptors, _ := filepath.Glob("/dev/fd/*") // both patterns are well-formed
+	fds, _ := filepath.Glob("/dev/fd/*") // both patterns are well-formed
 	for _, log := range logs {
-		if slices.ContainsFunc(descriptors, func(descriptor string) bool { return sameFile(log, descriptor) }) {
+		if slices.ContainsFunc(fds, func(fd string) bool { return sameFile(log, fd) }) {
 			_ = os.Remove(log) // if that fails, an empty file stays: no reason to fail the download
 		}
 	}
 }
 
-func sameFile(one, other string) bool {
-	first, errFirst := os.Stat(one)
-	second, errSecond := os.Stat(other)
+func sameFile(a, b string) bool {
+	first, errFirst := os.Stat(a)
+	second, errSecond := os.Stat(b)
 	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
 }
 

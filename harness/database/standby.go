@@ -25,21 +25,21 @@ func (s *Server) AddStandby(ctx context.Context) (*Standby, error) {
 	if err != nil {
 		return nil, err
 	}
-	standby := &Standby{primary: s, Server: newServer(s.binaries, s.who, dir, s.connections)}
-	if err := standby.begin(ctx); err != nil {
+	standby := &Standby{primary: s, Server: newServer(s.binaries, s.runAs, dir, s.connections)}
+	if err := standby.start(ctx); err != nil {
 		return nil, fmt.Errorf("start a standby: %w", errors.Join(err, standby.Close(ctx)))
 	}
 	return standby, nil
 }
 
-func (s *Standby) begin(ctx context.Context) error {
+func (s *Standby) start(ctx context.Context) error {
 	if err := s.primary.Stop(ctx); err != nil {
 		return err
 	}
 	if err := copyTree(s.primary.dir.data(), s.dir.data()); err != nil {
 		return err
 	}
-	if err := s.follow(); err != nil {
+	if err := s.configure(); err != nil {
 		return err
 	}
 	if err := s.primary.Restart(ctx); err != nil {
@@ -48,11 +48,11 @@ func (s *Standby) begin(ctx context.Context) error {
 	if err := s.launch(ctx); err != nil {
 		return err
 	}
-	return s.until(ctx, "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')")
+	return s.waitUntil(ctx, "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')")
 }
 
-// follow changes the copied data directory, so that the server starts as a standby.
-func (s *Standby) follow() error {
+// configure changes the copied data directory, so that the server starts as a standby.
+func (s *Standby) configure() error {
 	signal := filepath.Join(s.dir.data(), "standby.signal")
 	if err := os.WriteFile(signal, nil, 0o600); err != nil {
 		return fmt.Errorf("mark the standby's directory: %w", err)
@@ -61,7 +61,7 @@ func (s *Standby) follow() error {
 		fmt.Sprintf("\nprimary_conninfo = 'host=''%s'' port=%d user=%s'\n"+
 			"wal_retrieve_retry_interval = 100ms\n", // by default 5 s, after a restart of the primary
 			s.primary.dir.sockets(), serverPort, superuser))
-	if err = errors.Join(err, s.who.own(s.dir.data())); err != nil {
+	if err = errors.Join(err, s.runAs.chown(s.dir.data())); err != nil {
 		return fmt.Errorf("configure the standby: %w", err)
 	}
 	return nil
@@ -73,9 +73,9 @@ func (s *Standby) CatchUp(ctx context.Context) error {
 		return nil
 	}
 	var written string
-	err := ask(ctx, s.primary, "SELECT pg_current_wal_flush_lsn()::text", &written)
+	err := queryValue(ctx, s.primary, "SELECT pg_current_wal_flush_lsn()::text", &written)
 	if err == nil {
-		err = s.until(ctx, "SELECT pg_last_wal_replay_lsn() >= $1::text::pg_lsn", written)
+		err = s.waitUntil(ctx, "SELECT pg_last_wal_replay_lsn() >= $1::text::pg_lsn", written)
 	}
 	if err != nil {
 		return fmt.Errorf("wait for the standby to catch up: %w", err)
@@ -90,7 +90,7 @@ func (s *Standby) CutOff(ctx context.Context) error {
 	}
 	err := s.execute(ctx, "ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()")
 	if err == nil {
-		err = s.until(ctx, `SELECT current_setting('primary_conninfo') = ''
+		err = s.waitUntil(ctx, `SELECT current_setting('primary_conninfo') = ''
 			AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)`)
 	}
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *Standby) Promote(ctx context.Context) error {
 	}
 	err := s.execute(ctx, "SELECT pg_promote(false)")
 	if err == nil {
-		err = s.until(ctx, "SELECT NOT pg_is_in_recovery()")
+		err = s.waitUntil(ctx, "SELECT NOT pg_is_in_recovery()")
 	}
 	if err != nil {
 		return fmt.Errorf("promote the standby: %w", err)
@@ -121,13 +121,13 @@ func (s *Standby) Promote(ctx context.Context) error {
 	return nil
 }
 
-// until waits until a query returns true on the standby.
-func (s *Standby) until(ctx context.Context, condition string, arguments ...any) error {
-	ctx, cancel := clock.WithDeadline(ctx, stopLimit)
+// waitUntil waits until a query returns true on the standby.
+func (s *Standby) waitUntil(ctx context.Context, condition string, arguments ...any) error {
+	ctx, cancel := clock.WithDeadline(ctx, stopTimeout)
 	defer cancel()
-	err := clock.Until(ctx, func(ctx context.Context) (holds bool, err error) {
-		err = ask(ctx, s.Server, condition, &holds, arguments...)
-		return holds, err
+	err := clock.Until(ctx, func(ctx context.Context) (done bool, err error) {
+		err = queryValue(ctx, s.Server, condition, &done, arguments...)
+		return done, err
 	})
 	if err != nil {
 		return fmt.Errorf("%s: %w", condition, err)
@@ -135,12 +135,12 @@ func (s *Standby) until(ctx context.Context, condition string, arguments ...any)
 	return nil
 }
 
-// ask reads one value from a server.
-func ask(ctx context.Context, of *Server, query string, into any, arguments ...any) error {
-	conn, err := of.connect(ctx, maintenance)
+// queryValue reads one value from a server.
+func queryValue(ctx context.Context, server *Server, query string, dest any, arguments ...any) error {
+	conn, err := server.connect(ctx, maintenanceDB)
 	if err != nil {
 		return err
 	}
-	defer of.putBack(conn)
-	return conn.QueryRow(ctx, query, arguments...).Scan(into)
+	defer server.releaseConn(conn)
+	return conn.QueryRow(ctx, query, arguments...).Scan(dest)
 }

@@ -15,7 +15,7 @@ import (
 // not end by itself, Stop kills it. Restart starts the server again with the same data.
 func (s *Server) Stop(ctx context.Context) error {
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGQUIT} {
-		ended, err := s.end(ctx, signal)
+		ended, err := s.signalAndWait(ctx, signal)
 		if err != nil {
 			return fmt.Errorf("stop PostgreSQL: %w", err)
 		}
@@ -30,7 +30,7 @@ func (s *Server) Stop(ctx context.Context) error {
 // Crash kills the postmaster and every backend with SIGKILL, and returns when all of them are gone. Committed
 // data is there again after Restart.
 func (s *Server) Crash(ctx context.Context) error {
-	ctx, cancel := clock.WithDeadline(ctx, stopLimit)
+	ctx, cancel := clock.WithDeadline(ctx, stopTimeout)
 	defer cancel()
 	if err := s.crash(ctx); err != nil {
 		return fmt.Errorf("crash PostgreSQL: %w", err)
@@ -49,8 +49,8 @@ func (s *Server) crash(ctx context.Context) error {
 			return fmt.Errorf("stop process %d: %w", postmaster, err)
 		}
 		err := clock.Until(ctx, func(context.Context) (bool, error) {
-			seen, found := process.Inspect(postmaster)
-			return !found || seen.State == 'T' || seen.State == 'Z', nil
+			info, found := process.Inspect(postmaster)
+			return !found || info.State == 'T' || info.State == 'Z', nil
 		})
 		if err != nil {
 			return fmt.Errorf("wait for process %d to be stopped: %w", postmaster, err)
@@ -71,8 +71,9 @@ func (s *Server) crash(ctx context.Context) error {
 	return awaitGone(ctx, backends)
 }
 
-// end signals the postmaster, and waits until it has ended. It returns false if that takes longer than stopLimit.
-func (s *Server) end(ctx context.Context, signal syscall.Signal) (bool, error) {
+// signalAndWait signals the postmaster, and waits until it has ended. It returns false if that takes longer than
+// stopTimeout.
+func (s *Server) signalAndWait(ctx context.Context, signal syscall.Signal) (bool, error) {
 	process := s.running()
 	if process == nil {
 		return true, nil
@@ -80,12 +81,12 @@ func (s *Server) end(ctx context.Context, signal syscall.Signal) (bool, error) {
 	if err := process.signal(signal); err != nil && !errors.Is(err, syscall.ESRCH) {
 		return false, fmt.Errorf("send %s to process %d: %w", signal, process.pid, err)
 	}
-	waiting, cancel := clock.WithDeadline(ctx, stopLimit)
+	waitCtx, cancel := clock.WithDeadline(ctx, stopTimeout)
 	defer cancel()
 	select {
 	case <-process.exited:
 		return true, nil
-	case <-waiting.Done():
+	case <-waitCtx.Done():
 		return false, ctx.Err()
 	}
 }
@@ -108,7 +109,7 @@ func (s *Server) Restart(ctx context.Context) error {
 // interrupted run leaves nothing behind.
 func (s *Server) Close(ctx context.Context) error {
 	ctx = context.WithoutCancel(ctx)
-	_, err := s.end(ctx, syscall.SIGQUIT) // the quickest orderly end: backends end too, without a checkpoint
+	_, err := s.signalAndWait(ctx, syscall.SIGQUIT) // the quickest orderly end: backends end too, without a checkpoint
 	s.closeIdle()
 	return errors.Join(err, s.Crash(ctx), s.dir.remove())
 }

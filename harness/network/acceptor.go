@@ -14,62 +14,63 @@ import (
 // acceptor accepts the connections to a socket. catchUp makes sure that it has accepted all that were opened before.
 type acceptor struct {
 	socket *os.File // it does not block
-	take   func(net.Conn)
+	handle func(net.Conn)
 
-	mutex  sync.Mutex // locked from an accept until take has returned
+	mutex  sync.Mutex // locked from an accept until handle has returned
 	closed bool
-	// trouble is why a connection could not be accepted. The next catchUp returns it.
-	trouble error
-	served  chan struct{} // closed when serve has ended
+	// err is why a connection could not be accepted. The next catchUp returns it.
+	err  error
+	done chan struct{} // closed when serve has ended
 }
 
-// newAcceptor calls take with each connection to a socket, in their order. Take must not wait. The acceptor closes the
+// newAcceptor calls handle with each connection to a socket, in order. Handle must not block. The acceptor closes the
 // socket.
-func newAcceptor(socket *os.File, take func(net.Conn)) *acceptor {
-	a := &acceptor{socket: socket, take: take, served: make(chan struct{})}
+func newAcceptor(socket *os.File, handle func(net.Conn)) *acceptor {
+	a := &acceptor{socket: socket, handle: handle, done: make(chan struct{})}
 	go a.serve()
 	return a
 }
 
 func (a *acceptor) serve() {
-	defer close(a.served)
+	defer close(a.done)
 	raw, err := a.socket.SyscallConn()
 	if err != nil {
 		return
 	}
-	_ = raw.Read(func(descriptor uintptr) bool {
-		return !a.takeAll(int(descriptor))
+	_ = raw.Read(func(fd uintptr) bool {
+		return !a.acceptAll(int(fd))
 	})
 }
 
-// catchUp waits until take has got every connection that was opened before. It fails if one could not be accepted.
+// catchUp waits until handle has received every connection that was opened before. It fails if one could not be
+// accepted.
 func (a *acceptor) catchUp() error {
 	raw, err := a.socket.SyscallConn()
 	if err != nil {
 		return err
 	}
-	_ = raw.Control(func(descriptor uintptr) { a.takeAll(int(descriptor)) })
+	_ = raw.Control(func(fd uintptr) { a.acceptAll(int(fd)) })
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	trouble := a.trouble
-	a.trouble = nil
-	return trouble
+	acceptErr := a.err
+	a.err = nil
+	return acceptErr
 }
 
-// takeAll accepts the connections that wait. It returns false if the acceptor is closed.
-func (a *acceptor) takeAll(descriptor int) bool {
+// acceptAll accepts the connections that wait. It returns false if the acceptor is closed.
+func (a *acceptor) acceptAll(fd int) bool {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	for !a.closed {
-		connection, err := accept(descriptor)
+		connection, err := accept(fd)
 		switch {
 		case err == nil:
-			a.take(connection)
+			a.handle(connection)
 		case errors.Is(err, unix.EINTR), errors.Is(err, unix.ECONNABORTED):
 		case errors.Is(err, unix.EAGAIN):
 			return true
 		default: // such as running out of descriptors: the next accept may work
-			a.trouble = fmt.Errorf("accept a connection: %w", err)
+			a.err = fmt.Errorf("accept a connection: %w", err)
 			return true
 		}
 	}
@@ -77,9 +78,9 @@ func (a *acceptor) takeAll(descriptor int) bool {
 }
 
 // accept accepts the next connection. If none waits, it fails with EAGAIN.
-func accept(descriptor int) (net.Conn, error) {
+func accept(fd int) (net.Conn, error) {
 	syscall.ForkLock.RLock() // a program that starts now must not inherit it
-	accepted, _, err := unix.Accept(descriptor)
+	accepted, _, err := unix.Accept(fd)
 	if err == nil {
 		unix.CloseOnExec(accepted)
 	}
@@ -98,7 +99,7 @@ func (a *acceptor) close() {
 	a.closed = true
 	a.mutex.Unlock()
 	_ = a.socket.Close()
-	<-a.served
+	<-a.done
 }
 
 // listenLocally listens on a free port of 127.0.0.1.

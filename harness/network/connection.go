@@ -14,27 +14,27 @@ type Connection struct {
 	Host string
 	Port uint16
 
-	early *bufio.Reader
-	tls   *tls.Config
+	reader *bufio.Reader
+	tls    *tls.Config
 }
 
-// Protocol reports whether a connection is its own. If so, it serves the connection to its end. It may return earlier,
-// and must return when the worker has closed the connection.
+// Protocol reports whether it recognises a connection. If so, it serves the connection to its end. It may return
+// earlier, and must return when the worker has closed the connection.
 type Protocol func(*Connection) bool
 
 // Peek returns the first bytes that the worker sends, without reading them. They are fewer than count if the worker
 // sends no more. Peek waits for them: forever, if the server must speak first.
 func (c *Connection) Peek(count int) []byte {
-	first, _ := c.early.Peek(count)
+	first, _ := c.reader.Peek(count)
 	return first
 }
 
 // Read reads what the worker sends.
-func (c *Connection) Read(into []byte) (int, error) {
-	if c.early.Buffered() == 0 {
-		return c.Conn.Read(into)
+func (c *Connection) Read(p []byte) (int, error) {
+	if c.reader.Buffered() == 0 {
+		return c.Conn.Read(p)
 	}
-	return c.early.Read(into)
+	return c.reader.Read(p)
 }
 
 // Reset closes the connection with a TCP reset (RST), so that the worker gets an error.
@@ -42,18 +42,18 @@ func (c *Connection) Reset() { Reset(c) }
 
 // Reset closes a connection with a TCP reset (RST). With TLS, it sends no close_notify.
 func Reset(conn net.Conn) {
-	beneath := Beneath(conn)
-	if tcp, is := beneath.(*net.TCPConn); is {
+	socket := Beneath(conn)
+	if tcp, ok := socket.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0)
 	}
-	_ = beneath.Close()
+	_ = socket.Close()
 }
 
 // Beneath is the socket under all layers of a connection, such as TLS.
 func Beneath(conn net.Conn) net.Conn {
 	for {
-		layer, is := conn.(interface{ NetConn() net.Conn })
-		if !is {
+		layer, ok := conn.(interface{ NetConn() net.Conn })
+		if !ok {
 			return conn
 		}
 		conn = layer.NetConn()
@@ -63,15 +63,15 @@ func Beneath(conn net.Conn) net.Conn {
 // StartTLS is the configuration for a protocol that switches to TLS later, such as SMTP. It is nil if the connection
 // uses TLS already.
 func (c *Connection) StartTLS() *tls.Config {
-	if _, begun := c.Conn.(*tls.Conn); begun {
+	if _, ok := c.Conn.(*tls.Conn); ok {
 		return nil
 	}
-	return c.named()
+	return c.hostTLSConfig()
 }
 
-// named is the TLS configuration for the connection's host. Older clients don't name the host in their handshake: they
-// get the certificate for the name that they looked up.
-func (c *Connection) named() *tls.Config {
+// hostTLSConfig is the TLS configuration for the connection's host. Older clients don't name the host in their
+// handshake: they get the certificate for the name that they looked up.
+func (c *Connection) hostTLSConfig() *tls.Config {
 	config := c.tls.Clone()
 	config.GetCertificate = func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 		if hello.ServerName == "" && net.ParseIP(c.Host) == nil {
@@ -90,7 +90,7 @@ func (c *Connection) CloseWrite() error { return CloseWrite(c.Conn) }
 
 // CloseWrite tells the other side that nothing more will come. It can still send.
 func CloseWrite(conn net.Conn) error {
-	if closer, is := conn.(interface{ CloseWrite() error }); is {
+	if closer, ok := conn.(interface{ CloseWrite() error }); ok {
 		return closer.CloseWrite()
 	}
 	return conn.Close()
@@ -104,13 +104,13 @@ func (c *Connection) Decrypt() error {
 	if first := c.Peek(1); len(first) == 0 || first[0] != tlsHandshake {
 		return nil
 	}
-	clear := tls.Server(&Connection{Conn: c.Conn, early: c.early}, c.named())
-	if err := clear.Handshake(); err != nil {
+	tlsConn := tls.Server(&Connection{Conn: c.Conn, reader: c.reader}, c.hostTLSConfig())
+	if err := tlsConn.Handshake(); err != nil {
 		return err
 	}
-	if name := clear.ConnectionState().ServerName; name != "" {
+	if name := tlsConn.ConnectionState().ServerName; name != "" {
 		c.Host = strings.ToLower(name)
 	}
-	c.Conn, c.early = clear, bufio.NewReader(clear)
+	c.Conn, c.reader = tlsConn, bufio.NewReader(tlsConn)
 	return nil
 }

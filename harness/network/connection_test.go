@@ -22,7 +22,7 @@ func TestAClientWithoutServerNameGetsTheRightCertificate(t *testing.T) {
 	defer listener.Close()
 	go func() {
 		if conn, err := listener.Accept(); err == nil {
-			server := &Connection{Conn: conn, Host: "mail.example.com", early: bufio.NewReader(conn),
+			server := &Connection{Conn: conn, Host: "mail.example.com", reader: bufio.NewReader(conn),
 				tls: &tls.Config{GetCertificate: authority.Certificate}}
 			_ = server.Decrypt()
 		}

@@ -19,16 +19,16 @@ import (
 // Container is the network of a container without connections to the outside (docker run --network none). It is private
 // already, so lostreply needs no further rights. But all programs share it, with each other and with lostreply.
 type Container struct {
-	tls      *tls.Config
-	names    *net.UDPConn
-	resolver []byte // the original content of resolverFile
+	tls           *tls.Config
+	dnsSocket     *net.UDPConn
+	savedResolver []byte // the original content of resolverFile
 
 	acceptorsMutex sync.Mutex
 	acceptors      map[uint16]*acceptor // by port; closed when the last guest has gone
 
-	mutex  sync.Mutex
-	guests map[uint16]*Guest // by number
-	last   uint16            // the latest guest's number
+	mutex     sync.Mutex
+	guests    map[uint16]*Guest // by number
+	lastGuest uint16            // the latest guest's number
 }
 
 // resolverFile tells programs which name server to use.
@@ -36,10 +36,10 @@ const resolverFile = "/etc/resolv.conf"
 
 // OpenContainer returns the network of the container in which this process runs. It returns nil if the process is not
 // in a container, or if that has a connection to the outside.
-func OpenContainer(as *tls.Config) (*Container, error) {
+func OpenContainer(tlsConfig *tls.Config) (*Container, error) {
 	links, err := net.Interfaces()
-	leaves := func(link net.Interface) bool { return link.Flags&(net.FlagUp|net.FlagLoopback) == net.FlagUp }
-	if err != nil || slices.ContainsFunc(links, leaves) {
+	isExternal := func(link net.Interface) bool { return link.Flags&(net.FlagUp|net.FlagLoopback) == net.FlagUp }
+	if err != nil || slices.ContainsFunc(links, isExternal) {
 		return nil, err
 	}
 	// In a container, the file is a mount. Otherwise it is the machine's own, and must not be changed.
@@ -47,10 +47,10 @@ func OpenContainer(as *tls.Config) (*Container, error) {
 	if err != nil || !bytes.Contains(mounts, []byte(" "+resolverFile+" ")) {
 		return nil, err
 	}
-	c := &Container{tls: as, acceptors: map[uint16]*acceptor{}, guests: map[uint16]*Guest{}}
-	c.names, err = net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 53})
+	c := &Container{tls: tlsConfig, acceptors: map[uint16]*acceptor{}, guests: map[uint16]*Guest{}}
+	c.dnsSocket, err = net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 53})
 	if err == nil {
-		c.resolver, err = os.ReadFile(resolverFile)
+		c.savedResolver, err = os.ReadFile(resolverFile)
 	}
 	if err == nil {
 		err = os.WriteFile(resolverFile, []byte("nameserver 127.0.0.1\n"), 0o644)
@@ -59,21 +59,21 @@ func OpenContainer(as *tls.Config) (*Container, error) {
 		return nil, fmt.Errorf("this container lets only root create private networks: start it with "+
 			"`--user root` (%w)", err)
 	}
-	go c.answer()
+	go c.serveDNS()
 	return c, nil
 }
 
 // Close restores the container's name server. Call it after all programs have ended.
 func (c *Container) Close() error {
-	return errors.Join(c.names.Close(), os.WriteFile(resolverFile, c.resolver, 0o644))
+	return errors.Join(c.dnsSocket.Close(), os.WriteFile(resolverFile, c.savedResolver, 0o644))
 }
 
-// answer is the name server. It gives each guest its own addresses, which show later which guest has connected, even if
-// that has ended meanwhile.
-func (c *Container) answer() {
-	question := make([]byte, 4096)
+// serveDNS is the name server. It gives each guest its own addresses, which show later which guest has connected, even
+// if that has ended meanwhile.
+func (c *Container) serveDNS() {
+	query := make([]byte, 4096)
 	for {
-		count, from, err := c.names.ReadFromUDPAddrPort(question)
+		length, from, err := c.dnsSocket.ReadFromUDPAddrPort(query)
 		if err != nil {
 			return
 		}
@@ -81,8 +81,8 @@ func (c *Container) answer() {
 		if guest == nil {
 			continue
 		}
-		if reply, err := guest.names.reply(question[:count]); err == nil {
-			_, _ = c.names.WriteToUDPAddrPort(reply, from)
+		if reply, err := guest.names.reply(query[:length]); err == nil {
+			_, _ = c.dnsSocket.WriteToUDPAddrPort(reply, from)
 		}
 	}
 }
@@ -112,13 +112,13 @@ func (c *Container) Network(ports []uint16, neighbours []string, protocols ...Pr
 		if err != nil {
 			return nil, err
 		}
-		c.acceptors[port] = newAcceptor(socket, c.take)
+		c.acceptors[port] = newAcceptor(socket, c.route)
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.last = max(c.last+1, 1<<8) // 127.0.0.1 is the container itself
-	own := [4]byte{127, byte(c.last >> 8), byte(c.last)}
-	guest := &Guest{router: newRouter(newNames(own), c.tls, protocols), container: c, number: c.last}
+	c.lastGuest = max(c.lastGuest+1, 1<<8) // 127.0.0.1 is the container itself
+	base := [4]byte{127, byte(c.lastGuest >> 8), byte(c.lastGuest)}
+	guest := &Guest{router: newRouter(newNameServer(base), c.tls, protocols), container: c, number: c.lastGuest}
 	for _, name := range neighbours {
 		guest.names.byName[name] = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 	}
@@ -126,7 +126,7 @@ func (c *Container) Network(ports []uint16, neighbours []string, protocols ...Pr
 	return guest, nil
 }
 
-func (c *Container) take(conn net.Conn) {
+func (c *Container) route(conn net.Conn) {
 	to := conn.LocalAddr().(*net.TCPAddr).AddrPort()
 	address := to.Addr().As16() // IPv4 is at its end
 	c.mutex.Lock()
@@ -139,7 +139,7 @@ func (c *Container) take(conn net.Conn) {
 		_ = conn.Close()
 		return
 	}
-	guest.take(conn)
+	guest.route(conn)
 }
 
 // guestOf finds the guest that has a socket, by the socket's own port and the port that it connects to. If there are
@@ -148,19 +148,19 @@ func (c *Container) guestOf(protocol string, from, to uint16) *Guest {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if len(c.guests) == 1 {
-		for _, only := range c.guests {
-			return only
+		for _, guest := range c.guests {
+			return guest
 		}
 	}
 	socket := fmt.Sprintf("socket:[%s]", inodeOf(protocol, from, to))
-	descriptors, _ := filepath.Glob("/proc/[0-9]*/fd/*")
-	for _, each := range descriptors {
-		if target, _ := os.Readlink(each); target != socket {
+	fds, _ := filepath.Glob("/proc/[0-9]*/fd/*")
+	for _, path := range fds {
+		if target, _ := os.Readlink(path); target != socket {
 			continue
 		}
-		environment, _ := os.ReadFile(filepath.Join(filepath.Dir(each), "..", "environ"))
+		environment, _ := os.ReadFile(filepath.Join(filepath.Dir(path), "..", "environ"))
 		for _, guest := range c.guests {
-			if bytes.Contains(environment, []byte(guest.mark()+"\x00")) {
+			if bytes.Contains(environment, []byte(guest.marker()+"\x00")) {
 				return guest
 			}
 		}
@@ -184,13 +184,13 @@ func inodeOf(protocol string, from, to uint16) string {
 	return ""
 }
 
-// mark is a variable in the environment of the guest's processes.
-func (g *Guest) mark() string { return fmt.Sprintf("LOSTREPLY_GUEST=%d", g.number) }
+// marker is a variable in the environment of the guest's processes.
+func (g *Guest) marker() string { return fmt.Sprintf("LOSTREPLY_GUEST=%d", g.number) }
 
 // ForkExec is syscall.ForkExec, for a program of this guest.
 func (g *Guest) ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error) {
 	marked := *attributes
-	marked.Env = append(slices.Clone(attributes.Env), g.mark())
+	marked.Env = append(slices.Clone(attributes.Env), g.marker())
 	return syscall.ForkExec(path, args, &marked)
 }
 
@@ -202,11 +202,11 @@ func (g *Guest) Dial(ctx context.Context, address string) (net.Conn, error) {
 // CatchUp waits until every connection that was opened before has been taken. Call it after the worker has ended.
 func (g *Guest) CatchUp() (err error) {
 	g.container.acceptorsMutex.Lock()
-	for _, each := range g.container.acceptors {
-		err = errors.Join(err, each.catchUp())
+	for _, acceptor := range g.container.acceptors {
+		err = errors.Join(err, acceptor.catchUp())
 	}
 	g.container.acceptorsMutex.Unlock()
-	g.deciding.Wait()
+	g.routing.Wait()
 	return err
 }
 
@@ -218,13 +218,13 @@ func (g *Guest) Close() {
 	defer c.acceptorsMutex.Unlock()
 	c.mutex.Lock()
 	delete(c.guests, g.number)
-	left := len(c.guests)
+	remaining := len(c.guests)
 	c.mutex.Unlock()
-	if left > 0 {
+	if remaining > 0 {
 		return
 	}
-	for port, each := range c.acceptors {
-		each.close()
+	for port, acceptor := range c.acceptors {
+		acceptor.close()
 		delete(c.acceptors, port)
 	}
 }

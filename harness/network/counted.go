@@ -15,12 +15,12 @@ type Counted struct {
 }
 
 // Read reads from the connection. It means that the reader has handled all that came before.
-func (c *Counted) Read(into []byte) (int, error) {
+func (c *Counted) Read(p []byte) (int, error) {
 	c.handled.Store(c.read.Load())
-	count, err := c.Conn.Read(into)
-	c.read.Add(uint64(count))
-	c.Total.Add(uint64(count))
-	return count, err
+	n, err := c.Conn.Read(p)
+	c.read.Add(uint64(n))
+	c.Total.Add(uint64(n))
+	return n, err
 }
 
 // NetConn is the connection under this one.
@@ -39,9 +39,9 @@ func (c *Counted) AllHandled() bool {
 		if _, encrypted := conn.(*tls.Conn); encrypted {
 			return true
 		}
-		layer, is := conn.(interface{ NetConn() net.Conn })
-		if !is {
-			return !hasMore(conn, c.handled.Load())
+		layer, ok := conn.(interface{ NetConn() net.Conn })
+		if !ok {
+			return !hasUnread(conn, c.handled.Load())
 		}
 		conn = layer.NetConn()
 	}

@@ -14,34 +14,34 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// announceListen makes each listen(2) of a program that this thread starts wait for an answer. It returns the file from
-// which answerListens reads the requests.
-func announceListen() (*os.File, error) {
+// interceptListen makes each listen(2) of a program that this thread starts wait for an answer. It returns the file
+// from which serveListens reads the requests.
+func interceptListen() (*os.File, error) {
 	if _, err := unix.PidfdGetfd(-1, -1, 0); !errors.Is(err, unix.EBADF) {
-		return nil, os.NewSyscallError("pidfd_getfd", err) // an old kernel or a container: answerListens could do nothing
+		return nil, os.NewSyscallError("pidfd_getfd", err) // an old kernel or a container: serveListens could do nothing
 	}
-	const number, machine = 0, 4 // offsets in seccomp_data: see seccomp(2)
+	const number, arch = 0, 4 // offsets in seccomp_data: see seccomp(2)
 	const load, equal, end = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ, unix.BPF_RET
-	machines := map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}
+	arches := map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}
 	filter := []unix.SockFilter{
-		{Code: load, K: machine},
-		{Code: equal, K: machines[runtime.GOARCH], Jf: 3},
+		{Code: load, K: arch},
+		{Code: equal, K: arches[runtime.GOARCH], Jf: 3},
 		{Code: load, K: number},
 		{Code: equal, K: unix.SYS_LISTEN, Jf: 1},
 		{Code: end, K: unix.SECCOMP_RET_USER_NOTIF},
 		{Code: end, K: unix.SECCOMP_RET_ALLOW},
 	}
 	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
-	asked, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER,
+	notifyFD, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER,
 		unix.SECCOMP_FILTER_FLAG_NEW_LISTENER|unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW,
 		uintptr(unsafe.Pointer(&program)))
 	if errno != 0 {
 		return nil, os.NewSyscallError("seccomp", errno)
 	}
-	return os.NewFile(asked, "listens"), unix.SetNonblock(int(asked), true)
+	return os.NewFile(notifyFD, "listens"), unix.SetNonblock(int(notifyFD), true)
 }
 
-// listenRequest and listenAnswer are the kernel's seccomp_notif and seccomp_notif_resp. A later kernel may write more
+// listenRequest and listenResponse are the kernel's seccomp_notif and seccomp_notif_resp. A later kernel may write more
 // fields: the last one has room for them.
 type listenRequest struct {
 	id        uint64
@@ -52,7 +52,7 @@ type listenRequest struct {
 	_         [256]byte
 }
 
-type listenAnswer struct {
+type listenResponse struct {
 	id    uint64
 	_     int64
 	errno int32 // negative
@@ -60,10 +60,10 @@ type listenAnswer struct {
 	_     [256]byte
 }
 
-// answerListens does each listen(2) for the program, and calls onListen with the port before the program goes on. So
+// serveListens does each listen(2) for the program, and calls onListen with the port before the program goes on. So
 // the port is known before the program can tell anybody about it. It returns when requests is closed, or when all the
 // programs have ended.
-func answerListens(requests *os.File, onListen func(port uint16)) {
+func serveListens(requests *os.File, onListen func(port uint16)) {
 	defer requests.Close()
 	raw, err := requests.SyscallConn()
 	for err == nil {
@@ -71,73 +71,73 @@ func answerListens(requests *os.File, onListen func(port uint16)) {
 		if request, err = nextListen(raw); err != nil {
 			return
 		}
-		answer := listenAnswer{id: request.id}
-		err = raw.Control(func(descriptor uintptr) {
-			port, failure := listenFor(descriptor, &request)
+		response := listenResponse{id: request.id}
+		err = raw.Control(func(fd uintptr) {
+			port, listenErr := listenFor(fd, &request)
 			var errno unix.Errno
 			switch {
-			case failure == nil:
+			case listenErr == nil:
 				onListen(port)
-			case errors.As(failure, &errno):
-				answer.errno = -int32(errno)
+			case errors.As(listenErr, &errno):
+				response.errno = -int32(errno)
 			default:
-				answer.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
-				if errors.Is(failure, errOutOfReach) {
+				response.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
+				if errors.Is(listenErr, errInaccessible) {
 					onListen(0)
 				}
 			}
-			_ = seccompCall(descriptor, unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&answer))
+			_ = seccompCall(fd, unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&response))
 		})
 	}
 }
 
 // nextListen waits for the next request.
 func nextListen(raw syscall.RawConn) (request listenRequest, err error) {
-	closed := raw.Read(func(descriptor uintptr) bool {
+	readErr := raw.Read(func(fd uintptr) bool {
 		for {
-			waiting := []unix.PollFd{{Fd: int32(descriptor), Events: unix.POLLIN}}
-			count, failure := unix.Poll(waiting, 0) // the ioctl would block if there is no request
+			fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}
+			count, callErr := unix.Poll(fds, 0) // the ioctl would block if there is no request
 			switch {
-			case errors.Is(failure, unix.EINTR):
+			case errors.Is(callErr, unix.EINTR):
 				continue
-			case failure == nil && count == 0:
+			case callErr == nil && count == 0:
 				return false
-			case failure == nil && waiting[0].Revents&unix.POLLIN == 0:
-				failure = io.EOF
-			case failure == nil:
+			case callErr == nil && fds[0].Revents&unix.POLLIN == 0:
+				callErr = io.EOF
+			case callErr == nil:
 				request = listenRequest{}
-				failure = seccompCall(descriptor, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&request))
+				callErr = seccompCall(fd, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&request))
 			}
-			if !errors.Is(failure, unix.ENOENT) { // else the program was killed meanwhile
-				err = failure
+			if !errors.Is(callErr, unix.ENOENT) { // else the program was killed meanwhile
+				err = callErr
 				return true
 			}
 		}
 	})
-	return request, cmp.Or(closed, err)
+	return request, cmp.Or(readErr, err)
 }
 
 // After these errors, the program must do its listen(2) itself.
 var (
-	errOutOfReach = errors.New("the socket is not accessible")
-	errNoTCP      = errors.New("not a TCP socket")
+	errInaccessible = errors.New("the socket is not accessible")
+	errNotTCP       = errors.New("not a TCP socket")
 )
 
 // listenFor does the listen(2) of a request on the program's own socket, and returns the port. If it fails with an
 // Errno, that is the program's result.
-func listenFor(asked uintptr, request *listenRequest) (port uint16, err error) {
+func listenFor(notifyFD uintptr, request *listenRequest) (port uint16, err error) {
 	socket, err := socketOf(int(request.thread), int(int32(request.arguments[0])))
 	if err != nil {
-		return 0, errOutOfReach
+		return 0, errInaccessible
 	}
 	defer unix.Close(socket)
 	// If the program has been killed, another one may have its process id by now.
-	if seccompCall(asked, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, unsafe.Pointer(&request.id)) != nil {
-		return 0, errNoTCP
+	if seccompCall(notifyFD, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, unsafe.Pointer(&request.id)) != nil {
+		return 0, errNotTCP
 	}
 	protocol, err := unix.GetsockoptInt(socket, unix.SOL_SOCKET, unix.SO_PROTOCOL)
 	if err != nil || protocol != unix.IPPROTO_TCP && protocol != unix.IPPROTO_MPTCP {
-		return 0, errNoTCP
+		return 0, errNotTCP
 	}
 	if err := unix.Listen(socket, int(int32(request.arguments[1]))); err != nil {
 		return 0, err
@@ -153,26 +153,26 @@ func listenFor(asked uintptr, request *listenRequest) (port uint16, err error) {
 }
 
 // socketOf duplicates another thread's socket.
-func socketOf(thread, descriptor int) (int, error) {
+func socketOf(thread, fd int) (int, error) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread))
 	if err != nil {
 		return 0, err
 	}
 	_, group, _ := strings.Cut(string(status), "\nTgid:") // proc_pid_status(5)
-	var process int
-	if _, err := fmt.Sscan(group, &process); err != nil {
+	var pid int
+	if _, err := fmt.Sscan(group, &pid); err != nil {
 		return 0, err
 	}
-	handle, err := unix.PidfdOpen(process, 0)
+	pidfd, err := unix.PidfdOpen(pid, 0)
 	if err != nil {
 		return 0, err
 	}
-	defer unix.Close(handle)
-	return unix.PidfdGetfd(handle, descriptor, 0)
+	defer unix.Close(pidfd)
+	return unix.PidfdGetfd(pidfd, fd, 0)
 }
 
-func seccompCall(descriptor uintptr, request uint, message unsafe.Pointer) error {
-	_, _, errno := unix.Syscall(unix.SYS_IOCTL, descriptor, uintptr(request), uintptr(message))
+func seccompCall(fd uintptr, request uint, message unsafe.Pointer) error {
+	_, _, errno := unix.Syscall(unix.SYS_IOCTL, fd, uintptr(request), uintptr(message))
 	if errno != 0 {
 		return errno
 	}

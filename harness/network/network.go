@@ -10,10 +10,10 @@ import (
 
 // Network is the network of one incarnation of a worker.
 type Network interface {
-	// Serve makes a service reachable for the worker, and returns its address (host:port). Take is called with each
+	// Serve makes a service reachable for the worker, and returns its address (host:port). Handle is called with each
 	// connection. It must serve the connection in a goroutine of its own, and return at once. In a private network, the
 	// service has this name and port.
-	Serve(name string, port uint16, take func(net.Conn)) (address string, err error)
+	Serve(name string, port uint16, handle func(net.Conn)) (address string, err error)
 	// CatchUp waits until every connection that was opened before has been taken. It fails if one could not be accepted.
 	// Call it after the worker has ended.
 	CatchUp() error
@@ -30,27 +30,27 @@ type Network interface {
 type Shared struct{ acceptors []*acceptor }
 
 // Serve makes a service reachable at a free port.
-func (s *Shared) Serve(_ string, _ uint16, take func(net.Conn)) (address string, err error) {
+func (s *Shared) Serve(_ string, _ uint16, handle func(net.Conn)) (address string, err error) {
 	socket, address, err := listenLocally()
 	if err != nil {
 		return "", err
 	}
-	s.acceptors = append(s.acceptors, newAcceptor(socket, take))
+	s.acceptors = append(s.acceptors, newAcceptor(socket, handle))
 	return address, nil
 }
 
 // CatchUp waits until every connection that was opened before has been taken.
 func (s *Shared) CatchUp() (err error) {
-	for _, each := range s.acceptors {
-		err = errors.Join(err, each.catchUp())
+	for _, acceptor := range s.acceptors {
+		err = errors.Join(err, acceptor.catchUp())
 	}
 	return err
 }
 
 // Close closes the ports.
 func (s *Shared) Close() {
-	for _, each := range s.acceptors {
-		each.close()
+	for _, acceptor := range s.acceptors {
+		acceptor.close()
 	}
 }
 

@@ -10,30 +10,31 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// firstGuard is the environment variable that makes SpawnerMain call runContained. Its value is the program's path.
-const firstGuard = "LOSTREPLY_FIRST"
+// containedVariable is the environment variable that makes SpawnerMain call runContained. Its value is the program's
+// path.
+const containedVariable = "LOSTREPLY_FIRST"
 
-// firstTrouble is the descriptor on which runContained reports an error.
-const firstTrouble = 3
+// errorFD is the descriptor on which runContained reports an error.
+const errorFD = 3
 
 // startContained is syscall.ForkExec, for the first process of a PID namespace. Only a process inside can mount the
 // namespace's own /proc. So it starts this program again, whose runContained mounts /proc and then becomes the program.
 func startContained(path string, args []string, attributes *syscall.ProcAttr) (int, error) {
-	trouble, theirs, err := os.Pipe()
+	errorPipe, childEnd, err := os.Pipe()
 	if err != nil {
 		return 0, err
 	}
-	defer trouble.Close()
-	attributes.Env = append(attributes.Env, firstGuard+"="+path)
-	attributes.Files = append(attributes.Files[:firstTrouble:firstTrouble], theirs.Fd())
+	defer errorPipe.Close()
+	attributes.Env = append(attributes.Env, containedVariable+"="+path)
+	attributes.Files = append(attributes.Files[:errorFD:errorFD], childEnd.Fd())
 	attributes.Sys.Cloneflags |= unix.CLONE_NEWPID | unix.CLONE_NEWNS
 	pid, err := syscall.ForkExec("/proc/self/exe", args, attributes)
-	_ = theirs.Close()
+	_ = childEnd.Close()
 	if err != nil {
 		return 0, err
 	}
 	var errno uint32
-	if err := binary.Read(trouble, binary.NativeEndian, &errno); !errors.Is(err, io.EOF) {
+	if err := binary.Read(errorPipe, binary.NativeEndian, &errno); !errors.Is(err, io.EOF) {
 		return 0, errors.Join(err, syscall.Errno(errno))
 	}
 	return pid, nil
@@ -41,16 +42,16 @@ func startContained(path string, args []string, attributes *syscall.ProcAttr) (i
 
 // runContained mounts /proc, and replaces this process by the program at path.
 func runContained(path string) {
-	unix.CloseOnExec(firstTrouble)
-	_ = os.Unsetenv(firstGuard)
+	unix.CloseOnExec(errorFD)
+	_ = os.Unsetenv(containedVariable)
 	// If the mount is forbidden, the program sees the machine's processes instead of its own.
 	_ = unix.Mount("proc", "/proc", "proc", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOEXEC, "")
-	err := dropRights()
+	err := dropCapabilities()
 	if err == nil {
 		err = unix.Exec(path, os.Args, os.Environ())
 	}
 	var errno syscall.Errno
 	errors.As(err, &errno)
-	_ = binary.Write(os.NewFile(firstTrouble, "trouble"), binary.NativeEndian, uint32(errno))
+	_ = binary.Write(os.NewFile(errorFD, "trouble"), binary.NativeEndian, uint32(errno))
 	os.Exit(1)
 }

@@ -19,23 +19,24 @@ import (
 // Maker makes private networks, in which every address leads to lostreply. A run needs only one Maker.
 type Maker struct {
 	spawner *spawner
-	names   *names
+	names   *nameServer
 	tls     *tls.Config
 	covers  []Cover
 
-	mutex sync.Mutex
-	views map[string]*os.File // mount namespaces, by their own covers
-	free  []*space
+	mutex           sync.Mutex
+	mountNamespaces map[string]*os.File // mount namespaces, by their own covers
+	free            []*netNamespace
 }
 
-// OpenMaker starts a Maker. Covers are for all its networks, and as is the TLS configuration of the servers in them. If
+// OpenMaker starts a Maker. The covers and the servers' TLS configuration apply to all its networks. If
 // private networks are impossible here, the error says in one line why, and how to allow them.
-func OpenMaker(covers []Cover, as *tls.Config) (*Maker, error) {
+func OpenMaker(covers []Cover, tlsConfig *tls.Config) (*Maker, error) {
 	spawner, err := startSpawner()
 	if err != nil {
 		return nil, explain(err)
 	}
-	m := &Maker{spawner: spawner, names: newNames(ownAddress), tls: as, covers: covers, views: map[string]*os.File{}}
+	m := &Maker{spawner: spawner, names: newNameServer(hostAddress), tls: tlsConfig, covers: covers,
+		mountNamespaces: map[string]*os.File{}}
 	probe, err := m.Network(nil) // to find out now whether the kernel allows it
 	if err == nil {
 		err = probe.Cover()
@@ -51,34 +52,34 @@ func OpenMaker(covers []Cover, as *tls.Config) (*Maker, error) {
 func (m *Maker) Close() error {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	for _, view := range m.views {
-		_ = view.Close()
+	for _, mounts := range m.mountNamespaces {
+		_ = mounts.Close()
 	}
-	for _, space := range m.free {
-		space.close()
+	for _, ns := range m.free {
+		ns.close()
 	}
 	return m.spawner.close()
 }
 
-// viewWith is a mount namespace with these covers, and those of all networks. It is kept for the next program.
-func (m *Maker) viewWith(covers []Cover) (*os.File, error) {
+// mountNamespace is a mount namespace with these covers, and those of all networks. It is kept for the next program.
+func (m *Maker) mountNamespace(covers []Cover) (*os.File, error) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	key := fmt.Sprint(covers)
-	if view := m.views[key]; view != nil {
-		return view, nil
+	if mounts := m.mountNamespaces[key]; mounts != nil {
+		return mounts, nil
 	}
-	_, made, err := m.spawner.ask(order{Do: doView, Covers: slices.Concat(covers, m.covers)})
+	_, files, err := m.spawner.call(spawnerRequest{Op: opMounts, Covers: slices.Concat(covers, m.covers)})
 	if err != nil {
 		return nil, fmt.Errorf("mount over the machine's files: %w", err)
 	}
-	m.views[key] = made[0]
-	return made[0], nil
+	m.mountNamespaces[key] = files[0]
+	return files[0], nil
 }
 
-// space is a network namespace with its sockets. It is reused when its worker has ended.
-type space struct {
-	namespace       *os.File
+// netNamespace is a network namespace with its sockets. It is reused when its worker has ended.
+type netNamespace struct {
+	file            *os.File
 	acceptor        *acceptor
 	dnsSocket       net.PacketConn // to the name server
 	redirectedPorts []uint16       // the localhost ports that lead to lostreply
@@ -86,147 +87,149 @@ type space struct {
 	owner           atomic.Pointer[Private]
 }
 
-// takeSpace takes a free space, or makes one.
-func (m *Maker) takeSpace(localhost []uint16) (*space, error) {
+// acquireNamespace takes a free namespace, or makes one.
+func (m *Maker) acquireNamespace(localPorts []uint16) (*netNamespace, error) {
 	m.mutex.Lock()
-	var free *space
+	var free *netNamespace
 	if last := len(m.free) - 1; last >= 0 {
 		free = m.free[last]
 		m.free = m.free[:last]
 	}
 	m.mutex.Unlock()
 	if free == nil {
-		return m.makeSpace(localhost)
+		return m.newNamespace(localPorts)
 	}
-	if err := m.redirectPorts(free, localhost); err != nil {
+	if err := m.redirectPorts(free, localPorts); err != nil {
 		free.close()
 		return nil, err
 	}
 	return free, nil
 }
 
-func (m *Maker) makeSpace(localhost []uint16) (*space, error) {
-	given, made, err := m.spawner.ask(order{Do: doNetwork, Ports: localhost})
+func (m *Maker) newNamespace(localPorts []uint16) (*netNamespace, error) {
+	response, files, err := m.spawner.call(spawnerRequest{Op: opNetwork, Ports: localPorts})
 	if err != nil {
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
-	s := &space{namespace: made[0], redirectedPorts: localhost, singleUse: given.SingleUse}
-	s.dnsSocket, err = net.FilePacketConn(made[2])
-	_ = made[2].Close()
+	ns := &netNamespace{file: files[0], redirectedPorts: localPorts, singleUse: response.SingleUse}
+	ns.dnsSocket, err = net.FilePacketConn(files[2])
+	_ = files[2].Close()
 	if err != nil {
-		closeAll(made[:2])
+		closeAll(files[:2])
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
-	go m.names.answer(s.dnsSocket.(*net.UDPConn))
-	s.acceptor = newAcceptor(made[1], func(conn net.Conn) {
-		if owner := s.owner.Load(); owner != nil {
-			owner.take(conn)
+	go m.names.serve(ns.dnsSocket.(*net.UDPConn))
+	ns.acceptor = newAcceptor(files[1], func(conn net.Conn) {
+		if owner := ns.owner.Load(); owner != nil {
+			owner.route(conn)
 		} else {
 			_ = conn.Close()
 		}
 	})
-	return s, nil
+	return ns, nil
 }
 
 // redirectPorts sets which localhost ports lead to lostreply.
-func (m *Maker) redirectPorts(in *space, ports []uint16) error {
-	if slices.Equal(in.redirectedPorts, ports) {
+func (m *Maker) redirectPorts(ns *netNamespace, ports []uint16) error {
+	if slices.Equal(ns.redirectedPorts, ports) {
 		return nil
 	}
-	_, _, err := m.spawner.ask(order{Do: doPorts, Ports: ports}, in.namespace)
+	_, _, err := m.spawner.call(spawnerRequest{Op: opPorts, Ports: ports}, ns.file)
 	if err == nil {
-		in.redirectedPorts = ports
+		ns.redirectedPorts = ports
 	}
 	return err
 }
 
-func (s *space) close() {
-	s.acceptor.close()
-	_ = s.dnsSocket.Close()
-	_ = s.namespace.Close()
+func (ns *netNamespace) close() {
+	ns.acceptor.close()
+	_ = ns.dnsSocket.Close()
+	_ = ns.file.Close()
 }
 
 // Private is the private network of one incarnation of a worker.
 type Private struct {
 	*router
 	maker     *Maker
-	space     *space
-	view      *os.File
+	namespace *netNamespace
+	mounts    *os.File
 	refused   []uint16 // see Refused
 	onListen  func(port uint16)
 	contained bool // see Contain
 }
 
-// Network makes a network. Localhost are localhost ports that lead to lostreply too, unless the program listens there
+// Network makes a network. LocalPorts are localhost ports that lead to lostreply too, unless the program listens there
 // itself. A connection that is not to a service goes to the first protocol that takes it. The last protocol must take
 // every connection.
-func (m *Maker) Network(localhost []uint16, protocols ...Protocol) (*Private, error) {
-	space, err := m.takeSpace(localhost)
+func (m *Maker) Network(localPorts []uint16, protocols ...Protocol) (*Private, error) {
+	ns, err := m.acquireNamespace(localPorts)
 	if err != nil {
 		return nil, err
 	}
-	own := &Private{router: newRouter(m.names, m.tls, protocols), maker: m, space: space}
-	space.owner.Store(own)
-	return own, nil
+	p := &Private{router: newRouter(m.names, m.tls, protocols), maker: m, namespace: ns}
+	ns.owner.Store(p)
+	return p, nil
 }
 
 // Cover adds covers for the programs that start from now on.
 func (p *Private) Cover(covers ...Cover) (err error) {
-	p.view, err = p.maker.viewWith(covers)
+	p.mounts, err = p.maker.mountNamespace(covers)
 	return err
 }
 
 // CatchUp waits until every connection that was opened before has been taken. Call it after the worker has ended: else
 // it would wait for the worker's first bytes on each connection.
 func (p *Private) CatchUp() error {
-	err := p.space.acceptor.catchUp()
+	err := p.namespace.acceptor.catchUp()
 	if err != nil {
-		p.space.singleUse = true // a connection that still waits would count as the next worker's
+		p.namespace.singleUse = true // a connection that still waits would count as the next worker's
 	}
-	p.deciding.Wait()
+	p.routing.Wait()
 	return err
 }
 
 // Has reports whether a process is in this network. So it finds every process that the worker has started, even a
 // daemon. After Close, there is none.
 func (p *Private) Has(pid int) bool {
-	if p.space.owner.Load() != p {
-		return false // the space is another worker's by now
+	if p.namespace.owner.Load() != p {
+		return false // the namespace is another worker's by now
 	}
-	theirs, err := os.Stat(fmt.Sprintf("/proc/%d/ns/net", pid))
+	processNS, err := os.Stat(fmt.Sprintf("/proc/%d/ns/net", pid))
 	if err != nil || p.maker.spawner.isSpawner(pid) {
 		return false
 	}
-	ours, err := p.space.namespace.Stat()
-	return err == nil && os.SameFile(theirs, ours)
+	workerNS, err := p.namespace.file.Stat()
+	return err == nil && os.SameFile(processNS, workerNS)
 }
 
 // Close ends the network. Call it after all its programs have ended. Connections that have been taken go on.
 func (p *Private) Close() {
 	p.mutex.Lock()
-	p.noteRefused()
+	p.collectRefused()
 	p.cancel()
 	p.mutex.Unlock()
-	p.space.owner.Store(nil)
-	if p.space.singleUse {
-		p.space.close()
+	p.namespace.owner.Store(nil)
+	if p.namespace.singleUse {
+		p.namespace.close()
 		return
 	}
 	p.maker.mutex.Lock()
 	defer p.maker.mutex.Unlock()
-	p.maker.free = append(p.maker.free, p.space)
+	p.maker.free = append(p.maker.free, p.namespace)
 }
 
-// OnListen calls heard with each port on which a program listens, before the program goes on. The port is 0 if it can't
-// be known: see seccomp(2) and pidfd_getfd(2). It is for programs that start from now on.
-func (p *Private) OnListen(heard func(port uint16)) { p.onListen = heard }
+// OnListen calls callback with each port on which a program listens, before the program goes on. The port is 0 if it
+// can't be known: see seccomp(2) and pidfd_getfd(2). It is for programs that start from now on.
+func (p *Private) OnListen(callback func(port uint16)) { p.onListen = callback }
 
-// Contain makes each program that starts from now on the first process of a PID namespace. When the program ends, the
+// Contain makes later programs start as process 1 of a PID namespace. When the program ends, the
 // kernel ends its child processes too. The program gets no signal for which it has no handler.
 func (p *Private) Contain() { p.contained = true }
 
 // RedirectPorts sets which localhost ports lead to lostreply, unless the program listens there itself.
-func (p *Private) RedirectPorts(ports []uint16) error { return p.maker.redirectPorts(p.space, ports) }
+func (p *Private) RedirectPorts(ports []uint16) error {
+	return p.maker.redirectPorts(p.namespace, ports)
+}
 
 // Dial connects to a server of the worker. Every host name in the address means localhost.
 func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
@@ -241,9 +244,9 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if !net.ParseIP(host).IsLoopback() {
 		hosts = []string{"127.0.0.1", "::1"} // it may listen on only one of them
 	}
-	var made []*os.File
+	var files []*os.File
 	for _, host := range hosts {
-		_, made, err = p.maker.spawner.ask(order{Do: doDial, Dial: net.JoinHostPort(host, port)}, p.space.namespace)
+		_, files, err = p.maker.spawner.call(spawnerRequest{Op: opDial, Dial: net.JoinHostPort(host, port)}, p.namespace.file)
 		if err == nil {
 			break
 		}
@@ -251,58 +254,59 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer closeAll(made)
+	defer closeAll(files)
 	if p.ctx.Err() != nil { // the server may be the next worker's
 		return nil, p.ctx.Err()
 	}
-	return net.FileConn(made[0])
+	return net.FileConn(files[0])
 }
 
 // ForkExec is syscall.ForkExec, for a program in this network.
 func (p *Private) ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error) {
-	if p.view == nil {
+	if p.mounts == nil {
 		if err := p.Cover(); err != nil {
 			return 0, err
 		}
 	}
-	with := []*os.File{p.space.namespace, p.view}
-	for _, descriptor := range attributes.Files {
-		copied, err := unix.FcntlInt(descriptor, unix.F_DUPFD_CLOEXEC, 0)
+	attached := []*os.File{p.namespace.file, p.mounts}
+	for _, fd := range attributes.Files {
+		copied, err := unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0)
 		if err != nil {
 			return 0, os.NewSyscallError("fcntl", err)
 		}
 		stream := os.NewFile(uintptr(copied), "stream")
 		defer stream.Close()
-		with = append(with, stream)
+		attached = append(attached, stream)
 	}
-	given, made, err := p.maker.spawner.ask(order{Do: doStart, Start: program{
+	response, files, err := p.maker.spawner.call(spawnerRequest{Op: opStart, Start: program{
 		Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env, Listens: p.onListen != nil,
-		Contained: p.contained}}, with...)
-	if p.onListen != nil && len(made) == 0 && err == nil {
+		Contained: p.contained}}, attached...)
+	if p.onListen != nil && len(files) == 0 && err == nil {
 		p.onListen(0)
 	}
-	for _, asked := range made {
-		context.AfterFunc(p.ctx, func() { _ = asked.Close() })
-		go answerListens(asked, p.onListen)
+	for _, requests := range files {
+		context.AfterFunc(p.ctx, func() { _ = requests.Close() })
+		go serveListens(requests, p.onListen)
 	}
-	return given.PID, err
+	return response.PID, err
 }
 
 // Refused returns the localhost ports to which the worker tried to connect, and at which nobody has listened so far.
 func (p *Private) Refused() []uint16 {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	p.noteRefused()
+	p.collectRefused()
 	return slices.Clone(p.refused)
 }
 
-// noteRefused asks the kernel for refused ports. After Close, they would be another worker's. Lock the mutex before.
-func (p *Private) noteRefused() {
+// collectRefused asks the kernel for refused ports. After Close, they would be another worker's. The caller holds the
+// mutex.
+func (p *Private) collectRefused() {
 	if p.ctx.Err() != nil {
 		return
 	}
-	given, _, _ := p.maker.spawner.ask(order{Do: doRefused}, p.space.namespace)
-	for _, port := range given.Ports {
+	response, _, _ := p.maker.spawner.call(spawnerRequest{Op: opRefused}, p.namespace.file)
+	for _, port := range response.Ports {
 		if !slices.Contains(p.refused, port) {
 			p.refused = append(p.refused, port)
 		}
@@ -310,7 +314,7 @@ func (p *Private) noteRefused() {
 }
 
 func closeAll(files []*os.File) {
-	for _, each := range files {
-		_ = each.Close()
+	for _, file := range files {
+		_ = file.Close()
 	}
 }

@@ -19,7 +19,7 @@ func TestTheNextWorkerIsNotInThePreviousNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer after.Close()
-	if after.space != before.space {
+	if after.namespace != before.namespace {
 		t.Fatal("the network is not used again: this test shows nothing")
 	}
 	pid, err := after.ForkExec("/usr/bin/tail", []string{"tail", "-f", "/dev/null"},

@@ -15,14 +15,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// caughtPort is the port on which all connections arrive. Programs can't listen there. No known program uses it, and
+// tproxyPort is the port on which all connections arrive. Programs can't listen there. No known program uses it, and
 // the kernel never assigns it (ip_local_port_range).
-const caughtPort = 65535
+const tproxyPort = 65535
 
 // makeNetwork moves the thread to a new network namespace. There, every address is the machine's own, and every
 // connection arrives at one socket, which still knows the address that the program wanted. It returns the namespace,
-// that socket, and the name server's socket. If once is true, the network can't be reused for another program.
-func makeNetwork(localhost []uint16) (made []*os.File, once bool, err error) {
+// that socket, and the name server's socket. If singleUse is true, the network can't be reused for another program.
+func makeNetwork(localPorts []uint16) (files []*os.File, singleUse bool, err error) {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return nil, false, os.NewSyscallError("unshare", err)
 	}
@@ -31,30 +31,30 @@ func makeNetwork(localhost []uint16) (made []*os.File, once bool, err error) {
 	// container, these settings can be read-only.
 	for _, setting := range []string{"tcp_max_tw_buckets", "ip_unprivileged_port_start"} {
 		err := os.WriteFile("/proc/sys/net/ipv4/"+setting, []byte("0"), 0)
-		if once = errors.Is(err, unix.EROFS); err != nil && !once {
+		if singleUse = errors.Is(err, unix.EROFS); err != nil && !singleUse {
 			return nil, false, err
 		}
 	}
 	if err := makeAllLocal(); err != nil {
 		return nil, false, fmt.Errorf("make every address local: %w", err)
 	}
-	if err := makeRules(localhost); err != nil {
+	if err := makeRules(localPorts); err != nil {
 		return nil, false, fmt.Errorf("set its rules, which needs `sudo modprobe -a nft_tproxy nft_socket`: %w", err)
 	}
 	network, err := os.Open("/proc/thread-self/ns/net")
 	if err != nil {
 		return nil, false, err
 	}
-	made = append(made, network)
-	for _, listen := range []func() (*os.File, error){listenForAll, listenForNames} {
+	files = append(files, network)
+	for _, listen := range []func() (*os.File, error){listenForAll, listenForDNS} {
 		socket, err := listen()
 		if err != nil {
-			closeAll(made)
+			closeAll(files)
 			return nil, false, err
 		}
-		made = append(made, socket)
+		files = append(files, socket)
 	}
-	return made, once, nil
+	return files, singleUse, nil
 }
 
 // makeAllLocal starts the loopback interface, and makes every address local.
@@ -65,7 +65,7 @@ func makeAllLocal() error {
 	}
 	defer conn.Close()
 	const loopback = 1 // its index, in every network
-	if err := conn.Link.Set(up(loopback)); err != nil {
+	if err := conn.Link.Set(linkUp(loopback)); err != nil {
 		return err
 	}
 	for family, from := range map[uint8]net.IP{
@@ -83,7 +83,7 @@ func makeAllLocal() error {
 	return addInterface(conn)
 }
 
-func up(link uint32) *rtnetlink.LinkMessage {
+func linkUp(link uint32) *rtnetlink.LinkMessage {
 	return &rtnetlink.LinkMessage{Index: link, Flags: unix.IFF_UP, Change: unix.IFF_UP}
 }
 
@@ -101,12 +101,12 @@ func addInterface(conn *rtnetlink.Conn) error {
 	links, err := net.Interfaces()
 	for _, link := range links {
 		if err == nil {
-			err = conn.Link.Set(up(uint32(link.Index)))
+			err = conn.Link.Set(linkUp(uint32(link.Index)))
 		}
 		if err == nil && link.Name == name {
 			err = conn.Address.New(&rtnetlink.AddressMessage{
 				Family: unix.AF_INET, PrefixLength: 32, Index: uint32(link.Index),
-				Attributes: &rtnetlink.AddressAttributes{Address: ownAddress[:], Local: ownAddress[:]}})
+				Attributes: &rtnetlink.AddressAttributes{Address: hostAddress[:], Local: hostAddress[:]}})
 		}
 	}
 	return err
@@ -115,7 +115,7 @@ func addInterface(conn *rtnetlink.Conn) error {
 // listenForAll opens the socket at which all connections arrive.
 func listenForAll() (*os.File, error) {
 	transparent := net.ListenConfig{Control: withOption(unix.SOL_IP, unix.IP_TRANSPARENT, 1)}
-	listener, err := transparent.Listen(context.Background(), "tcp", fmt.Sprintf(":%d", caughtPort))
+	listener, err := transparent.Listen(context.Background(), "tcp", fmt.Sprintf(":%d", tproxyPort))
 	if err != nil {
 		return nil, err
 	}
@@ -126,19 +126,19 @@ func listenForAll() (*os.File, error) {
 // withOption sets an option of a socket before it is used.
 func withOption(level, name, value int) func(network, address string, raw syscall.RawConn) error {
 	return func(_, _ string, raw syscall.RawConn) error {
-		var failed error
-		err := raw.Control(func(descriptor uintptr) {
-			failed = unix.SetsockoptInt(int(descriptor), level, name, value)
+		var optionErr error
+		err := raw.Control(func(fd uintptr) {
+			optionErr = unix.SetsockoptInt(int(fd), level, name, value)
 		})
-		return errors.Join(failed, err)
+		return errors.Join(optionErr, err)
 	}
 }
 
-// listenForNames opens the name server's socket. It gets every DNS query, whichever name server the program asks. Each
+// listenForDNS opens the name server's socket. It gets every DNS query, whichever name server the program asks. Each
 // carries that server's address, from which the reply must be sent.
-func listenForNames() (*os.File, error) {
-	told := net.ListenConfig{Control: withOption(unix.SOL_IPV6, unix.IPV6_RECVPKTINFO, 1)}
-	conn, err := told.ListenPacket(context.Background(), "udp", ":53")
+func listenForDNS() (*os.File, error) {
+	config := net.ListenConfig{Control: withOption(unix.SOL_IPV6, unix.IPV6_RECVPKTINFO, 1)}
+	conn, err := config.ListenPacket(context.Background(), "udp", ":53")
 	if err != nil {
 		return nil, err
 	}
@@ -146,9 +146,9 @@ func listenForNames() (*os.File, error) {
 	return conn.(*net.UDPConn).File()
 }
 
-// fromOutside marks the packets of lostreply's own connections to the program's servers. The rules must not redirect
+// bypassMark marks the packets of lostreply's own connections to the program's servers. The rules must not redirect
 // them.
-const fromOutside = 1
+const bypassMark = 1
 
 // dynsetDelete is the kernel's NFT_DYNSET_OP_DELETE.
 const dynsetDelete = 2
@@ -169,9 +169,9 @@ func refusedSet() *nftables.Set {
 		Dynamic: true, Size: 1 << 16}
 }
 
-// makeRules redirects every new connection to caughtPort. On localhost, it does so only for the ports of redirectedSet, and
-// only if the program does not listen there itself. Other localhost ports are refused, and added to refusedSet. As nft
-// writes it:
+// makeRules redirects every new connection to tproxyPort. On localhost, it does so only for the ports of redirectedSet,
+// and only if the program does not listen there itself. Other localhost ports are refused, and added to refusedSet. As
+// nft writes it:
 //
 //	chain arriving {
 //	    type filter hook prerouting priority mangle
@@ -187,14 +187,14 @@ func refusedSet() *nftables.Set {
 //	    tcp dport @led delete @refused { tcp dport } return
 //	    add @refused { tcp dport } accept
 //	}
-func makeRules(localhost []uint16) error {
+func makeRules(localPorts []uint16) error {
 	conn, err := nftables.New()
 	if err != nil {
 		return err
 	}
 	rules := conn.AddTable(rulesTable())
-	led, refused := redirectedSet(), refusedSet()
-	if err := conn.AddSet(led, elements(localhost)); err != nil {
+	redirected, refused := redirectedSet(), refusedSet()
+	if err := conn.AddSet(redirected, elements(localPorts)); err != nil {
 		return err
 	}
 	if err := conn.AddSet(refused, nil); err != nil {
@@ -217,7 +217,7 @@ func makeRules(localhost []uint16) error {
 	port := []expr.Any{&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2}}
 
 	rule(arriving, []expr.Any{&expr.Meta{Key: expr.MetaKeyMARK, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binaryutil.NativeEndian.PutUint32(fromOutside)}}, accept)
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binaryutil.NativeEndian.PutUint32(bypassMark)}}, accept)
 	rule(arriving, []expr.Any{&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
 		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: []byte{unix.IPPROTO_TCP}}}, accept)
 	const flags, syn, synAck = 13, 0x02, 0x12 // RFC 9293, section 3.1
@@ -230,23 +230,23 @@ func makeRules(localhost []uint16) error {
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{127}}}, jump)
 	rule(arriving, family(unix.NFPROTO_IPV4), []expr.Any{
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 16, Len: 4},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: ownAddress[:]}}, jump)
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: hostAddress[:]}}, jump)
 	rule(arriving, family(unix.NFPROTO_IPV6), []expr.Any{
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 24, Len: 16},
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: net.IPv6loopback}}, jump)
 	rule(arriving, []expr.Any{
-		&expr.Immediate{Register: 1, Data: binaryutil.BigEndian.PutUint16(caughtPort)},
+		&expr.Immediate{Register: 1, Data: binaryutil.BigEndian.PutUint16(tproxyPort)},
 		&expr.TProxy{Family: byte(nftables.TableFamilyUnspecified),
 			TableFamily: byte(nftables.TableFamilyINet), RegPort: 1}}, accept)
 
-	note := func(operation uint32) []expr.Any {
+	updateRefused := func(operation uint32) []expr.Any {
 		return append(port, &expr.Dynset{SrcRegKey: 1, SetName: refused.Name, SetID: refused.ID, Operation: operation})
 	}
 	rule(local, []expr.Any{&expr.Socket{Key: expr.SocketKeyTransparent, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{0}}}, note(dynsetDelete), accept)
-	rule(local, port, []expr.Any{&expr.Lookup{SourceRegister: 1, SetName: led.Name, SetID: led.ID}},
-		note(dynsetDelete), []expr.Any{&expr.Verdict{Kind: expr.VerdictReturn}})
-	rule(local, note(unix.NFT_DYNSET_OP_ADD), accept)
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{0}}}, updateRefused(dynsetDelete), accept)
+	rule(local, port, []expr.Any{&expr.Lookup{SourceRegister: 1, SetName: redirected.Name, SetID: redirected.ID}},
+		updateRefused(dynsetDelete), []expr.Any{&expr.Verdict{Kind: expr.VerdictReturn}})
+	rule(local, updateRefused(unix.NFT_DYNSET_OP_ADD), accept)
 	return conn.Flush()
 }
 
@@ -291,8 +291,8 @@ func refusedPorts() ([]uint16, error) {
 	}
 	conn.FlushSet(refusedSet())
 	var ports []uint16
-	for _, each := range refused {
-		ports = append(ports, binaryutil.BigEndian.Uint16(each.Key))
+	for _, element := range refused {
+		ports = append(ports, binaryutil.BigEndian.Uint16(element.Key))
 	}
 	return ports, conn.Flush()
 }

@@ -16,21 +16,21 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// spawnerGuard is the environment variable that makes SpawnerMain run the spawner.
-const spawnerGuard = "LOSTREPLY_SPAWNER"
+// spawnerVariable is the environment variable that makes SpawnerMain run the spawner.
+const spawnerVariable = "LOSTREPLY_SPAWNER"
 
-// spawnerLines is the descriptor on which the spawner receives new lines.
-const spawnerLines = 3
+// controlFD is the descriptor on which the spawner receives new connections.
+const controlFD = 3
 
 // spawner controls the spawner's process, which makes networks and mounts, and starts programs in them. An ordinary
 // user may do that only in a user namespace, so lostreply can't do it itself. The spawner keeps no state: the files
-// that an order needs are sent with it, and those that it makes are returned.
+// that a request needs are sent with it, and those that it makes are returned.
 type spawner struct {
 	command *exec.Cmd
-	lines   *line // for new lines
+	control *spawnerConn // passes new connections to the spawner
 
 	mutex sync.Mutex
-	idle  []*line // each order in progress needs a line of its own
+	idle  []*spawnerConn // each request in progress needs its own connection
 }
 
 // startSpawner starts this program again as the spawner, in a user namespace if necessary.
@@ -39,13 +39,13 @@ func startSpawner() (*spawner, error) {
 	if err != nil {
 		return nil, err
 	}
-	theirs := os.NewFile(uintptr(pair[1]), "lines")
-	defer theirs.Close()
+	childEnd := os.NewFile(uintptr(pair[1]), "lines")
+	defer childEnd.Close()
 	command := exec.Command("/proc/self/exe")
 	command.Args = []string{"lostreply-spawner"}
 	command.Dir = "/"
-	command.Env = []string{spawnerGuard + "=1"}
-	command.ExtraFiles = []*os.File{theirs}
+	command.Env = []string{spawnerVariable + "=1"}
+	command.ExtraFiles = []*os.File{childEnd}
 	command.Stderr = os.Stderr
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that Ctrl-C in the terminal does not end it
 	if !isAdministrator() {
@@ -57,9 +57,9 @@ func startSpawner() (*spawner, error) {
 			unix.CAP_SYS_ADMIN, unix.CAP_NET_ADMIN, unix.CAP_NET_BIND_SERVICE, unix.CAP_SYS_CHROOT,
 		}
 	}
-	s := &spawner{command: command, lines: newLine(pair[0])}
+	s := &spawner{command: command, control: newSpawnerConn(pair[0])}
 	if err := command.Start(); err != nil {
-		s.lines.close()
+		s.control.close()
 		return nil, err
 	}
 	return s, nil
@@ -69,46 +69,46 @@ func startSpawner() (*spawner, error) {
 // one.
 func (s *spawner) isSpawner(pid int) bool { return s.command.Process.Pid == pid }
 
-// close closes all lines, and waits until the spawner has ended.
+// close closes all connections, and waits until the spawner has ended.
 func (s *spawner) close() error {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	for _, each := range s.idle {
-		each.close()
+	for _, conn := range s.idle {
+		conn.close()
 	}
 	s.idle = nil
-	s.lines.close()
+	s.control.close()
 	return s.command.Wait()
 }
 
-// ask sends an order, and waits for its result. Several orders can run at once.
-func (s *spawner) ask(o order, with ...*os.File) (result, []*os.File, error) {
-	var given result
+// call sends a request, and waits for its response. Several requests can run at once.
+func (s *spawner) call(request spawnerRequest, attached ...*os.File) (spawnerResponse, []*os.File, error) {
+	var response spawnerResponse
 	var files []*os.File
-	on, err := s.line()
+	conn, err := s.acquireConn()
 	if err != nil {
-		return result{}, nil, err
+		return spawnerResponse{}, nil, err
 	}
-	if err = on.send(o, with); err == nil {
-		files, err = on.receive(&given)
+	if err = conn.send(request, attached); err == nil {
+		files, err = conn.receive(&response)
 	}
 	switch {
 	case err != nil:
-		on.close()
-		return result{}, nil, fmt.Errorf("the spawner process does not reply: %w", err)
-	case given.Errno != 0:
-		err = &os.SyscallError{Syscall: given.Problem, Err: given.Errno}
-	case given.Problem != "":
-		err = errors.New(given.Problem)
+		conn.close()
+		return spawnerResponse{}, nil, fmt.Errorf("the spawner process does not reply: %w", err)
+	case response.Errno != 0:
+		err = &os.SyscallError{Syscall: response.Error, Err: response.Errno}
+	case response.Error != "":
+		err = errors.New(response.Error)
 	}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.idle = append(s.idle, on)
-	return given, files, err
+	s.idle = append(s.idle, conn)
+	return response, files, err
 }
 
-// line takes an idle line, or makes a new one.
-func (s *spawner) line() (*line, error) {
+// acquireConn takes an idle connection, or makes a new one.
+func (s *spawner) acquireConn() (*spawnerConn, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if last := len(s.idle) - 1; last >= 0 {
@@ -120,56 +120,56 @@ func (s *spawner) line() (*line, error) {
 	if err != nil {
 		return nil, err
 	}
-	theirs := os.NewFile(uintptr(pair[1]), "line")
-	defer theirs.Close()
-	return newLine(pair[0]), s.lines.send(order{}, []*os.File{theirs})
+	childEnd := os.NewFile(uintptr(pair[1]), "line")
+	defer childEnd.Close()
+	return newSpawnerConn(pair[0]), s.control.send(spawnerRequest{}, []*os.File{childEnd})
 }
 
 // SpawnerMain must be called at the beginning of main and TestMain, as process.KeeperMain. If this process was started
 // as the spawner, or by it, SpawnerMain does that work and never returns. Otherwise it does nothing.
 func SpawnerMain() {
-	if path, first := os.LookupEnv(firstGuard); first {
+	if path, ok := os.LookupEnv(containedVariable); ok {
 		runContained(path)
 	}
-	if os.Getenv(spawnerGuard) != "1" {
+	if os.Getenv(spawnerVariable) != "1" {
 		return
 	}
 	// If the caller ignores these signals, as nohup does, workers would inherit that. They don't if they are caught here.
 	signal.Notify(make(chan os.Signal, 1), unix.SIGHUP, unix.SIGINT, unix.SIGQUIT, unix.SIGTERM)
-	for lines := newLine(spawnerLines); ; {
-		var nothing order
-		files, err := lines.receive(&nothing)
+	for control := newSpawnerConn(controlFD); ; {
+		var empty spawnerRequest
+		files, err := control.receive(&empty)
 		if err != nil {
 			os.Exit(0) // lostreply has ended
 		}
-		for _, each := range files {
-			go serveOrders(each)
+		for _, socket := range files {
+			go serveRequests(socket)
 		}
 	}
 }
 
-// serveOrders carries out the orders that come on a line.
-func serveOrders(from *os.File) {
-	on := newLine(int(from.Fd()))
-	defer from.Close()
+// serveRequests handles the requests on one connection.
+func serveRequests(socket *os.File) {
+	conn := newSpawnerConn(int(socket.Fd()))
+	defer socket.Close()
 	for {
-		var o order
-		with, err := on.receive(&o)
+		var request spawnerRequest
+		attached, err := conn.receive(&request)
 		if err != nil {
 			return
 		}
-		given, made := onOwnThread(o, with)
-		if on.send(given, made) != nil {
+		response, files := handleOnNewThread(request, attached)
+		if conn.send(response, files) != nil {
 			return
 		}
-		closeAll(with)
-		closeAll(made)
+		closeAll(attached)
+		closeAll(files)
 	}
 }
 
-// onOwnThread carries out an order on a new thread. The thread ends with the order: it can't leave the namespaces that
+// handleOnNewThread handles a request on a new thread. The thread ends afterwards: it can't leave the namespaces that
 // it has entered.
-func onOwnThread(o order, with []*os.File) (given result, made []*os.File) {
+func handleOnNewThread(request spawnerRequest, attached []*os.File) (response spawnerResponse, files []*os.File) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -177,42 +177,42 @@ func onOwnThread(o order, with []*os.File) (given result, made []*os.File) {
 		// A thread can't enter a mount namespace while it shares its working directory with others: see setns(2).
 		err := os.NewSyscallError("unshare", unix.Unshare(unix.CLONE_FS))
 		if err == nil {
-			given, made, err = carryOut(o, with)
+			response, files, err = execute(request, attached)
 		}
 		if err != nil {
-			closeAll(made)
-			made = nil
-			errors.As(err, &given.Errno)
-			given.Problem = strings.TrimSuffix(err.Error(), ": "+given.Errno.Error())
+			closeAll(files)
+			files = nil
+			errors.As(err, &response.Errno)
+			response.Error = strings.TrimSuffix(err.Error(), ": "+response.Errno.Error())
 		}
 	}()
 	<-done
-	return given, made
+	return response, files
 }
 
-func carryOut(o order, with []*os.File) (given result, made []*os.File, err error) {
-	switch o.Do {
-	case doView:
-		made, err = makeView(o.Covers)
-		return given, made, err
-	case doNetwork:
-		made, given.SingleUse, err = makeNetwork(o.Ports)
-		return given, made, err
+func execute(request spawnerRequest, attached []*os.File) (response spawnerResponse, files []*os.File, err error) {
+	switch request.Op {
+	case opMounts:
+		files, err = makeMountNamespace(request.Covers)
+		return response, files, err
+	case opNetwork:
+		files, response.SingleUse, err = makeNetwork(request.Ports)
+		return response, files, err
 	}
-	if err := enter(with[0], unix.CLONE_NEWNET); err != nil {
-		return given, nil, err
+	if err := enter(attached[0], unix.CLONE_NEWNET); err != nil {
+		return response, nil, err
 	}
-	switch o.Do {
-	case doPorts:
-		err = setRedirectedPorts(o.Ports)
-	case doRefused:
-		given.Ports, err = refusedPorts()
-	case doDial:
-		made, err = dial(o.Dial)
-	case doStart:
-		given.PID, made, err = start(o.Start, with[1], with[2:])
+	switch request.Op {
+	case opPorts:
+		err = setRedirectedPorts(request.Ports)
+	case opRefused:
+		response.Ports, err = refusedPorts()
+	case opDial:
+		files, err = dial(request.Dial)
+	case opStart:
+		response.PID, files, err = start(request.Start, attached[1], attached[2:])
 	}
-	return given, made, err
+	return response, files, err
 }
 
 // enter moves the thread into a namespace.
@@ -223,7 +223,7 @@ func enter(namespace *os.File, kind int) error {
 // dial connects to a server in the thread's network. The address must be an IP address: Go would look up a name on
 // another thread.
 func dial(address string) ([]*os.File, error) {
-	dialer := net.Dialer{Control: withOption(unix.SOL_SOCKET, unix.SO_MARK, fromOutside)}
+	dialer := net.Dialer{Control: withOption(unix.SOL_SOCKET, unix.SO_MARK, bypassMark)}
 	conn, err := dialer.DialContext(context.Background(), "tcp", address)
 	if err != nil {
 		return nil, err
@@ -235,29 +235,29 @@ func dial(address string) ([]*os.File, error) {
 
 // start starts a program in the thread's network, as the leader of a new process group. CLONE_PARENT makes it a child
 // of lostreply, and not of the spawner. It has no more rights than lostreply.
-func start(p program, view *os.File, streams []*os.File) (pid int, made []*os.File, err error) {
-	if err := enter(view, unix.CLONE_NEWNS); err != nil {
+func start(p program, mounts *os.File, streams []*os.File) (pid int, files []*os.File, err error) {
+	if err := enter(mounts, unix.CLONE_NEWNS); err != nil {
 		return 0, nil, err
 	}
 	if p.Listens {
-		if asked, err := announceListen(); err == nil {
-			made = []*os.File{asked}
+		if requests, err := interceptListen(); err == nil {
+			files = []*os.File{requests}
 		}
 	}
 	attributes := &syscall.ProcAttr{Dir: p.Dir, Env: p.Env,
 		Sys: &syscall.SysProcAttr{Setpgid: true, Cloneflags: unix.CLONE_PARENT}}
-	for _, each := range streams {
-		attributes.Files = append(attributes.Files, each.Fd())
+	for _, stream := range streams {
+		attributes.Files = append(attributes.Files, stream.Fd())
 	}
 	if p.Contained {
 		pid, err = startContained(p.Path, p.Args, attributes)
-	} else if err = dropRights(); err == nil {
+	} else if err = dropCapabilities(); err == nil {
 		pid, err = syscall.ForkExec(p.Path, p.Args, attributes)
 	}
-	return pid, made, os.NewSyscallError("start", err)
+	return pid, files, os.NewSyscallError("start", err)
 }
 
-// dropRights keeps programs that this thread starts from inheriting the spawner's privileges.
-func dropRights() error {
+// dropCapabilities keeps programs that this thread starts from inheriting the spawner's privileges.
+func dropCapabilities() error {
 	return unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0)
 }

@@ -9,15 +9,15 @@ import (
 type Stream struct {
 	From   io.Reader
 	To     io.Writer
-	bytes  []byte // bytes[:passed] may be sent, and the rest waits
+	buffer []byte // buffer[:passed] may be sent, and the rest waits
 	passed int
 }
 
-// room is how much a Stream reads at once, at least.
-const room = 16 << 10
+// minReadSize is how much a Stream reads at once, at least.
+const minReadSize = 16 << 10
 
-// Waiting is what waits for a decision.
-func (s *Stream) Waiting() []byte { return s.bytes[s.passed:] }
+// Waiting returns the bytes that wait for a decision.
+func (s *Stream) Waiting() []byte { return s.buffer[s.passed:] }
 
 // Pass lets the next Flush send these bytes.
 func (s *Stream) Pass(size int) { s.passed += size }
@@ -26,27 +26,27 @@ func (s *Stream) Pass(size int) { s.passed += size }
 func (s *Stream) Drop(size int) { s.Replace(size, nil) }
 
 // Replace lets the next Flush send something else in place of the next bytes.
-func (s *Stream) Replace(size int, by []byte) {
-	s.bytes = slices.Replace(s.bytes, s.passed, s.passed+size, by...)
-	s.passed += len(by)
+func (s *Stream) Replace(size int, replacement []byte) {
+	s.buffer = slices.Replace(s.buffer, s.passed, s.passed+size, replacement...)
+	s.passed += len(replacement)
 }
 
-// Flush sends what may be sent.
+// Flush sends the bytes that were passed.
 func (s *Stream) Flush() error {
 	if s.passed == 0 {
 		return nil
 	}
-	_, err := s.To.Write(s.bytes[:s.passed])
-	s.bytes, s.passed = slices.Delete(s.bytes, 0, s.passed), 0
+	_, err := s.To.Write(s.buffer[:s.passed])
+	s.buffer, s.passed = slices.Delete(s.buffer, 0, s.passed), 0
 	return err
 }
 
 // Fill reads more.
 func (s *Stream) Fill() error {
-	s.bytes = slices.Grow(s.bytes, room)
-	count, err := s.From.Read(s.bytes[len(s.bytes):cap(s.bytes)])
-	s.bytes = s.bytes[:len(s.bytes)+count]
-	if count > 0 {
+	s.buffer = slices.Grow(s.buffer, minReadSize)
+	n, err := s.From.Read(s.buffer[len(s.buffer):cap(s.buffer)])
+	s.buffer = s.buffer[:len(s.buffer)+n]
+	if n > 0 {
 		return nil // the next read gives the error again
 	}
 	return err

@@ -1,5 +1,5 @@
 // Package process starts workers, and kills, stops and signals them. A worker may have many processes, for
-// example if npm starts it. An act on a worker reaches all its members, and returns when the kernel shows its
+// example if npm starts it. An operation on a worker reaches all its members, and returns when the kernel shows its
 // effect on each. All workers end with lostreply, even if that is killed. The package needs Linux 5.4 or later.
 //
 // These processes are members of a worker:
@@ -53,10 +53,10 @@ func (e Ending) String() string {
 
 // Group is a worker with all its members: see the package's comment. Any goroutine may call its methods.
 type Group struct {
-	spec   Spec
-	leader int // the pid of the leader, which is also the id of the process group
-	output *output
-	acting sync.Mutex // held during Kill, Stop and the like
+	spec         Spec
+	leader       int // the pid of the leader, which is also the id of the process group
+	output       *output
+	controlMutex sync.Mutex // held during Kill, Stop and the like
 
 	mutex       sync.Mutex // guards the fields below
 	reaped      bool       // the leader is reaped, so its pid may belong to another process
@@ -78,16 +78,16 @@ func Start(ctx context.Context, spec Spec) (*Group, error) {
 		spec: spec, outsiders: map[int]string{}, leaderEnded: make(chan struct{}), ended: make(chan struct{}),
 	}
 	started := make(chan error)
-	go g.live(started)
+	go g.run(started)
 	if err := <-started; err != nil {
 		return nil, fmt.Errorf("start %s: %w", spec.Name, err)
 	}
 	return g, nil
 }
 
-// live starts the worker and waits for its end. It keeps its thread while the leader runs, because the kernel
+// run starts the worker and waits for its end. It keeps its thread while the leader runs, because the kernel
 // kills the leader when the thread that started it ends.
-func (g *Group) live(started chan<- error) {
+func (g *Group) run(started chan<- error) {
 	runtime.LockOSThread()
 	err := g.fork()
 	started <- err
@@ -123,8 +123,8 @@ func (g *Group) Ending() Ending {
 	return g.ending
 }
 
-// belongs reports whether a process is a member of the worker: see the package's comment.
-func (g *Group) belongs(pid int) bool {
+// isMember reports whether a process is a member of the worker: see the package's comment.
+func (g *Group) isMember(pid int) bool {
 	switch group, err := unix.Getpgid(pid); {
 	case err != nil:
 		return false
@@ -145,20 +145,20 @@ func (g *Group) isKnownOutsider(pid int) bool {
 	if !known {
 		return false
 	}
-	seen, found := Inspect(pid)
-	return found && seen.started == started
+	info, found := Inspect(pid)
+	return found && info.started == started
 }
 
 // members lists the worker's members that can still run, sorted.
 func (g *Group) members() ([]int, error) {
 	pids, err := All()
-	pids = slices.DeleteFunc(pids, func(pid int) bool { return !g.belongs(pid) || !isAlive(pid) })
+	pids = slices.DeleteFunc(pids, func(pid int) bool { return !g.isMember(pid) || !isAlive(pid) })
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for _, pid := range pids {
 		if group, err := unix.Getpgid(pid); err == nil && group != g.leader {
-			seen, _ := Inspect(pid)
-			g.outsiders[pid] = seen.started
+			info, _ := Inspect(pid)
+			g.outsiders[pid] = info.started
 		}
 	}
 	return pids, err

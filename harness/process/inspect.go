@@ -23,15 +23,15 @@ type Info struct {
 func isDead(state byte) bool { return state == 'Z' || state == 'X' || state == 'x' }
 
 // Inspect describes a process. It returns false if there is no such process.
-func Inspect(pid int) (seen Info, found bool) { return readStat(fmt.Sprintf("/proc/%d/stat", pid)) }
+func Inspect(pid int) (info Info, found bool) { return readStat(fmt.Sprintf("/proc/%d/stat", pid)) }
 
 // readStat reads the stat file of a process or thread: proc_pid_stat(5).
-func readStat(path string) (read Info, found bool) {
+func readStat(path string) (info Info, found bool) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return Info{}, false
 	}
-	// The program's name comes before them in parentheses, and may have parentheses itself.
+	// The program's name comes before the fields in parentheses, and may have parentheses itself.
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
 	parent, err := strconv.Atoi(fields[1])
 	return Info{Parent: parent, State: fields[0][0], started: fields[19]}, err == nil
@@ -74,8 +74,8 @@ func threadStates(pid int) []byte {
 	threads, _ := numbersIn(tasks)
 	var states []byte
 	for _, thread := range threads {
-		if read, found := readStat(filepath.Join(tasks, strconv.Itoa(thread), "stat")); found {
-			states = append(states, read.State)
+		if info, found := readStat(filepath.Join(tasks, strconv.Itoa(thread), "stat")); found {
+			states = append(states, info.State)
 		}
 	}
 	return states
@@ -126,9 +126,9 @@ func commandLines(pids []int) []string {
 			continue
 		}
 		line := strings.Join(strings.FieldsFunc(string(text), func(r rune) bool { return r == 0 || r == '\n' }), " ")
-		const most = 200
-		if len(line) > most {
-			line = line[:most] + "…"
+		const maxLength = 200
+		if len(line) > maxLength {
+			line = line[:maxLength] + "…"
 		}
 		lines = append(lines, strings.ToValidUTF8(line, "\uFFFD"))
 	}
@@ -142,7 +142,7 @@ func Directory(pid int) string { return pathOf(pid, "cwd") }
 // Program is the path of a process's program. It is empty in the same cases as Directory.
 func Program(pid int) string { return pathOf(pid, "exe") }
 
-func pathOf(pid int, what string) string {
-	path, _ := os.Readlink(fmt.Sprintf("/proc/%d/%s", pid, what))
+func pathOf(pid int, link string) string {
+	path, _ := os.Readlink(fmt.Sprintf("/proc/%d/%s", pid, link))
 	return strings.TrimSuffix(path, " (deleted)")
 }

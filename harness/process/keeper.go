@@ -22,8 +22,8 @@ import (
 // keeperVariable is an environment variable. A process that has it is a keeper, and its value is the name of the run.
 const keeperVariable = "LOSTREPLY_KEEPER"
 
-// sweepLimit is how long a keeper tries to clean up.
-const sweepLimit = 20 * time.Second
+// sweepTimeout is how long a keeper tries to clean up.
+const sweepTimeout = 20 * time.Second
 
 // Keeper controls another process, the keeper, which cleans up if this process is killed. The keeper reads from a pipe
 // which directories it has to remove. When this process ends in any way, the kernel closes the pipe. The keeper then
@@ -32,12 +32,12 @@ const sweepLimit = 20 * time.Second
 // The methods of a nil Keeper do nothing.
 type Keeper struct {
 	command *exec.Cmd
-	orders  io.WriteCloser
+	stdin   io.WriteCloser
 	report  *bufio.Reader
 }
 
-// ready is the first line of a keeper's report. Each further line is about something that should not have been left.
-const ready = "ready\n"
+// readyLine is the first line of a keeper's report. Each further line names a leftover.
+const readyLine = "ready\n"
 
 // StartKeeper starts the keeper of a run. Run is the first part of the workers' markers. The keeper is another process
 // of this program, so main (in tests: TestMain) must begin with KeeperMain.
@@ -51,7 +51,7 @@ func StartKeeper(run string) (*Keeper, error) {
 	command.Dir = "/"
 	command.Env = []string{keeperVariable + "=" + run, "GOCOVERDIR=" + os.Getenv("GOCOVERDIR")}
 	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // Ctrl-C in the terminal does not reach it
-	orders, err := command.StdinPipe()
+	stdin, err := command.StdinPipe()
 	if err != nil {
 		return nil, err
 	}
@@ -62,25 +62,25 @@ func StartKeeper(run string) (*Keeper, error) {
 	if err := command.Start(); err != nil {
 		return nil, fmt.Errorf("start the keeper: %w", err)
 	}
-	k := &Keeper{command: command, orders: orders, report: bufio.NewReader(report)}
-	if line, err := k.report.ReadString('\n'); line != ready {
+	k := &Keeper{command: command, stdin: stdin, report: bufio.NewReader(report)}
+	if line, err := k.report.ReadString('\n'); line != readyLine {
 		return nil, errors.Join(fmt.Errorf("%s: it says %q", advice, line), err, command.Process.Kill(), command.Wait())
 	}
 	return k, nil
 }
 
 // WatchDirectory makes the keeper remove a directory at Close, or if this process is killed.
-func (k *Keeper) WatchDirectory(directory string) error { return k.order("+" + directory) }
+func (k *Keeper) WatchDirectory(directory string) error { return k.send("+" + directory) }
 
 // ForgetDirectory undoes WatchDirectory.
-func (k *Keeper) ForgetDirectory(directory string) error { return k.order("-" + directory) }
+func (k *Keeper) ForgetDirectory(directory string) error { return k.send("-" + directory) }
 
-// order sends a line to the keeper. A short write to a pipe is never split.
-func (k *Keeper) order(line string) error {
+// send sends a line to the keeper. A short write to a pipe is never split.
+func (k *Keeper) send(line string) error {
 	if k == nil {
 		return nil
 	}
-	if _, err := fmt.Fprintln(k.orders, line); err != nil {
+	if _, err := fmt.Fprintln(k.stdin, line); err != nil {
 		return fmt.Errorf("the keeper has died, and a folder could outlive the run: %w", err)
 	}
 	return nil
@@ -88,8 +88,8 @@ func (k *Keeper) order(line string) error {
 
 // Close ends the keeper. It returns a line for each process that was left over, and for what the keeper could not do.
 // Call it last, because the keeper kills all workers that still run.
-func (k *Keeper) Close() (left []string, err error) {
-	k.orders.Close()
+func (k *Keeper) Close() (leftovers []string, err error) {
+	k.stdin.Close()
 	report, err := io.ReadAll(k.report)
 	if err = errors.Join(err, k.command.Wait()); err != nil {
 		err = fmt.Errorf("close the keeper: %w", err)
@@ -106,17 +106,17 @@ func KeeperMain() {
 	}
 	// A signal to all processes must not end the keeper: it has to clean up after them.
 	signal.Ignore(unix.SIGINT, unix.SIGTERM, unix.SIGHUP, unix.SIGQUIT, unix.SIGPIPE)
-	fmt.Print(ready)
+	fmt.Print(readyLine)
 	var directories []string
-	for orders := bufio.NewScanner(os.Stdin); orders.Scan(); {
-		directory := orders.Text()[1:]
-		if orders.Text()[0] == '+' {
+	for stdin := bufio.NewScanner(os.Stdin); stdin.Scan(); {
+		directory := stdin.Text()[1:]
+		if stdin.Text()[0] == '+' {
 			directories = append(directories, directory)
 		} else {
-			directories = slices.DeleteFunc(directories, func(each string) bool { return each == directory })
+			directories = slices.DeleteFunc(directories, func(watched string) bool { return watched == directory })
 		}
 	}
-	ctx, cancel := clock.WithDeadline(context.Background(), sweepLimit)
+	ctx, cancel := clock.WithDeadline(context.Background(), sweepTimeout)
 	defer cancel()
 	if err := sweep(ctx, run); err != nil {
 		fmt.Printf("processes are left: %v\n", err)
@@ -134,15 +134,15 @@ func KeeperMain() {
 // sweep kills the processes of a run until none is left. It prints a line for each.
 func sweep(ctx context.Context, run string) error {
 	var killed []int
-	emptyLooks := 0
+	emptyScans := 0
 	return clock.Until(ctx, func(context.Context) (bool, error) {
 		pids, err := All()
-		emptyLooks++
+		emptyScans++
 		for _, pid := range pids {
 			if !isMarked(pid, run+"/") || !isAlive(pid) {
 				continue
 			}
-			emptyLooks = 0
+			emptyScans = 0
 			if !slices.Contains(killed, pid) {
 				killed = append(killed, pid)
 				fmt.Printf("a process was left over and has been killed: %s\n", describe([]int{pid}))
@@ -150,6 +150,6 @@ func sweep(ctx context.Context, run string) error {
 			_ = unix.Kill(pid, unix.SIGKILL)
 		}
 		// One scan may miss a process that is just being forked.
-		return emptyLooks == 2, err
+		return emptyScans == 2, err
 	})
 }

@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	keptBytes = 16 << 20 // how much of a worker's output is kept
-	lineBytes = 64       // the memory overhead of a line
-	lineLimit = 1 << 20  // a longer line becomes several
-	readSize  = 32 << 10
+	maxOutputBytes = 16 << 20 // how much of a worker's output is kept
+	lineOverhead   = 64       // the memory overhead of a line
+	lineLimit      = 1 << 20  // a longer line becomes several
+	readSize       = 32 << 10
 )
 
 // Stream is the stream that a line was written to.
@@ -62,17 +62,17 @@ type source struct {
 	stream Stream
 	file   *os.File // non-blocking
 
-	mutex  sync.Mutex // held during a read, until its lines have been kept
-	buffer []byte
-	begun  []byte // a line whose end has not been read yet
+	mutex       sync.Mutex // held during a read, until its lines have been kept
+	buffer      []byte
+	partialLine []byte // a line whose end has not been read yet
 }
 
 // drain begins to read streams to their ends.
 func drain(sources []*source) *output {
 	o := &output{sources: sources, drained: make(chan struct{})}
 	var readers sync.WaitGroup
-	for _, each := range sources {
-		readers.Go(func() { o.read(each) })
+	for _, src := range sources {
+		readers.Go(func() { o.read(src) })
 	}
 	go func() {
 		readers.Wait()
@@ -82,15 +82,15 @@ func drain(sources []*source) *output {
 }
 
 // read reads a stream to its end, and closes it. If read stopped earlier, the worker would block.
-func (o *output) read(from *source) {
-	defer from.file.Close()
-	raw, err := from.file.SyscallConn()
+func (o *output) read(src *source) {
+	defer src.file.Close()
+	raw, err := src.file.SyscallConn()
 	if err != nil {
 		return
 	}
-	_ = raw.Read(func(descriptor uintptr) bool {
+	_ = raw.Read(func(fd uintptr) bool {
 		for {
-			switch count, err := o.take(from, int(descriptor)); {
+			switch count, err := o.readOnce(src, int(fd)); {
 			case err == unix.EAGAIN:
 				return false // wait for more
 			case count <= 0:
@@ -98,57 +98,57 @@ func (o *output) read(from *source) {
 			}
 		}
 	})
-	from.mutex.Lock()
-	defer from.mutex.Unlock()
-	if len(from.begun) > 0 {
-		o.keep(from.stream, from.begun)
+	src.mutex.Lock()
+	defer src.mutex.Unlock()
+	if len(src.partialLine) > 0 {
+		o.addLine(src.stream, src.partialLine)
 	}
 }
 
 // catchUp returns when all lines that the worker has written so far have been kept.
 func (o *output) catchUp() {
-	for _, from := range o.sources {
-		raw, err := from.file.SyscallConn()
+	for _, src := range o.sources {
+		raw, err := src.file.SyscallConn()
 		if err != nil {
 			continue
 		}
 		// An error means that the stream has been read to its end and closed.
-		_ = raw.Control(func(descriptor uintptr) {
-			unread, _ := unix.IoctlGetInt(int(descriptor), unix.TIOCINQ)
-			// It reads at least once: take returns only when the goroutine has kept what it has read.
+		_ = raw.Control(func(fd uintptr) {
+			unread, _ := unix.IoctlGetInt(int(fd), unix.TIOCINQ)
+			// It reads at least once: readOnce returns only when the goroutine has kept what it has read.
 			for count := 1; count > 0 && unread >= 0; unread -= count {
-				count, _ = o.take(from, int(descriptor))
+				count, _ = o.readOnce(src, int(fd))
 			}
 		})
 	}
 }
 
-// take reads once, and keeps the complete lines.
-func (o *output) take(from *source, descriptor int) (count int, err error) {
-	from.mutex.Lock()
-	defer from.mutex.Unlock()
+// readOnce reads once, and keeps the complete lines.
+func (o *output) readOnce(src *source, fd int) (count int, err error) {
+	src.mutex.Lock()
+	defer src.mutex.Unlock()
 	for {
-		if count, err = unix.Read(descriptor, from.buffer); err != unix.EINTR {
+		if count, err = unix.Read(fd, src.buffer); err != unix.EINTR {
 			break
 		}
 	}
-	for piece := range bytes.Lines(from.buffer[:max(count, 0)]) {
-		from.begun = append(from.begun, piece...)
-		if text, complete := bytes.CutSuffix(from.begun, []byte{'\n'}); complete || len(text) > lineLimit {
-			o.keep(from.stream, text)
-			from.begun = from.begun[:0]
+	for piece := range bytes.Lines(src.buffer[:max(count, 0)]) {
+		src.partialLine = append(src.partialLine, piece...)
+		if text, complete := bytes.CutSuffix(src.partialLine, []byte{'\n'}); complete || len(text) > lineLimit {
+			o.addLine(src.stream, text)
+			src.partialLine = src.partialLine[:0]
 		}
 	}
 	return count, err
 }
 
-func (o *output) keep(stream Stream, text []byte) {
+func (o *output) addLine(stream Stream, text []byte) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	line := Line{stream, strings.ToValidUTF8(string(bytes.TrimSuffix(text, []byte{'\r'})), "\uFFFD")}
 	o.lines = append(o.lines, line)
-	o.size += len(line.Text) + lineBytes
-	if o.size <= keptBytes {
+	o.size += len(line.Text) + lineOverhead
+	if o.size <= maxOutputBytes {
 		return
 	}
 	half := len(o.lines) / 2
@@ -156,7 +156,7 @@ func (o *output) keep(stream Stream, text []byte) {
 	o.lines = slices.Clone(o.lines[half:]) // a clone, so that the memory of the others is free
 	o.size = 0
 	for _, line := range o.lines {
-		o.size += len(line.Text) + lineBytes
+		o.size += len(line.Text) + lineOverhead
 	}
 }
 
@@ -199,11 +199,11 @@ func (g *Group) WaitLine(ctx context.Context, match func(Line) bool) error {
 	if isClosed(g.leaderEnded) {
 		state = fmt.Sprintf(" (%s)", g.Ending())
 	}
-	return fmt.Errorf("wait for a line of %s: %w%s%s", g.spec.Name, err, state, g.quote())
+	return fmt.Errorf("wait for a line of %s: %w%s%s", g.spec.Name, err, state, g.outputTail())
 }
 
-// quote is the part of an error message with the worker's last lines.
-func (g *Group) quote() string {
+// outputTail is the part of an error message with the worker's last lines.
+func (g *Group) outputTail() string {
 	lines := g.LastLines(10)
 	if len(lines) == 0 {
 		return "; it wrote nothing"
@@ -244,10 +244,11 @@ const framesShown = 2
 
 // Lines of the stack traces of Node.js, Java, Ruby, Python and Go.
 var (
-	inTrace = regexp.MustCompile(`^(\s|[\])}]|goroutine \d|created by |panic\(|[\w./*()-]+\.\S*\(.*\)$)`)
-	frame   = regexp.MustCompile(`^\s+(at |from |File "|\S+\.go:\d)`)
-	library = regexp.MustCompile(`node_modules/|node:|<anonymous>|site-packages/|/lib/(python|ruby)|/go/src/|/pkg/mod/`)
-	cause   = regexp.MustCompile(`^\s+(\[cause\]|\w*Error): `)
+	traceLine   = regexp.MustCompile(`^(\s|[\])}]|goroutine \d|created by |panic\(|[\w./*()-]+\.\S*\(.*\)$)`)
+	frameLine   = regexp.MustCompile(`^\s+(at |from |File "|\S+\.go:\d)`)
+	libraryPath = regexp.MustCompile(
+		`node_modules/|node:|<anonymous>|site-packages/|/lib/(python|ruby)|/go/src/|/pkg/mod/`)
+	causeLine = regexp.MustCompile(`^\s+(\[cause\]|\w*Error): `)
 )
 
 // withoutTraces removes blank lines and most lines of stack traces, so that an error message stands out. Of a
@@ -256,37 +257,37 @@ func withoutTraces(lines []Line) []Line {
 	lines = slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return strings.TrimSpace(l.Text) == "" })
 	var kept []Line
 	for len(lines) > 0 {
-		end := max(1, slices.IndexFunc(append(lines, Line{}), func(l Line) bool { return !inTrace.MatchString(l.Text) }))
-		kept = append(kept, shortened(lines[:end])...)
+		end := max(1, slices.IndexFunc(append(lines, Line{}), func(l Line) bool { return !traceLine.MatchString(l.Text) }))
+		kept = append(kept, shortenTrace(lines[:end])...)
 		lines = lines[end:]
 	}
 	return kept
 }
 
-// shortened removes most lines of a stack trace. It keeps all lines if they have no frame, and so are no trace.
-func shortened(trace []Line) []Line {
-	var frames, own []int
+// shortenTrace removes most lines of a stack trace. It keeps all lines if they have no frame, and so are not a trace.
+func shortenTrace(trace []Line) []Line {
+	var frames, selected []int
 	for i, line := range trace {
-		if frame.MatchString(line.Text) {
+		if frameLine.MatchString(line.Text) {
 			frames = append(frames, i)
-			if !library.MatchString(line.Text) {
-				own = append(own, i)
+			if !libraryPath.MatchString(line.Text) {
+				selected = append(selected, i)
 			}
 		}
 	}
 	if len(frames) == 0 {
 		return trace
 	}
-	if len(own) == 0 {
-		own = frames
+	if len(selected) == 0 {
+		selected = frames
 	}
-	if strings.Contains(trace[own[0]].Text, `File "`) { // Python prints the frame nearest to the error last
-		own = own[max(0, len(own)-framesShown):]
+	if strings.Contains(trace[selected[0]].Text, `File "`) { // Python prints the frame nearest to the error last
+		selected = selected[max(0, len(selected)-framesShown):]
 	}
-	own = own[:min(len(own), framesShown)]
+	selected = selected[:min(len(selected), framesShown)]
 	var kept []Line
 	for i, line := range trace {
-		if slices.Contains(own, i) || cause.MatchString(line.Text) {
+		if slices.Contains(selected, i) || causeLine.MatchString(line.Text) {
 			kept = append(kept, line)
 		}
 	}

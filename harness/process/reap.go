@@ -18,8 +18,8 @@ import (
 // wait statuses, for example those of os/exec.
 func BecomeSubreaper() error { return unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) }
 
-// child is siginfo_t as waitid(2) fills it on 64-bit machines.
-type child struct {
+// siginfo is siginfo_t as waitid(2) fills it on 64-bit machines.
+type siginfo struct {
 	_      [2]int32
 	code   int32 // childExited, or how a signal ended it
 	_      int32
@@ -33,7 +33,7 @@ type child struct {
 const childExited = 1
 
 // waitFor waits until a child has ended. With WNOHANG, the pid is 0 if none has.
-func waitFor(kind, id, options int) (ended child, err error) {
+func waitFor(kind, id, options int) (ended siginfo, err error) {
 	for {
 		err = unix.Waitid(kind, id, (*unix.Siginfo)(unsafe.Pointer(&ended)), unix.WEXITED|options, nil)
 		if !errors.Is(err, unix.EINTR) {
@@ -64,14 +64,14 @@ func (g *Group) awaitLeader() {
 	}
 }
 
-func (g *Group) endLeader(last child) {
+func (g *Group) endLeader(info siginfo) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if last.code == childExited {
-		g.ending.Exit = int(last.status)
+	if info.code == childExited {
+		g.ending.Exit = int(info.status)
 	} else {
-		name := strings.TrimPrefix(unix.SignalName(unix.Signal(last.status)), "SIG")
-		g.ending.Signal = cmp.Or(name, fmt.Sprint(last.status)) // real-time signals have only a number
+		name := strings.TrimPrefix(unix.SignalName(unix.Signal(info.status)), "SIG")
+		g.ending.Signal = cmp.Or(name, fmt.Sprint(info.status)) // real-time signals have only a number
 	}
 	close(g.leaderEnded)
 }

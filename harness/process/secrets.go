@@ -13,40 +13,40 @@ import (
 
 // Secrets are texts that no report may show, with their replacements. Nil has no secrets.
 type Secrets struct {
-	forms []form // the longest first, because one may be the beginning of another
-	all   string // all texts in one, for a quick search
+	forms []secretForm // the longest first, because one may be the beginning of another
+	all   string       // all texts in one, for a quick search
 }
 
-// form is one way to write a secret.
-type form struct{ text, shown string }
+// secretForm is one way to write a secret.
+type secretForm struct{ text, replacement string }
 
 // secretName matches the variables whose value is a secret. Sentry and detect-secrets look for the same words.
 var secretName = regexp.MustCompile(
 	`(?i)secret|token|passw|passphrase|credential|(api|private|access)_?key|key$|_(keys|pass|pwd|auth)$|dsn$`)
 
-// password matches the password in postgres://user:password@host, and in Host=db;Password=password.
-var password = regexp.MustCompile(`(?i)://[^:@/?#]*:([^@/]+)@|(?:^|[?&;\s])password=([^&;\s]+)`)
+// passwordPattern matches the password in postgres://user:password@host, and in Host=db;Password=password.
+var passwordPattern = regexp.MustCompile(`(?i)://[^:@/?#]*:([^@/]+)@|(?:^|[?&;\s])password=([^&;\s]+)`)
 
-// ordinary matches words, names and numbers, which may be in any text: postgres, customer_id, 31536000.
-var ordinary = regexp.MustCompile(`^([A-Za-z]?[a-z]*([-_. ][a-z]+)*|[0-9.]+)$`)
+// ordinaryText matches words, names and numbers, which may be in any text: postgres, customer_id, 31536000.
+var ordinaryText = regexp.MustCompile(`^([A-Za-z]?[a-z]*([-_. ][a-z]+)*|[0-9.]+)$`)
 
 // The minimum length of a secret in bytes. GitLab has the same limit for variables that it masks.
 const (
-	secretLeast = 8
-	wordLeast   = 16 // if it matches ordinary
+	minSecretLength = 8
+	minWordLength   = 16 // if it matches ordinary
 )
 
 // SecretsOf finds the secrets in an environment. A report shows the variable instead: $STRIPE_KEY. If only the password
 // in a URL or connection string is secret, it shows $DATABASE_URL.password. Short values and ordinary words are not
 // secrets, because a report without them would be hard to read.
 func SecretsOf(environment []string) *Secrets {
-	var forms []form
+	var forms []secretForm
 	for _, entry := range slices.Sorted(slices.Values(environment)) {
 		name, value, _ := strings.Cut(entry, "=")
-		if found := password.FindStringSubmatch(value); found != nil {
-			written := found[1] + found[2]
-			forms = append(forms, formsOf(written, "$"+name+".password")...)
-			if plain, err := url.PathUnescape(written); err == nil && plain != written {
+		if match := passwordPattern.FindStringSubmatch(value); match != nil {
+			raw := match[1] + match[2]
+			forms = append(forms, formsOf(raw, "$"+name+".password")...)
+			if plain, err := url.PathUnescape(raw); err == nil && plain != raw {
 				forms = append(forms, formsOf(plain, "$"+name+".password")...)
 			}
 		}
@@ -60,29 +60,29 @@ func SecretsOf(environment []string) *Secrets {
 }
 
 // And returns the secrets with one more.
-func (s *Secrets) And(secret, shown string) *Secrets {
-	forms := formsOf(secret, shown)
+func (s *Secrets) And(secret, replacement string) *Secrets {
+	forms := formsOf(secret, replacement)
 	if s != nil {
 		forms = append(forms, s.forms...)
 	}
 	return newSecrets(forms)
 }
 
-func newSecrets(forms []form) *Secrets {
+func newSecrets(forms []secretForm) *Secrets {
 	if len(forms) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(forms, func(a, b form) int { return cmp.Compare(len(b.text), len(a.text)) })
+	slices.SortStableFunc(forms, func(a, b secretForm) int { return cmp.Compare(len(b.text), len(a.text)) })
 	var all strings.Builder
-	for _, each := range forms {
-		all.WriteString(each.text + "\x00")
+	for _, form := range forms {
+		all.WriteString(form.text + "\x00")
 	}
 	return &Secrets{forms, all.String()}
 }
 
 // formsOf returns the ways to write a secret: as it is, in quotes, in a URL, and as bytes in PostgreSQL.
-func formsOf(secret, shown string) []form {
-	if len(secret) < secretLeast || len(secret) < wordLeast && ordinary.MatchString(secret) {
+func formsOf(secret, replacement string) []secretForm {
+	if len(secret) < minSecretLength || len(secret) < minWordLength && ordinaryText.MatchString(secret) {
 		return nil
 	}
 	quoted := strconv.Quote(secret)
@@ -91,15 +91,15 @@ func formsOf(secret, shown string) []form {
 		hex.EncodeToString([]byte(secret)),
 	}
 	slices.Sort(texts)
-	var forms []form
+	var forms []secretForm
 	for _, text := range slices.Compact(texts) {
-		forms = append(forms, form{text, shown})
+		forms = append(forms, secretForm{text, replacement})
 	}
 	return forms
 }
 
-// cut marks where a long text was shortened. The cut may have split a secret.
-const cut = "…"
+// ellipsis marks where a long text was shortened. The cut may have split a secret.
+const ellipsis = "…"
 
 // Conceal replaces the secrets in a text, and the parts of secrets beside a cut.
 func (s *Secrets) Conceal(text string) string {
@@ -107,59 +107,58 @@ func (s *Secrets) Conceal(text string) string {
 		return text
 	}
 	if strings.Contains(text, "asic ") { // much quicker than the regular expression
-		text = login.ReplaceAllStringFunc(text, s.concealLogin)
+		text = basicAuth.ReplaceAllStringFunc(text, s.concealBasicAuth)
 	}
-	for _, each := range s.forms {
-		if strings.Contains(text, each.text) {
-			text = strings.ReplaceAll(text, each.text, each.shown)
+	for _, form := range s.forms {
+		if strings.Contains(text, form.text) {
+			text = strings.ReplaceAll(text, form.text, form.replacement)
 		}
 	}
-	if !strings.Contains(text, cut) {
+	if !strings.Contains(text, ellipsis) {
 		return text
 	}
-	parts := strings.Split(text, cut)
+	parts := strings.Split(text, ellipsis)
 	for i := range parts {
 		if i < len(parts)-1 {
 			kept := strings.TrimRight(parts[i], " ")
-			length, shown := s.longestPart(len(kept), func(n int) string { return kept[len(kept)-n:] })
-			parts[i] = kept[:len(kept)-length] + shown + parts[i][len(kept):]
+			length, replacement := s.longestPart(len(kept), func(n int) string { return kept[len(kept)-n:] })
+			parts[i] = kept[:len(kept)-length] + replacement + parts[i][len(kept):]
 		}
 		if i > 0 {
 			kept := strings.TrimLeft(parts[i], " ")
-			length, shown := s.longestPart(len(kept), func(n int) string { return kept[:n] })
-			parts[i] = parts[i][:len(parts[i])-len(kept)] + shown + kept[length:]
+			length, replacement := s.longestPart(len(kept), func(n int) string { return kept[:n] })
+			parts[i] = parts[i][:len(parts[i])-len(kept)] + replacement + kept[length:]
 		}
 	}
-	return strings.Join(parts, cut)
+	return strings.Join(parts, ellipsis)
 }
 
 // longestPart finds the longest piece that is part of a secret. It returns the piece's length, and what to show
-// instead. The length is 0 if there is none. Piece returns the piece with a given length, which is at most
-// most.
-func (s *Secrets) longestPart(most int, piece func(length int) string) (length int, shown string) {
-	if most < secretLeast || !strings.Contains(s.all, piece(secretLeast)) {
+// instead. The length is 0 if there is none. Piece returns the piece of a given length, up to maxLength.
+func (s *Secrets) longestPart(maxLength int, piece func(length int) string) (length int, replacement string) {
+	if maxLength < minSecretLength || !strings.Contains(s.all, piece(minSecretLength)) {
 		return 0, ""
 	}
-	for _, each := range s.forms {
-		for next := max(length+1, secretLeast); next <= most &&
-			strings.Contains(each.text, piece(next)); next++ {
-			length, shown = next, each.shown
+	for _, form := range s.forms {
+		for next := max(length+1, minSecretLength); next <= maxLength &&
+			strings.Contains(form.text, piece(next)); next++ {
+			length, replacement = next, form.replacement
 		}
 	}
-	return length, shown
+	return length, replacement
 }
 
-// login matches a user and a password in HTTP's Authorization header (RFC 7617).
-var login = regexp.MustCompile(`[Bb]asic [A-Za-z0-9+/]+=*`)
+// basicAuth matches a user and a password in HTTP's Authorization header (RFC 7617).
+var basicAuth = regexp.MustCompile(`[Bb]asic [A-Za-z0-9+/]+=*`)
 
-// concealLogin decodes a login if it has a secret, and replaces the secret.
-func (s *Secrets) concealLogin(header string) string {
+// concealBasicAuth decodes a login if it has a secret, and replaces the secret.
+func (s *Secrets) concealBasicAuth(header string) string {
 	scheme, encoded, _ := strings.Cut(header, " ")
 	// If the login was cut, this returns an error, and the beginning.
 	plain, _ := base64.RawStdEncoding.DecodeString(strings.TrimRight(encoded, "="))
-	text := string(plain) + cut
-	if shown := s.Conceal(text); shown != text {
-		return scheme + " " + strings.TrimSuffix(shown, cut)
+	text := string(plain) + ellipsis
+	if replacement := s.Conceal(text); replacement != text {
+		return scheme + " " + strings.TrimSuffix(replacement, ellipsis)
 	}
 	return header
 }

@@ -13,8 +13,8 @@ import (
 // Signal sends a signal to the whole worker, or only to its leader if the worker runs in a container. The name
 // is without SIG: "TERM". Signal returns ErrAlreadyEnded if the leader has ended.
 func (g *Group) Signal(ctx context.Context, name string) error {
-	g.acting.Lock()
-	defer g.acting.Unlock()
+	g.controlMutex.Lock()
+	defer g.controlMutex.Unlock()
 	if g.LeaderHasEnded() {
 		return g.alreadyEnded("send " + name + " to")
 	}
@@ -26,7 +26,7 @@ func (g *Group) Signal(ctx context.Context, name string) error {
 	g.ending.Wrapper = len(pids) > 1
 	g.mutex.Unlock()
 	if signal := unix.SignalNum("SIG" + name); g.spec.Contained {
-		g.noteParents(pids)
+		g.recordParents(pids)
 		_ = unix.Kill(g.leader, signal)
 	} else {
 		g.signal(pids, signal)
@@ -34,14 +34,14 @@ func (g *Group) Signal(ctx context.Context, name string) error {
 	return nil
 }
 
-// noteParents remembers the parent of each member, for hasOrphans.
-func (g *Group) noteParents(pids []int) {
+// recordParents remembers the parent of each member, for hasOrphans.
+func (g *Group) recordParents(pids []int) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	g.parents = map[int]int{}
 	for _, pid := range pids {
-		if seen, found := Inspect(pid); found {
-			g.parents[pid] = seen.Parent
+		if info, found := Inspect(pid); found {
+			g.parents[pid] = info.Parent
 		}
 	}
 }
@@ -51,7 +51,7 @@ func (g *Group) hasOrphans() bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for pid, parent := range g.parents {
-		if seen, found := Inspect(pid); found && !isDead(seen.State) && seen.Parent != parent {
+		if info, found := Inspect(pid); found && !isDead(info.State) && info.Parent != parent {
 			return true
 		}
 	}
@@ -64,7 +64,7 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 	var running []int
 	err := clock.Until(ctx, func(context.Context) (bool, error) {
 		pids, err := g.members()
-		look := func() (sleeps int) {
+		scan := func() (sleeps int) {
 			running = slices.DeleteFunc(slices.Clone(pids), func(pid int) bool {
 				asleep, count := sleeping(pid)
 				sleeps += count
@@ -73,12 +73,12 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 			return sleeps
 		}
 		// If one thread has woken another during the first scan, one of them has gone to sleep again since.
-		before := look()
-		if look() != before || len(running) > 0 || err != nil {
+		before := scan()
+		if scan() != before || len(running) > 0 || err != nil {
 			return false, err
 		}
-		now, err := g.members() // one may have started another since
-		return slices.Equal(now, pids), err
+		current, err := g.members() // one may have started another since
+		return slices.Equal(current, pids), err
 	})
 	if err != nil {
 		return fmt.Errorf("%s does not come to rest: %w; running: %s", g.spec.Name, err, describe(running))

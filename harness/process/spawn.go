@@ -16,9 +16,9 @@ import (
 )
 
 // DieWithParent makes the kernel send the child a signal when the *thread* that started it ends.
-func DieWithParent(child syscall.SysProcAttr, signal syscall.Signal) *syscall.SysProcAttr {
-	child.Pdeathsig = signal
-	return &child
+func DieWithParent(attributes syscall.SysProcAttr, signal syscall.Signal) *syscall.SysProcAttr {
+	attributes.Pdeathsig = signal
+	return &attributes
 }
 
 // findProgram looks up a name in the worker's own PATH. It does not change a path, which is relative to the
@@ -27,13 +27,13 @@ func findProgram(spec Spec) (string, error) {
 	if strings.Contains(spec.Path, "/") {
 		return spec.Path, nil
 	}
-	search := ""
+	searchPath := ""
 	for _, entry := range spec.Env {
 		if value, found := strings.CutPrefix(entry, "PATH="); found {
-			search = value
+			searchPath = value
 		}
 	}
-	for _, directory := range filepath.SplitList(search) {
+	for _, directory := range filepath.SplitList(searchPath) {
 		candidate := filepath.Join(directory, spec.Path)
 		info, err := os.Stat(inDirectory(spec.Dir, candidate))
 		if err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o111 != 0 {
@@ -41,7 +41,7 @@ func findProgram(spec Spec) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("program %q not found in PATH (%s): install it, or give its path: %w",
-		spec.Path, search, fs.ErrNotExist)
+		spec.Path, searchPath, fs.ErrNotExist)
 }
 
 // inDirectory is a path, relative to a working directory unless it is absolute.
@@ -86,8 +86,8 @@ func (g *Group) fork() error {
 		Sys: DieWithParent(syscall.SysProcAttr{Setpgid: true}, syscall.SIGKILL),
 	})
 	if err != nil {
-		for _, each := range sources {
-			each.file.Close()
+		for _, src := range sources {
+			src.file.Close()
 		}
 		return explain(g.spec, program, err)
 	}
@@ -98,12 +98,12 @@ func (g *Group) fork() error {
 // explain adds advice to the error of a program that did not start.
 func explain(spec Spec, program string, err error) error {
 	advice := program
-	_, noDirectory := os.Stat(spec.Dir)
-	_, noProgram := os.Stat(inDirectory(spec.Dir, program))
+	_, dirErr := os.Stat(spec.Dir)
+	_, programErr := os.Stat(inDirectory(spec.Dir, program))
 	switch {
-	case spec.Dir != "" && noDirectory != nil:
+	case spec.Dir != "" && dirErr != nil:
 		advice = fmt.Sprintf("its directory %s does not exist: create it, or correct `dir`", spec.Dir)
-	case noProgram != nil:
+	case programErr != nil:
 		advice = fmt.Sprintf("program %s not found: build it, or correct its path", program)
 	case errors.Is(err, fs.ErrNotExist):
 		advice = fmt.Sprintf("the interpreter that %s names in its first line, or its loader, is missing: install it",
@@ -149,23 +149,24 @@ func Marker(run, worker string, incarnation int) string {
 	return fmt.Sprintf("%s/%s/%d", run, worker, incarnation)
 }
 
-// passed are the variables of lostreply's own environment that a program gets. None can lead to a real database.
-var passed = []string{"HOME", "LANG", "LC_ALL", "PATH", "TMPDIR", "TZ"}
+// passedVariables are the variables of lostreply's own environment that a program gets. None can lead to a real
+// database.
+var passedVariables = []string{"HOME", "LANG", "LC_ALL", "PATH", "TMPDIR", "TZ"}
 
 // Environment is a small environment for a program: a few variables of lostreply's own, such as PATH, and injected,
 // which wins. It is sorted by name.
 func Environment(injected map[string]string) []string {
 	values := map[string]string{}
-	for _, name := range passed {
+	for _, name := range passedVariables {
 		if value, found := os.LookupEnv(name); found {
 			values[name] = value
 		}
 	}
-	return entries(values, injected)
+	return formatEnvironment(values, injected)
 }
 
 // InheritedEnvironment is the environment of a worker in a private network. It holds the user's variables, as
-// in a terminal, then quiet, and then injected, which wins. It is sorted by name. It leaves out:
+// in a terminal, then optOuts, and then injected, which wins. It is sorted by name. It leaves out:
 //   - variables for proxies, because the worker would call the proxy and not the service
 //   - lostreply's own variables
 //   - if injected has a PGHOST, the user's other variables for libpq, which are about another server
@@ -176,18 +177,18 @@ func InheritedEnvironment(injected map[string]string) []string {
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
 		switch {
-		case proxy.MatchString(name), strings.HasPrefix(name, "LOSTREPLY_"):
-		case injected["PGHOST"] != "" && libpq.MatchString(name):
+		case proxyVariable.MatchString(name), strings.HasPrefix(name, "LOSTREPLY_"):
+		case injected["PGHOST"] != "" && libpqVariable.MatchString(name):
 		default:
 			values[name] = os.Getenv(name) // Getenv, because Go's test cache notices which variables it reads
 		}
 	}
-	maps.Copy(values, quiet)
-	return entries(values, injected)
+	maps.Copy(values, optOuts)
+	return formatEnvironment(values, injected)
 }
 
-// entries writes variables as NAME=value, sorted by name. Those of injected win.
-func entries(values, injected map[string]string) []string {
+// formatEnvironment writes variables as NAME=value, sorted by name. Those of injected win.
+func formatEnvironment(values, injected map[string]string) []string {
 	maps.Copy(values, injected)
 	entries := make([]string, 0, len(values))
 	for name, value := range values {
@@ -197,16 +198,17 @@ func entries(values, injected map[string]string) []string {
 	return entries
 }
 
-// proxy matches variables such as HTTPS_PROXY, npm_config_https_proxy and CARGO_HTTP_PROXY. It must not match
+// proxyVariable matches variables such as HTTPS_PROXY, npm_config_https_proxy and CARGO_HTTP_PROXY. It must not match
 // GOPROXY, which names a source of Go modules.
-var proxy = regexp.MustCompile(`(?i)(^|_)(https?|ftp|socks5?|grpc|all|no|npm_config|pip)_?proxy$`)
+var proxyVariable = regexp.MustCompile(`(?i)(^|_)(https?|ftp|socks5?|grpc|all|no|npm_config|pip)_?proxy$`)
 
-// libpq matches the variables of PostgreSQL's client library. It must not match a program's own, such as PG_URL.
-var libpq = regexp.MustCompile(`^PG[A-Z]+$`)
+// libpqVariable matches the variables of PostgreSQL's client library. It must not match a program's own, such as
+// PG_URL.
+var libpqVariable = regexp.MustCompile(`^PG[A-Z]+$`)
 
-// quiet keeps tools from looking for updates and from sending telemetry. Such calls are not the worker's own. Each
+// optOuts keeps tools from looking for updates and from sending telemetry. Such calls are not the worker's own. Each
 // variable is in the documentation of its tool.
-var quiet = map[string]string{
+var optOuts = map[string]string{
 	"CHECKPOINT_DISABLE":                        "1", // Prisma
 	"COREPACK_DEFAULT_TO_LATEST":                "0",
 	"DENO_NO_UPDATE_CHECK":                      "1",

@@ -52,19 +52,19 @@ type Server struct {
 	client  *redis.Client
 }
 
-// startLimit is the longest time that a start may take.
-const startLimit = 30 * time.Second
+// startTimeout is the longest time that a start may take.
+const startTimeout = 30 * time.Second
 
-// silent drops what the client library would print, such as that a crashed server refuses connections.
-type silent struct{}
+// discardLogger drops what the client library would print, such as that a crashed server refuses connections.
+type discardLogger struct{}
 
-func (silent) Printf(context.Context, string, ...any) {}
+func (discardLogger) Printf(context.Context, string, ...any) {}
 
-var silence = sync.OnceFunc(func() { redis.SetLogger(silent{}) })
+var disableLogging = sync.OnceFunc(func() { redis.SetLogger(discardLogger{}) })
 
 // Start starts an empty server, and waits until the server answers. Call Close afterwards.
 func Start(ctx context.Context, options Options) (*Server, error) {
-	silence()
+	disableLogging()
 	program, err := Find()
 	if err != nil {
 		return nil, err
@@ -93,22 +93,22 @@ func Start(ctx context.Context, options Options) (*Server, error) {
 func (s *Server) socket() string { return filepath.Join(s.folder, "socket") }
 
 func (s *Server) launch(ctx context.Context) error {
-	lasting := "no"
+	appendOnly := "no"
 	if s.options.Durable {
-		lasting = "yes"
+		appendOnly = "yes"
 	}
 	// The server gets only a few of lostreply's own variables, such as PATH.
 	group, err := process.Start(ctx, process.Spec{
 		Name: "Redis", Path: s.program, Dir: s.folder, Env: process.Environment(nil),
 		Args: []string{"--port", "0", "--unixsocket", s.socket(), "--unixsocketperm", "700", "--save", "",
-			"--appendonly", lasting, "--appendfsync", "always", "--dir", s.folder},
+			"--appendonly", appendOnly, "--appendfsync", "always", "--dir", s.folder},
 		Marker: s.options.Marker,
 	})
 	if err != nil {
 		return err
 	}
 	s.group = group
-	ctx, cancel := clock.WithDeadline(ctx, startLimit)
+	ctx, cancel := clock.WithDeadline(ctx, startTimeout)
 	defer cancel()
 	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
 		if group.LeaderHasEnded() {

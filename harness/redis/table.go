@@ -51,10 +51,10 @@ func tableOf(command string, value any) check.Table {
 			table.Rows = [][]any{row}
 		}
 	case []any:
-		for _, each := range v {
-			row, several := each.([]any)
-			if !several {
-				row = []any{each}
+		for _, item := range v {
+			row, ok := item.([]any)
+			if !ok {
+				row = []any{item}
 			}
 			for len(table.Columns) < len(row) { // a value may have parts, such as a member and its score
 				table.Columns = append(table.Columns, command+strconv.Itoa(len(table.Columns)+1))

@@ -126,7 +126,7 @@ func template(t testing.TB, server *database.Server, schemaFile string) string {
 	t.Helper()
 	shared.mutex.Lock()
 	defer shared.mutex.Unlock()
-	if name, made := shared.templates[schemaFile]; made {
+	if name, ok := shared.templates[schemaFile]; ok {
 		return name
 	}
 	name := fmt.Sprintf("schema_%d", len(shared.templates))

@@ -21,8 +21,8 @@ import (
 // A certificate is backdated, so that it is valid for a worker whose clock is a day behind. Apple's systems refuse more
 // than 825 days in all: see https://support.apple.com/en-us/103769.
 const (
-	before = 48 * time.Hour
-	after  = 365 * 24 * time.Hour
+	backdate = 48 * time.Hour
+	validity = 365 * 24 * time.Hour
 )
 
 // Authority is the certificate authority of one run. Its keys are only in memory.
@@ -31,8 +31,8 @@ type Authority struct {
 	rootKey *ecdsa.PrivateKey
 	hostKey *ecdsa.PrivateKey // of every certificate that it signs
 
-	mutex sync.Mutex
-	made  map[string]*tls.Certificate // by host
+	mutex        sync.Mutex
+	certificates map[string]*tls.Certificate // by host
 }
 
 // NewAuthority makes an authority that nobody trusts yet.
@@ -48,7 +48,7 @@ func NewAuthority() (*Authority, error) {
 	now := clock.Now()
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: "lostreply run authority"},
-		NotBefore: now.Add(-before), NotAfter: now.Add(after),
+		NotBefore: now.Add(-backdate), NotAfter: now.Add(validity),
 		KeyUsage: x509.KeyUsageCertSign, IsCA: true, BasicConstraintsValid: true,
 	}
 	signed, err := x509.CreateCertificate(rand.Reader, template, template, rootKey.Public(), rootKey)
@@ -60,7 +60,7 @@ func NewAuthority() (*Authority, error) {
 		return nil, fmt.Errorf("read the run's authority: %w", err)
 	}
 	return &Authority{root: root, rootKey: rootKey, hostKey: hostKey,
-		made: map[string]*tls.Certificate{}}, nil
+		certificates: map[string]*tls.Certificate{}}, nil
 }
 
 // PEM is the authority's certificate, in PEM format.
@@ -86,8 +86,8 @@ func (a *Authority) Certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, e
 func (a *Authority) For(host string) (*tls.Certificate, error) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if made := a.made[host]; made != nil {
-		return made, nil
+	if certificate := a.certificates[host]; certificate != nil {
+		return certificate, nil
 	}
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: "lostreply"}, // the host may be too long for it
@@ -106,7 +106,7 @@ func (a *Authority) For(host string) (*tls.Certificate, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sign a certificate for %q: %w", host, err)
 	}
-	made := &tls.Certificate{Certificate: [][]byte{signed, a.root.Raw}, PrivateKey: a.hostKey}
-	a.made[host] = made
-	return made, nil
+	certificate := &tls.Certificate{Certificate: [][]byte{signed, a.root.Raw}, PrivateKey: a.hostKey}
+	a.certificates[host] = certificate
+	return certificate, nil
 }

@@ -23,8 +23,8 @@ type Program struct {
 
 // Key is the same for programs that have the same Bundles.
 func (p Program) Key() string {
-	return strings.Join([]string{filepath.Dir(p.Command), p.Folder, p.variable("PATH"), p.variable("VIRTUAL_ENV"),
-		p.variable("JAVA_HOME"), p.variable("HOME"), p.variable("PYTHONPATH")}, "\x00")
+	return strings.Join([]string{filepath.Dir(p.Command), p.Folder, p.getenv("PATH"), p.getenv("VIRTUAL_ENV"),
+		p.getenv("JAVA_HOME"), p.getenv("HOME"), p.getenv("PYTHONPATH")}, "\x00")
 }
 
 // systemBundles are the distributions' CA bundles. The list is from Go's crypto/x509.
@@ -37,10 +37,10 @@ var systemBundles = []string{
 	"/etc/ssl/cert.pem",                                 // Alpine
 }
 
-// replaced has the Source of each Bundle, by its Target.
-type replaced map[string]string
+// replacements has the Source of each Bundle, by its Target.
+type replacements map[string]string
 
-func (r replaced) add(source string, targets ...string) {
+func (r replacements) add(source string, targets ...string) {
 	for _, target := range targets {
 		if file, err := filepath.EvalSymlinks(target); err == nil {
 			r[file] = source
@@ -48,7 +48,7 @@ func (r replaced) add(source string, targets ...string) {
 	}
 }
 
-func (r replaced) bundles() []Bundle {
+func (r replacements) bundles() []Bundle {
 	var bundles []Bundle
 	for _, target := range slices.Sorted(maps.Keys(r)) {
 		bundles = append(bundles, Bundle{Target: target, Source: r[target]})
@@ -58,7 +58,7 @@ func (r replaced) bundles() []Bundle {
 
 // SystemBundles finds this machine's CA bundles, which every program may read.
 func (f Files) SystemBundles() []Bundle {
-	sources := replaced{}
+	sources := replacements{}
 	sources.add(f.PEM, systemBundles...)
 	return sources.bundles()
 }
@@ -66,23 +66,23 @@ func (f Files) SystemBundles() []Bundle {
 // Bundles finds further CA bundles that a program may read: Java's, those of installed packages, and those in the
 // program's own folder. It takes tens of milliseconds.
 func (f Files) Bundles(program Program) []Bundle {
-	sources := replaced{}
+	sources := replacements{}
 	for _, prefix := range program.prefixes() {
 		sources.add(f.PEM, filepath.Join(prefix, "ssl/cert.pem")) // for an OpenSSL that is not the system's
 		sources.add(f.Java, filepath.Join(prefix, "lib/security/cacerts"),
 			filepath.Join(prefix, "jre/lib/security/cacerts"))
 	}
 	for _, folder := range program.packages() {
-		sources.add(f.PEM, authorities(folder)...)
+		sources.add(f.PEM, findBundles(folder)...)
 	}
 	return sources.bundles()
 }
 
 // prefixes returns the folders that may have an interpreter in bin, and its libraries beside that.
 func (p Program) prefixes() []string {
-	bins := append(filepath.SplitList(p.variable("PATH")), filepath.Dir(p.Command),
-		".venv/bin", "venv/bin", p.variable("VIRTUAL_ENV")+"/bin", p.variable("JAVA_HOME")+"/bin",
-		p.variable("HOME")+"/.local/bin")
+	bins := append(filepath.SplitList(p.getenv("PATH")), filepath.Dir(p.Command),
+		".venv/bin", "venv/bin", p.getenv("VIRTUAL_ENV")+"/bin", p.getenv("JAVA_HOME")+"/bin",
+		p.getenv("HOME")+"/.local/bin")
 	var prefixes []string
 	for _, bin := range bins {
 		bin = p.absolute(bin)
@@ -103,23 +103,23 @@ func (p Program) prefixes() []string {
 
 // packages returns the program's own folder, and those of all packages that it may use.
 func (p Program) packages() []string {
-	home := p.variable("HOME")
-	shelves := slices.Concat(glob("/var/lib", "gems/*/gems"),
+	home := p.getenv("HOME")
+	roots := slices.Concat(glob("/var/lib", "gems/*/gems"),
 		glob(home, ".gem/ruby/*/gems", ".local/share/gem/ruby/*/gems"),
 		glob(p.Folder, "vendor/*", "vendor/bundle/ruby/*/gems"))
 	for _, prefix := range p.prefixes() {
-		shelves = append(shelves, glob(prefix, "lib/python3*/*-packages", "lib/ruby/gems/*/gems")...)
+		roots = append(roots, glob(prefix, "lib/python3*/*-packages", "lib/ruby/gems/*/gems")...)
 	}
-	for _, shelf := range filepath.SplitList(p.variable("PYTHONPATH")) {
-		shelves = append(shelves, p.absolute(shelf))
+	for _, root := range filepath.SplitList(p.getenv("PYTHONPATH")) {
+		roots = append(roots, p.absolute(root))
 	}
-	slices.Sort(shelves)
+	slices.Sort(roots)
 	packages := []string{p.Folder, home + "/.postgresql"}
-	for _, shelf := range slices.Compact(shelves) {
-		entries, _ := os.ReadDir(shelf)
+	for _, root := range slices.Compact(roots) {
+		entries, _ := os.ReadDir(root)
 		for _, entry := range entries {
 			if entry.IsDir() && !strings.HasSuffix(entry.Name(), "-info") { // pip's notes about a package
-				packages = append(packages, filepath.Join(shelf, entry.Name()))
+				packages = append(packages, filepath.Join(root, entry.Name()))
 			}
 		}
 	}
@@ -148,7 +148,7 @@ func glob(folder string, patterns ...string) []string {
 	return found
 }
 
-func (p Program) variable(name string) string {
+func (p Program) getenv(name string) string {
 	for _, entry := range p.Environment {
 		if value, found := strings.CutPrefix(entry, name+"="); found {
 			return value
@@ -157,18 +157,18 @@ func (p Program) variable(name string) string {
 	return ""
 }
 
-// inner are the names of folders in which packages keep their authorities.
-var inner = []string{"certificates", "certs", "config", "data", "lib", "res", "ssl"}
+// bundleFolders are the names of folders in which packages keep their authorities.
+var bundleFolders = []string{"certificates", "certs", "config", "data", "lib", "res", "ssl"}
 
-// authorities finds the CA bundles in one package.
-func authorities(folder string) []string {
+// findBundles finds the CA bundles in one package.
+func findBundles(folder string) []string {
 	entries, _ := os.ReadDir(folder)
 	var found []string
 	for _, entry := range entries {
 		path := filepath.Join(folder, entry.Name())
 		switch extension := filepath.Ext(path); {
-		case entry.IsDir() && slices.Contains(inner, entry.Name()):
-			found = append(found, authorities(path)...)
+		case entry.IsDir() && slices.Contains(bundleFolders, entry.Name()):
+			found = append(found, findBundles(path)...)
 		case (extension == ".crt" || extension == ".pem") && beginsWithAuthority(path):
 			found = append(found, path)
 		}

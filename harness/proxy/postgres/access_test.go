@@ -9,7 +9,7 @@ import (
 // A part has the highest access level of its statements.
 func TestAccessOfAPart(t *testing.T) {
 	t.Parallel()
-	reader := newReader(nil, nil)
+	reader := newAnalyzer(nil, nil)
 	for text, want := range map[string]fault.Access{
 		"select 1; select 2":       fault.Reads,
 		"begin; select 1":          fault.Reads,
@@ -17,12 +17,12 @@ func TestAccessOfAPart(t *testing.T) {
 		"select 1; lock a":         fault.Unknown,
 		"lock a; select 1":         fault.Unknown,
 	} {
-		own := part{scripts: []*script{reader.read(text)}}
+		own := part{batches: []*batch{reader.analyze(text)}}
 		if got := own.access(); got != want {
 			t.Errorf("%s: access %d, want %d", text, got, want)
 		}
 	}
-	unseen := part{scripts: []*script{{unseen: true}}}
+	unseen := part{batches: []*batch{{unknown: true}}}
 	if got := unseen.access(); got != fault.Unknown {
 		t.Errorf("a text that nobody knows: access %d, want Unknown", got)
 	}

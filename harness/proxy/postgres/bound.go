@@ -15,40 +15,40 @@ type Bound struct {
 }
 
 // WatchBound makes the listener call Config.Bound from now on. Until then, it skips decoding the parameters.
-func (l *Listener) WatchBound() { l.reader.bound.Store(true) }
+func (l *Listener) WatchBound() { l.analyzer.watchParams.Store(true) }
 
-// noteBound keeps the parameters of a statement for Config.Bound.
-func (t *roundTrips) noteBound(s *script, params []value) {
+// recordParams keeps the parameters of a statement for Config.Bound.
+func (t *roundTrips) recordParams(s *batch, params []value) {
 	if len(s.statements) != 1 {
 		return
 	}
-	for i, each := range params {
-		own := Bound{Statement: s.statements[0].Statement, Param: i + 1}
-		text, _ := each.text()
-		if each.oid == 0 || each.oid == pgtype.TimestampOID || each.oid == pgtype.TimestamptzOID {
-			own.Time, _ = ReadTime(text)
+	for i, v := range params {
+		param := Bound{Statement: s.statements[0].Statement, Param: i + 1}
+		text, _ := v.text()
+		if v.oid == 0 || v.oid == pgtype.TimestampOID || v.oid == pgtype.TimestamptzOID {
+			param.Time, _ = ReadTime(text)
 		}
-		const longest = 200
-		if len(text) <= longest && (!each.binary || hasOneSpelling(each.oid) || each.oid == pgtype.BoolOID) {
-			own.Text = text
+		const maxLength = 200
+		if len(text) <= maxLength && (!v.binary || hasOneSpelling(v.oid) || v.oid == pgtype.BoolOID) {
+			param.Text = text
 		}
-		if !own.Time.IsZero() || own.Text != "" {
-			t.bound = append(t.bound, own)
+		if !param.Time.IsZero() || param.Text != "" {
+			t.params = append(t.params, param)
 		}
 	}
 }
 
-// timeForms are the ways in which drivers write timestamps.
-var timeForms = []string{
+// timeLayouts are the ways in which drivers write timestamps.
+var timeLayouts = []string{
 	time.RFC3339Nano, "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02 15:04:05.999999999-07",
 	"2006-01-02T15:04:05.999999999", "2006-01-02 15:04:05.999999999",
 }
 
 // ReadTime reads a timestamp as drivers write it. If it has no time zone, it counts as UTC.
 func ReadTime(text string) (time.Time, bool) {
-	for _, form := range timeForms {
-		if at, err := time.Parse(form, text); err == nil {
-			return at, true
+	for _, layout := range timeLayouts {
+		if t, err := time.Parse(layout, text); err == nil {
+			return t, true
 		}
 	}
 	return time.Time{}, false

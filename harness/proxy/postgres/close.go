@@ -22,20 +22,20 @@ func (l *Listener) Close(ctx context.Context) error {
 	}
 	l.mutex.Unlock()
 	l.stop(ErrClosed)
-	gone := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
 		l.serving.Wait()
-		close(gone)
+		close(done)
 	}()
-	err := l.waitForEnd(ctx, open, gone)
+	err := l.waitForEnd(ctx, open, done)
 	if err == nil {
 		return nil
 	}
 	remaining := l.Backends()
 	for _, c := range open {
-		c.cut()
+		c.forceClose()
 	}
-	<-gone
+	<-done
 	return fmt.Errorf("close the connections of worker %s to database %s: backends %v remain "+
 		"(still busy, or the worker's sockets are still open in another process): %w",
 		l.config.Worker, l.config.Database, remaining, err)
@@ -45,11 +45,11 @@ func (l *Listener) Close(ctx context.Context) error {
 func (l *Listener) GiveUp() { l.givenUp.Store(true) }
 
 // waitForEnd waits until every connection has ended. Meanwhile it terminates backends that would not end.
-func (l *Listener) waitForEnd(ctx context.Context, open []*connection, gone <-chan struct{}) error {
-	ctx, enough := context.WithCancel(ctx)
+func (l *Listener) waitForEnd(ctx context.Context, open []*connection, done <-chan struct{}) error {
+	ctx, cancel := context.WithCancel(ctx)
 	var terminating sync.WaitGroup
 	defer terminating.Wait()
-	defer enough()
+	defer cancel()
 	failed := make(chan error, 1)
 	terminating.Go(func() {
 		failed <- clock.Until(ctx, func(ctx context.Context) (bool, error) {
@@ -57,7 +57,7 @@ func (l *Listener) waitForEnd(ctx context.Context, open []*connection, gone <-ch
 		})
 	})
 	select {
-	case <-gone:
+	case <-done:
 		return nil
 	case err := <-failed:
 		return err

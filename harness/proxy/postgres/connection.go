@@ -43,8 +43,8 @@ type connection struct {
 	unconfirmed []fault.Decision
 
 	// request and reply are what the gate holds now. There is at most one of each.
-	request request
-	reply   reply
+	request heldRequest
+	reply   heldReply
 	// replyAtGate is locked while the gate holds a reply. If the worker gives up meanwhile, the proxy waits for the
 	// gate's decision: after Blackhole, the server must not notice.
 	replyAtGate sync.Mutex
@@ -52,7 +52,7 @@ type connection struct {
 
 func newConnection(l *Listener, client net.Conn) *connection {
 	counted := &network.Counted{Conn: client, Total: &l.traffic}
-	c := &connection{listener: l, client: counted, fromClient: counted, roundTrips: newRoundTrips(l.reader),
+	c := &connection{listener: l, client: counted, fromClient: counted, roundTrips: newRoundTrips(l.analyzer),
 		clientDone: make(chan struct{}), serverDone: make(chan struct{})}
 	c.repliesDone = sync.NewCond(&c.mutex)
 	c.roundTrips.openLogin = l.config.Password == ""
@@ -64,16 +64,16 @@ func newConnection(l *Listener, client net.Conn) *connection {
 func (c *connection) serve() {
 	defer c.listener.forget(c)
 	defer c.stop(nil)
-	defer c.loseUnconfirmed()
+	defer c.reportUnconfirmed()
 	err := c.open()
 	refusal, refused := errors.AsType[*pgconn.PgError](err)
 	if err != nil && err != io.EOF && !refused && c.ctx.Err() == nil {
 		c.listener.addTrouble(fmt.Errorf("a connection of worker %s to database %s: %w",
 			c.listener.config.Worker, c.listener.config.Database, err))
-		refusal = refuse(connectionFailure, err.Error())
+		refusal = fatalError(connectionFailure, err.Error())
 	}
 	if refusal != nil {
-		c.sayFatal(refusal)
+		c.sendFatal(refusal)
 	}
 	_ = c.client.Close()
 }
@@ -81,25 +81,25 @@ func (c *connection) serve() {
 // connectionFailure is the SQLSTATE for a connection that ends because of trouble.
 const connectionFailure = "08006"
 
-// sayFatal tells the client, if it is still there, why its connection ends.
-func (c *connection) sayFatal(why *pgconn.PgError) {
-	_, _ = c.client.Write(encode(failure("FATAL", why.Code, why.Message)))
+// sendFatal tells the client, if it is still there, why its connection ends.
+func (c *connection) sendFatal(pgErr *pgconn.PgError) {
+	_, _ = c.client.Write(encode(errorResponse("FATAL", pgErr.Code, pgErr.Message)))
 }
 
 // open does what the client asks for: it cancels a statement, or logs in and runs the connection to its end.
 func (c *connection) open() error {
 	release := c.closeOnEnd(c.client) // a client that never logs in must not keep Close waiting
 	defer release()
-	clear, client, asked, err := greet(c.ctx, c.client, c.listener.config.Authority)
-	c.client = clear
-	if request, cancels := asked.(*pgproto3.CancelRequest); cancels {
+	conn, client, message, err := readStartup(c.ctx, c.client, c.listener.config.Authority)
+	c.client = conn
+	if request, ok := message.(*pgproto3.CancelRequest); ok {
 		return c.cancel(request)
 	}
-	login, _ := asked.(*pgproto3.StartupMessage)
+	login, _ := message.(*pgproto3.StartupMessage)
 	if err == nil {
 		err = c.admit(client, login)
 	}
-	if hungUp(err) {
+	if isDisconnect(err) {
 		return nil // for example, a driver without a password hangs up
 	}
 	if err != nil {
@@ -107,7 +107,7 @@ func (c *connection) open() error {
 	}
 	release()
 	c.listener.countLogin()
-	replication := replicates(login)
+	replication := isReplication(login)
 	if err := c.connectServer(client, login); err != nil {
 		return err
 	}
@@ -132,8 +132,8 @@ func (c *connection) closeOnEnd(socket net.Conn) (undo func() bool) {
 	return context.AfterFunc(c.ctx, func() { _ = socket.Close() })
 }
 
-// cut closes both sockets at once.
-func (c *connection) cut() {
+// forceClose closes both sockets at once.
+func (c *connection) forceClose() {
 	c.stop(ErrClosed)
 	_ = c.fromClient.Close()
 	if server := c.toServer.Load(); server != nil {

@@ -13,7 +13,7 @@ func (t *roundTrips) requestEvent(wrote bool) fault.Event {
 		Phase: fault.Request, Names: p.names, Label: p.labels.String(), Access: p.access(),
 		Idle: p.idle, EmptyWrite: p.emptyWrite, Raw: (*requestText)(p.transcript),
 	}
-	if !p.closes {
+	if !p.endsGroup {
 		e.Detail = "flushed"
 	}
 	return e
@@ -21,7 +21,7 @@ func (t *roundTrips) requestEvent(wrote bool) fault.Event {
 
 // replyEvent is the event of the round trip that the server has just finished.
 func (t *roundTrips) replyEvent() fault.Event {
-	g := t.answered
+	g := t.finished
 	e := fault.Event{
 		Phase: fault.Reply, Names: g.names, Label: g.labels.String(), Nth: g.numbers, Idle: g.idle, EmptyWrite: g.emptyWrite,
 		ErrorCode: g.outcome.errorCode, InTransaction: g.after != 'I', AwaitsSync: g.outcome.awaitsSync,
@@ -45,12 +45,12 @@ func (t *roundTrips) replyEvent() fault.Event {
 // access is the access of all statements of a part together.
 func (p *part) access() fault.Access {
 	var all []fault.Access
-	for _, script := range p.scripts {
-		if script.unseen {
+	for _, batch := range p.batches {
+		if batch.unknown {
 			return fault.Unknown
 		}
-		for _, own := range script.statements {
-			all = append(all, own.Access)
+		for _, stmt := range batch.statements {
+			all = append(all, stmt.Access)
 		}
 	}
 	return fault.JoinAccess(all...)

@@ -14,21 +14,21 @@ func FuzzRoundTrips(f *testing.F) {
 		append(message("t\x00\x01\x00\x00\x00\x17"), message("G")...), byte(3))
 	f.Fuzz(func(t *testing.T, requests, replies []byte, choice byte) {
 		namer := Names{{Name: "change", Label: "UPDATE", Params: map[int]string{1: "7"}}}
-		roundTrips := newRoundTrips(newReader(namer, []string{"select 1"}))
+		roundTrips := newRoundTrips(newAnalyzer(namer, []string{"select 1"}))
 		asked, told := slices.Collect(frames(requests)), slices.Collect(frames(replies))
 		for len(asked)+len(told) > 0 {
 			if len(told) == 0 || len(asked) > 0 && choice&1 == 0 {
-				if roundTrips.request(asked[0]) == ask {
+				if roundTrips.onRequest(asked[0]) == askGate {
 					roundTrips.requestEvent(choice&4 == 0)
 					if choice&2 == 0 {
-						roundTrips.forwarded()
+						roundTrips.markForwarded()
 					} else {
-						roundTrips.failed("40001")
+						roundTrips.failPart("40001")
 					}
 				}
 				asked = asked[1:]
 			} else {
-				if roundTrips.reply(told[0]) == ask {
+				if roundTrips.onReply(told[0]) == askGate {
 					roundTrips.replyEvent()
 				}
 				told = told[1:]

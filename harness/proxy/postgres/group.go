@@ -9,20 +9,20 @@ import (
 
 // part holds the worker's messages that have not been forwarded yet.
 type part struct {
-	messages   int
-	extended   bool // it uses the extended protocol: Parse, Bind, Execute
-	closes     bool // it ends its group: the server will answer with a ReadyForQuery
-	flushes    bool // it ends with a Flush
-	executes   bool // it executes more than pings, so the gate is asked about it
-	unanswered int  // its Executes that the server has not answered yet
+	messages  int
+	extended  bool // it uses the extended protocol: Parse, Bind, Execute
+	endsGroup bool // it ends its group: the server will answer with a ReadyForQuery
+	flushes   bool // it ends with a Flush
+	executes  bool // it executes more than pings, so the gate is asked about it
+	pending   int  // its Executes that the server has not answered yet
 
-	scripts         []*script // what it executes; a script that comes several times in a row is here once
+	batches         []*batch // what it executes; consecutive repeats are listed once
 	names           []string
 	labels          labels
 	first           *statement
 	endsTransaction bool // it has a COMMIT or ROLLBACK
 	rollbacks       int  // how many ROLLBACKs it has
-	works           bool // it does more than begin and end transactions
+	doesWork        bool // it does more than begin and end transactions
 	mayWrite        bool // it may do more than read
 	notifies        bool // it calls pg_notify
 	hidden          bool // its reply does not show all its changes
@@ -40,32 +40,32 @@ func (p *part) add(e execution) {
 		p.transcript = &transcript{}
 	}
 	p.transcript.executed = append(p.transcript.executed, e.prepared)
-	if !e.script.isRoundTrip() {
+	if !e.batch.isRoundTrip() {
 		return
 	}
 	p.executes = true
-	if last := len(p.scripts) - 1; last < 0 || p.scripts[last] != e.script {
-		p.scripts = append(p.scripts, e.script)
+	if last := len(p.batches) - 1; last < 0 || p.batches[last] != e.batch {
+		p.batches = append(p.batches, e.batch)
 	}
 	p.addNames(e.names)
-	p.labels.add(e.script.label)
-	for _, own := range e.script.statements {
+	p.labels.add(e.batch.label)
+	for _, stmt := range e.batch.statements {
 		if p.first == nil {
-			p.first = own
+			p.first = stmt
 		}
-		p.endsTransaction = p.endsTransaction || own.endsTransaction
-		p.notifies = p.notifies || own.Notifies
-		p.hidden = p.hidden || own.Hidden
-		if !neutral(own.Command) {
-			p.works = true
-			p.mayWrite = p.mayWrite || own.Access != fault.Reads
+		p.endsTransaction = p.endsTransaction || stmt.endsTransaction
+		p.notifies = p.notifies || stmt.Notifies
+		p.hidden = p.hidden || stmt.Hidden
+		if !isNeutral(stmt.Command) {
+			p.doesWork = true
+			p.mayWrite = p.mayWrite || stmt.Access != fault.Reads
 		}
-		if own.Command == fault.RolledBack {
+		if stmt.Command == fault.RolledBack {
 			p.rollbacks++
 		}
 	}
-	if e.script.unseen {
-		p.works, p.mayWrite = true, true
+	if e.batch.unknown {
+		p.doesWork, p.mayWrite = true, true
 	}
 }
 
@@ -99,9 +99,9 @@ type group struct {
 	before, after byte // the transaction's status: I, T or E
 }
 
-// take adds a part that is being forwarded.
-func (g *group) take(p part) {
-	g.complete = p.closes
+// addPart adds a part that is being forwarded.
+func (g *group) addPart(p part) {
+	g.complete = p.endsGroup
 	g.extended = g.extended || p.extended
 	g.describes = append(g.describes, p.describes...)
 	if !p.executes {
@@ -116,15 +116,15 @@ func (g *group) take(p part) {
 	}
 }
 
-// waits reports whether the server has answered the forwarded parts of the group, and waits for the rest.
-func (g *group) waits() bool {
+// awaitsRest reports whether the server has answered the forwarded parts of the group, and waits for the rest.
+func (g *group) awaitsRest() bool {
 	return !g.complete && !g.executes && g.failsWith == "" && len(g.flushed) == 0
 }
 
 // withholds reports whether the worker gets the group's reply only after its ReadyForQuery.
 func (g *group) withholds() bool { return g.executes && g.complete && g.failsWith == "" }
 
-// outcome is what the server said about a round trip.
+// outcome summarizes the server's reply to a round trip.
 type outcome struct {
 	text       []byte // command tags and SQLSTATEs
 	found      bool   // a statement returned or changed something, or failed
@@ -139,11 +139,11 @@ type outcome struct {
 	settled bool
 }
 
-// outcomeBound is the most that is kept of a long batch's tags, in bytes.
-const outcomeBound = 200
+// maxOutcomeBytes is the most that is kept of a long batch's tags, in bytes.
+const maxOutcomeBytes = 200
 
 func (o *outcome) addText(word []byte) {
-	if len(o.text)+len(word) > outcomeBound {
+	if len(o.text)+len(word) > maxOutcomeBytes {
 		if !bytes.HasSuffix(o.text, []byte("...")) {
 			o.text = append(o.text, ", ..."...)
 		}
@@ -163,10 +163,10 @@ func (o *outcome) addTag(tag []byte) {
 	switch {
 	case len(last) > 0 && '0' <= last[0] && last[0] <= '9':
 		none := len(last) == 1 && last[0] == '0'
-		writes := countsWrites[string(tag[:bytes.IndexByte(tag, ' ')])]
+		writes := writeCommands[string(tag[:bytes.IndexByte(tag, ' ')])]
 		o.empty, o.found = o.empty || none, o.found || !none
 		o.emptyWrite, o.wrote = o.emptyWrite || writes && none, o.wrote || writes && !none
-	case !neutral(string(tag)):
+	case !isNeutral(string(tag)):
 		o.found = true
 		o.wrote = o.wrote || string(tag) == "NOTIFY"
 	case string(tag) == "BEGIN", string(tag) == "START TRANSACTION":
@@ -176,11 +176,11 @@ func (o *outcome) addTag(tag []byte) {
 	}
 }
 
-// countsWrites are the commands whose tag counts the rows that they changed.
-var countsWrites = map[string]bool{"INSERT": true, "UPDATE": true, "DELETE": true, "MERGE": true}
+// writeCommands are the commands whose tag counts the rows that they changed.
+var writeCommands = map[string]bool{"INSERT": true, "UPDATE": true, "DELETE": true, "MERGE": true}
 
-// neutral reports whether a command by itself neither finds nor changes anything.
-func neutral(command string) bool {
+// isNeutral reports whether a command by itself neither finds nor changes anything.
+func isNeutral(command string) bool {
 	switch command {
 	case "BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "SET":
 		return true

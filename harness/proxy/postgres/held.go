@@ -15,54 +15,54 @@ import (
 // failureText is the message of an error that the proxy makes up.
 const failureText = "lostreply: this query fails, as the scenario says"
 
-// request is a held round trip that the server has not seen. It implements fault.Target.
-type request struct {
+// heldRequest is a held round trip that the server has not seen. It implements fault.Target.
+type heldRequest struct {
 	*connection
 	decision fault.Decision
-	intake   *intake
+	stream   *messageStream
 	err      error // ends the worker's direction
 }
 
 // Release sends the round trip to the server.
-func (r *request) Release() {
+func (r *heldRequest) Release() {
 	defer r.decision.ReportApplied()
 	r.mutex.Lock()
 	lost := r.repliesEnded
 	numbers := r.roundTrips.part.numbers
-	r.roundTrips.forwarded()
+	r.roundTrips.markForwarded()
 	r.mutex.Unlock()
 	if lost {
-		r.unanswered(numbers)
+		r.reportMissingReplies(numbers)
 	}
-	r.intake.pass()
-	r.err = r.intake.Flush()
+	r.stream.pass()
+	r.err = r.stream.Flush()
 }
 
 // Fail makes the round trip fail with an SQLSTATE. The server gets another round trip that fails, so that its
 // transaction is in the state that the worker expects. replaceReply then gives the worker its error, and confirms the
 // decision.
-func (r *request) Fail(sqlState string) {
-	r.unanswered(r.roundTrips.part.numbers)
-	r.intake.drop()
+func (r *heldRequest) Fail(sqlState string) {
+	r.reportMissingReplies(r.roundTrips.part.numbers)
+	r.stream.drop()
 	r.mutex.Lock()
 	r.unconfirmed = append(r.unconfirmed, r.decision)
-	instead := r.roundTrips.failed(sqlState)
+	substitute := r.roundTrips.failPart(sqlState)
 	r.mutex.Unlock()
-	_, r.err = r.server.Write(instead)
+	_, r.err = r.server.Write(substitute)
 }
 
 // Blackhole sends nothing more to either side until the listener's Close. If the worker gives up, the server does not
 // notice, as if the network were down: the backend stays, with its locks.
-func (r *request) Blackhole() {
+func (r *heldRequest) Blackhole() {
 	defer r.decision.ReportApplied()
-	r.unanswered(r.roundTrips.part.numbers)
+	r.reportMissingReplies(r.roundTrips.part.numbers)
 	r.silence()
 }
 
 // Sever ends the connection. The server has not seen the round trip.
-func (r *request) Sever() {
+func (r *heldRequest) Sever() {
 	defer r.decision.ReportApplied()
-	r.unanswered(r.roundTrips.part.numbers)
+	r.reportMissingReplies(r.roundTrips.part.numbers)
 	r.sever(r.awaitServer)
 }
 
@@ -74,50 +74,50 @@ func (c *connection) awaitServer() {
 	}
 }
 
-// reply is a held reply: the server has finished the round trip, and the worker does not know. It implements
+// heldReply waits at the gate: the server has finished the round trip, and the worker does not know. It implements
 // fault.Target.
-type reply struct {
+type heldReply struct {
 	*connection
 	decision fault.Decision
-	intake   *intake
+	stream   *messageStream
 	err      error // ends the server's direction
 }
 
 // Release sends the reply to the worker.
-func (a *reply) Release() {
-	defer a.decision.ReportApplied()
-	a.intake.pass()
-	a.err = a.intake.Flush()
+func (r *heldReply) Release() {
+	defer r.decision.ReportApplied()
+	r.stream.pass()
+	r.err = r.stream.Flush()
 }
 
 // Fail tells the worker that the round trip has failed with an SQLSTATE, although it has not. The worker still gets the
 // real transaction status.
-func (a *reply) Fail(sqlState string) {
-	defer a.decision.ReportApplied()
-	message := append(untilOutcome(a.intake.withheld()), encode(failure("ERROR", sqlState, failureText))...)
-	if done := a.roundTrips.answered; done.complete {
+func (r *heldReply) Fail(sqlState string) {
+	defer r.decision.ReportApplied()
+	message := append(untilOutcome(r.stream.withheld()), encode(errorResponse("ERROR", sqlState, failureText))...)
+	if done := r.roundTrips.finished; done.complete {
 		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: done.after})...)
 	}
-	a.intake.drop()
-	_, a.err = a.client.Write(message)
+	r.stream.drop()
+	_, r.err = r.client.Write(message)
 }
 
 // Blackhole works as for a request. The server has finished the round trip.
-func (a *reply) Blackhole() {
-	defer a.decision.ReportApplied()
-	a.silence()
+func (r *heldReply) Blackhole() {
+	defer r.decision.ReportApplied()
+	r.silence()
 }
 
 // Sever ends the connection. The server has finished the round trip.
-func (a *reply) Sever() {
-	defer a.decision.ReportApplied()
-	a.sever(func() { _, _ = io.Copy(io.Discard, a.server) })
+func (r *heldReply) Sever() {
+	defer r.decision.ReportApplied()
+	r.sever(func() { _, _ = io.Copy(io.Discard, r.server) })
 }
 
 func (c *connection) silence() {
 	c.silent.Store(true)
 	if c.ctx.Err() != nil {
-		c.leave()
+		c.closeSilent()
 	}
 }
 
@@ -126,26 +126,26 @@ func (c *connection) silence() {
 func (c *connection) sever(waitForBackend func()) {
 	c.silent.Store(true)
 	_ = c.server.CloseWrite()
-	if c.atRest() {
+	if c.drained() {
 		waitForBackend()
 	}
 	_ = network.CloseWrite(c.client)
 	if c.ctx.Err() != nil {
-		c.leave()
+		c.closeSilent()
 	}
 }
 
-// atRest reports whether the server has nothing left to answer.
-func (c *connection) atRest() bool {
+// drained reports whether the server has nothing left to answer.
+func (c *connection) drained() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	return c.roundTrips.atRest()
+	return c.roundTrips.drained()
 }
 
 // replaceReply gives the worker the error that the scenario wants. It takes the place of the server's own error. After
 // a ROLLBACK that the proxy sent, there is none: then the error comes before the server's ReadyForQuery.
-func (c *connection) replaceReply(replies *intake, reply frame) error {
-	message := encode(failure("ERROR", c.roundTrips.answered.failsWith, failureText))
+func (c *connection) replaceReply(replies *messageStream, reply frame) error {
+	message := encode(errorResponse("ERROR", c.roundTrips.finished.failsWith, failureText))
 	if reply.kind == 'Z' {
 		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: reply.body[0]})...)
 	}
@@ -166,8 +166,8 @@ func (c *connection) replaceReply(replies *intake, reply frame) error {
 // errConnectionEnded is why a fault had no effect.
 var errConnectionEnded = errors.New("its connection ended first")
 
-// loseUnconfirmed tells the gate which faults had no effect, as the connection has ended.
-func (c *connection) loseUnconfirmed() {
+// reportUnconfirmed tells the gate which faults had no effect, as the connection has ended.
+func (c *connection) reportUnconfirmed() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for _, decision := range c.unconfirmed {
@@ -191,22 +191,22 @@ func untilOutcome(reply []byte) []byte {
 
 // Connection returns the connection of a backend, so that a fault can hit it between two round trips. It is nil if that
 // connection has ended or was cut. Quiet is false while something is in flight on it.
-func (l *Listener) Connection(backend uint32) (of fault.Connection, quiet bool) {
+func (l *Listener) Connection(backend uint32) (conn fault.Connection, quiet bool) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	for c := range l.connections {
 		if c.backend.Load() == backend && !c.silent.Load() {
-			return idle{c}, c.allHandled() && c.atRest()
+			return idleConnection{c}, c.allHandled() && c.drained()
 		}
 	}
 	return nil, false
 }
 
-// idle is a connection between two round trips.
-type idle struct{ of *connection }
+// idleConnection is a connection between two round trips.
+type idleConnection struct{ conn *connection }
 
 // Blackhole sends nothing more to either side until the listener's Close.
-func (i idle) Blackhole() { i.of.silence() }
+func (i idleConnection) Blackhole() { i.conn.silence() }
 
 // Sever ends the connection. The backend ends before the worker notices.
-func (i idle) Sever() { i.of.sever(i.of.awaitServer) }
+func (i idleConnection) Sever() { i.conn.sever(i.conn.awaitServer) }

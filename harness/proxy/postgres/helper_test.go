@@ -72,8 +72,8 @@ func open(t testing.TB, policy fault.Policy, change ...func(*postgres.Config)) *
 		Worker: "a", Incarnation: 1, Dial: server.Dial, Gate: b.gate,
 		Login:    postgres.Login{Database: b.database, User: harness.Config().User, AnyUser: true},
 		Password: "the worker's own",
-		Terminate: func(ctx context.Context, pid uint32, atWork bool) error {
-			_, err := terminator.Exec(ctx, postgres.TerminateSQL, pid, atWork)
+		Terminate: func(ctx context.Context, pid uint32, force bool) error {
+			_, err := terminator.Exec(ctx, postgres.TerminateSQL, pid, force)
 			return err
 		},
 		Wrote: func(ctx context.Context, pid uint32, found, missed bool) (wrote bool, err error) {

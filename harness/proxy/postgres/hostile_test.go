@@ -116,7 +116,7 @@ func TestAServerThatDiesOrBreaksTheProtocol(t *testing.T) {
 func TestAReplyTooLargeToWithholdKeepsItsEnd(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
 	b := open(t, breakpoints{addressOf("change", 1, fault.Reply): breakpoint}, naming("select generate_series"),
-		func(c *postgres.Config) { c.WithheldBound = 4 << 20 })
+		func(c *postgres.Config) { c.MaxWithheld = 4 << 20 })
 	worker := b.raw(t)
 	const rows = 20
 	worker.say(t, &pgproto3.Query{String: "select repeat('x', 1000000) from generate_series(1, 20)"})

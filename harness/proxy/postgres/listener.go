@@ -43,36 +43,36 @@ type Config struct {
 	Observe func(Statement)
 	// Bound is called with the parameters of a round trip, after WatchBound. It may be nil.
 	Bound func([]Bound)
-	// WithheldBound is the most bytes of a reply that are held back; 0 means 64 MiB. Of a larger one, the worker gets
+	// MaxWithheld is the most bytes of a reply that are held back; 0 means 64 MiB. Of a larger one, the worker gets
 	// everything but the messages that say how it ended.
-	WithheldBound int
+	MaxWithheld int
 	// Authority signs the certificates for clients that want TLS. If it is nil, the proxy declines TLS.
 	Authority *trust.Authority
-	// Terminate ends a backend if it waits for a lock or if atWork is true. It runs TerminateSQL on a connection of
+	// Terminate ends a backend if it waits for a lock or if force is true. It runs TerminateSQL on a connection of
 	// its own. Close calls it until every backend has ended: a busy backend does not notice that its client has gone.
-	Terminate func(ctx context.Context, backendPID uint32, atWork bool) error
+	Terminate func(ctx context.Context, backendPID uint32, force bool) error
 	// Wrote reports whether the open transaction of a backend has written anything. It runs WroteSQL on a connection of
 	// its own. It is called before a COMMIT or ROLLBACK if the server's replies so far don't tell. If found is true, a
 	// row lock counts as a write. If Wrote is nil, such a transaction counts as one that has written.
-	Wrote func(ctx context.Context, backendPID uint32, found, missed bool) (bool, error)
+	Wrote func(ctx context.Context, backendPID uint32, found, emptyWrite bool) (bool, error)
 }
 
-// TerminateSQL is the statement for Config.Terminate. $1 is the backend's process id, $2 is atWork.
+// TerminateSQL is the statement for Config.Terminate. $1 is the backend's process id, $2 is force.
 const TerminateSQL = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
 	WHERE pid = $1 AND ($2 OR wait_event_type = 'Lock')`
 
-// defaultWithheldBound is the default of Config.WithheldBound, in bytes.
-const defaultWithheldBound = 64 << 20
+// defaultMaxWithheld is the default of Config.MaxWithheld, in bytes.
+const defaultMaxWithheld = 64 << 20
 
 // Listener is the proxy between one incarnation of a worker and one of its databases.
 type Listener struct {
-	config  Config
-	reader  *reader
-	ctx     context.Context
-	stop    context.CancelCauseFunc
-	serving sync.WaitGroup
-	traffic atomic.Uint64 // bytes read from both sides
-	givenUp atomic.Bool   // see GiveUp
+	config   Config
+	analyzer *analyzer
+	ctx      context.Context
+	stop     context.CancelCauseFunc
+	serving  sync.WaitGroup
+	traffic  atomic.Uint64 // bytes read from both sides
+	givenUp  atomic.Bool   // see GiveUp
 
 	mutex       sync.Mutex // guards the fields below
 	attempts    int        // see Connections
@@ -92,11 +92,11 @@ func New(ctx context.Context, config Config) (*Listener, error) {
 	if config.Gate == nil || config.Dial == nil || config.Login.Database == "" {
 		return nil, errors.New("listen for a worker's connections: Config lacks Gate, Dial or Login")
 	}
-	if config.WithheldBound <= 0 {
-		config.WithheldBound = defaultWithheldBound
+	if config.MaxWithheld <= 0 {
+		config.MaxWithheld = defaultMaxWithheld
 	}
 	l := &Listener{config: config, connections: map[*connection]bool{},
-		reader: newReader(config.Namer, config.Ignore)}
+		analyzer: newAnalyzer(config.Namer, config.Ignore)}
 	l.ctx, l.stop = context.WithCancelCause(context.WithoutCancel(ctx))
 	return l, nil
 }

@@ -31,9 +31,9 @@ func Begins(first []byte) bool {
 	if len(first) < BeginningSize {
 		return false
 	}
-	const longest, cancels, encryptsByGSS = 10000, 80877102, 80877104
+	const maxLength, cancelCode, gssCode = 10000, 80877102, 80877104
 	code := binary.BigEndian.Uint32(first[4:])
-	return binary.BigEndian.Uint32(first) <= longest && (code>>16 == 3 || code >= cancels && code <= encryptsByGSS)
+	return binary.BigEndian.Uint32(first) <= maxLength && (code>>16 == 3 || code >= cancelCode && code <= gssCode)
 }
 
 // Login is how the proxy logs in to the server, which asks for no password.
@@ -45,24 +45,27 @@ type Login struct {
 	AnyUser bool
 }
 
-// bytewise reads one byte at a time. Otherwise pgproto3 would also read past the login, and those bytes would be lost.
-type bytewise struct{ io.Reader }
+// oneByteReader reads one byte at a time. Otherwise pgproto3 would also read past the login, and those bytes would be
+// lost.
+type oneByteReader struct{ io.Reader }
 
-func (b bytewise) Read(into []byte) (int, error) { return b.Reader.Read(into[:min(1, len(into))]) }
+func (b oneByteReader) Read(buffer []byte) (int, error) {
+	return b.Reader.Read(buffer[:min(1, len(buffer))])
+}
 
-// greet answers a client's requests for encryption, until the client says what it wants: to log in, or to cancel a
-// statement. The connection that it returns is the client's own, or a TLS layer on top.
-func greet(ctx context.Context, client net.Conn, authority *trust.Authority) (
+// readStartup answers a client's requests for encryption, until the client says what it wants: to log in, or to cancel
+// a statement. The connection that it returns is the client's own, or a TLS layer on top.
+func readStartup(ctx context.Context, client net.Conn, authority *trust.Authority) (
 	net.Conn, *pgproto3.Backend, pgproto3.FrontendMessage, error,
 ) {
 	for {
-		backend := pgproto3.NewBackend(bytewise{client}, client)
-		asked, err := backend.ReceiveStartupMessage()
+		backend := pgproto3.NewBackend(oneByteReader{client}, client)
+		message, err := backend.ReceiveStartupMessage()
 		if err != nil {
 			return client, nil, nil, err
 		}
-		_, wantsTLS := asked.(*pgproto3.SSLRequest)
-		_, wantsGSS := asked.(*pgproto3.GSSEncRequest)
+		_, wantsTLS := message.(*pgproto3.SSLRequest)
+		_, wantsGSS := message.(*pgproto3.GSSEncRequest)
 		switch {
 		case wantsTLS && authority != nil:
 			if _, err = client.Write([]byte("S")); err == nil {
@@ -72,7 +75,7 @@ func greet(ctx context.Context, client net.Conn, authority *trust.Authority) (
 		case wantsTLS, wantsGSS:
 			_, err = client.Write([]byte("N"))
 		default:
-			return client, backend, asked, nil
+			return client, backend, message, nil
 		}
 		if err != nil {
 			return client, nil, nil, err
@@ -81,62 +84,62 @@ func greet(ctx context.Context, client net.Conn, authority *trust.Authority) (
 }
 
 // databaseOf is the database that a client asks for. By default, that has the user's name.
-func databaseOf(asked *pgproto3.StartupMessage) string {
-	if name := asked.Parameters["database"]; name != "" {
+func databaseOf(startup *pgproto3.StartupMessage) string {
+	if name := startup.Parameters["database"]; name != "" {
 		return name
 	}
-	return asked.Parameters["user"]
+	return startup.Parameters["user"]
 }
 
 // AskedDatabase finds out which database a client asks for. The name is empty for a cancel request. Use the connection
 // that it returns from then on: everything that the client has sent can be read from it.
 func AskedDatabase(ctx context.Context, client net.Conn, authority *trust.Authority) (net.Conn, string, error) {
-	client, _, asked, err := greet(ctx, client, authority)
+	client, _, message, err := readStartup(ctx, client, authority)
 	if err != nil {
 		return client, "", err
 	}
 	name := ""
-	if login, is := asked.(*pgproto3.StartupMessage); is {
+	if login, ok := message.(*pgproto3.StartupMessage); ok {
 		name = databaseOf(login)
 	}
-	packet, err := asked.Encode(nil)
-	return &prefixed{Conn: client, prefix: packet}, name, err
+	packet, err := message.Encode(nil)
+	return &prefixedConn{Conn: client, prefix: packet}, name, err
 }
 
-// prefixed is a connection of which some bytes were read too early. Read gives them first.
-type prefixed struct {
+// prefixedConn is a connection of which some bytes were read too early. Read gives them first.
+type prefixedConn struct {
 	net.Conn
 	prefix []byte
 }
 
-func (p *prefixed) Read(into []byte) (int, error) {
+func (p *prefixedConn) Read(buffer []byte) (int, error) {
 	if len(p.prefix) == 0 {
-		return p.Conn.Read(into)
+		return p.Conn.Read(buffer)
 	}
-	count := copy(into, p.prefix)
-	p.prefix = p.prefix[count:]
-	return count, nil
+	n := copy(buffer, p.prefix)
+	p.prefix = p.prefix[n:]
+	return n, nil
 }
 
 // CloseWrite tells the other side that nothing more will come.
-func (p *prefixed) CloseWrite() error { return network.CloseWrite(p.Conn) }
+func (p *prefixedConn) CloseWrite() error { return network.CloseWrite(p.Conn) }
 
-// refuse makes the error of a client that may not log in. It is not one of the listener's Troubles.
-func refuse(sqlState, reason string) *pgconn.PgError {
+// fatalError makes the error of a client that may not log in. It is not one of the listener's Troubles.
+func fatalError(sqlState, reason string) *pgconn.PgError {
 	return &pgconn.PgError{Severity: "FATAL", Code: sqlState, Message: "lostreply: " + reason}
 }
 
 // admit lets a client in, or refuses it. If the listener has no password, only the worker can reach it.
 // Then whatever user, password and database the worker is configured with, it is led to the scenario's database. A
 // driver that insists on SCRAM can't log in: the proxy would have to know its password.
-func (c *connection) admit(client *pgproto3.Backend, asked *pgproto3.StartupMessage) error {
+func (c *connection) admit(client *pgproto3.Backend, startup *pgproto3.StartupMessage) error {
 	if c.listener.refuses() {
-		return refuse("57P03", "connections are refused now, as the scenario says")
+		return fatalError("57P03", "connections are refused now, as the scenario says")
 	}
 	config := &c.listener.config
 	if config.Password == "" {
-		c.database = databaseOf(asked)
-		asked.Parameters["user"], asked.Parameters["database"] = config.Login.User, config.Login.Database
+		c.database = databaseOf(startup)
+		startup.Parameters["user"], startup.Parameters["database"] = config.Login.User, config.Login.Database
 		return nil
 	}
 	client.Send(&pgproto3.AuthenticationCleartextPassword{}) // every driver knows this one
@@ -147,16 +150,16 @@ func (c *connection) admit(client *pgproto3.Backend, asked *pgproto3.StartupMess
 	if err != nil {
 		return err
 	}
-	sent, is := reply.(*pgproto3.PasswordMessage)
-	user, database := asked.Parameters["user"], databaseOf(asked)
+	sent, ok := reply.(*pgproto3.PasswordMessage)
+	user, database := startup.Parameters["user"], databaseOf(startup)
 	switch {
-	case !is || subtle.ConstantTimeCompare([]byte(sent.Password), []byte(config.Password)) != 1:
-		return refuse("28P01", "wrong password: the worker's own is in DATABASE_URL, PGPASSWORD and ${DATABASE.password}")
+	case !ok || subtle.ConstantTimeCompare([]byte(sent.Password), []byte(config.Password)) != 1:
+		return fatalError("28P01", "wrong password: the worker's own is in DATABASE_URL, PGPASSWORD and ${DATABASE.password}")
 	case !config.Login.AnyUser && user != config.Login.User:
-		return refuse("28000", fmt.Sprintf("log in as the role %s, not as %s", config.Login.User, user))
+		return fatalError("28000", fmt.Sprintf("log in as the role %s, not as %s", config.Login.User, user))
 	case database != config.Login.Database:
 		c.listener.addStray(database)
-		return refuse("3D000", fmt.Sprintf("the database %s is not this worker's; it was given %s",
+		return fatalError("3D000", fmt.Sprintf("the database %s is not this worker's; it was given %s",
 			database, config.Login.Database))
 	}
 	return nil
@@ -179,14 +182,14 @@ func (c *connection) reportDatabase() {
 }
 
 // connectServer logs in to the server, with the settings that the worker has asked for, and passes on the reply.
-func (c *connection) connectServer(client *pgproto3.Backend, asked *pgproto3.StartupMessage) error {
+func (c *connection) connectServer(client *pgproto3.Backend, startup *pgproto3.StartupMessage) error {
 	socket, err := c.listener.config.Dial(c.ctx)
 	if err != nil {
 		return fmt.Errorf("reach the server: %w", err)
 	}
 	defer c.closeOnEnd(socket)()
-	server := pgproto3.NewFrontend(bytewise{socket}, socket)
-	server.Send(asked)
+	server := pgproto3.NewFrontend(oneByteReader{socket}, socket)
+	server.Send(startup)
 	for err = server.Flush(); err == nil; {
 		var reply pgproto3.BackendMessage
 		if reply, err = server.Receive(); err != nil {
@@ -206,7 +209,7 @@ func (c *connection) connectServer(client *pgproto3.Backend, asked *pgproto3.Sta
 			return nil
 		}
 	}
-	if hungUp(err) {
+	if isDisconnect(err) {
 		err = io.EOF
 	}
 	_ = socket.Close()
@@ -233,18 +236,18 @@ func (c *connection) cancel(request *pgproto3.CancelRequest) error {
 	return err
 }
 
-// replicates reports whether a client wants a replication connection. After its login, that speaks another protocol.
-func replicates(asked *pgproto3.StartupMessage) bool {
-	switch strings.ToLower(asked.Parameters["replication"]) {
+// isReplication reports whether a client wants a replication connection. After its login, that speaks another protocol.
+func isReplication(startup *pgproto3.StartupMessage) bool {
+	switch strings.ToLower(startup.Parameters["replication"]) {
 	case "off", "false", "no", "0", "":
 		return false
 	}
 	return true
 }
 
-// hungUp reports whether the other side has closed its connection, with an end or a reset. During a login, that is
-// normal for a killed worker, a driver that gives up, or a port probe.
-func hungUp(err error) bool {
-	var broken syscall.Errno
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &broken)
+// isDisconnect reports whether the other side has closed its connection, with an end or a reset. During a login, that
+// is normal for a killed worker, a driver that gives up, or a port probe.
+func isDisconnect(err error) bool {
+	var errno syscall.Errno
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &errno)
 }

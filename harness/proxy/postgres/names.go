@@ -42,19 +42,19 @@ type Names []NamedEvent
 // Matches returns the named events that the statement matches, in the list's order.
 func (n Names) Matches(statement Statement) []Match {
 	var matches []Match
-	text := strings.ToLower(fold(statement.Text))
+	text := strings.ToLower(collapseSpace(statement.Text))
 	for _, named := range n {
 		if named.Contains == "" && named.Label == "" && len(named.Params) == 0 {
 			continue
 		}
-		if strings.Contains(text, strings.ToLower(fold(named.Contains))) &&
-			(named.Label == "" || strings.EqualFold(fold(named.Label), statement.Label) ||
-				strings.EqualFold(fold(named.Label), statement.Command)) {
+		if strings.Contains(text, strings.ToLower(collapseSpace(named.Contains))) &&
+			(named.Label == "" || strings.EqualFold(collapseSpace(named.Label), statement.Label) ||
+				strings.EqualFold(collapseSpace(named.Label), statement.Command)) {
 			matches = append(matches, Match{Name: named.Name, Params: named.Params})
 		}
 	}
 	return matches
 }
 
-// fold replaces all white space by single spaces.
-func fold(text string) string { return strings.Join(strings.Fields(text), " ") }
+// collapseSpace replaces all white space by single spaces.
+func collapseSpace(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -22,8 +22,8 @@ func TestNames(t *testing.T) {
 		"WITH a AS (SELECT 1 FROM j FOR UPDATE SKIP LOCKED) UPDATE river_job SET b = 1": {"claim", "any-update"},
 		"select 1": nil,
 	} {
-		r := newReader(names, nil)
-		got := r.read(text).names
+		r := newAnalyzer(names, nil)
+		got := r.analyze(text).names
 		if len(got) != len(expected) {
 			t.Errorf("%s: named %q, expected %q", text, got, expected)
 			continue

@@ -99,11 +99,11 @@ func (v value) text() (text string, known bool) {
 		return strings.TrimPrefix(string(v.bytes), "\x01"), true // the format's version
 	}
 	types := pgtype.NewMap()
-	own, known := types.TypeForOID(v.oid)
+	dataType, known := types.TypeForOID(v.oid)
 	if !known {
 		return "", false
 	}
-	decoded, err := own.Codec.DecodeValue(types, v.oid, pgtype.BinaryFormatCode, v.bytes)
+	decoded, err := dataType.Codec.DecodeValue(types, v.oid, pgtype.BinaryFormatCode, v.bytes)
 	if err != nil {
 		return "", false
 	}

@@ -16,13 +16,13 @@ import (
 func (c *connection) pump() {
 	defer context.AfterFunc(c.ctx, func() { // a silent connection has no other end
 		if c.silent.Load() {
-			c.leave()
+			c.closeSilent()
 		}
 	})()
 	go c.pumpRequests()
 	c.pumpReplies()
 	if trouble := c.trouble.Load(); trouble != nil {
-		c.sayFatal(refuse(connectionFailure, (*trouble).Error()))
+		c.sendFatal(fatalError(connectionFailure, (*trouble).Error()))
 	}
 	if !c.silent.Load() {
 		_ = c.client.Close()
@@ -49,7 +49,8 @@ var errSilent = errors.New("the connection has been silenced")
 // pumpRequests carries what the worker sends, until the worker has gone.
 func (c *connection) pumpRequests() {
 	defer close(c.clientDone)
-	c.reportTrouble("from the worker", c.forwardRequests(&intake{Stream: network.Stream{From: c.client, To: c.server}}))
+	requests := &messageStream{Stream: network.Stream{From: c.client, To: c.server}}
+	c.reportTrouble("from the worker", c.forwardRequests(requests))
 	c.replyAtGate.Lock()
 	silent := c.silent.Load()
 	c.replyAtGate.Unlock()
@@ -59,16 +60,16 @@ func (c *connection) pumpRequests() {
 	_, _ = io.Copy(io.Discard, c.client)
 }
 
-func (c *connection) forwardRequests(requests *intake) error {
+func (c *connection) forwardRequests(requests *messageStream) error {
 	return c.forward(requests, func(request frame) error {
 		c.mutex.Lock()
-		judged := c.roundTrips.request(request)
+		verdict := c.roundTrips.onRequest(request)
 		c.mutex.Unlock()
-		switch judged {
+		switch verdict {
 		case pass:
 			requests.pass()
-		case ask:
-			return c.askRequest(requests)
+		case askGate:
+			return c.gateRequest(requests)
 		}
 		return nil
 	})
@@ -77,7 +78,7 @@ func (c *connection) forwardRequests(requests *intake) error {
 // pumpReplies carries what the server sends, until the backend has ended.
 func (c *connection) pumpReplies() {
 	defer close(c.serverDone)
-	replies := &intake{Stream: network.Stream{From: c.server, To: c.client}}
+	replies := &messageStream{Stream: network.Stream{From: c.server, To: c.client}}
 	err := c.forwardReplies(replies)
 	c.endReplies()
 	switch {
@@ -90,28 +91,28 @@ func (c *connection) pumpReplies() {
 		c.reportTrouble("from the server", err)
 		_ = c.server.CloseWrite()
 	default: // the worker has gone
-		_ = c.client.SetReadDeadline(past)
+		_ = c.client.SetReadDeadline(expiredDeadline)
 	}
 	_, _ = io.Copy(io.Discard, c.server)
 }
 
-func (c *connection) forwardReplies(replies *intake) error {
+func (c *connection) forwardReplies(replies *messageStream) error {
 	return c.forward(replies, func(reply frame) error {
 		c.mutex.Lock()
-		judged := c.roundTrips.reply(reply)
-		if judged == withhold && len(replies.withheld()) > c.listener.config.WithheldBound {
-			c.roundTrips.stream()
-			judged = pass
+		verdict := c.roundTrips.onReply(reply)
+		if verdict == withhold && len(replies.withheld()) > c.listener.config.MaxWithheld {
+			c.roundTrips.startStreaming()
+			verdict = pass
 		}
-		if c.roundTrips.atRest() {
+		if c.roundTrips.drained() {
 			c.repliesDone.Broadcast()
 		}
 		c.mutex.Unlock()
-		switch judged {
+		switch verdict {
 		case pass:
 			replies.pass()
-		case ask:
-			return c.askReply(replies)
+		case askGate:
+			return c.gateReply(replies)
 		case drop:
 			replies.drop()
 		case replace:
@@ -121,18 +122,18 @@ func (c *connection) forwardReplies(replies *intake) error {
 	})
 }
 
-// forward carries one direction until it ends. Carry handles each message.
-func (c *connection) forward(from *intake, carry func(frame) error) error {
+// forward carries one direction until it ends. It calls handle for each message.
+func (c *connection) forward(messages *messageStream, handle func(frame) error) error {
 	for {
-		next, ok, err := from.next()
+		next, ok, err := messages.next()
 		switch {
 		case err != nil:
-			_ = from.Flush()
+			_ = messages.Flush()
 			return err
 		case ok:
-			err = carry(next)
+			err = handle(next)
 		default:
-			if err = from.Flush(); err == nil && from.Fill() != nil {
+			if err = messages.Flush(); err == nil && messages.Fill() != nil {
 				err = io.EOF // a killed process may reset its connections instead of closing them
 			}
 		}
@@ -145,8 +146,8 @@ func (c *connection) forward(from *intake, carry func(frame) error) error {
 	}
 }
 
-// askRequest asks the gate about a round trip that has arrived. The server has seen nothing of it.
-func (c *connection) askRequest(requests *intake) error {
+// gateRequest asks the gate about a round trip that has arrived. The server has seen nothing of it.
+func (c *connection) gateRequest(requests *messageStream) error {
 	if c.database != "" {
 		c.reportDatabase()
 	}
@@ -155,16 +156,16 @@ func (c *connection) askRequest(requests *intake) error {
 	}
 	wrote := c.wrote()
 	c.mutex.Lock()
-	c.roundTrips.part.transcript.requests = beginning(requests.withheld())
+	c.roundTrips.part.transcript.requests = firstMessages(requests.withheld())
 	event := c.roundTrips.requestEvent(wrote)
-	scripts, undecided, bound := c.roundTrips.part.scripts, c.roundTrips.undecided, c.roundTrips.bound
-	c.roundTrips.undecided, c.roundTrips.bound = nil, nil
+	batches, undecided, bound := c.roundTrips.part.batches, c.roundTrips.undecided, c.roundTrips.params
+	c.roundTrips.undecided, c.roundTrips.params = nil, nil
 	c.mutex.Unlock()
 	c.listener.addUndecided(undecided)
 	if observe := c.listener.config.Observe; observe != nil {
-		for _, script := range scripts {
-			for _, own := range script.statements {
-				observe(own.Statement)
+		for _, batch := range batches {
+			for _, stmt := range batch.statements {
+				observe(stmt.Statement)
 			}
 		}
 	}
@@ -178,19 +179,19 @@ func (c *connection) askRequest(requests *intake) error {
 	c.mutex.Lock()
 	c.roundTrips.part.numbers = numbers
 	c.mutex.Unlock()
-	c.request = request{connection: c, decision: decision, intake: requests, err: errSilent}
+	c.request = heldRequest{connection: c, decision: decision, stream: requests, err: errSilent}
 	decision.ApplyTo(&c.request)
 	return c.request.err
 }
 
-// askReply asks the gate about a round trip that the server has finished. The worker has no reply yet.
-func (c *connection) askReply(replies *intake) error {
+// gateReply asks the gate about a round trip that the server has finished. The worker has no reply yet.
+func (c *connection) gateReply(replies *messageStream) error {
 	if err := replies.Flush(); err != nil {
 		return err
 	}
 	c.mutex.Lock()
-	done := c.roundTrips.answered
-	done.transcript.replies, done.transcript.outcome = beginning(replies.withheld()), done.outcome.text
+	done := c.roundTrips.finished
+	done.transcript.replies, done.transcript.outcome = firstMessages(replies.withheld()), done.outcome.text
 	event := c.roundTrips.replyEvent()
 	c.mutex.Unlock()
 	c.replyAtGate.Lock()
@@ -199,7 +200,7 @@ func (c *connection) askReply(replies *intake) error {
 	if err != nil && c.ctx.Err() == nil {
 		return err
 	}
-	c.reply = reply{connection: c, decision: decision, intake: replies, err: errSilent}
+	c.reply = heldReply{connection: c, decision: decision, stream: replies, err: errSilent}
 	decision.ApplyTo(&c.reply)
 	return c.reply.err
 }
@@ -232,21 +233,21 @@ func (c *connection) endReplies() {
 		}
 	}
 	c.mutex.Unlock()
-	c.unanswered(numbers)
+	c.reportMissingReplies(numbers)
 }
 
-// unanswered tells the gate that the round trips with these numbers will have no reply.
-func (c *connection) unanswered(numbers fault.Numbers) {
+// reportMissingReplies tells the gate that the round trips with these numbers will have no reply.
+func (c *connection) reportMissingReplies(numbers fault.Numbers) {
 	config := &c.listener.config
 	config.Gate.CountMissingReply(config.Worker, config.Incarnation, numbers)
 }
 
-// past is a deadline that makes a waiting read return at once.
-var past = time.Unix(1, 0)
+// expiredDeadline is a deadline that makes a waiting read return at once.
+var expiredDeadline = time.Unix(1, 0)
 
-// leave ends a silent connection, and so its backend.
-func (c *connection) leave() {
-	_ = c.client.SetReadDeadline(past)
+// closeSilent ends a silent connection, and so its backend.
+func (c *connection) closeSilent() {
+	_ = c.client.SetReadDeadline(expiredDeadline)
 	_ = c.server.CloseWrite()
 }
 
@@ -266,16 +267,16 @@ func isClosed(channel <-chan struct{}) bool {
 
 // isTrouble reports whether an error is more than the end of a connection: somebody broke the protocol.
 func isTrouble(err error) bool {
-	_, broken := errors.AsType[errNotProtocol](err)
-	return broken
+	_, ok := errors.AsType[protocolError](err)
+	return ok
 }
 
 // reportTrouble keeps an error for the listener's Troubles, and for the worker, if isTrouble.
-func (c *connection) reportTrouble(whose string, err error) {
+func (c *connection) reportTrouble(direction string, err error) {
 	if !isTrouble(err) {
 		return
 	}
-	c.listener.addTrouble(fmt.Errorf("%s, worker %s, database %s: %w", whose,
+	c.listener.addTrouble(fmt.Errorf("%s, worker %s, database %s: %w", direction,
 		c.listener.config.Worker, c.listener.config.Database, err))
 	c.trouble.Store(&err)
 }

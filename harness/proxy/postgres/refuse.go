@@ -9,14 +9,14 @@ import (
 // listeners of all incarnations of a worker can share one.
 type Refusal struct {
 	until <-chan struct{}
-	met   atomic.Int64
+	count atomic.Int64
 }
 
 // NewRefusal makes a refusal that lasts until the channel is closed.
 func NewRefusal(until <-chan struct{}) *Refusal { return &Refusal{until: until} }
 
 // Met counts the connections that were refused.
-func (r *Refusal) Met() int { return int(r.met.Load()) }
+func (r *Refusal) Met() int { return int(r.count.Load()) }
 
 // Over reports whether the refusal has ended.
 func (r *Refusal) Over() bool {
@@ -42,7 +42,7 @@ func (l *Listener) refuses() bool {
 	refused := false
 	for _, refusal := range l.refusals {
 		if !refusal.Over() {
-			refusal.met.Add(1)
+			refusal.count.Add(1)
 			refused = true
 		}
 	}

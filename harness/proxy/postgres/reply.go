@@ -8,17 +8,17 @@ import (
 	"lostreply/harness/fault"
 )
 
-// reply judges a message of the server.
-func (t *roundTrips) reply(f frame) verdict {
+// onReply decides what to do with a message from the server.
+func (t *roundTrips) onReply(f frame) verdict {
 	if len(t.queue) == 0 {
 		return pass // a notification, a notice, a setting, or why the connection ends
 	}
 	g := t.queue[0]
 	if f.kind == 'Z' { // ReadyForQuery
-		return t.ready(g, f)
+		return t.onReady(g, f)
 	}
 	if g.failsWith != "" && len(g.flushed) == 0 {
-		t.answered = g
+		t.finished = g
 		return g.replyFailing(f)
 	}
 	switch f.kind {
@@ -31,11 +31,11 @@ func (t *roundTrips) reply(f frame) verdict {
 			}
 		}
 	case 'E':
-		var failed pgproto3.ErrorResponse
-		_ = failed.Decode(f.body)
+		var response pgproto3.ErrorResponse
+		_ = response.Decode(f.body)
 		g.outcome.found = true
-		g.outcome.errorCode = failed.Code
-		g.outcome.addText([]byte(failed.Code))
+		g.outcome.errorCode = response.Code
+		g.outcome.addText([]byte(response.Code))
 		g.describes = nil
 	case 't': // ParameterDescription
 		g.learnTypes(f)
@@ -67,8 +67,8 @@ func (t *roundTrips) replyFlushed(g *group, kind byte) verdict {
 		return pass
 	case !endsStatement(kind):
 		return withhold
-	case kind != 'E' && p.unanswered > 1:
-		p.unanswered--
+	case kind != 'E' && p.pending > 1:
+		p.pending--
 		return withhold
 	}
 	roundTrip := &group{part: *p, outcome: g.outcome, streams: g.streams, before: t.status, after: t.status}
@@ -85,9 +85,9 @@ func (t *roundTrips) replyFlushed(g *group, kind byte) verdict {
 	}
 	o.awaitsSync = o.errorCode == "" && roundTrip.after == 'I' && !o.settled
 	t.status = roundTrip.after
-	t.judgeOutcome(roundTrip)
-	t.answered = roundTrip
-	return ask
+	t.recordOutcome(roundTrip)
+	t.finished = roundTrip
+	return askGate
 }
 
 // endsStatement reports whether a message says how a statement ended. If a reply is too large to withhold, only these
@@ -100,15 +100,15 @@ func endsStatement(kind byte) bool {
 	return false
 }
 
-// stream stops withholding the reply that the server sends now, because it is too large.
-func (t *roundTrips) stream() {
+// startStreaming stops withholding the reply that the server sends now, because it is too large.
+func (t *roundTrips) startStreaming() {
 	if len(t.queue) > 0 {
 		t.queue[0].streams = true
 	}
 }
 
-// ready ends the oldest group, with the server's ReadyForQuery.
-func (t *roundTrips) ready(g *group, f frame) verdict {
+// onReady ends the oldest group, with the server's ReadyForQuery.
+func (t *roundTrips) onReady(g *group, f frame) verdict {
 	g.before, g.after = t.status, 'I'
 	if len(f.body) > 0 {
 		g.after = f.body[0]
@@ -118,25 +118,25 @@ func (t *roundTrips) ready(g *group, f frame) verdict {
 	switch {
 	case g.rolledBack:
 		t.transaction = transaction{}
-		t.answered = g
+		t.finished = g
 		return replace
 	case !g.executes:
 		return pass
 	}
-	t.judgeOutcome(g)
-	t.answered = g
-	return ask
+	t.recordOutcome(g)
+	t.finished = g
+	return askGate
 }
 
 // learnTypes keeps the types of a statement's parameters, from a ParameterDescription.
 func (g *group) learnTypes(f frame) {
-	var told pgproto3.ParameterDescription
-	if len(g.describes) == 0 || told.Decode(f.body) != nil {
+	var description pgproto3.ParameterDescription
+	if len(g.describes) == 0 || description.Decode(f.body) != nil {
 		return
 	}
 	g.describes, g.described = g.describes[1:], g.describes[0]
 	if g.described != nil {
-		g.described.oids = told.ParameterOIDs
+		g.described.oids = description.ParameterOIDs
 	}
 }
 
@@ -154,7 +154,7 @@ func (t *roundTrips) copyIn(g *group) {
 	g.absorbsSync = true
 }
 
-// replyFailing judges the reply to the substitute for a round trip that must fail.
+// replyFailing handles the server's reply to the substitute that failPart made.
 func (g *group) replyFailing(f frame) verdict {
 	switch {
 	case f.kind == 'A' || f.kind == 'N' || f.kind == 'S': // NotificationResponse, NoticeResponse, ParameterStatus

@@ -13,7 +13,7 @@ type verdict int
 const (
 	withhold verdict = iota // hold it back, with everything that is held back already
 	pass                    // send it on, with everything that is held back
-	ask                     // ask the gate what to do with everything that is held back
+	askGate                 // ask the gate what to do with everything that is held back
 	drop                    // throw it away
 	replace                 // send the worker the error that the scenario wants
 )
@@ -25,12 +25,12 @@ const (
 // Sync, Flush or COPY data. If a part executes something, the gate is asked about it. Otherwise it passes at once. A
 // message that can't be decoded is left to the server, which refuses it.
 type roundTrips struct {
-	reader   *reader
-	prepared map[string]*prepared // by name, as the portals: later messages refer to them
+	analyzer *analyzer
+	prepared map[string]*prepared // by name, like portals
 	portals  map[string]execution
 	part     part
 	queue    []*group // forwarded and not answered yet, the oldest first
-	answered *group   // the round trip whose reply waits for the gate, or was the last to do so
+	finished *group   // the round trip whose reply waits for the gate, or was the last to do so
 
 	status      byte // the transaction status after the last round trip: I, T or E
 	transaction transaction
@@ -38,13 +38,13 @@ type roundTrips struct {
 	skipping    bool // a part failed without a Sync, so the server ignores everything up to the next one
 	openLogin   bool
 	undecided   []Undecided
-	bound       []Bound // the parameters of the round trip that arrives
+	params      []Bound // the parameters of the round trip that arrives
 }
 
 // prepared is a statement that the worker has prepared with Parse, or the statements of a Query.
 type prepared struct {
 	text    string
-	script  *script
+	batch   *batch
 	oids    []uint32                    // the types of its parameters, if the worker or the server has sent them
 	columns []pgproto3.FieldDescription // of its rows
 }
@@ -57,16 +57,16 @@ type execution struct {
 
 // unknownStatement is a statement whose text the proxy does not have: the worker prepared it with SQL's PREPARE.
 var unknownStatement = &prepared{
-	text: "(a prepared statement whose text is unknown)", script: &script{label: "execute", unseen: true},
+	text: "(a prepared statement whose text is unknown)", batch: &batch{label: "execute", unknown: true},
 }
 
 // newRoundTrips begins after the login.
-func newRoundTrips(r *reader) *roundTrips {
-	return &roundTrips{reader: r, prepared: map[string]*prepared{}, portals: map[string]execution{}, status: 'I'}
+func newRoundTrips(r *analyzer) *roundTrips {
+	return &roundTrips{analyzer: r, prepared: map[string]*prepared{}, portals: map[string]execution{}, status: 'I'}
 }
 
-// request judges a message of the worker.
-func (t *roundTrips) request(f frame) verdict {
+// onRequest decides what to do with a message from the worker.
+func (t *roundTrips) onRequest(f frame) verdict {
 	if t.skipping {
 		return t.skip(f)
 	}
@@ -101,11 +101,11 @@ func (t *roundTrips) request(f frame) verdict {
 }
 
 func (t *roundTrips) endPart(closes bool) verdict {
-	t.part.closes = closes
+	t.part.endsGroup = closes
 	if t.part.executes {
-		return ask
+		return askGate
 	}
-	t.forwarded()
+	t.markForwarded()
 	return pass
 }
 
@@ -141,7 +141,7 @@ func (t *roundTrips) skip(f frame) verdict {
 	return pass
 }
 
-// openGroup is the group of which the server has a part, but not the end; nil if there is none.
+// openGroup is the group that has been forwarded only in part; nil if there is none.
 func (t *roundTrips) openGroup() *group {
 	if len(t.queue) == 0 {
 		return nil
@@ -152,8 +152,8 @@ func (t *roundTrips) openGroup() *group {
 	return nil
 }
 
-// growingGroup is the open group, or a new one.
-func (t *roundTrips) growingGroup() *group {
+// ensureGroup is the open group, or a new one.
+func (t *roundTrips) ensureGroup() *group {
 	if g := t.openGroup(); g != nil {
 		return g
 	}
@@ -162,123 +162,123 @@ func (t *roundTrips) growingGroup() *group {
 	return g
 }
 
-// forwarded notes that the part is being sent to the server.
-func (t *roundTrips) forwarded() {
+// markForwarded notes that the part is being sent to the server.
+func (t *roundTrips) markForwarded() {
 	p := t.part
 	t.part = part{}
-	if p.messages > 0 || p.closes {
-		t.growingGroup().take(p)
+	if p.messages > 0 || p.endsGroup {
+		t.ensureGroup().addPart(p)
 	}
 }
 
-// failed notes that the server will never get the part, and returns what it gets instead. That fails too, so that the
+// failPart notes that the server will never get the part, and returns what it gets instead. That fails too, so that the
 // transaction's state is the same as after a real failure.
-func (t *roundTrips) failed(sqlState string) []byte {
+func (t *roundTrips) failPart(sqlState string) []byte {
 	p := t.part
 	t.part = part{}
 	atRest := len(t.queue) == 0
-	g := t.growingGroup()
+	g := t.ensureGroup()
 	g.failsWith = sqlState
 	g.executes = false
-	g.complete = p.closes
-	t.skipping = !p.closes
-	if p.closes && atRest && t.status != 'I' && p.first != nil && p.first.endsTransaction {
+	g.complete = p.endsGroup
+	t.skipping = !p.endsGroup
+	if p.endsGroup && atRest && t.status != 'I' && p.first != nil && p.first.endsTransaction {
 		g.rolledBack = true // a COMMIT that fails ends its transaction
 		return encode(&pgproto3.Query{String: "ROLLBACK"})
 	}
 	switch {
 	case !p.extended:
-		return encode(&pgproto3.Query{String: failingText})
-	case p.closes:
-		return encode(&pgproto3.Parse{Query: failingText}, &pgproto3.Sync{})
+		return encode(&pgproto3.Query{String: invalidSQL})
+	case p.endsGroup:
+		return encode(&pgproto3.Parse{Query: invalidSQL}, &pgproto3.Sync{})
 	}
-	return encode(&pgproto3.Parse{Query: failingText}, &pgproto3.Flush{})
+	return encode(&pgproto3.Parse{Query: invalidSQL}, &pgproto3.Flush{})
 }
 
-// failingText is not SQL, so it fails in every state of a transaction. The server's log shows it.
-const failingText = "lostreply failed this query on purpose, as the scenario says"
+// invalidSQL is not SQL, so it fails in every state of a transaction. The server's log shows it.
+const invalidSQL = "lostreply failed this query on purpose, as the scenario says"
 
 func (t *roundTrips) parse(f frame) {
-	var asked pgproto3.Parse
-	if asked.Decode(f.body) != nil {
+	var message pgproto3.Parse
+	if message.Decode(f.body) != nil {
 		return
 	}
-	read := t.reader.read(asked.Query)
-	t.skipDatabase(f.body[len(asked.Name)+1:][:len(asked.Query)], read)
-	t.prepared[asked.Name] = &prepared{script: read, text: shorten(asked.Query), oids: asked.ParameterOIDs}
+	parsed := t.analyzer.analyze(message.Query)
+	t.skipDatabaseDDL(f.body[len(message.Name)+1:][:len(message.Query)], parsed)
+	t.prepared[message.Name] = &prepared{batch: parsed, text: shorten(message.Query), oids: message.ParameterOIDs}
 }
 
 func (t *roundTrips) bind(f frame) {
-	var asked pgproto3.Bind
-	if asked.Decode(f.body) != nil {
+	var message pgproto3.Bind
+	if message.Decode(f.body) != nil {
 		return
 	}
-	p := t.prepared[asked.PreparedStatement]
+	p := t.prepared[message.PreparedStatement]
 	if p == nil {
 		p = unknownStatement
 	}
-	bound := execution{prepared: p, names: p.script.names}
-	params := valuesOf(asked.Parameters, asked.ParameterFormatCodes, p.oids)
-	if p.script.needsParams {
-		bound.names = t.namesWith(p.script, params)
+	bound := execution{prepared: p, names: p.batch.names}
+	params := valuesOf(message.Parameters, message.ParameterFormatCodes, p.oids)
+	if p.batch.needsParams {
+		bound.names = t.namesWith(p.batch, params)
 	}
-	if t.reader.bound.Load() {
-		t.noteBound(p.script, params)
+	if t.analyzer.watchParams.Load() {
+		t.recordParams(p.batch, params)
 	}
-	t.portals[asked.DestinationPortal] = bound
+	t.portals[message.DestinationPortal] = bound
 }
 
-// namesWith returns the named events that a script matches with these parameters.
-func (t *roundTrips) namesWith(s *script, params []value) []string {
+// namesWith returns the named events that a batch matches with these parameters.
+func (t *roundTrips) namesWith(s *batch, params []value) []string {
 	var names []string
-	for _, own := range s.statements {
-		for _, match := range own.matches {
+	for _, stmt := range s.statements {
+		for _, match := range stmt.matches {
 			outcome, number := match.compare(params)
 			switch outcome {
 			case equals:
 				names = append(names, match.Name)
 			case undecidable:
-				t.undecide(match.Name, fmt.Sprintf("the type of parameter $%d of %q can't be "+
-					"compared (only text, integer and uuid can)", number, own.Label))
+				t.addUndecided(match.Name, fmt.Sprintf("the type of parameter $%d of %q can't be "+
+					"compared (only text, integer and uuid can)", number, stmt.Label))
 			}
 		}
 	}
 	return names
 }
 
-func (t *roundTrips) undecide(event, reason string) {
+func (t *roundTrips) addUndecided(event, reason string) {
 	t.undecided = append(t.undecided, Undecided{Event: event, Reason: reason})
 }
 
-// undecideText is for a Query. It has no parameters to compare: the driver wrote their values into the text.
-func (t *roundTrips) undecideText(s *script) {
-	for _, own := range s.statements {
-		for _, match := range own.matches {
+// addUndecidedQuery is for a Query. It has no parameters to compare: the driver wrote their values into the text.
+func (t *roundTrips) addUndecidedQuery(s *batch) {
+	for _, stmt := range s.statements {
+		for _, match := range stmt.matches {
 			if len(match.Params) > 0 {
-				t.undecide(match.Name, fmt.Sprintf("it names parameters, but this driver writes their "+
-					"values into the statement (%s): use contains, and include the value", own.Label))
+				t.addUndecided(match.Name, fmt.Sprintf("it names parameters, but this driver writes their "+
+					"values into the statement (%s): use contains, and include the value", stmt.Label))
 			}
 		}
 	}
 }
 
 func (t *roundTrips) describe(f frame) {
-	var asked pgproto3.Describe
-	if asked.Decode(f.body) == nil && asked.ObjectType == 'S' {
-		t.part.describes = append(t.part.describes, t.prepared[asked.Name])
+	var message pgproto3.Describe
+	if message.Decode(f.body) == nil && message.ObjectType == 'S' {
+		t.part.describes = append(t.part.describes, t.prepared[message.Name])
 	}
 }
 
 func (t *roundTrips) execute(f frame) {
-	var asked pgproto3.Execute
-	if asked.Decode(f.body) != nil {
+	var message pgproto3.Execute
+	if message.Decode(f.body) != nil {
 		return
 	}
-	bound, known := t.portals[asked.Portal]
+	bound, known := t.portals[message.Portal]
 	if !known {
 		bound = execution{prepared: unknownStatement}
 	}
-	t.part.unanswered++
+	t.part.pending++
 	t.part.add(bound)
 }
 
@@ -286,18 +286,18 @@ func (t *roundTrips) query(f frame) {
 	text, _, _ := bytes.Cut(f.body, []byte{0})
 	t.copying = false
 	t.part.messages++
-	read := t.reader.read(string(text))
-	asked := &prepared{script: read, text: shorten(string(text))}
-	t.skipDatabase(text, read)
-	if read.needsParams {
-		t.undecideText(read)
+	parsed := t.analyzer.analyze(string(text))
+	stmt := &prepared{batch: parsed, text: shorten(string(text))}
+	t.skipDatabaseDDL(text, parsed)
+	if parsed.needsParams {
+		t.addUndecidedQuery(parsed)
 	}
-	t.part.add(execution{prepared: asked, names: read.names})
+	t.part.add(execution{prepared: stmt, names: parsed.names})
 }
 
-// skipDatabase overwrites a CREATE DATABASE or DROP DATABASE, before the server gets it, by a statement that does
+// skipDatabaseDDL overwrites a CREATE DATABASE or DROP DATABASE, before the server gets it, by a statement that does
 // nothing. With an open login, the worker's database always exists, under another name.
-func (t *roundTrips) skipDatabase(text []byte, s *script) {
+func (t *roundTrips) skipDatabaseDDL(text []byte, s *batch) {
 	if !t.openLogin || len(s.statements) != 1 {
 		return
 	}

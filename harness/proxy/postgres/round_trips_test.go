@@ -24,15 +24,15 @@ func (t *roundTrips) sequence(lines string) string {
 	var said []string
 	for line := range strings.SplitSeq(strings.TrimSpace(lines), "\n") {
 		line = strings.TrimSpace(line)
-		judge := t.request
+		judge := t.onRequest
 		if line[0] == '<' {
-			judge = t.reply
+			judge = t.onReply
 		}
 		for f := range frames(message(line[1:])) {
 			judged := judge(f)
 			said = append(said, fmt.Sprintf("%c%s", f.kind, []string{"", "+", "?", "-", "!"}[judged]))
-			if judged == ask && line[0] == '>' {
-				t.forwarded()
+			if judged == askGate && line[0] == '>' {
+				t.markForwarded()
 			}
 		}
 	}
@@ -79,7 +79,7 @@ func TestRoundTrips(t *testing.T) {
 		{"prepared earlier", prepared + ">S\n<ZI\n>B_s_____\n>E_____\n>S\n<2\n<CUPDATE 0_\n<ZI",
 			"P 1+ S+ Z+ B E S? 2 C Z?"},
 	} {
-		roundTrips := newRoundTrips(newReader(nil, nil))
+		roundTrips := newRoundTrips(newAnalyzer(nil, nil))
 		if got := roundTrips.sequence(c.lines); got != c.expected {
 			t.Errorf("%s:\n  got      %s\n  expected %s", c.what, got, c.expected)
 		}
@@ -106,7 +106,7 @@ func TestQueriesThatSavedNothing(t *testing.T) {
 		{"skipped, as what was flushed before it was refused",
 			insert + ">H\n" + commit + ">S\n<1\n<2\n<EC23505__\n<ZI", "23505"},
 	} {
-		roundTrips := newRoundTrips(newReader(nil, nil))
+		roundTrips := newRoundTrips(newAnalyzer(nil, nil))
 		roundTrips.sequence(c.lines)
 		got := roundTrips.replyEvent().ErrorCode
 		if roundTrips.replyEvent().AwaitsSync {
@@ -119,14 +119,14 @@ func TestQueriesThatSavedNothing(t *testing.T) {
 }
 
 func TestAFailedPartIsSkippedUntilItsSync(t *testing.T) {
-	roundTrips := newRoundTrips(newReader(nil, nil))
+	roundTrips := newRoundTrips(newAnalyzer(nil, nil))
 	for f := range frames(all("P_select 1___", "B______", "E_____")) {
-		roundTrips.request(f)
+		roundTrips.onRequest(f)
 	}
-	if judged := roundTrips.request(frame{kind: 'H'}); judged != ask {
+	if judged := roundTrips.onRequest(frame{kind: 'H'}); judged != askGate {
 		t.Fatalf("a flushed Execute is judged %d", judged)
 	}
-	instead := string(roundTrips.failed("40001"))
+	instead := string(roundTrips.failPart("40001"))
 	if !strings.HasPrefix(instead, "P") || !strings.HasSuffix(instead, "H\x00\x00\x00\x04") {
 		t.Fatalf("instead of a flushed part the server is sent %q", instead)
 	}
@@ -136,13 +136,13 @@ func TestAFailedPartIsSkippedUntilItsSync(t *testing.T) {
 }
 
 func TestFailingAPartAfterAFlushedPart(t *testing.T) {
-	roundTrips := newRoundTrips(newReader(nil, nil))
+	roundTrips := newRoundTrips(newAnalyzer(nil, nil))
 	roundTrips.sequence(">P_select 1___\n>B______\n>E_____\n>H")
 	for f := range frames(all("B______", "E_____")) {
-		roundTrips.request(f)
+		roundTrips.onRequest(f)
 	}
-	roundTrips.request(frame{kind: 'H'})
-	roundTrips.failed("40001")
+	roundTrips.onRequest(frame{kind: 'H'})
+	roundTrips.failPart("40001")
 	if got := roundTrips.sequence("<1\n<2\n<CSELECT 1_\n<EC42601__\n>S\n<ZI"); got != "1 2 C? E! S+ Z+" {
 		t.Errorf("got %s", got)
 	}
@@ -160,7 +160,7 @@ func TestMessagesDoNotDependOnHowBytesArrive(t *testing.T) {
 		"half":  iotest.HalfReader(strings.NewReader(string(stream))),
 	} {
 		var out strings.Builder
-		intake := &intake{Stream: network.Stream{From: source, To: &out}}
+		intake := &messageStream{Stream: network.Stream{From: source, To: &out}}
 		count := 0
 		for {
 			f, ok, err := intake.next()

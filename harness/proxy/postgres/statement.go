@@ -17,71 +17,71 @@ type statement struct {
 	ignored         bool // a ping of the driver or pool
 }
 
-// script is the statements of a Query, or the one of a Parse.
-type script struct {
+// batch is the statements of a Query, or the one of a Parse.
+type batch struct {
 	statements  []*statement
 	label       string
 	names       []string // the named events that it matches, whatever its parameters are
 	needsParams bool     // whether it matches another named event depends on its parameters
-	unseen      bool     // the text is not known
+	unknown     bool     // the text is not known
 }
 
-// isRoundTrip reports whether the script does more than check the connection.
-func (s *script) isRoundTrip() bool {
-	return s.unseen || slices.ContainsFunc(s.statements, func(own *statement) bool { return !own.ignored })
+// isRoundTrip reports whether the batch does more than check the connection.
+func (s *batch) isRoundTrip() bool {
+	return s.unknown || slices.ContainsFunc(s.statements, func(stmt *statement) bool { return !stmt.ignored })
 }
 
-// reader finds out what is in a text of SQL. The connections of a listener share it.
-type reader struct {
-	namer  Namer
-	ignore map[string]bool
-	bound  atomic.Bool // see WatchBound
+// analyzer splits SQL into statements, and matches them with named events. The connections of a listener share it.
+type analyzer struct {
+	namer       Namer
+	ignore      map[string]bool
+	watchParams atomic.Bool // see WatchBound
 }
 
-func newReader(namer Namer, ignore []string) *reader {
-	r := &reader{namer: namer, ignore: map[string]bool{}}
+func newAnalyzer(namer Namer, ignore []string) *analyzer {
+	r := &analyzer{namer: namer, ignore: map[string]bool{}}
 	for _, text := range ignore {
-		r.ignore[pingForm(text)] = true
+		r.ignore[normalizePing(text)] = true
 	}
 	return r
 }
 
-func pingForm(text string) string {
-	return strings.ToLower(strings.TrimRight(fold(text), "; "))
+func normalizePing(text string) string {
+	return strings.ToLower(strings.TrimRight(collapseSpace(text), "; "))
 }
 
-func (r *reader) read(text string) *script {
-	read := &script{}
+func (r *analyzer) analyze(text string) *batch {
+	parsed := &batch{}
 	var labels labels
-	for _, each := range sqltext.Split(text) {
-		own := r.statementOf(each)
-		read.statements = append(read.statements, own)
-		labels.add(own.Label)
-		for _, match := range own.matches {
+	for _, sql := range sqltext.Split(text) {
+		stmt := r.statementOf(sql)
+		parsed.statements = append(parsed.statements, stmt)
+		labels.add(stmt.Label)
+		for _, match := range stmt.matches {
 			if len(match.Params) > 0 {
-				read.needsParams = true
-			} else if !slices.Contains(read.names, match.Name) {
-				read.names = append(read.names, match.Name)
+				parsed.needsParams = true
+			} else if !slices.Contains(parsed.names, match.Name) {
+				parsed.names = append(parsed.names, match.Name)
 			}
 		}
 	}
-	read.label = labels.String()
-	return read
+	parsed.label = labels.String()
+	return parsed
 }
 
 // statementOf adds what a statement means for this listener.
-func (r *reader) statementOf(read Statement) *statement {
-	commits := read.Command == "COMMIT" || read.Command == "COMMIT PREPARED"
-	own := &statement{
-		Statement: read, endsTransaction: commits || read.Label == "rollback", ignored: r.ignore[pingForm(read.Text)],
+func (r *analyzer) statementOf(sql Statement) *statement {
+	commits := sql.Command == "COMMIT" || sql.Command == "COMMIT PREPARED"
+	stmt := &statement{
+		Statement: sql, endsTransaction: commits || sql.Label == "rollback", ignored: r.ignore[normalizePing(sql.Text)],
 	}
 	if commits {
-		own.matches = append(own.matches, Match{Name: fault.CommitName})
+		stmt.matches = append(stmt.matches, Match{Name: fault.CommitName})
 	}
 	if r.namer != nil {
-		own.matches = append(own.matches, r.namer.Matches(own.Statement)...)
+		stmt.matches = append(stmt.matches, r.namer.Matches(stmt.Statement)...)
 	}
-	return own
+	return stmt
 }
 
 // labels joins the labels of several statements. It leaves out repeated ones, and the end of a long batch.

@@ -34,9 +34,9 @@ func (c *connection) wrote() bool {
 		return wrote || !known
 	}
 	c.mutex.Lock()
-	so := c.roundTrips.transaction
+	tx := c.roundTrips.transaction
 	c.mutex.Unlock()
-	wrote, err := c.listener.config.Wrote(c.ctx, c.backend.Load(), so.found, so.emptyWrite)
+	wrote, err := c.listener.config.Wrote(c.ctx, c.backend.Load(), tx.found, tx.emptyWrite)
 	return wrote || err != nil
 }
 
@@ -53,7 +53,7 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 		defer c.mutex.Unlock()
 		c.repliesDone.Broadcast()
 	})()
-	for !t.atRest() && !c.repliesEnded && c.ctx.Err() == nil {
+	for !t.drained() && !c.repliesEnded && c.ctx.Err() == nil {
 		c.repliesDone.Wait()
 	}
 	switch {
@@ -68,16 +68,15 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 // markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT is an event only if a write matched
 // no row: a breakpoint can ask for that.
 func (t *roundTrips) markIdleEnd(p *part) {
-	p.idle = !p.works
+	p.idle = !p.doesWork
 	p.emptyWrite = p.idle && t.transaction.emptyWrite
 	if !p.emptyWrite {
 		p.names = slices.DeleteFunc(p.names, func(name string) bool { return name == fault.CommitName })
 	}
 }
 
-// judgeOutcome reports whether a round trip found nothing, if its request has not shown that already. It adds the round
-// trip to what is known of the transaction.
-func (t *roundTrips) judgeOutcome(g *group) {
+// recordOutcome marks a round trip as idle if it found nothing, and updates the transaction's state.
+func (t *roundTrips) recordOutcome(g *group) {
 	o := &g.outcome
 	t.transaction.wrote = t.transaction.wrote || o.wrote || g.notifies
 	t.transaction.emptyWrite = t.transaction.emptyWrite || o.emptyWrite
@@ -91,7 +90,7 @@ func (t *roundTrips) judgeOutcome(g *group) {
 	}
 }
 
-// atRest reports whether the server has nothing left to answer.
-func (t *roundTrips) atRest() bool {
-	return len(t.queue) == 0 || len(t.queue) == 1 && t.queue[0].waits()
+// drained reports whether the server has nothing left to answer.
+func (t *roundTrips) drained() bool {
+	return len(t.queue) == 0 || len(t.queue) == 1 && t.queue[0].awaitsRest()
 }

@@ -15,7 +15,7 @@ import (
 	"lostreply/harness/fault"
 )
 
-// transcript is what both sides said in one round trip, as raw bytes. They are formatted only on demand.
+// transcript has the messages of one round trip, as raw bytes. They are formatted only on demand.
 type transcript struct {
 	executed          []*prepared // one for each Execute, or one for a Query
 	requests, replies []byte      // their beginnings
@@ -29,16 +29,16 @@ type (
 )
 
 const (
-	bytesKept  = 32 << 10 // of each side
-	rowsShown  = 10       // of each statement
-	valueShown = 300      // bytes of each value
+	maxTranscriptBytes = 32 << 10 // of each side
+	rowsShown          = 10       // of each statement
+	valueShown         = 300      // bytes of each value
 )
 
-// beginning is a copy of the first messages, as many as are kept.
-func beginning(messages []byte) []byte {
+// firstMessages is a copy of the first messages, as many as are kept.
+func firstMessages(messages []byte) []byte {
 	size := 0
 	for next := range frames(messages) {
-		if size+next.size() > bytesKept {
+		if size+next.size() > maxTranscriptBytes {
 			break
 		}
 		size += next.size()
@@ -59,7 +59,7 @@ func (r *requestText) String() string {
 			fmt.Fprintln(&text, strings.TrimSpace(statement.text))
 		}
 		for n, param := range valuesOf(binds[i].Parameters, binds[i].ParameterFormatCodes, statement.oids) {
-			fmt.Fprintf(&text, "$%d = %s\n", n+1, param.shown())
+			fmt.Fprintf(&text, "$%d = %s\n", n+1, param.display())
 		}
 	}
 	return fault.Cut(strings.TrimSpace(text.String()), fault.MaxShownBytes)
@@ -67,16 +67,16 @@ func (r *requestText) String() string {
 
 // binds returns the Binds of what was executed. One that is not known is empty.
 func (t *transcript) binds() []pgproto3.Bind {
-	binds, portals, at := make([]pgproto3.Bind, len(t.executed)), map[string]pgproto3.Bind{}, 0
+	binds, portals, index := make([]pgproto3.Bind, len(t.executed)), map[string]pgproto3.Bind{}, 0
 	for f := range frames(t.requests) {
 		var bind pgproto3.Bind
 		var execute pgproto3.Execute
 		switch {
 		case f.kind == 'B' && bind.Decode(f.body) == nil:
 			portals[bind.DestinationPortal] = bind
-		case f.kind == 'E' && execute.Decode(f.body) == nil && at < len(binds):
-			binds[at] = portals[execute.Portal]
-			at++
+		case f.kind == 'E' && execute.Decode(f.body) == nil && index < len(binds):
+			binds[index] = portals[execute.Portal]
+			index++
 		}
 	}
 	return binds
@@ -86,11 +86,11 @@ func (t *transcript) binds() []pgproto3.Bind {
 func (r *replyText) String() string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	binds, at, rows := (*transcript)(r).binds(), 0, 0
+	binds, index, rows := (*transcript)(r).binds(), 0, 0
 	executed := append(r.executed, &prepared{}) // of a Query with several statements, only the first one is known
 	binds = append(binds, pgproto3.Bind{})
 	for f := range frames(r.replies) {
-		statement := executed[min(at, len(r.executed))]
+		statement := executed[min(index, len(r.executed))]
 		switch f.kind {
 		case 'T':
 			statement.columns = columnsOf(f) // in later round trips, the driver may not ask for them
@@ -99,17 +99,18 @@ func (r *replyText) String() string {
 				fmt.Fprintln(table, strings.Join(namesOf(statement.columns), "\t"))
 			}
 			if rows++; rows <= rowsShown {
-				fmt.Fprintln(table, strings.Join(cells(f, statement.columns, binds[min(at, len(r.executed))].ResultFormatCodes), "\t"))
+				formats := binds[min(index, len(r.executed))].ResultFormatCodes
+				fmt.Fprintln(table, strings.Join(cells(f, statement.columns, formats), "\t"))
 			} else if rows == rowsShown+1 {
 				fmt.Fprintln(table, "…")
 			}
 		case 'E':
-			var failed pgproto3.ErrorResponse
-			_ = failed.Decode(f.body)
-			fmt.Fprintln(table, failed.Message)
+			var response pgproto3.ErrorResponse
+			_ = response.Decode(f.body)
+			fmt.Fprintln(table, response.Message)
 		}
 		if endsStatement(f.kind) {
-			at, rows = at+1, 0
+			index, rows = index+1, 0
 		}
 	}
 	_ = table.Flush()
@@ -141,7 +142,7 @@ func cells(f frame, columns []pgproto3.FieldDescription, formats []int16) []stri
 	}
 	var cells []string
 	for _, value := range valuesOf(row.Values, formats, oids) {
-		cell := value.shown()
+		cell := value.display()
 		if strings.ContainsAny(cell, "\t\r\n") {
 			quoted := strconv.Quote(cell)
 			cell = quoted[1 : len(quoted)-1]
@@ -151,8 +152,8 @@ func cells(f frame, columns []pgproto3.FieldDescription, formats []int16) []stri
 	return cells
 }
 
-// shown is the value for a reader: as SQL writes it or, if it can't be read, in hexadecimal digits.
-func (v value) shown() string {
+// display formats the value as SQL writes it or, if it can't be read, in hexadecimal digits.
+func (v value) display() string {
 	text, known := v.text()
 	switch {
 	case v.bytes == nil:

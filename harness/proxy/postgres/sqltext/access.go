@@ -8,19 +8,19 @@ import (
 
 // accessFinder finds out what a statement can do at most. It needs every token, while a label needs only some.
 type accessFinder struct {
-	latest   token
-	lead     string // the token before the latest name
-	writes   bool   // it has a word from the list writing
-	unsure   bool   // it calls an unknown function, or reads a system view
-	notifies bool   // it calls pg_notify
+	latest     token
+	beforeName string // the token before the latest name
+	writes     bool   // it has a word from writeWords
+	unknown    bool   // it calls an unknown function, or reads a system view
+	notifies   bool   // it calls pg_notify
 }
 
-// writing are the words of statements that change or lock rows, such as FOR UPDATE.
-var writing = wordsOf("insert update delete merge into for")
+// writeWords are the words of statements that change or lock rows, such as FOR UPDATE.
+var writeWords = wordsOf("insert update delete merge into for")
 
-// known are the words before a parenthesis that change nothing: keywords, and functions that only compute something, or
-// read the time or a setting.
-var known = wordsOf(`
+// harmlessWords are the words before a parenthesis that change nothing: keywords, and functions that only compute
+// something, or read the time or a setting.
+var harmlessWords = wordsOf(`
 	select values in any some all and or not on as over filter group by where having when then
 	else case from join using exists distinct union except intersect with materialized limit
 	offset fetch set conflict order array row default returning is between like ilike similar
@@ -33,8 +33,8 @@ var known = wordsOf(`
 	array_length unnest gen_random_uuid md5 to_jsonb to_json encode decode
 	version current_database current_schema current_setting`)
 
-// listed are the words before a table or alias with a list of columns, such as INTO t (a, b).
-var listed = wordsOf("into as with recursive")
+// columnListWords are the words before a table or alias with a list of columns, such as INTO t (a, b).
+var columnListWords = wordsOf("into as with recursive")
 
 func wordsOf(text string) map[string]bool {
 	words := map[string]bool{}
@@ -45,39 +45,39 @@ func wordsOf(text string) map[string]bool {
 }
 
 // add adds the next token.
-func (e *accessFinder) add(t token) {
-	previous := e.latest
-	e.latest = t
-	e.notifies = e.notifies || t.text == "pg_notify"
+func (f *accessFinder) add(t token) {
+	previous := f.latest
+	f.latest = t
+	f.notifies = f.notifies || t.text == "pg_notify"
 	switch {
 	case t.text == "(" && !t.quoted:
-		if isName(previous) && (previous.quoted || !known[previous.text]) && !listed[e.lead] {
-			e.unsure = true
+		if isName(previous) && (previous.quoted || !harmlessWords[previous.text]) && !columnListWords[f.beforeName] {
+			f.unknown = true
 		}
 	case !isName(t):
 	case previous.text == "." && !previous.quoted:
-		e.unsure = e.unsure || !t.quoted && strings.HasPrefix(t.text, "pg_")
+		f.unknown = f.unknown || !t.quoted && strings.HasPrefix(t.text, "pg_")
 	default:
-		e.lead = previous.text
-		e.writes = e.writes || !t.quoted && writing[t.text]
-		e.unsure = e.unsure || strings.HasPrefix(t.text, "pg_")
+		f.beforeName = previous.text
+		f.writes = f.writes || !t.quoted && writeWords[t.text]
+		f.unknown = f.unknown || strings.HasPrefix(t.text, "pg_")
 	}
 }
 
-// judge is the access of the statement. First is its first word.
-func (e *accessFinder) judge(first string) fault.Access {
+// access is the access of the statement. First is its first word.
+func (f *accessFinder) access(first string) fault.Access {
 	switch first {
 	case "begin", "start":
 		return fault.Begins
 	case "show":
 		return fault.Reads
 	case "select", "with", "values", "table":
-		if !e.unsure && !e.writes {
+		if !f.unknown && !f.writes {
 			return fault.Reads
 		}
 		fallthrough
 	case "insert", "update", "delete", "merge":
-		if !e.unsure {
+		if !f.unknown {
 			return fault.Changes
 		}
 	}

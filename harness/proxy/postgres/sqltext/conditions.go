@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// FindsRowsBy reports whether a statement finds rows by comparing them with one of certain values. Is gets a parameter
-// such as $1, or the text of a string, and tells whether it is such a value. A comparison by = does not count: it finds
-// one row that is known by its time, and not the rows that are due.
-func FindsRowsBy(sql string, is func(value string) bool) bool {
-	code, literals := blank(sql)
-	for _, place := range append(literals, parameter.FindAllStringIndex(code, -1)...) {
-		if inCondition(code, place) && !isEquated(code, place) && is(strings.Trim(sql[place[0]:place[1]], "'")) {
+// FindsRowsBy reports whether a statement finds rows by comparing them with a value that match accepts. Match gets a
+// parameter such as $1, or the text of a string. A comparison by = does not count: it finds one row that is known by
+// its time, and not the rows that are due.
+func FindsRowsBy(sql string, match func(value string) bool) bool {
+	code, literals := maskQuoted(sql)
+	for _, span := range append(literals, parameter.FindAllStringIndex(code, -1)...) {
+		if inCondition(code, span) && !isEquated(code, span) && match(strings.Trim(sql[span[0]:span[1]], "'")) {
 			return true
 		}
 	}
@@ -21,9 +21,9 @@ func FindsRowsBy(sql string, is func(value string) bool) bool {
 // FindsRowsByColumn reports whether a statement finds rows by the value of a column. IS NULL and IS NOT NULL don't
 // count.
 func FindsRowsByColumn(sql, column string) bool {
-	code, _ := blank(sql)
-	for _, place := range regexp.MustCompile(`(?i)\b`+regexp.QuoteMeta(column)+`\b`).FindAllStringIndex(code, -1) {
-		if inCondition(code, place) && !testsNull.MatchString(code[place[1]:]) {
+	code, _ := maskQuoted(sql)
+	for _, span := range regexp.MustCompile(`(?i)\b`+regexp.QuoteMeta(column)+`\b`).FindAllStringIndex(code, -1) {
+		if inCondition(code, span) && !testsNull.MatchString(code[span[1]:]) {
 			return true
 		}
 	}
@@ -37,10 +37,10 @@ var (
 	equals    = regexp.MustCompile(`(^|[^<>!])=\s*$`)
 )
 
-// inCondition reports whether a place is in a condition, such as WHERE. A value there selects rows, and is not written.
-func inCondition(code string, place []int) bool {
+// inCondition reports whether a span is in a condition, such as WHERE. A value there selects rows, and is not written.
+func inCondition(code string, span []int) bool {
 	outer, condition := []bool{}, false
-	for _, word := range clause.FindAllString(code[:place[0]], -1) {
+	for _, word := range clause.FindAllString(code[:span[0]], -1) {
 		switch strings.ToUpper(word) {
 		case "(":
 			outer = append(outer, condition)
@@ -57,9 +57,9 @@ func inCondition(code string, place []int) bool {
 	return condition
 }
 
-// isEquated reports whether the value at a place is compared by =.
-func isEquated(code string, place []int) bool {
-	return equals.MatchString(code[:place[0]]) || strings.HasPrefix(strings.TrimSpace(code[place[1]:]), "=")
+// isEquated reports whether the value at a span is compared by =.
+func isEquated(code string, span []int) bool {
+	return equals.MatchString(code[:span[0]]) || strings.HasPrefix(strings.TrimSpace(code[span[1]:]), "=")
 }
 
 // Equation is a value that a column must have so that a statement finds its row: a parameter such as $1, or a literal.
@@ -75,20 +75,20 @@ var (
 // counts.
 func Equations(sql string) []Equation {
 	var all []Equation
-	code, literals := blank(sql)
-	for _, place := range append(literals, parameter.FindAllStringIndex(code, -1)...) {
-		column := equatedTo.FindStringSubmatch(sql[:place[0]])
-		if column != nil && inCondition(code, place) {
-			all = append(all, Equation{column[1], strings.Trim(sql[place[0]:place[1]], "'")})
+	code, literals := maskQuoted(sql)
+	for _, span := range append(literals, parameter.FindAllStringIndex(code, -1)...) {
+		column := equatedTo.FindStringSubmatch(sql[:span[0]])
+		if column != nil && inCondition(code, span) {
+			all = append(all, Equation{column[1], strings.Trim(sql[span[0]:span[1]], "'")})
 		}
 	}
-	for _, found := range unquoted.FindAllStringSubmatchIndex(sql, -1) {
-		if inCondition(code, found[4:6]) {
-			all = append(all, Equation{sql[found[2]:found[3]], sql[found[4]:found[5]]})
+	for _, match := range unquoted.FindAllStringSubmatchIndex(sql, -1) {
+		if inCondition(code, match[4:6]) {
+			all = append(all, Equation{sql[match[2]:match[3]], sql[match[4]:match[5]]})
 		}
 	}
-	for _, found := range negated.FindAllStringSubmatchIndex(sql, -1) {
-		if column := sql[found[2]:found[3]]; inCondition(code, found[2:4]) && !strings.EqualFold(column, "null") {
+	for _, match := range negated.FindAllStringSubmatchIndex(sql, -1) {
+		if column := sql[match[2]:match[3]]; inCondition(code, match[2:4]) && !strings.EqualFold(column, "null") {
 			all = append(all, Equation{column, "false"})
 		}
 	}

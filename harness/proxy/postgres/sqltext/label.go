@@ -28,9 +28,9 @@ type Statement struct {
 func Split(text string) []Statement {
 	var statements []Statement
 	for _, piece := range splitStatements(text) {
-		own := summarize(piece.tokens)
-		own.Text, own.Access, own.Notifies = piece.text, piece.access, piece.notifies
-		statements = append(statements, own)
+		statement := summarize(piece.tokens)
+		statement.Text, statement.Access, statement.Notifies = piece.text, piece.access, piece.notifies
+		statements = append(statements, statement)
 	}
 	return statements
 }
@@ -82,36 +82,36 @@ func summarize(tokens []token) Statement {
 // summarizeWith summarizes a statement that begins with WITH. Its label names what the main statement changes or, if
 // that only reads, what the first WITH query changes.
 func summarizeWith(tokens []token) Statement {
-	var changing []token
+	var modifying []token
 	depth := tokens[0].depth
 	for before, t := range tokens[1:] {
 		i, previous := before+1, tokens[before]
 		opened := t.depth == depth+1 && previous.text == "(" && previous.depth == depth
-		if opened && changing == nil && changes(t.text) {
-			changing = tokens[i:]
+		if opened && modifying == nil && isWriteVerb(t.text) {
+			modifying = tokens[i:]
 		}
-		main := changes(t.text) || t.text == "select" || t.text == "values"
+		main := isWriteVerb(t.text) || t.text == "select" || t.text == "values"
 		if !main || t.depth != depth || t.quoted || previous.text != ")" {
 			continue
 		}
-		seen := Statement{Label: join("with-"+t.text, target(tokens[i:])),
+		summary := Statement{Label: join("with-"+t.text, target(tokens[i:])),
 			Command: strings.ToUpper(t.text)}
 		switch t.text {
 		case "select":
-			seen.Hidden = changing != nil && !returns(changing)
+			summary.Hidden = modifying != nil && !hasReturning(modifying)
 		case "insert", "values":
-			seen.Hidden = changing != nil
+			summary.Hidden = modifying != nil
 		}
-		if !changes(t.text) && changing != nil {
-			seen.Label = join("with-"+changing[0].text, target(changing))
+		if !isWriteVerb(t.text) && modifying != nil {
+			summary.Label = join("with-"+modifying[0].text, target(modifying))
 		}
-		return seen
+		return summary
 	}
 	return Statement{Label: "with", Command: "SELECT", Hidden: true}
 }
 
-// returns reports whether a WITH query has a RETURNING.
-func returns(query []token) bool {
+// hasReturning reports whether a WITH query has a RETURNING.
+func hasReturning(query []token) bool {
 	for _, t := range query {
 		if t.depth < query[0].depth {
 			break
@@ -123,7 +123,7 @@ func returns(query []token) bool {
 	return false
 }
 
-func changes(word string) bool {
+func isWriteVerb(word string) bool {
 	return word == "insert" || word == "update" || word == "delete" || word == "merge"
 }
 

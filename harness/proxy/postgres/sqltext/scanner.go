@@ -23,20 +23,20 @@ type piece struct {
 }
 
 const (
-	tokensKept = 4096 // the most tokens that are kept of a statement
-	// tokensInside is how many tokens are kept after a parenthesis: enough for (UPDATE ONLY schema.table.
-	tokensInside = 12
+	maxTokens = 4096 // the most tokens that are kept of a statement
+	// maxNestedTokens is how many tokens are kept after a parenthesis: enough for (UPDATE ONLY schema.table.
+	maxNestedTokens = 12
 )
 
 // scanner cuts a text into statements, as the server does while standard_conforming_strings is on. See "Lexical
 // Structure" in PostgreSQL's documentation.
 type scanner struct {
 	text         string
-	at           int
+	pos          int
 	begin        int // where the statement begins, with the comments before it
 	first        int // where its first word begins
 	depth        int // how many parentheses are open
-	inside       int // how many tokens came since the last one opened
+	nested       int // how many tokens came since the last one opened
 	atomic       int // how many BEGIN ATOMIC and CASE are open in a function's body: there, a semicolon does not end it
 	current      []token
 	accessFinder accessFinder
@@ -47,40 +47,40 @@ type scanner struct {
 // the last statement.
 func splitStatements(text string) []piece {
 	s := &scanner{text: text}
-	for s.at < len(text) {
+	for s.pos < len(text) {
 		s.step()
 	}
 	s.end(len(text), len(text))
 	return s.pieces
 }
 
-// end ends the statement at a place. The next one begins at next.
-func (s *scanner) end(at, next int) {
+// end ends the statement at pos. The next one begins at next.
+func (s *scanner) end(pos, next int) {
 	switch {
 	case len(s.current) > 0:
 		s.pieces = append(s.pieces, piece{
-			text: s.text[s.begin:at], from: s.first, to: at,
-			tokens: s.current, access: s.accessFinder.judge(firstWord(s.current)), notifies: s.accessFinder.notifies,
+			text: s.text[s.begin:pos], from: s.first, to: pos,
+			tokens: s.current, access: s.accessFinder.access(firstWord(s.current)), notifies: s.accessFinder.notifies,
 		})
-	case len(s.pieces) > 0 && strings.TrimSpace(s.text[s.begin:at]) != "":
-		s.pieces[len(s.pieces)-1].text += s.text[s.begin:at]
+	case len(s.pieces) > 0 && strings.TrimSpace(s.text[s.begin:pos]) != "":
+		s.pieces[len(s.pieces)-1].text += s.text[s.begin:pos]
 	}
-	s.current, s.depth, s.inside, s.atomic = nil, 0, 0, 0
+	s.current, s.depth, s.nested, s.atomic = nil, 0, 0, 0
 	s.accessFinder = accessFinder{}
 	s.begin = next
 }
 
 // step reads white space, a comment or a token.
 func (s *scanner) step() {
-	c := s.text[s.at]
-	rest := s.text[s.at:]
+	c := s.text[s.pos]
+	rest := s.text[s.pos:]
 	switch {
 	case c == ' ' || c == '\n' || c == '\t' || c == '\r' || c == '\f' || c == '\v' || c == 0:
-		s.at++
+		s.pos++
 	case strings.HasPrefix(rest, "--"):
-		s.at += lineLength(rest)
+		s.pos += lineLength(rest)
 	case strings.HasPrefix(rest, "/*"):
-		s.at += commentLength(rest)
+		s.pos += commentLength(rest)
 	case c == '\'':
 		s.literal(quotedLength(rest, '\'', false))
 	case c == '"':
@@ -90,8 +90,8 @@ func (s *scanner) step() {
 	case isWordStart(c):
 		s.word(rest)
 	case c == ';' && s.depth == 0 && s.atomic == 0:
-		s.end(s.at, s.at+1)
-		s.at++
+		s.end(s.pos, s.pos+1)
+		s.pos++
 	default:
 		s.symbol(c)
 	}
@@ -99,12 +99,12 @@ func (s *scanner) step() {
 
 func (s *scanner) add(t token) {
 	if len(s.current) == 0 {
-		s.first = s.at
+		s.first = s.pos
 	}
 	t.depth = s.depth
-	s.inside++
+	s.nested++
 	s.accessFinder.add(t)
-	if len(s.current) < tokensKept && (s.depth == 0 || s.depth == 1 && s.inside <= tokensInside) ||
+	if len(s.current) < maxTokens && (s.depth == 0 || s.depth == 1 && s.nested <= maxNestedTokens) ||
 		len(s.current) == 0 {
 		s.current = append(s.current, t)
 	}
@@ -112,14 +112,14 @@ func (s *scanner) add(t token) {
 
 func (s *scanner) literal(length int) {
 	s.add(token{text: "'"})
-	s.at += length
+	s.pos += length
 }
 
 func (s *scanner) quotedName(rest string) {
 	length := quotedLength(rest, '"', false)
 	name := strings.TrimSuffix(rest[1:length], `"`)
 	s.add(token{text: strings.ReplaceAll(name, `""`, `"`), quoted: true})
-	s.at += length
+	s.pos += length
 }
 
 // dollar reads a string in dollar quotes, or only the $ of a parameter such as $1.
@@ -157,7 +157,7 @@ func (s *scanner) word(rest string) {
 	}
 	s.functionBody(word)
 	s.add(token{text: word})
-	s.at += length
+	s.pos += length
 }
 
 // functionBody counts what is open in the BEGIN ATOMIC ... END of a CREATE FUNCTION.
@@ -178,14 +178,14 @@ func (s *scanner) symbol(c byte) {
 	case '(':
 		s.add(token{text: "("})
 		s.depth++
-		s.inside = 0
+		s.nested = 0
 	case ')':
 		s.depth = max(s.depth-1, 0)
 		s.add(token{text: ")"})
 	default:
 		s.add(token{text: string(rune(c))})
 	}
-	s.at++
+	s.pos++
 }
 
 func lineLength(rest string) int {
@@ -198,19 +198,19 @@ func lineLength(rest string) int {
 // commentLength is the length of a comment, with those inside it.
 func commentLength(rest string) int {
 	open := 0
-	for at := 0; at < len(rest); {
+	for pos := 0; pos < len(rest); {
 		switch {
-		case strings.HasPrefix(rest[at:], "/*"):
+		case strings.HasPrefix(rest[pos:], "/*"):
 			open++
-			at += 2
-		case strings.HasPrefix(rest[at:], "*/"):
+			pos += 2
+		case strings.HasPrefix(rest[pos:], "*/"):
 			open--
-			at += 2
+			pos += 2
 		default:
-			at++
+			pos++
 		}
 		if open == 0 {
-			return at
+			return pos
 		}
 	}
 	return len(rest)
@@ -219,15 +219,15 @@ func commentLength(rest string) int {
 // quotedLength is the length of a string that begins with a quote. It skips doubled quotes and, if backslash is true,
 // escaped ones.
 func quotedLength(rest string, quote byte, backslash bool) int {
-	for at := 1; at < len(rest); at++ {
+	for pos := 1; pos < len(rest); pos++ {
 		switch {
-		case backslash && rest[at] == '\\':
-			at++
-		case rest[at] != quote:
-		case at+1 < len(rest) && rest[at+1] == quote:
-			at++
+		case backslash && rest[pos] == '\\':
+			pos++
+		case rest[pos] != quote:
+		case pos+1 < len(rest) && rest[pos+1] == quote:
+			pos++
 		default:
-			return at + 1
+			return pos + 1
 		}
 	}
 	return len(rest)

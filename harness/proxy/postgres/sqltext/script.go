@@ -21,22 +21,22 @@ type Part struct {
 func Script(text string) []Part {
 	var parts []Part
 	s := &scanner{text: text}
-	for s.at < len(text) {
-		if text[s.at] == '\\' { // no statement has one outside of quotes
-			command := text[s.at : s.at+lineLength(text[s.at:])]
-			parts = append(parts, Part{At: s.at, Text: strings.TrimSpace(command)})
-			s.at += len(command)
+	for s.pos < len(text) {
+		if text[s.pos] == '\\' { // no statement has one outside of quotes
+			command := text[s.pos : s.pos+lineLength(text[s.pos:])]
+			parts = append(parts, Part{At: s.pos, Text: strings.TrimSpace(command)})
+			s.pos += len(command)
 			continue
 		}
 		s.step()
-		parts = s.take(parts)
+		parts = s.appendPart(parts)
 	}
 	s.end(len(text), len(text))
-	return s.take(parts)
+	return s.appendPart(parts)
 }
 
-// take adds the statement that has just ended, if there is one.
-func (s *scanner) take(parts []Part) []Part {
+// appendPart adds the statement that has just ended, if there is one.
+func (s *scanner) appendPart(parts []Part) []Part {
 	if len(s.pieces) == 0 {
 		return parts
 	}
@@ -44,27 +44,27 @@ func (s *scanner) take(parts []Part) []Part {
 	s.pieces = nil
 	part := Part{At: statement.from, Text: s.text[statement.from:statement.to]}
 	var words []string
-	for _, each := range statement.tokens {
-		if !each.quoted && each.depth == 0 {
-			words = append(words, each.text)
+	for _, t := range statement.tokens {
+		if !t.quoted && t.depth == 0 {
+			words = append(words, t.text)
 		}
 	}
 	part.Gist = strings.Join(words, " ")
 	part.Copies = strings.HasPrefix(part.Gist, "copy ") && strings.Contains(part.Gist+" ", " from stdin ")
 	if part.Copies {
-		part.RowsAt = s.at + lineLength(s.text[s.at:])
-		part.Rows, s.at = rows(s.text, part.RowsAt)
-		s.begin = s.at
+		part.RowsAt = s.pos + lineLength(s.text[s.pos:])
+		part.Rows, s.pos = rows(s.text, part.RowsAt)
+		s.begin = s.pos
 	}
 	return append(parts, part)
 }
 
 // rows returns the lines from begin up to the line \. or the end. The rest begins at next.
 func rows(text string, begin int) (rows string, next int) {
-	for at := begin; at < len(text); at = next {
-		next = at + lineLength(text[at:])
-		if strings.TrimRight(text[at:next], "\r\n") == `\.` {
-			return text[begin:at], next
+	for pos := begin; pos < len(text); pos = next {
+		next = pos + lineLength(text[pos:])
+		if strings.TrimRight(text[pos:next], "\r\n") == `\.` {
+			return text[begin:pos], next
 		}
 	}
 	return text[begin:], len(text)

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// shapeParts are the parts of a statement that can change each time it is sent: comments, values, the numbers of
+// shapeRules are the parts of a statement that can change each time it is sent: comments, values, the numbers of
 // parameters, white space, and the length of a list.
-var shapeParts = []struct {
+var shapeRules = []struct {
 	part    *regexp.Regexp
 	instead string
 }{
@@ -23,8 +23,8 @@ var shapeParts = []struct {
 // Shape is the statement's text without what can change each time it is sent. A ? stands for each value or list.
 func (s Statement) Shape() string {
 	text := s.Text
-	for _, each := range shapeParts {
-		text = each.part.ReplaceAllString(text, each.instead)
+	for _, rule := range shapeRules {
+		text = rule.part.ReplaceAllString(text, rule.instead)
 	}
 	return strings.TrimSuffix(strings.TrimSpace(text), ";")
 }

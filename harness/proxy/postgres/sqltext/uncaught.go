@@ -10,49 +10,49 @@ import (
 // literals such as 'now'::timestamptz. It returns each spelling once, in the order of their first use. It also looks
 // into the bodies of functions ($$…$$), but not into comments and other strings.
 func Uncaught(sql string) []string {
-	return uncaught(sql, func(string, []int) bool { return true })
+	return realTimeUses(sql, func(string, []int) bool { return true })
 }
 
 // UncaughtInConditions is what Uncaught finds in conditions, where it decides which rows are found.
-func UncaughtInConditions(sql string) []string { return uncaught(sql, inCondition) }
+func UncaughtInConditions(sql string) []string { return realTimeUses(sql, inCondition) }
 
-func uncaught(sql string, counts func(code string, place []int) bool) []string {
+func realTimeUses(sql string, include func(code string, span []int) bool) []string {
 	var found []string
 	add := func(spelling string) {
 		if !slices.Contains(found, spelling) {
 			found = append(found, spelling)
 		}
 	}
-	code, literals := blank(sql)
-	places := keyword.FindAllStringIndex(code, -1)
+	code, literals := maskQuoted(sql)
+	spans := timeKeyword.FindAllStringIndex(code, -1)
 	for _, literal := range literals {
-		if place := aroundLiteral(code, sql, literal); place != nil {
-			places = append(places, place)
+		if span := timeLiteralSpan(code, sql, literal); span != nil {
+			spans = append(spans, span)
 		}
 	}
-	slices.SortFunc(places, func(a, b []int) int { return a[0] - b[0] })
-	for _, place := range places {
-		if !counts(code, place) {
+	slices.SortFunc(spans, func(a, b []int) int { return a[0] - b[0] })
+	for _, span := range spans {
+		if !include(code, span) {
 			continue
 		}
-		add(strings.Join(strings.Fields(sql[place[0]:place[1]]), " "))
+		add(strings.Join(strings.Fields(sql[span[0]:span[1]]), " "))
 	}
 	return found
 }
 
 var (
-	keyword = regexp.MustCompile(
+	timeKeyword = regexp.MustCompile(
 		`(?i)\b(CURRENT_TIMESTAMP|CURRENT_TIME|CURRENT_DATE|LOCALTIMESTAMP|LOCALTIME)\b`)
 	typeName   = `(timestamptz|timestamp(\s*\(\d\))?(\s+with(out)?\s+time\s+zone)?|timetz|time|date)`
 	typeBefore = regexp.MustCompile(`(?i)\b` + typeName + `\s*$`)
 	castAfter  = regexp.MustCompile(`(?i)^\s*(::\s*|as\s+)` + typeName + `\b`)
-	// relative finds strings that mean the current time to PostgreSQL (its documentation, section 8.5.1.4).
-	relative = regexp.MustCompile(`(?i)^\s*(now|today|tomorrow|yesterday)\s*$`)
+	// relativeTime finds strings that mean the current time to PostgreSQL (its documentation, section 8.5.1.4).
+	relativeTime = regexp.MustCompile(`(?i)^\s*(now|today|tomorrow|yesterday)\s*$`)
 )
 
-// aroundLiteral is the place of a literal such as 'now' together with its type, or nil if it is no such literal.
-func aroundLiteral(code, sql string, literal []int) []int {
-	if !relative.MatchString(strings.Trim(sql[literal[0]:literal[1]], "'")) {
+// timeLiteralSpan is the span of a literal such as 'now' together with its type, or nil if it is no such literal.
+func timeLiteralSpan(code, sql string, literal []int) []int {
+	if !relativeTime.MatchString(strings.Trim(sql[literal[0]:literal[1]], "'")) {
 		return nil
 	}
 	if before := typeBefore.FindStringIndex(code[:literal[0]]); before != nil {
@@ -64,34 +64,34 @@ func aroundLiteral(code, sql string, literal []int) []int {
 	return nil
 }
 
-// blank replaces each byte of comments, strings and quoted names by a space. It also returns the places of the strings.
-func blank(sql string) (code string, literals [][]int) {
+// maskQuoted replaces each byte of comments, strings and quoted names by a space. It also returns the strings' spans.
+func maskQuoted(sql string) (code string, literals [][]int) {
 	text := []byte(sql)
 	wipe := func(from, to int) {
-		for at := from; at < to; at++ {
-			if text[at] != '\n' {
-				text[at] = ' '
+		for pos := from; pos < to; pos++ {
+			if text[pos] != '\n' {
+				text[pos] = ' '
 			}
 		}
 	}
-	for at := 0; at < len(sql); {
-		end := at + 1
+	for pos := 0; pos < len(sql); {
+		end := pos + 1
 		switch {
-		case strings.HasPrefix(sql[at:], "--"):
-			end = at + lineLength(sql[at:])
-		case strings.HasPrefix(sql[at:], "/*"):
-			end = at + commentLength(sql[at:])
-		case sql[at] == '\'':
-			end = at + quotedLength(sql[at:], '\'', isEscaped(sql, at))
-			literals = append(literals, []int{at, end})
-		case sql[at] == '"':
-			end = at + quotedLength(sql[at:], '"', false)
+		case strings.HasPrefix(sql[pos:], "--"):
+			end = pos + lineLength(sql[pos:])
+		case strings.HasPrefix(sql[pos:], "/*"):
+			end = pos + commentLength(sql[pos:])
+		case sql[pos] == '\'':
+			end = pos + quotedLength(sql[pos:], '\'', isEscaped(sql, pos))
+			literals = append(literals, []int{pos, end})
+		case sql[pos] == '"':
+			end = pos + quotedLength(sql[pos:], '"', false)
 		default:
-			at = end
+			pos = end
 			continue
 		}
-		wipe(at, end)
-		at = end
+		wipe(pos, end)
+		pos = end
 	}
 	return string(text), literals
 }

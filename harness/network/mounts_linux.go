@@ -9,23 +9,23 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// makeView moves the thread to a new mount namespace with these covers, and returns the namespace.
-func makeView(covers []Cover) ([]*os.File, error) {
+// makeMountNamespace moves the thread to a new mount namespace with these covers, and returns the namespace.
+func makeMountNamespace(covers []Cover) ([]*os.File, error) {
 	if err := unix.Unshare(unix.CLONE_NEWNS); err != nil {
 		return nil, os.NewSyscallError("unshare", err)
 	}
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return nil, os.NewSyscallError("mount", err)
 	}
-	for _, each := range covers {
-		err := each.mount()
+	for _, cover := range covers {
+		err := cover.mount()
 		// A missing or unreadable file needs no cover.
 		if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, unix.EACCES) {
-			return nil, fmt.Errorf("cover %s: %w", each.Target, err)
+			return nil, fmt.Errorf("cover %s: %w", cover.Target, err)
 		}
 	}
-	view, err := os.Open("/proc/thread-self/ns/mnt")
-	return []*os.File{view}, err
+	mounts, err := os.Open("/proc/thread-self/ns/mnt")
+	return []*os.File{mounts}, err
 }
 
 func (c Cover) mount() error {

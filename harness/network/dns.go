@@ -10,25 +10,25 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// names is a name server that gives each name an address of its own. So the address of a connection shows which name
+// nameServer gives each name an address of its own. So the address of a connection shows which name
 // the program looked up.
-type names struct {
-	own       [4]byte // the address of the program's own machine; the others follow it
+type nameServer struct {
+	base      [4]byte // the address of the program's own machine; the others follow it
 	mutex     sync.Mutex
 	byName    map[string]netip.Addr
 	byAddress map[netip.Addr]string
 }
 
-func newNames(own [4]byte) *names {
-	return &names{own: own, byName: map[string]netip.Addr{}, byAddress: map[netip.Addr]string{}}
+func newNameServer(base [4]byte) *nameServer {
+	return &nameServer{base: base, byName: map[string]netip.Addr{}, byAddress: map[netip.Addr]string{}}
 }
 
-// ownAddress is the address of the program's own machine. Its range is for tests of networks (RFC 2544), so no program
+// hostAddress is the address of the program's own machine. Its range is for tests of networks (RFC 2544), so no program
 // expects another machine there.
-var ownAddress = [4]byte{198, 18, 0, 1}
+var hostAddress = [4]byte{198, 18, 0, 1}
 
 // addressOf is the address of a name. No other name has it.
-func (n *names) addressOf(name string) netip.Addr {
+func (n *nameServer) addressOf(name string) netip.Addr {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	if name == "localhost" || strings.HasSuffix(name, ".localhost") { // RFC 6761, section 6.3
 		return netip.AddrFrom4([4]byte{127, 0, 0, 1})
@@ -38,7 +38,7 @@ func (n *names) addressOf(name string) netip.Addr {
 	address, known := n.byName[name]
 	if !known {
 		var bytes [4]byte
-		binary.BigEndian.PutUint32(bytes[:], binary.BigEndian.Uint32(n.own[:])+1+uint32(len(n.byName)))
+		binary.BigEndian.PutUint32(bytes[:], binary.BigEndian.Uint32(n.base[:])+1+uint32(len(n.byName)))
 		address = netip.AddrFrom4(bytes)
 		n.byName[name], n.byAddress[address] = address, name
 	}
@@ -46,7 +46,7 @@ func (n *names) addressOf(name string) netip.Addr {
 }
 
 // nameOf is the name that has an address, or the address itself.
-func (n *names) nameOf(address netip.Addr) string {
+func (n *nameServer) nameOf(address netip.Addr) string {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if name, known := n.byAddress[address]; known {
@@ -55,22 +55,22 @@ func (n *names) nameOf(address netip.Addr) string {
 	return address.String()
 }
 
-// answer answers the DNS queries that arrive at a socket, until the socket is closed.
-func (n *names) answer(conn *net.UDPConn) {
-	question, asked := make([]byte, 4096), make([]byte, 128) // asked: the address to which the query was sent
+// serve answers the DNS queries that arrive at a socket, until the socket is closed.
+func (n *nameServer) serve(conn *net.UDPConn) {
+	query, oob := make([]byte, 4096), make([]byte, 128) // oob has the address to which the query was sent
 	for {
-		count, size, _, from, err := conn.ReadMsgUDP(question, asked)
+		length, oobLength, _, from, err := conn.ReadMsgUDP(query, oob)
 		if err != nil {
 			return
 		}
-		if reply, err := n.reply(question[:count]); err == nil {
-			_, _, _ = conn.WriteMsgUDP(reply, asked[:size], from)
+		if reply, err := n.reply(query[:length]); err == nil {
+			_, _, _ = conn.WriteMsgUDP(reply, oob[:oobLength], from)
 		}
 	}
 }
 
 // reply answers a DNS query. Every name has an IPv4 address, and nothing else.
-func (n *names) reply(packet []byte) ([]byte, error) {
+func (n *nameServer) reply(packet []byte) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(packet)
 	if err != nil {

@@ -26,27 +26,27 @@ func (g *Group) Kill(ctx context.Context) error {
 
 // KillIfAlive is like Kill, but returns no error if the leader had ended. It is for the end of a scenario.
 func (g *Group) KillIfAlive(ctx context.Context) error {
-	g.acting.Lock()
-	defer g.acting.Unlock()
-	var left []int
+	g.controlMutex.Lock()
+	defer g.controlMutex.Unlock()
+	var remaining []int
 	first := true
 	err := clock.Until(ctx, func(context.Context) (ended bool, err error) {
 		if isClosed(g.ended) {
 			return true, nil
 		}
-		left, err = g.members()
+		remaining, err = g.members()
 		if first && g.LeaderHasEnded() {
 			g.mutex.Lock()
-			g.ending.Leftovers = append(g.ending.Leftovers, commandLines(left)...)
+			g.ending.Leftovers = append(g.ending.Leftovers, commandLines(remaining)...)
 			g.mutex.Unlock()
 		}
 		first = false
 		// Members that have left the group are killed repeatedly, because they may be forking.
-		g.signal(left, unix.SIGKILL)
+		g.signal(remaining, unix.SIGKILL)
 		return false, err
 	})
 	if err != nil {
-		return fmt.Errorf("kill %s: %w; still there: %s", g.spec.Name, err, describe(left))
+		return fmt.Errorf("kill %s: %w; still there: %s", g.spec.Name, err, describe(remaining))
 	}
 	return nil
 }
@@ -59,21 +59,21 @@ func (g *Group) LeaderHasEnded() bool {
 	if g.reaped || isClosed(g.leaderEnded) {
 		return true
 	}
-	last, err := waitFor(unix.P_PID, g.leader, unix.WNOHANG|unix.WNOWAIT)
-	return err != nil || last.pid != 0
+	info, err := waitFor(unix.P_PID, g.leader, unix.WNOHANG|unix.WNOWAIT)
+	return err != nil || info.pid != 0
 }
 
 func (g *Group) alreadyEnded(verb string) error {
 	<-g.leaderEnded // Ending is valid then
-	return fmt.Errorf("%s %s: %w (%s)%s", verb, g.spec.Name, ErrAlreadyEnded, g.Ending(), g.quote())
+	return fmt.Errorf("%s %s: %w (%s)%s", verb, g.spec.Name, ErrAlreadyEnded, g.Ending(), g.outputTail())
 }
 
 // Stop sends SIGSTOP to the whole worker, and returns when every thread of every member has stopped. It returns
 // ErrAlreadyEnded if the leader has ended. If ctx ends first, the error lists the members that have not stopped.
 func (g *Group) Stop(ctx context.Context) error {
-	g.acting.Lock()
-	defer g.acting.Unlock()
-	var moving []int
+	g.controlMutex.Lock()
+	defer g.controlMutex.Unlock()
+	var running []int
 	err := clock.Until(ctx, func(context.Context) (bool, error) {
 		if g.LeaderHasEnded() {
 			return true, nil
@@ -82,8 +82,8 @@ func (g *Group) Stop(ctx context.Context) error {
 		// Shells and runtimes start programs by vfork(2). The parent then waits in the kernel, and can't stop, until the
 		// child has called execve. So a child that was stopped before that must go on for a moment.
 		stuck := slices.DeleteFunc(slices.Clone(pids), func(pid int) bool {
-			seen, _ := Inspect(pid)
-			return !slices.Contains(moving, seen.Parent) || !slices.Contains(threadStates(seen.Parent), 'D') || !hasStopped(pid)
+			info, _ := Inspect(pid)
+			return !slices.Contains(running, info.Parent) || !slices.Contains(threadStates(info.Parent), 'D') || !hasStopped(pid)
 		})
 		for _, pid := range stuck {
 			_ = unix.Kill(pid, unix.SIGCONT)
@@ -91,15 +91,15 @@ func (g *Group) Stop(ctx context.Context) error {
 		if len(stuck) == 0 {
 			g.signal(pids, unix.SIGSTOP)
 		}
-		moving = slices.DeleteFunc(slices.Clone(pids), hasStopped)
-		if len(moving) > 0 || err != nil {
+		running = slices.DeleteFunc(slices.Clone(pids), hasStopped)
+		if len(running) > 0 || err != nil {
 			return false, err
 		}
-		again, err := g.members() // a member may have been forking
-		return slices.Equal(pids, again), err
+		current, err := g.members() // a member may have been forking
+		return slices.Equal(pids, current), err
 	})
 	if err != nil {
-		return fmt.Errorf("stop %s: %w; not stopped: %s", g.spec.Name, err, describe(moving))
+		return fmt.Errorf("stop %s: %w; not stopped: %s", g.spec.Name, err, describe(running))
 	}
 	if g.LeaderHasEnded() {
 		return g.alreadyEnded("stop")
@@ -113,8 +113,8 @@ func isStopped(pid int) bool { return slices.Contains(threadStates(pid), 'T') }
 // Continue sends SIGCONT to the whole worker, and returns when every member has continued. It returns
 // ErrAlreadyEnded if the leader has ended. If ctx ends first, the error lists the members that are still stopped.
 func (g *Group) Continue(ctx context.Context) error {
-	g.acting.Lock()
-	defer g.acting.Unlock()
+	g.controlMutex.Lock()
+	defer g.controlMutex.Unlock()
 	if g.LeaderHasEnded() {
 		return g.alreadyEnded("continue")
 	}
