@@ -14,11 +14,11 @@ import (
 // ReadFirstCall reads the method, path and headers of the first call on a connection to an unknown host, which gets no
 // reply. It returns nil if the worker does not speak HTTP.
 func ReadFirstCall(conn *network.Connection) *http.Request {
-	if Begins(conn.Peek) {
+	if IsHTTP(conn.Peek) {
 		request, _ := http.ReadRequest(bufio.NewReader(conn))
 		return request
 	}
-	for count := range len(http2.ClientPreface) { // a byte at a time: see Begins
+	for count := range len(http2.ClientPreface) { // a byte at a time: see IsHTTP
 		if first := conn.Peek(count + 1); len(first) <= count || first[count] != http2.ClientPreface[count] {
 			return nil
 		}

@@ -107,7 +107,7 @@ func (g *gatedCall) Blackhole() {
 // Sever closes the connection without a reply.
 func (g *gatedCall) Sever() {
 	g.noteOutcome(OutcomeSevered, 0)
-	_ = network.Beneath(g.conn.Conn).Close()
+	_ = network.Underlying(g.conn.Conn).Close()
 	g.decision.ReportApplied()
 }
 

@@ -24,7 +24,7 @@ type idleConnection struct{ *connection }
 func (c idleConnection) Blackhole() { c.silent.Store(true) }
 
 // Sever closes the connection, as a server does when the next call takes too long.
-func (c idleConnection) Sever() { _ = network.Beneath(c.Conn).Close() }
+func (c idleConnection) Sever() { _ = network.Underlying(c.Conn).Close() }
 
 // recordConnection records a call's connection before the gate sees the call.
 func (s *Server) recordConnection(conn *connection, names []string) {

@@ -21,10 +21,10 @@ func NewProgramServer(worker string, incarnation int, gate *fault.Gate) *Server 
 	return newServer("other programs", nil, gate, workerID{worker, incarnation})
 }
 
-// Begins reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. Peek returns
-// the first count bytes, or fewer if the client sends no more. Begins asks for as few bytes as it can, because a client
+// IsHTTP reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. Peek returns
+// the first count bytes, or fewer if the client sends no more. IsHTTP asks for as few bytes as it can, because a client
 // of another protocol may send a few bytes and then wait for a reply.
-func Begins(peek func(count int) []byte) bool {
+func IsHTTP(peek func(count int) []byte) bool {
 	for count := 1; ; count++ {
 		first := peek(count)
 		if len(first) < count {

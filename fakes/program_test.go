@@ -151,7 +151,7 @@ func TestACallBeginsWithAMethodAndAPath(t *testing.T) {
 		"PRI * HTTP/2.0\r\n": false, "EHLO me\r\n": false, "": false, "GET": false, "\x16\x03\x01": false,
 	} {
 		peek := func(count int) []byte { return []byte(first)[:min(count, len(first))] }
-		if fakes.Begins(peek) != is {
+		if fakes.IsHTTP(peek) != is {
 			t.Errorf("%q begins a call: %t", first, !is)
 		}
 	}

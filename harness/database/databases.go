@@ -141,9 +141,9 @@ func (s *Server) grantOwnerSQL() string {
 	return statements
 }
 
-// As calls fn while the connection acts as another role, which then owns what fn creates. After an error, the
+// AsRole calls fn while the connection acts as another role, which then owns what fn creates. After an error, the
 // connection stays in that role.
-func As(ctx context.Context, conn *pgx.Conn, role string, fn func() error) error {
+func AsRole(ctx context.Context, conn *pgx.Conn, role string, fn func() error) error {
 	_, err := conn.Exec(ctx, "SET SESSION AUTHORIZATION "+quoteIdentifier(role))
 	if err != nil {
 		return err

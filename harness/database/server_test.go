@@ -20,7 +20,7 @@ import (
 func TestMain(m *testing.M) { databasetest.Main(m) }
 
 func TestServerAnswersAndEnds(t *testing.T) {
-	server := databasetest.Own(t)
+	server := databasetest.StartDedicated(t)
 	conn := databasetest.Connect(t, server.ConnString("postgres"))
 	var answer int
 	if err := conn.QueryRow(t.Context(), "SELECT 40 + 2").Scan(&answer); err != nil || answer != 42 {
@@ -58,7 +58,7 @@ func TestServerAllowsTheRequestedConnections(t *testing.T) {
 }
 
 func TestCrashAndRestartKeepWhatWasCommitted(t *testing.T) {
-	server := databasetest.Own(t)
+	server := databasetest.StartDedicated(t)
 	const template = "note"
 	if err := server.Create(t.Context(), template, database.MovableClock, loadNote); err != nil {
 		t.Fatal(err)
@@ -105,7 +105,7 @@ func TestCrashAndRestartKeepWhatWasCommitted(t *testing.T) {
 }
 
 func TestCrashIsUnconditional(t *testing.T) {
-	server := databasetest.Own(t)
+	server := databasetest.StartDedicated(t)
 	conn := databasetest.Connect(t, server.ConnString("postgres"))
 	backend := int(conn.PgConn().PID())
 	if err := syscall.Kill(backend, syscall.SIGSTOP); err != nil {
@@ -129,7 +129,7 @@ func TestCrashIsUnconditional(t *testing.T) {
 }
 
 func TestAServerThatCannotStartSaysWhy(t *testing.T) {
-	server := databasetest.Own(t)
+	server := databasetest.StartDedicated(t)
 	if err := server.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -145,7 +145,7 @@ func TestAServerThatCannotStartSaysWhy(t *testing.T) {
 }
 
 func TestStalePidFileWithAReusedPidIsIgnored(t *testing.T) {
-	server := databasetest.Own(t)
+	server := databasetest.StartDedicated(t)
 	if err := server.Crash(t.Context()); err != nil {
 		t.Fatal(err)
 	}

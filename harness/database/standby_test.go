@@ -22,7 +22,7 @@ func TestAStandbyTakesOver(t *testing.T) {
 		"cut off, and crashed":   {cutOff: true, crash: true, want: []string{"as loaded", "before"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			primary := databasetest.Own(t)
+			primary := databasetest.StartDedicated(t)
 			database, standby := withStandby(t, primary)
 			insert := func(note string) {
 				conn := databasetest.Connect(t, primary.ConnString(database))

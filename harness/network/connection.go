@@ -42,15 +42,15 @@ func (c *Connection) Reset() { Reset(c) }
 
 // Reset closes a connection with a TCP reset (RST). With TLS, it sends no close_notify.
 func Reset(conn net.Conn) {
-	socket := Beneath(conn)
+	socket := Underlying(conn)
 	if tcp, ok := socket.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0)
 	}
 	_ = socket.Close()
 }
 
-// Beneath is the socket under all layers of a connection, such as TLS.
-func Beneath(conn net.Conn) net.Conn {
+// Underlying is the socket under all layers of a connection, such as TLS.
+func Underlying(conn net.Conn) net.Conn {
 	for {
 		layer, ok := conn.(interface{ NetConn() net.Conn })
 		if !ok {

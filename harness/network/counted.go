@@ -6,16 +6,16 @@ import (
 	"sync/atomic"
 )
 
-// Counted is a connection that counts what is read from it. Its reader must handle everything that it has read before
-// it reads again. So the connection knows whether everything has been handled.
-type Counted struct {
+// CountingConn is a connection that counts what is read from it. Its reader must handle everything that it has read
+// before it reads again. So the connection knows whether everything has been handled.
+type CountingConn struct {
 	net.Conn
 	Total         *atomic.Uint64 // counts the bytes of several connections
 	read, handled atomic.Uint64  // bytes of this one
 }
 
 // Read reads from the connection. It means that the reader has handled all that came before.
-func (c *Counted) Read(p []byte) (int, error) {
+func (c *CountingConn) Read(p []byte) (int, error) {
 	c.handled.Store(c.read.Load())
 	n, err := c.Conn.Read(p)
 	c.read.Add(uint64(n))
@@ -24,14 +24,14 @@ func (c *Counted) Read(p []byte) (int, error) {
 }
 
 // NetConn is the connection under this one.
-func (c *Counted) NetConn() net.Conn { return c.Conn }
+func (c *CountingConn) NetConn() net.Conn { return c.Conn }
 
 // CloseWrite tells the other side that nothing more will come.
-func (c *Counted) CloseWrite() error { return CloseWrite(c.Conn) }
+func (c *CountingConn) CloseWrite() error { return CloseWrite(c.Conn) }
 
 // AllHandled reports whether the reader has handled everything that has arrived. With TLS, the amount that has arrived
 // is unknown, so only the bytes read count.
-func (c *Counted) AllHandled() bool {
+func (c *CountingConn) AllHandled() bool {
 	if c.read.Load() != c.handled.Load() {
 		return false
 	}

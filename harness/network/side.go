@@ -71,7 +71,7 @@ func Join(client, server net.Conn) {
 		if _, err := io.Copy(to, from); err != nil {
 			Reset(to)
 			Reset(from)
-		} else if tcp, ok := Beneath(to).(*net.TCPConn); ok {
+		} else if tcp, ok := Underlying(to).(*net.TCPConn); ok {
 			_ = tcp.CloseWrite()
 		}
 		if ended.Add(1) == 2 {

@@ -59,8 +59,8 @@ func SecretsOf(environment []string) *Secrets {
 	return newSecrets(forms)
 }
 
-// And returns the secrets with one more.
-func (s *Secrets) And(secret, replacement string) *Secrets {
+// With returns the secrets with one more.
+func (s *Secrets) With(secret, replacement string) *Secrets {
 	forms := formsOf(secret, replacement)
 	if s != nil {
 		forms = append(forms, s.forms...)

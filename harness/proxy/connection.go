@@ -18,7 +18,7 @@ type connection struct {
 	listener               *Listener
 	protocol               Protocol
 	session                uint32
-	client, server         *network.Counted
+	client, server         *network.CountingConn
 	fromWorker, fromServer network.Stream
 	silenced               atomic.Bool // nothing more is sent to either side
 	// clientDone is closed when the worker's side has been read to its end, serverDone when the server's has.
@@ -60,8 +60,8 @@ func (c *connection) enqueue(req *pending) {
 }
 
 func newConnection(l *Listener, client, server net.Conn, protocol Protocol) *connection {
-	workerSide := &network.Counted{Conn: client, Total: &l.traffic}
-	serverSide := &network.Counted{Conn: server, Total: &l.traffic}
+	workerSide := &network.CountingConn{Conn: client, Total: &l.traffic}
+	serverSide := &network.CountingConn{Conn: server, Total: &l.traffic}
 	c := &connection{
 		listener: l, protocol: protocol, client: workerSide, server: serverSide,
 		fromWorker: network.Stream{From: workerSide, To: serverSide},

@@ -27,7 +27,7 @@ type Config struct {
 // Listener is the proxy between one incarnation of a worker and its servers.
 type Listener struct {
 	config  Config
-	named   map[string]string // Config.Named, by the lower-case label
+	named   map[string]string // Config.OnDatabaseName, by the lower-case label
 	ctx     context.Context
 	stop    context.CancelCauseFunc
 	traffic atomic.Uint64 // bytes read from all sides

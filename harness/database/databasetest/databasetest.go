@@ -48,8 +48,8 @@ func Binaries(t testing.TB) database.Binaries {
 	return binaries
 }
 
-// Own starts a server for this test alone, which may stop or crash it. The server ends with the test.
-func Own(t testing.TB) *database.Server {
+// StartDedicated starts a server for this test alone, which may stop or crash it. The server ends with the test.
+func StartDedicated(t testing.TB) *database.Server {
 	t.Helper()
 	server, err := database.Start(t.Context(), Binaries(t), database.StartOptions{})
 	if err != nil {
@@ -64,7 +64,7 @@ func Own(t testing.TB) *database.Server {
 }
 
 // Start returns the server that all tests of the package share, and starts it if necessary. A test that stops
-// or crashes its server must use Own instead.
+// or crashes its server must use StartDedicated instead.
 func Start(t testing.TB) *database.Server {
 	t.Helper()
 	shared.mutex.Lock()

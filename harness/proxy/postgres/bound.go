@@ -6,27 +6,27 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// Bound is a parameter that a worker has sent with a statement.
-type Bound struct {
+// BoundParam is a parameter that a worker has sent with a statement.
+type BoundParam struct {
 	Statement Statement
 	Param     int       // its number, from 1
 	Time      time.Time // zero if it is not a timestamp
 	Text      string    // its value; empty if it is long, or neither text nor a number, boolean or UUID
 }
 
-// WatchBound makes the listener call Config.Bound from now on. Until then, it skips decoding the parameters.
-func (l *Listener) WatchBound() { l.analyzer.watchParams.Store(true) }
+// WatchParams makes the listener call Config.OnParams from now on. Until then, it skips decoding the parameters.
+func (l *Listener) WatchParams() { l.analyzer.watchParams.Store(true) }
 
-// recordParams keeps the parameters of a statement for Config.Bound.
+// recordParams keeps the parameters of a statement for Config.OnParams.
 func (t *roundTrips) recordParams(s *batch, params []value) {
 	if len(s.statements) != 1 {
 		return
 	}
 	for i, v := range params {
-		param := Bound{Statement: s.statements[0].Statement, Param: i + 1}
+		param := BoundParam{Statement: s.statements[0].Statement, Param: i + 1}
 		text, _ := v.text()
 		if v.oid == 0 || v.oid == pgtype.TimestampOID || v.oid == pgtype.TimestamptzOID {
-			param.Time, _ = ReadTime(text)
+			param.Time, _ = ParseTime(text)
 		}
 		const maxLength = 200
 		if len(text) <= maxLength && (!v.binary || hasOneSpelling(v.oid) || v.oid == pgtype.BoolOID) {
@@ -44,8 +44,8 @@ var timeLayouts = []string{
 	"2006-01-02T15:04:05.999999999", "2006-01-02 15:04:05.999999999",
 }
 
-// ReadTime reads a timestamp as drivers write it. If it has no time zone, it counts as UTC.
-func ReadTime(text string) (time.Time, bool) {
+// ParseTime reads a timestamp as drivers write it. If it has no time zone, it counts as UTC.
+func ParseTime(text string) (time.Time, bool) {
 	for _, layout := range timeLayouts {
 		if t, err := time.Parse(layout, text); err == nil {
 			return t, true

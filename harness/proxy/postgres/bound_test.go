@@ -11,15 +11,15 @@ import (
 	"lostreply/harness/proxy/postgres"
 )
 
-// WatchBound must see parameters in any wire format.
+// WatchParams must see parameters in any wire format.
 func TestBoundValuesAreSeen(t *testing.T) {
 	id := pgtype.UUID{Bytes: [16]byte{0xab, 15: 1}, Valid: true}
 	at := time.Date(2031, 2, 3, 4, 5, 6, 789_000_000, time.UTC)
 	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeExec} {
 		var mutex sync.Mutex
-		var seen []postgres.Bound
+		var seen []postgres.BoundParam
 		b := open(t, nil, func(c *postgres.Config) {
-			c.Bound = func(bound []postgres.Bound) {
+			c.OnParams = func(bound []postgres.BoundParam) {
 				mutex.Lock()
 				defer mutex.Unlock()
 				seen = append(seen, bound...)
@@ -34,7 +34,7 @@ func TestBoundValuesAreSeen(t *testing.T) {
 		if len(seen) != 0 {
 			t.Errorf("%s: seen unwatched: %v", mode, seen)
 		}
-		b.WatchBound()
+		b.WatchParams()
 		write()
 		mutex.Lock()
 		if len(seen) != 4 || !seen[2].Time.Equal(at) || !seen[1].Time.IsZero() {

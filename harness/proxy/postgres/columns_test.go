@@ -21,7 +21,7 @@ func TestDescribedColumnsAreRemembered(t *testing.T) {
 		c := newConnection(&Listener{ctx: t.Context(), analyzer: newAnalyzer(nil, nil), config: Config{
 			Worker: "a", Incarnation: 1, Gate: gate, MaxWithheld: defaultMaxWithheld,
 		}}, nowhere{})
-		c.server = &network.Counted{Conn: nowhere{}}
+		c.server = &network.CountingConn{Conn: nowhere{}}
 		for _, exchange := range [][2][]byte{first, {all("B_s______\x01_\x01", "E_____", "S"),
 			all("2", "D_\x01___\x04\x00\x00\x00\x2a", "CSELECT 1_", "ZI")}} {
 			_ = c.forwardRequests(&messageStream{Stream: network.Stream{From: bytes.NewReader(exchange[0]), To: c.server}})

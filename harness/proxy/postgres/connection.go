@@ -21,12 +21,12 @@ type connection struct {
 	listener   *Listener
 	ctx        context.Context
 	stop       context.CancelCauseFunc
-	backend    atomic.Uint32    // the backend's process id; 0 until it is known
-	fromClient *network.Counted // the worker's socket
-	client     net.Conn         // the same, or the TLS layer on top
-	server     *network.Counted
-	toServer   atomic.Pointer[network.Counted] // server, for other goroutines; nil until the worker has logged in
-	database   string                          // the worker's own name for it, until Config.Named has been called
+	backend    atomic.Uint32         // the backend's process id; 0 until it is known
+	fromClient *network.CountingConn // the worker's socket
+	client     net.Conn              // the same, or the TLS layer on top
+	server     *network.CountingConn
+	toServer   atomic.Pointer[network.CountingConn] // server, for other goroutines; nil until the worker has logged in
+	database   string                               // the worker's name for it, until reportDatabase runs
 	// clientDone is closed when the client's side has been read to its end, serverDone when the backend has ended. Its
 	// locks are released by then.
 	clientDone, serverDone chan struct{}
@@ -51,7 +51,7 @@ type connection struct {
 }
 
 func newConnection(l *Listener, client net.Conn) *connection {
-	counted := &network.Counted{Conn: client, Total: &l.traffic}
+	counted := &network.CountingConn{Conn: client, Total: &l.traffic}
 	c := &connection{listener: l, client: counted, fromClient: counted, roundTrips: newRoundTrips(l.analyzer),
 		clientDone: make(chan struct{}), serverDone: make(chan struct{})}
 	c.repliesDone = sync.NewCond(&c.mutex)

@@ -29,9 +29,9 @@ type Config struct {
 	Login Login
 	// Dial connects to the server. The connection must have a method CloseWrite, as those of package net do.
 	Dial func(context.Context) (net.Conn, error)
-	// Named is called with the name by which a client calls the database, if Password is empty. It may be called
+	// OnDatabaseName is called with the name by which a client calls the database, if Password is empty. It may be called
 	// several times with the same name, and may be nil.
-	Named func(name string)
+	OnDatabaseName func(name string)
 	// Gate decides about every round trip.
 	Gate *fault.Gate
 	// Namer knows the system's named events in this database. It may be nil. It need not know `commit`.
@@ -41,8 +41,8 @@ type Config struct {
 	Ignore []string
 	// Observe is called with each statement of a round trip, before the gate is asked. It may be nil.
 	Observe func(Statement)
-	// Bound is called with the parameters of a round trip, after WatchBound. It may be nil.
-	Bound func([]Bound)
+	// OnParams is called with the parameters of a round trip, after WatchParams. It may be nil.
+	OnParams func([]BoundParam)
 	// MaxWithheld is the most bytes of a reply that are held back; 0 means 64 MiB. Of a larger one, the worker gets
 	// everything but the messages that say how it ended.
 	MaxWithheld int

@@ -22,13 +22,13 @@ import (
 // Port is the port on which PostgreSQL listens by default.
 const Port = 5432
 
-// BeginningSize is how many bytes Begins needs to decide.
-const BeginningSize = 8
+// StartupHeaderSize is how many bytes IsStartup needs to decide.
+const StartupHeaderSize = 8
 
-// Begins reports whether a client's first bytes are PostgreSQL's protocol: the length of a packet, and its code. See
+// IsStartup reports whether a client's first bytes are PostgreSQL's protocol: the length of a packet, and its code. See
 // "Message Formats" in PostgreSQL's documentation.
-func Begins(first []byte) bool {
-	if len(first) < BeginningSize {
+func IsStartup(first []byte) bool {
+	if len(first) < StartupHeaderSize {
 		return false
 	}
 	const maxLength, cancelCode, gssCode = 10000, 80877102, 80877104
@@ -91,9 +91,9 @@ func databaseOf(startup *pgproto3.StartupMessage) string {
 	return startup.Parameters["user"]
 }
 
-// AskedDatabase finds out which database a client asks for. The name is empty for a cancel request. Use the connection
-// that it returns from then on: everything that the client has sent can be read from it.
-func AskedDatabase(ctx context.Context, client net.Conn, authority *trust.Authority) (net.Conn, string, error) {
+// RequestedDatabase finds out which database a client asks for. The name is empty for a cancel request. Use the
+// connection that it returns from then on: everything that the client has sent can be read from it.
+func RequestedDatabase(ctx context.Context, client net.Conn, authority *trust.Authority) (net.Conn, string, error) {
 	client, _, message, err := readStartup(ctx, client, authority)
 	if err != nil {
 		return client, "", err
@@ -165,9 +165,9 @@ func (c *connection) admit(client *pgproto3.Backend, startup *pgproto3.StartupMe
 	return nil
 }
 
-// reportDatabase calls Config.Named once, with the worker's own name for the database. It is called when the client
-// sends its first query: one that only checks whether the server is up may name any database. Names that every server
-// has are left out, and so is the scenario's own.
+// reportDatabase calls Config.OnDatabaseName once, with the worker's own name for the database. It is called when the
+// client sends its first query: one that only checks whether the server is up may name any database. Names that every
+// server has are left out, and so is the scenario's own.
 func (c *connection) reportDatabase() {
 	name, config := c.database, &c.listener.config
 	c.database = ""
@@ -175,8 +175,8 @@ func (c *connection) reportDatabase() {
 	case "", "postgres", "template1", config.Login.Database:
 	case "replication": // the name that tools use to copy the whole server
 	default:
-		if config.Named != nil {
-			config.Named(name)
+		if config.OnDatabaseName != nil {
+			config.OnDatabaseName(name)
 		}
 	}
 }
@@ -203,7 +203,7 @@ func (c *connection) connectServer(client *pgproto3.Backend, startup *pgproto3.S
 		}
 		client.Send(reply)
 		if _, ready := reply.(*pgproto3.ReadyForQuery); ready {
-			c.server = &network.Counted{Conn: socket, Total: &c.listener.traffic}
+			c.server = &network.CountingConn{Conn: socket, Total: &c.listener.traffic}
 			c.toServer.Store(c.server)
 			_ = client.Flush() // if the worker has gone, the next read fails
 			return nil

@@ -154,17 +154,17 @@ func TestNewConnectionsAreRefusedUntilTheEventComes(t *testing.T) {
 	if _, err := pgx.Connect(b.ctx, b.url()); sqlState(err) != "57P03" {
 		t.Fatalf("expected 57P03, got %v", err)
 	}
-	if refusal.Met() != 1 || refusal.Over() {
-		t.Errorf("met %d, over %t; expected 1 and false", refusal.Met(), refusal.Over())
+	if refusal.Count() != 1 || refusal.Ended() {
+		t.Errorf("met %d, over %t; expected 1 and false", refusal.Count(), refusal.Ended())
 	}
 	b.exec(t, before, "begin") // an open connection still works, and triggers the event
 	b.exec(t, before, "notify news")
 	b.exec(t, before, "commit")
-	if !refusal.Over() {
+	if !refusal.Ended() {
 		t.Error("the event has come, and the refusal goes on")
 	}
 	b.exec(t, b.connect(t), "select 1")
-	if refusal.Met() != 1 {
-		t.Errorf("met %d after its end, expected 1", refusal.Met())
+	if refusal.Count() != 1 {
+		t.Errorf("met %d after its end, expected 1", refusal.Count())
 	}
 }

@@ -27,7 +27,7 @@ func (b *bench) as(t *testing.T, who, rest string) *pgx.Conn {
 func TestAnOpenLoginLeadsToTheScenariosDatabase(t *testing.T) {
 	var names []string
 	b := open(t, nil, nobodyElse, func(c *postgres.Config) {
-		c.Named = func(name string) {
+		c.OnDatabaseName = func(name string) {
 			if !slices.Contains(names, name) {
 				names = append(names, name)
 			}

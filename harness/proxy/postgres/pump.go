@@ -169,8 +169,8 @@ func (c *connection) gateRequest(requests *messageStream) error {
 			}
 		}
 	}
-	if len(bound) > 0 && c.listener.config.Bound != nil {
-		c.listener.config.Bound(bound)
+	if len(bound) > 0 && c.listener.config.OnParams != nil {
+		c.listener.config.OnParams(bound)
 	}
 	numbers, decision, err := c.arrive(event)
 	if err != nil && c.ctx.Err() == nil {

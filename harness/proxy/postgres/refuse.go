@@ -15,11 +15,11 @@ type Refusal struct {
 // NewRefusal makes a refusal that lasts until the channel is closed.
 func NewRefusal(until <-chan struct{}) *Refusal { return &Refusal{until: until} }
 
-// Met counts the connections that were refused.
-func (r *Refusal) Met() int { return int(r.count.Load()) }
+// Count counts the connections that were refused.
+func (r *Refusal) Count() int { return int(r.count.Load()) }
 
-// Over reports whether the refusal has ended.
-func (r *Refusal) Over() bool {
+// Ended reports whether the refusal has ended.
+func (r *Refusal) Ended() bool {
 	select {
 	case <-r.until:
 		return true
@@ -41,7 +41,7 @@ func (l *Listener) refuses() bool {
 	defer l.mutex.Unlock()
 	refused := false
 	for _, refusal := range l.refusals {
-		if !refusal.Over() {
+		if !refusal.Ended() {
 			refusal.count.Add(1)
 			refused = true
 		}

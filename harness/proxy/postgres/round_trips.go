@@ -38,7 +38,7 @@ type roundTrips struct {
 	skipping    bool // a part failed without a Sync, so the server ignores everything up to the next one
 	openLogin   bool
 	undecided   []Undecided
-	params      []Bound // the parameters of the round trip that arrives
+	params      []BoundParam // the parameters of the round trip that arrives
 }
 
 // prepared is a statement that the worker has prepared with Parse, or the statements of a Query.

@@ -35,7 +35,7 @@ func (s *batch) isRoundTrip() bool {
 type analyzer struct {
 	namer       Namer
 	ignore      map[string]bool
-	watchParams atomic.Bool // see WatchBound
+	watchParams atomic.Bool // see WatchParams
 }
 
 func newAnalyzer(namer Namer, ignore []string) *analyzer {

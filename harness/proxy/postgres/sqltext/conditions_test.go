@@ -29,7 +29,8 @@ func TestTimesInConditions(t *testing.T) {
 				t.Errorf("%s in %q: finds rows by it: %t", moment, sql, got)
 			}
 		}
-		if got := sqltext.UncaughtInConditions(strings.Replace(sql, "%s", "CURRENT_TIMESTAMP", 1)); (len(got) > 0) != want {
+		got := sqltext.RealTimeUsesInConditions(strings.Replace(sql, "%s", "CURRENT_TIMESTAMP", 1))
+		if (len(got) > 0) != want {
 			t.Errorf("%q: finds rows by %q", sql, got)
 		}
 	}
@@ -41,7 +42,7 @@ func TestEqualTimes(t *testing.T) {
 	if sqltext.FindsRowsBy("update job set n = 1 where locked_at = $1", is) {
 		t.Error("a comparison by = counts")
 	}
-	if len(sqltext.UncaughtInConditions("select id from job where day = CURRENT_DATE")) != 1 {
+	if len(sqltext.RealTimeUsesInConditions("select id from job where day = CURRENT_DATE")) != 1 {
 		t.Error("a comparison with CURRENT_DATE by = does not count")
 	}
 }

@@ -6,15 +6,15 @@ import (
 	"strings"
 )
 
-// Uncaught finds what reads the real time instead of the movable clock: keywords such as CURRENT_TIMESTAMP, and
+// RealTimeUses finds what reads the real time instead of the movable clock: keywords such as CURRENT_TIMESTAMP, and
 // literals such as 'now'::timestamptz. It returns each spelling once, in the order of their first use. It also looks
 // into the bodies of functions ($$…$$), but not into comments and other strings.
-func Uncaught(sql string) []string {
+func RealTimeUses(sql string) []string {
 	return realTimeUses(sql, func(string, []int) bool { return true })
 }
 
-// UncaughtInConditions is what Uncaught finds in conditions, where it decides which rows are found.
-func UncaughtInConditions(sql string) []string { return realTimeUses(sql, inCondition) }
+// RealTimeUsesInConditions is what RealTimeUses finds in conditions, where it decides which rows are found.
+func RealTimeUsesInConditions(sql string) []string { return realTimeUses(sql, inCondition) }
 
 func realTimeUses(sql string, include func(code string, span []int) bool) []string {
 	var found []string

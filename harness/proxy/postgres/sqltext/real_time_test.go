@@ -35,7 +35,7 @@ func TestUncaught(t *testing.T) {
 		{"SELECT 'unended CURRENT_DATE", nil},
 		{"/* unended CURRENT_DATE", nil},
 	} {
-		if diff := cmp.Diff(test.want, sqltext.Uncaught(test.sql)); diff != "" {
+		if diff := cmp.Diff(test.want, sqltext.RealTimeUses(test.sql)); diff != "" {
 			t.Errorf("%s\n(-want +got)\n%s", test.sql, diff)
 		}
 	}
@@ -49,6 +49,6 @@ func TestUncaughtReadsAnyText(t *testing.T) {
 		for _, part := range parts {
 			text += part
 		}
-		sqltext.Uncaught(text)
+		sqltext.RealTimeUses(text)
 	})
 }
