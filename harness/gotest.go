@@ -61,17 +61,17 @@ func Run(t *testing.T, paths ...string) {
 		}
 	})
 	ambiguous := ambiguousNames(suite.Scenarios)
-	for _, each := range suite.Scenarios {
-		name := each.Name()
+	for _, s := range suite.Scenarios {
+		name := s.Name()
 		if ambiguous[name] {
-			name = each.Under.Name.Value + "." + name
+			name = s.Under.Name.Value + "." + name
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if each.IsSlow() && !slices.Contains(paths, each.File) {
+			if s.IsSlow() && !slices.Contains(paths, s.File) {
 				t.Skip("tagged slow: name its path to run it")
 			}
-			conclude(t, RunScenario(t.Context(), shared, each, Hooks{}))
+			reportToTest(t, RunScenario(t.Context(), shared, s, Hooks{}))
 		})
 	}
 }
@@ -79,17 +79,17 @@ func Run(t *testing.T, paths ...string) {
 // ambiguousNames returns the names that scenarios of more than one system have.
 func ambiguousNames(scenarios []*scenario.Scenario) map[string]bool {
 	systems, ambiguous := map[string]*scenario.System{}, map[string]bool{}
-	for _, each := range scenarios {
-		if known := systems[each.Name()]; known != nil && known != each.Under {
-			ambiguous[each.Name()] = true
+	for _, s := range scenarios {
+		if known := systems[s.Name()]; known != nil && known != s.Under {
+			ambiguous[s.Name()] = true
 		}
-		systems[each.Name()] = each.Under
+		systems[s.Name()] = s.Under
 	}
 	return ambiguous
 }
 
-// conclude passes, fails or skips the test of a scenario, and logs the scenario's result.
-func conclude(t *testing.T, r report.Result) {
+// reportToTest passes, fails or skips the test of a scenario, and logs the scenario's result.
+func reportToTest(t *testing.T, r report.Result) {
 	t.Helper()
 	var output strings.Builder
 	text := report.NewText(&output)

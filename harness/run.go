@@ -24,7 +24,7 @@ type Hooks struct {
 	Statement fixture.Observer
 	// End runs after the expectations, and reads from the same snapshot of the databases. It isn't called if a
 	// step or an expectation could not be judged. Its error makes the scenario inconclusive.
-	End func(ctx context.Context, on *fixture.Fixture) error
+	End func(ctx context.Context, fx *fixture.Fixture) error
 }
 
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
@@ -38,7 +38,7 @@ func RunScenario(
 		Scenario: s.Name(), Title: s.Title, System: s.Under.Name.Value, Version: s.Version,
 		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
 	}
-	var on *fixture.Fixture
+	var fx *fixture.Fixture
 	reason, err := shared.Unmet(ctx, s)
 	if reason != "" {
 		r.Skipped = reason
@@ -46,18 +46,18 @@ func RunScenario(
 		return r
 	}
 	if err == nil {
-		on, err = fixture.New(ctx, shared, s, hooks.Statement)
+		fx, err = fixture.New(ctx, shared, s, hooks.Statement)
 	}
 	if err != nil {
-		r.Entries = append(r.Entries, trouble(err, s.At))
+		r.Entries = append(r.Entries, troubleEntry(err, s.At))
 	} else {
-		performWithSidecars(ctx, on, s, &r, hooks)
-		r.Workers = workers(on, s, shared.SavesResults())
-		if err := on.TearDown(context.WithoutCancel(ctx)); err != nil {
-			r.Entries = append(r.Entries, trouble(fmt.Errorf("tear down: %w", err), s.At))
+		executeWithSidecars(ctx, fx, s, &r, hooks)
+		r.Workers = describeWorkers(fx, s, shared.SavesResults())
+		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
+			r.Entries = append(r.Entries, troubleEntry(fmt.Errorf("tear down: %w", err), s.At))
 		}
-		r.History, r.Calls = fault.FormatRaw(on.History()), on.StoryCalls()
-		r.Conceal(on.Secrets().Conceal)
+		r.History, r.Calls = fault.FormatRaw(fx.History()), fx.StoryCalls()
+		r.Conceal(fx.Secrets().Conceal)
 	}
 	r.Duration = clock.Since(started)
 	expectFailures(&r, s)
@@ -68,68 +68,68 @@ func RunScenario(
 // errStopped ends the snapshot if an expectation could not be judged. The result already says why.
 var errStopped = errors.New("an expectation could not be judged")
 
-// performWithSidecars performs a scenario while its sidecars run. If a sidecar ends early, it may be the
+// executeWithSidecars performs a scenario while its sidecars run. If a sidecar ends early, it may be the
 // cause of every failure, so the failures are removed from the result.
-func performWithSidecars(
-	ctx context.Context, on *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
+func executeWithSidecars(
+	ctx context.Context, fx *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
 ) {
-	ctx, err := on.StartSidecars(ctx)
+	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
-		perform(ctx, on, s, r, hooks)
-		err = on.LostSidecar()
+		execute(ctx, fx, s, r, hooks)
+		err = fx.LostSidecar()
 	}
 	if err != nil {
-		r.Entries = append(slices.DeleteFunc(r.Entries, isBad), trouble(err, s.At))
+		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), troubleEntry(err, s.At))
 	}
 }
 
-// perform runs the steps, waits until the workers are at rest, and judges the expectations. It also adds what is judged
+// execute runs the steps, waits until the workers are at rest, and judges the expectations. It also adds what is judged
 // in every scenario (see Aftermath), and reasons why the run may prove nothing (see Doubts).
-func perform(
-	ctx context.Context, on *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
+func execute(
+	ctx context.Context, fx *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
 ) {
-	stepsCtx, cancel := on.Within(ctx)
+	stepsCtx, cancel := fx.Within(ctx)
 	defer cancel()
 	checksStart := finalChecksStart(s.Steps)
-	completed := runSteps(stepsCtx, on, s.Steps[:checksStart], r)
+	completed := runSteps(stepsCtx, fx, s.Steps[:checksStart], r)
 	if completed {
-		if err := on.ComeToRest(stepsCtx); err != nil {
-			r.Entries = append(r.Entries, trouble(err, s.At))
+		if err := fx.ComeToRest(stepsCtx); err != nil {
+			r.Entries = append(r.Entries, troubleEntry(err, s.At))
 		}
 	}
-	if completed && runSteps(stepsCtx, on, s.Steps[checksStart:], r) {
-		err := on.InSnapshot(ctx, func() error {
-			if !runSteps(ctx, on, s.Expect, r) {
+	if completed && runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
+		err := fx.InSnapshot(ctx, func() error {
+			if !runSteps(ctx, fx, s.Expect, r) {
 				return errStopped
 			}
 			if hooks.End != nil {
-				return hooks.End(ctx, on)
+				return hooks.End(ctx, fx)
 			}
 			return nil
 		})
 		if err != nil && !errors.Is(err, errStopped) {
-			r.Entries = append(r.Entries, trouble(err, s.At))
+			r.Entries = append(r.Entries, troubleEntry(err, s.At))
 		}
 	}
 	var calls, others []report.Entry
-	for _, found := range on.Aftermath() {
+	for _, result := range fx.Aftermath() {
 		entry := report.Entry{
-			Kind: report.Check, Line: found.Line, At: at(orStart(found.At, s)), After: on.Recorded(),
+			Kind: report.Check, Line: result.Line, At: fileAndLine(positionOrStart(result.At, s)), After: fx.Recorded(),
 		}
-		if found.Call {
+		if result.Call {
 			calls = append(calls, entry)
 		} else {
 			others = append(others, entry)
 		}
 	}
 	r.Entries = append(causesFirst(r.Entries, calls), others...)
-	for _, note := range on.Notes() {
-		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: at(s.At)})
+	for _, note := range fx.Notes() {
+		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(s.At)})
 	}
 	if !hasTrouble(r) {
-		for _, doubt := range on.Doubts() {
+		for _, doubt := range fx.Doubts() {
 			r.Entries = append(r.Entries, report.Entry{
-				Kind: report.Trouble, Text: doubt.Text, At: at(orStart(doubt.At, s)),
+				Kind: report.Trouble, Text: doubt.Text, At: fileAndLine(positionOrStart(doubt.At, s)),
 			})
 		}
 	}
@@ -139,16 +139,16 @@ func perform(
 // wait until the workers are at rest: before that, a check might pass only briefly. A check with a name (`as`) doesn't
 // count, because later checks compare with what it saw.
 func finalChecksStart(steps []scenario.Step) int {
-	for i, each := range slices.Backward(steps) {
-		if check, ok := each.Action.(*step.Check); !ok || check.As != "" {
+	for i, s := range slices.Backward(steps) {
+		if check, ok := s.Action.(*step.Check); !ok || check.As != "" {
 			return i + 1
 		}
 	}
 	return 0
 }
 
-// orStart is the position, or the start of the scenario if the position is unknown.
-func orStart(position yaml.Position, s *scenario.Scenario) yaml.Position {
+// positionOrStart is the position, or the start of the scenario if the position is unknown.
+func positionOrStart(position yaml.Position, s *scenario.Scenario) yaml.Position {
 	if position == (yaml.Position{}) {
 		return s.At
 	}
@@ -159,22 +159,22 @@ func orStart(position yaml.Position, s *scenario.Scenario) yaml.Position {
 var waitingSteps = map[string]bool{"await": true, "breakpoint": true, "wait": true}
 
 // runSteps runs steps in order. It stops at the first one that returns an error, and returns false then.
-func runSteps(ctx context.Context, on *fixture.Fixture, all []scenario.Step, r *report.Result) bool {
-	for _, each := range all {
-		r.Steps = append(r.Steps, storyOf(on, each, r))
-		entries, err := step.Do(ctx, on, each)
+func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r *report.Result) bool {
+	for _, s := range steps {
+		r.Steps = append(r.Steps, describeStep(fx, s, r))
+		entries, err := step.Do(ctx, fx, s)
 		for i := range entries {
-			entries[i].After = on.Recorded()
-			addStepText(&entries[i], on.Scenario().Text(each.At), r)
+			entries[i].After = fx.Recorded()
+			addStepText(&entries[i], fx.Scenario().Text(s.At), r)
 		}
 		r.Entries = append(r.Entries, entries...)
 		if err != nil {
 			var causes []string
-			if waitingSteps[each.Kind] {
-				causes = on.UnusedScriptEntries()
+			if waitingSteps[s.Kind] {
+				causes = fx.UnusedScriptEntries()
 			}
-			stopped := trouble(err, each.At, causes...)
-			stopped.Step = on.Scenario().Text(each.At)
+			stopped := troubleEntry(err, s.At, causes...)
+			stopped.Step = fx.Scenario().Text(s.At)
 			r.Entries = append(r.Entries, stopped)
 			return false
 		}
@@ -182,32 +182,32 @@ func runSteps(ctx context.Context, on *fixture.Fixture, all []scenario.Step, r *
 	return true
 }
 
-// storyOf describes a step for the pictures and stories of the run.
-func storyOf(on *fixture.Fixture, each scenario.Step, r *report.Result) story.Step {
-	described := story.Step{Kind: each.Kind, After: on.Recorded()}
-	if action, ok := each.Action.(step.Storied); ok {
-		described.Text = action.StoryText()
+// describeStep describes a step for the pictures and stories of the run.
+func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) story.Step {
+	storyStep := story.Step{Kind: s.Kind, After: fx.Recorded()}
+	if action, ok := s.Action.(step.Storied); ok {
+		storyStep.Text = action.StoryText()
 	}
-	if action, ok := each.Action.(step.Targeted); ok {
-		described.Worker = action.TargetWorker()
+	if action, ok := s.Action.(step.Targeted); ok {
+		storyStep.Worker = action.TargetWorker()
 	}
-	switch action := each.Action.(type) {
+	switch action := s.Action.(type) {
 	case *step.Advance:
-		described.By = action.By
+		storyStep.By = action.By
 	case *step.Database:
 		if action.Act == "restart" {
-			described.Kind = action.Act // unlike other actions on a server, this is not a fault
+			storyStep.Kind = action.Act // unlike other actions on a server, this is not a fault
 		}
 	case step.Acting:
-		described.Event = eventOf(action.Held(), r)
+		storyStep.Event = heldEvent(action.Held(), r)
 	case *step.Kill, *step.Stop:
-		described.Event = lastHeld(on, described.Worker, r)
+		storyStep.Event = lastHeldEvent(fx, storyStep.Worker, r)
 	}
-	return described
+	return storyStep
 }
 
-// eventOf is the sequence number of the event that a breakpoint has held; 0 if there is no breakpoint.
-func eventOf(breakpoint *scenario.Breakpoint, r *report.Result) int {
+// heldEvent is the sequence number of the event that a breakpoint has held; 0 if there is no breakpoint.
+func heldEvent(breakpoint *scenario.Breakpoint, r *report.Result) int {
 	for _, entry := range slices.Backward(r.Entries) {
 		if breakpoint != nil && entry.Kind == report.Held && entry.Text == breakpoint.Address.String() {
 			return entry.Event
@@ -216,9 +216,9 @@ func eventOf(breakpoint *scenario.Breakpoint, r *report.Result) int {
 	return 0
 }
 
-// lastHeld is the sequence number of the worker's last event that is still held; 0 if none is.
-func lastHeld(on *fixture.Fixture, worker string, r *report.Result) int {
-	current, err := on.Worker(worker)
+// lastHeldEvent is the sequence number of the worker's last event that is still held; 0 if none is.
+func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
+	current, err := fx.Worker(worker)
 	if err != nil {
 		return 0
 	}
@@ -226,7 +226,7 @@ func lastHeld(on *fixture.Fixture, worker string, r *report.Result) int {
 		if entry.Kind != report.Held {
 			continue
 		}
-		held := on.History()[entry.Event-1]
+		held := fx.History()[entry.Event-1]
 		actedOn := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
 		if held.Worker == worker && held.Incarnation == current.Incarnation && !actedOn {
 			return entry.Event
@@ -256,9 +256,9 @@ func hasTrouble(r *report.Result) bool {
 	return slices.ContainsFunc(r.Entries, func(e report.Entry) bool { return e.Kind == report.Trouble })
 }
 
-// trouble is the entry for an error: it makes the scenario inconclusive. Causes are lines that may explain it.
-func trouble(err error, position yaml.Position, causes ...string) report.Entry {
-	entry := report.Entry{Kind: report.Trouble, At: at(position), Text: err.Error(), Context: causes}
+// troubleEntry is the entry for an error: it makes the scenario inconclusive. Causes are lines that may explain it.
+func troubleEntry(err error, position yaml.Position, causes ...string) report.Entry {
+	entry := report.Entry{Kind: report.Trouble, At: fileAndLine(position), Text: err.Error(), Context: causes}
 	var inconclusive fixture.Inconclusive
 	if errors.As(err, &inconclusive) {
 		entry.Context = append(causes, inconclusive.Seen...)
@@ -270,15 +270,15 @@ func trouble(err error, position yaml.Position, causes ...string) report.Entry {
 	return entry
 }
 
-func at(position yaml.Position) string {
+func fileAndLine(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
 }
 
-// workers describes each incarnation of each worker. They are in the order in which the steps name them, because the
-// order in which they start can vary.
-func workers(on *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
+// describeWorkers describes each incarnation of each worker. They are in the order in which the steps name them,
+// because the order in which they start can vary.
+func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
 	var all []report.Worker
-	for _, worker := range on.Workers() {
+	for _, worker := range fx.Workers() {
 		record := report.Worker{
 			Name: worker.Name, Incarnation: worker.Incarnation, Program: worker.Program,
 			Command: worker.Command, Expected: worker.Expected,

@@ -11,14 +11,14 @@ import (
 
 // RunScenarios runs scenarios, at most parallel of them at once, and returns how many it reported.
 //
-// It reports a result by calling done, in the order of the scenarios. It calls watch from any goroutine: with
+// It reports a result by calling onResult, in the order of the scenarios. It calls onProgress from any goroutine: with
 // nil when a scenario begins, and with the result when the scenario ends.
 //
 // When ctx ends, no further scenario begins. A scenario that is inconclusive because it was interrupted is
 // not reported.
 func RunScenarios(
 	ctx context.Context, shared *fixture.Shared, scenarios []*scenario.Scenario, parallel int,
-	watch func(*scenario.Scenario, *report.Result), done func(report.Result),
+	onProgress func(*scenario.Scenario, *report.Result), onResult func(report.Result),
 ) int {
 	slots := make(chan struct{}, max(parallel, 1))
 	results := make([]chan report.Result, len(scenarios))
@@ -37,21 +37,21 @@ func RunScenarios(
 			}
 			go func() {
 				defer func() { <-slots }()
-				watch(scenarios[index], nil)
+				onProgress(scenarios[index], nil)
 				result := RunScenario(ctx, shared, scenarios[index], Hooks{})
-				watch(scenarios[index], &result)
+				onProgress(scenarios[index], &result)
 				results[index] <- result
 				close(results[index])
 			}()
 		}
 	}()
 	reported := 0
-	for _, each := range results {
-		result, begun := <-each
+	for _, pending := range results {
+		result, started := <-pending
 		interrupted := ctx.Err() != nil && result.Verdict == check.Inconclusive
-		if begun && !interrupted {
+		if started && !interrupted {
 			reported++
-			done(result)
+			onResult(result)
 		}
 	}
 	return reported

@@ -37,6 +37,6 @@ func (c *diffCommand) Run() error {
 	if len(changes) > 0 {
 		return status(exitFailed)
 	}
-	fmt.Fprintf(os.Stderr, "equal: %s of %s and %s\n", counted(files, "file"), c.Old, c.New)
+	fmt.Fprintf(os.Stderr, "equal: %s of %s and %s\n", pluralise(files, "file"), c.Old, c.New)
 	return nil
 }

@@ -29,7 +29,7 @@ type evidenceCommand struct {
 type evidenceRun struct {
 	command *evidenceCommand
 	folders map[string]string             // of evidence, by scenario file
-	preFix  map[string]*scenario.Scenario // see evidenceCommand.preFix
+	preFix  map[string]*scenario.Scenario // see evidenceCommand.addPreFixRuns
 	results []report.Result
 	equal   int
 	differ  int
@@ -37,7 +37,7 @@ type evidenceRun struct {
 	skipped int      // scenarios that this machine can't run
 	failing []string // scenarios that fail and should not
 	stale   []string // committed files without a scenario
-	trouble []error
+	errs    []error
 }
 
 // Run is called by the command line.
@@ -46,18 +46,18 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := c.against(&chosen); err != nil {
+	if err := c.applyVariant(&chosen); err != nil {
 		return err
 	}
 	if c.Write {
-		if err := writable(c.Into); err != nil {
+		if err := ensureWritable(c.Into); err != nil {
 			return usageError{fmt.Errorf("--into %s: %w", c.Into, err)}
 		}
 	}
-	gathering := &evidenceRun{
-		command: c, folders: c.folders(chosen.loaded), preFix: c.preFix(&chosen),
+	run := &evidenceRun{
+		command: c, folders: c.folders(chosen.loaded), preFix: c.addPreFixRuns(&chosen),
 	}
-	reported, err := c.each(ctx, chosen, gathering.take)
+	reported, err := c.runScenarios(ctx, chosen, run.addResult)
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
@@ -65,44 +65,44 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if len(c.Paths) == 0 && c.Into == "" && c.Match == "" && len(c.Tag) == 0 && c.Shard == "" {
-		gathering.page()
+		run.syncSummary()
 	}
 	if c.Into == "" {
-		gathering.orphans(chosen)
+		run.findStale(chosen)
 	}
-	if err := errors.Join(gathering.trouble...); err != nil {
+	if err := errors.Join(run.errs...); err != nil {
 		return err
 	}
-	return gathering.conclude(reported)
+	return run.finish(reported)
 }
 
 // folders gives the evidence folder of each scenario, by the scenario's file. Two systems may have the same name, so
 // the name can't be the key.
 func (c *evidenceCommand) folders(scenarios []*scenario.Scenario) map[string]string {
 	folders := map[string]string{}
-	for _, each := range scenarios {
-		folders[each.File] = each.Under.EvidenceFolder()
+	for _, s := range scenarios {
+		folders[s.File] = s.Under.EvidenceFolder()
 		if c.Into != "" {
-			folders[each.File] = filepath.Join(c.Into, each.Under.Name.Value)
+			folders[s.File] = filepath.Join(c.Into, s.Under.Name.Value)
 		}
 	}
 	return folders
 }
 
-// preFix adds a second run to each scenario that was written for a bug: the same scenario, against the variant with
-// that bug. It returns the added scenarios by resultKey. With --into or --variant, it adds nothing, because that
+// addPreFixRuns adds a second run to each scenario that was written for a bug: the same scenario, against the variant
+// with that bug. It returns the added scenarios by resultKey. With --into or --variant, it adds nothing, because that
 // compares whole builds.
-func (c *evidenceCommand) preFix(chosen *selected) map[string]*scenario.Scenario {
+func (c *evidenceCommand) addPreFixRuns(chosen *selected) map[string]*scenario.Scenario {
 	added := map[string]*scenario.Scenario{}
 	if c.Into != "" || c.Variant != "" {
 		return added
 	}
 	var all []*scenario.Scenario
-	for _, each := range chosen.scenarios {
-		all = append(all, each)
-		if before := each.BeforeTheFix(); before != nil {
-			added[resultKey(before.File, before.Name(), before.Variant.Value)] = before
-			all = append(all, before)
+	for _, s := range chosen.scenarios {
+		all = append(all, s)
+		if preFix := s.PreFix(); preFix != nil {
+			added[resultKey(preFix.File, preFix.Name(), preFix.Variant.Value)] = preFix
+			all = append(all, preFix)
 		}
 	}
 	chosen.scenarios = all
@@ -111,38 +111,38 @@ func (c *evidenceCommand) preFix(chosen *selected) map[string]*scenario.Scenario
 
 func resultKey(file, name, variant string) string { return file + "\x00" + name + "\x00" + variant }
 
-// take compares or writes the evidence of one result. It never writes an inconclusive result. It writes a failed one
-// only with --into, or if the scenario must fail because it runs against the old bug: otherwise, the committed failure
-// would count as correct from then on.
-func (e *evidenceRun) take(r report.Result) {
-	before := e.preFix[resultKey(r.File, r.Scenario, r.Variant)]
+// addResult compares or writes the evidence of one result. It never writes an inconclusive result. It writes a failed
+// one only with --into, or if the scenario must fail because it runs against the old bug: otherwise, the committed
+// failure would count as correct from then on.
+func (e *evidenceRun) addResult(r report.Result) {
+	preFix := e.preFix[resultKey(r.File, r.Scenario, r.Variant)]
 	path := filepath.Join(e.folders[r.File], report.FileName(r.Scenario)+".txt")
-	if before == nil {
+	if preFix == nil {
 		e.results = append(e.results, r)
 	} else {
-		path = strings.TrimSuffix(path, ".txt") + preFixEnd
+		path = strings.TrimSuffix(path, ".txt") + preFixSuffix
 	}
 	if r.Skipped != "" {
 		e.skipped++
 		fmt.Printf("skip %s: %s\n", r.Scenario, r.Skipped)
 		return
 	}
-	failing := r.Verdict == check.Fail && before == nil && e.command.Into == ""
+	failing := r.Verdict == check.Fail && preFix == nil && e.command.Into == ""
 	if r.Verdict == check.Inconclusive || failing {
 		text := report.NewText(os.Stdout)
 		text.Again = e.command.again()
-		if before != nil {
+		if preFix != nil {
 			text.Again.Variant = r.Variant
 		}
 		text.Result(r)
 	}
 	if r.Verdict == check.Inconclusive {
-		e.trouble = append(e.trouble, fmt.Errorf("%s is inconclusive: no evidence", r.Scenario))
+		e.errs = append(e.errs, fmt.Errorf("%s is inconclusive: no evidence", r.Scenario))
 		return
 	}
-	if before != nil {
-		if err := harness.ShowsItsBug(r, before); err != nil {
-			e.trouble = append(e.trouble, err)
+	if preFix != nil {
+		if err := harness.CheckPreFixResult(r, preFix); err != nil {
+			e.errs = append(e.errs, err)
 			return
 		}
 	}
@@ -152,16 +152,16 @@ func (e *evidenceRun) take(r report.Result) {
 			return
 		}
 	}
-	e.file(path, r.File, report.Evidence(r), report.Difference)
+	e.syncFile(path, r.File, report.Evidence(r), report.Difference)
 }
 
-// page writes or compares SUMMARY.md.
-func (e *evidenceRun) page() {
-	if e.command.Write && len(e.failing)+len(e.trouble) > 0 {
+// syncSummary writes or compares SUMMARY.md.
+func (e *evidenceRun) syncSummary() {
+	if e.command.Write && len(e.failing)+len(e.errs) > 0 {
 		fmt.Printf("%s was not updated: some scenarios did not pass\n", summaryFile)
 		return
 	}
-	e.file(summaryFile, "", report.Page(e.results), func(old, new []byte) []string {
+	e.syncFile(summaryFile, "", report.Page(e.results), func(old, new []byte) []string {
 		return check.Changes(strings.Split(string(old), "\n"), strings.Split(string(new), "\n"))
 	})
 }

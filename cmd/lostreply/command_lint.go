@@ -21,7 +21,7 @@ type lintCommand struct {
 // Run is called by the command line.
 func (c *lintCommand) Run() error {
 	if c.Fix {
-		files, err := scenario.Upgrade(c.places()...)
+		files, err := scenario.Upgrade(c.paths()...)
 		for _, file := range files {
 			fmt.Printf("rewritten: %s\n", file)
 		}
@@ -49,8 +49,8 @@ func (c *lintCommand) Run() error {
 	for _, warning := range warnings {
 		fmt.Printf("%s: warning: %s\n", warning.At, warning.Message)
 	}
-	fmt.Printf("checked %s of %s: no errors, %s\n", counted(len(chosen.scenarios), "scenario"),
-		counted(len(chosen.systems), "system"), counted(len(warnings), "warning"))
+	fmt.Printf("checked %s of %s: no errors, %s\n", pluralise(len(chosen.scenarios), "scenario"),
+		pluralise(len(chosen.systems), "system"), pluralise(len(warnings), "warning"))
 	if c.Strict && len(warnings) > 0 {
 		return status(exitFailed)
 	}
@@ -66,7 +66,7 @@ func lintMutations(system *scenario.System) error {
 	_, err = scenario.LoadUnfailed(system)
 	problems := []error{err}
 	for _, name := range slices.Sorted(maps.Keys(mutations)) {
-		problems = append(problems, build.Fit(system, mutations[name]))
+		problems = append(problems, build.CheckApplies(system, mutations[name]))
 	}
 	return errors.Join(problems...)
 }

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// widestName is the greatest width of the column with the names. A longer name moves only its own title.
-const widestName = 32
+// maxNameWidth is the greatest width of the column with the names. A longer name moves only its own title.
+const maxNameWidth = 32
 
 // listCommand lists scenarios.
 type listCommand struct {
@@ -20,10 +20,10 @@ func (c *listCommand) Run() error {
 	if err != nil {
 		return err
 	}
-	systems, names := 0, 0
+	systemWidth, nameWidth := 0, 0
 	for _, s := range chosen.scenarios {
-		systems = max(systems, utf8.RuneCountInString(s.Under.Name.Value))
-		names = max(names, min(utf8.RuneCountInString(s.Name()), widestName))
+		systemWidth = max(systemWidth, utf8.RuneCountInString(s.Under.Name.Value))
+		nameWidth = max(nameWidth, min(utf8.RuneCountInString(s.Name()), maxNameWidth))
 	}
 	for _, s := range chosen.scenarios {
 		var notes []string
@@ -37,10 +37,10 @@ func (c *listCommand) Run() error {
 		if len(notes) > 0 {
 			note = " (" + strings.Join(notes, ", ") + ")"
 		}
-		fmt.Printf("%-*s  %-*s  %s%s\n", systems, s.Under.Name.Value, names, s.Name(), s.Title, note)
+		fmt.Printf("%-*s  %-*s  %s%s\n", systemWidth, s.Under.Name.Value, nameWidth, s.Name(), s.Title, note)
 	}
 	if len(chosen.leftOut) > 0 {
-		fmt.Printf("left out, tagged slow: %s\n", byScenario(chosen.leftOut))
+		fmt.Printf("left out, tagged slow: %s\n", summariseNames(chosen.leftOut))
 	}
 	if len(chosen.tags) > 0 {
 		fmt.Printf("tags: %s\n", strings.Join(chosen.tags, ", "))

@@ -25,12 +25,12 @@ type recordCommand struct {
 // Run is called by the command line.
 func (c *recordCommand) Run(ctx context.Context) (err error) {
 	if c.Write {
-		watched := tryCommand{
+		command := tryCommand{
 			Commands: []string{c.System}, Setup: c.Setup, Job: c.SQL, Out: "lostreply-tests", watch: true,
 		}
-		return watched.Run(ctx)
+		return command.Run(ctx)
 	}
-	system, recorded, err := c.load()
+	system, s, err := c.load()
 	if err != nil {
 		return err
 	}
@@ -42,18 +42,18 @@ func (c *recordCommand) Run(ctx context.Context) (err error) {
 		}
 		invocations = append(invocations, invocation)
 	}
-	in, err := fixture.Open(fixture.Options{
+	shared, err := fixture.Open(fixture.Options{
 		Parallel: 1, Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
 	})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, in.Close(context.WithoutCancel(ctx))) }()
+	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	var recording recording
-	if recorded != nil {
-		recording = recordScenario(ctx, in, recorded)
+	if s != nil {
+		recording = recordScenario(ctx, shared, s)
 	} else {
-		recording = recordSystem(ctx, in, system, invocations, c.SQL)
+		recording = recordSystem(ctx, shared, system, invocations, c.SQL)
 	}
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
@@ -63,7 +63,7 @@ func (c *recordCommand) Run(ctx context.Context) (err error) {
 
 // load finds the system. If the argument is a scenario file, it also returns the scenario.
 func (c *recordCommand) load() (*scenario.System, *scenario.Scenario, error) {
-	path, _, err := placeOf(c.System)
+	path, _, err := resolveTarget(c.System)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -108,17 +108,17 @@ func printRecording(recording recording) error {
 			}
 		}
 	}
-	troubled := false
+	hasTrouble := false
 	for _, entry := range recording.Result.Entries {
 		if entry.Kind == report.Trouble {
-			troubled = true
+			hasTrouble = true
 			fmt.Fprintf(os.Stderr, "trouble: %s\n", entry.Text)
 			for _, line := range entry.Context {
 				fmt.Fprintln(os.Stderr, "  "+line)
 			}
 		}
 	}
-	if troubled || len(recording.Result.History) == 0 {
+	if hasTrouble || len(recording.Result.History) == 0 {
 		return status(exitInconclusive)
 	}
 	return nil

@@ -24,12 +24,12 @@ type reportCommand struct {
 
 // Run is called by the command line.
 func (c *reportCommand) Run(ctx context.Context) error {
-	if file := fileOf(c.Name); file != "" {
+	if file := findScenarioFile(c.Name); file != "" {
 		c.Name = file
 	}
 	chosen, err := selection{Paths: []string{c.Name}}.load()
 	if err == nil {
-		err = c.against(&chosen)
+		err = c.applyVariant(&chosen)
 	}
 	if err != nil {
 		return err
@@ -37,13 +37,13 @@ func (c *reportCommand) Run(ctx context.Context) error {
 	if len(chosen.scenarios) != 1 || c.Runs < 1 {
 		return usageError{errors.New("name exactly one scenario file, and set --runs to 1 or more")}
 	}
-	reported := chosen.scenarios[0]
+	s := chosen.scenarios[0]
 	if c.Variant != "" {
-		reported.Variant.Value = c.Variant
+		s.Variant.Value = c.Variant
 	}
 	var failed []report.Result
 	chosen.scenarios = repeatEach(chosen.scenarios, c.Runs)
-	if _, err := c.each(ctx, chosen, func(r report.Result) {
+	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) {
 		if r.Verdict == check.Fail {
 			failed = append(failed, r)
 		}
@@ -51,37 +51,37 @@ func (c *reportCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if len(failed) == 0 {
-		return fmt.Errorf("%s did not fail in %d runs: there is nothing to report", reported.Name(), c.Runs)
+		return fmt.Errorf("%s did not fail in %d runs: there is nothing to report", s.Name(), c.Runs)
 	}
-	page, err := pageOf(ctx, reported, failed[0])
+	page, err := buildBugReport(ctx, s, failed[0])
 	if err != nil {
 		return usageError{err}
 	}
-	page.Times, page.Runs = len(failed), c.Runs
+	page.Failures, page.Runs = len(failed), c.Runs
 	if c.Out == "" {
-		c.Out = report.FileName(reported.Name()) + ".md"
+		c.Out = report.FileName(s.Name()) + ".md"
 	}
 	if err := os.WriteFile(c.Out, []byte(page.Markdown(filepath.Base(c.Out))), 0o644); err != nil {
 		return usageError{fmt.Errorf("write the report: %w", err)}
 	}
 	fmt.Printf("%s: it failed in %d of %d runs\nIt contains these files. Look for secrets before you send it:\n",
-		relative(c.Out), page.Times, page.Runs)
+		relative(c.Out), page.Failures, page.Runs)
 	for _, file := range page.Files {
 		fmt.Println("  " + file.Name)
 	}
 	return nil
 }
 
-func pageOf(ctx context.Context, reported *scenario.Scenario, failed report.Result) (bugreport.Page, error) {
-	others, err := selection{Paths: []string{reported.Under.Folder}}.load()
+func buildBugReport(ctx context.Context, s *scenario.Scenario, failed report.Result) (bugreport.Page, error) {
+	others, err := selection{Paths: []string{s.Under.Folder}}.load()
 	if err != nil {
 		return bugreport.Page{}, err
 	}
-	files, err := bugreport.Gather(reported, others.loaded)
+	files, err := bugreport.Gather(s, others.loaded)
 	if err != nil {
 		return bugreport.Page{}, err
 	}
-	root, err := bugreport.Root(reported)
+	root, err := bugreport.Root(s)
 	if err != nil {
 		return bugreport.Page{}, err
 	}
@@ -91,6 +91,6 @@ func pageOf(ctx context.Context, reported *scenario.Scenario, failed report.Resu
 	}
 	return bugreport.Page{
 		Title: failed.Title, Story: story, Picture: failed.Picture().Mermaid(),
-		Versions: bugreport.Versions(ctx, reported, files), Files: files, Built: bugreport.Built(reported),
+		Versions: bugreport.Versions(ctx, s, files), Files: files, Binaries: bugreport.Binaries(s),
 	}, nil
 }

@@ -22,79 +22,79 @@ import (
 
 // runFlags are the flags of every command that runs scenarios.
 type runFlags struct {
-	Parallel int    `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
-	Variant  string `help:"Run against this build of the system: a mutation, or a variant of its system.yaml." placeholder:"NAME"`
-	Keep     bool   `help:"Keep the databases at the end, say how to connect, and wait for Ctrl-C. It needs a terminal."`
-	keeping  bool   // the results are saved
+	Parallel    int    `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
+	Variant     string `help:"Run against this build of the system: a mutation, or a variant of its system.yaml." placeholder:"NAME"`
+	Keep        bool   `help:"Keep the databases at the end, say how to connect, and wait for Ctrl-C. It needs a terminal."`
+	saveResults bool   // the results are saved
 }
 
 // runCommand runs scenarios and prints the results.
 type runCommand struct {
-	selection `embed:""`
-	runFlags  `embed:""`
-	output    `embed:""`
-	Repeat    int  `help:"Run each scenario N times. All runs must have the same verdict for each check, and the same named events." default:"1" placeholder:"N"`
-	NoSkips   bool `help:"Exit 3 when a scenario was skipped."`
-	Verbose   bool `short:"v" help:"Print every event and what each worker printed."`
+	selection   `embed:""`
+	runFlags    `embed:""`
+	outputFlags `embed:""`
+	Repeat      int  `help:"Run each scenario N times. All runs must have the same verdict for each check, and the same named events." default:"1" placeholder:"N"`
+	NoSkips     bool `help:"Exit 3 when a scenario was skipped."`
+	Verbose     bool `short:"v" help:"Print every event and what each worker printed."`
 }
 
 // Run is called by the command line.
 func (c *runCommand) Run(ctx context.Context) error {
-	chosen, err := c.choose()
+	chosen, err := c.loadRepeated()
 	if err != nil {
 		return err
 	}
-	written, err := c.open(report.Options{Verbose: c.Verbose, Again: c.again()})
+	reporters, err := c.open(report.Options{Verbose: c.Verbose, Again: c.again()})
 	if err != nil {
 		return err
 	}
 	var summary check.Summary
 	runs := &repeats{times: c.Repeat, show: func(r report.Result) {
 		summary = summary.Plus(report.Count(r))
-		progress.above(func() { written.take(r) })
+		progress.above(func() { reporters.addResult(r) })
 	}}
 	started := clock.Now()
-	c.keeping = c.Out != ""
-	reported, err := c.each(ctx, chosen, runs.take)
-	runs.conclude()
+	c.saveResults = c.Out != ""
+	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
+	runs.flush()
 	if errors.Is(err, context.Canceled) {
 		err = nil
 	}
-	left := (len(chosen.scenarios) - reported) / c.Repeat
+	notRun := (len(chosen.scenarios) - reported) / c.Repeat
 	end := report.End{
-		Notes: c.notes(chosen, left, summary), NotRun: left, Took: clock.Since(started),
+		Notes: c.notes(chosen, notRun, summary), NotRun: notRun, Took: clock.Since(started),
 	}
-	summary.NotRun = left
+	summary.NotRun = notRun
 	if err != nil {
 		end.Trouble = err.Error()
 		fmt.Fprintln(os.Stderr, err)
 	}
-	if failure := written.close(end); failure != nil {
-		fmt.Fprintln(os.Stderr, failure)
-		err = errors.Join(err, failure)
+	if closeErr := reporters.close(end); closeErr != nil {
+		fmt.Fprintln(os.Stderr, closeErr)
+		err = errors.Join(err, closeErr)
 	}
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
-	return c.verdict(summary, err)
+	return c.exitStatus(summary, err)
 }
 
 // allSkipped says why a run without an error is inconclusive.
 const allSkipped = "inconclusive: every scenario was skipped, so nothing was tested"
 
 // notes say what did not run.
-func (c *runCommand) notes(chosen selected, left int, summary check.Summary) []string {
+func (c *runCommand) notes(chosen selected, notRun int, summary check.Summary) []string {
 	var notes []string
-	if summary == (check.Summary{Skipped: summary.Skipped}) && summary.Skipped > 0 && left == 0 {
+	if summary == (check.Summary{Skipped: summary.Skipped}) && summary.Skipped > 0 && notRun == 0 {
 		notes = append(notes, allSkipped)
 	}
-	if left > 0 {
-		notes = append(notes, fmt.Sprintf("%d of %s did not run", left,
-			counted(len(chosen.scenarios)/c.Repeat, "scenario")))
+	if notRun > 0 {
+		notes = append(notes, fmt.Sprintf("%d of %s did not run", notRun,
+			pluralise(len(chosen.scenarios)/c.Repeat, "scenario")))
 	}
 	if len(chosen.leftOut) > 0 {
 		notes = append(notes, fmt.Sprintf("%d left out (%s), tagged slow: to run them, give their path or --tag",
-			len(chosen.leftOut), byScenario(chosen.leftOut)))
+			len(chosen.leftOut), summariseNames(chosen.leftOut)))
 	}
 	return notes
 }
@@ -107,74 +107,74 @@ func (c *runCommand) again() report.Again {
 }
 
 // again has the flags that all commands share.
-func (s *runFlags) again() report.Again {
+func (f *runFlags) again() report.Again {
 	return report.Again{
-		Command: commandName(), Variant: s.Variant,
+		Command: commandName(), Variant: f.Variant,
 		Binaries: os.Getenv(database.DirectoryVariable),
 	}
 }
 
-// choose loads the scenarios, and repeats each as --repeat says.
-func (c *runCommand) choose() (selected, error) {
+// loadRepeated loads the scenarios, and repeats each as --repeat says.
+func (c *runCommand) loadRepeated() (selected, error) {
 	if c.Repeat < 1 {
 		return selected{}, usageError{fmt.Errorf("--repeat %d: expected 1 or more", c.Repeat)}
 	}
 	chosen, err := c.load()
 	if err == nil {
-		err = c.against(&chosen)
+		err = c.applyVariant(&chosen)
 	}
 	chosen.scenarios = repeatEach(chosen.scenarios, c.Repeat)
 	return chosen, err
 }
 
-func (c *runCommand) verdict(summary check.Summary, trouble error) error {
+func (c *runCommand) exitStatus(summary check.Summary, runErr error) error {
 	switch {
 	case summary.Failed > 0:
 		return status(exitFailed)
-	case trouble != nil, summary.Verdict() == check.Inconclusive, c.NoSkips && summary.Skipped > 0:
+	case runErr != nil, summary.Verdict() == check.Inconclusive, c.NoSkips && summary.Skipped > 0:
 		return status(exitInconclusive)
 	default:
 		return nil
 	}
 }
 
-// each runs the scenarios, and calls done with each result. It returns the number of these calls.
-func (s *runFlags) each(
-	ctx context.Context, chosen selected, done func(report.Result),
+// runScenarios runs the scenarios, and calls onResult with each result. It returns the number of these calls.
+func (f *runFlags) runScenarios(
+	ctx context.Context, chosen selected, onResult func(report.Result),
 ) (reported int, err error) {
-	parallel := s.Parallel
+	parallel := f.Parallel
 	if parallel == 0 {
 		parallel = 2 * runtime.NumCPU()
 	}
-	in, err := fixture.Open(fixture.Options{
-		Variant: s.Variant, Parallel: parallel, KeepDatabases: s.Keep, SaveResults: s.keeping,
+	shared, err := fixture.Open(fixture.Options{
+		Variant: f.Variant, Parallel: parallel, KeepDatabases: f.Keep, SaveResults: f.saveResults,
 		Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
 	})
 	if err != nil {
 		return 0, err
 	}
 	defer func() {
-		closing := in.Close(context.WithoutCancel(ctx))
-		err = errors.Join(err, closing)
+		closeErr := shared.Close(context.WithoutCancel(ctx))
+		err = errors.Join(err, closeErr)
 	}()
-	if err := in.Prepare(ctx, chosen.scenarios); err != nil {
+	if err := shared.Prepare(ctx, chosen.scenarios); err != nil {
 		if ctx.Err() != nil {
 			return 0, context.Canceled
 		}
 		return 0, err
 	}
-	view := &overview{all: len(chosen.scenarios)}
-	reported = harness.RunScenarios(ctx, in, chosen.scenarios, parallel, view.take, done)
+	view := &overview{total: len(chosen.scenarios)}
+	reported = harness.RunScenarios(ctx, shared, chosen.scenarios, parallel, view.update, onResult)
 	progress.show("")
-	if s.Keep {
-		waitForInterrupt(ctx, in)
+	if f.Keep {
+		waitForInterrupt(ctx, shared)
 	}
 	return reported, nil
 }
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.
-func waitForInterrupt(ctx context.Context, in *fixture.Shared) {
-	kept := in.Kept()
+func waitForInterrupt(ctx context.Context, shared *fixture.Shared) {
+	kept := shared.Kept()
 	switch {
 	case len(kept) == 0:
 		fmt.Fprintln(os.Stderr, "--keep: there is no database to keep")
@@ -191,23 +191,23 @@ func waitForInterrupt(ctx context.Context, in *fixture.Shared) {
 	<-ctx.Done()
 }
 
-// save writes a result as JSON, and its history as JSONL.
-func save(folder string, r report.Result) error {
+// saveResult writes a result as JSON, and its history as JSONL.
+func saveResult(folder string, r report.Result) error {
 	name := filepath.Join(folder, r.System, report.FileName(r.Scenario))
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return fmt.Errorf("save the result of %s: %w", r.Scenario, err)
 	}
-	whole, err := json.MarshalIndent(r, "", "  ")
+	data, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return fmt.Errorf("save the result of %s: %w", r.Scenario, err)
 	}
 	var history strings.Builder
-	lines := json.NewEncoder(&history)
+	encoder := json.NewEncoder(&history)
 	for _, e := range r.History {
-		if err := lines.Encode(e); err != nil {
+		if err := encoder.Encode(e); err != nil {
 			return fmt.Errorf("save the history of %s: %w", r.Scenario, err)
 		}
 	}
-	err = os.WriteFile(name+".json", append(whole, '\n'), 0o644)
+	err = os.WriteFile(name+".json", append(data, '\n'), 0o644)
 	return errors.Join(err, os.WriteFile(name+".history.jsonl", []byte(history.String()), 0o644))
 }

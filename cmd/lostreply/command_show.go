@@ -20,7 +20,7 @@ type showCommand struct {
 func (c *showCommand) Run(ctx context.Context) error {
 	chosen, err := c.load()
 	if err == nil {
-		err = c.against(&chosen)
+		err = c.applyVariant(&chosen)
 	}
 	if err != nil {
 		return err
@@ -29,19 +29,19 @@ func (c *showCommand) Run(ctx context.Context) error {
 		return usageError{fmt.Errorf("a picture shows one scenario, but %d are selected: name one file, or use --run",
 			len(chosen.scenarios))}
 	}
-	var shown report.Result
-	if _, err := c.each(ctx, chosen, func(r report.Result) { shown = r }); err != nil {
+	var result report.Result
+	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) { result = r }); err != nil {
 		return err
 	}
-	picture := shown.Picture()
+	picture := result.Picture()
 	switch {
-	case shown.Skipped != "":
-		return fmt.Errorf("there is nothing to show: %s was skipped: %s", shown.Scenario, shown.Skipped)
+	case result.Skipped != "":
+		return fmt.Errorf("there is nothing to show: %s was skipped: %s", result.Scenario, result.Skipped)
 	case c.Mermaid:
 		fmt.Print(picture.Mermaid())
 		return nil
 	case c.Out == "":
-		c.Out = report.FileName(shown.Scenario) + ".svg"
+		c.Out = report.FileName(result.Scenario) + ".svg"
 	}
 	if err := os.WriteFile(c.Out, []byte(picture.SVG()), 0o644); err != nil {
 		return usageError{fmt.Errorf("write the picture: %w", err)}

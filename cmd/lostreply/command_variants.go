@@ -24,48 +24,48 @@ type variantsCommand struct {
 
 // Run is called by the command line.
 func (c *variantsCommand) Run(ctx context.Context) error {
-	if err := validParallel(c.Parallel); err != nil {
+	if err := checkParallel(c.Parallel); err != nil {
 		return err
 	}
 	plan, err := c.plan()
 	if err != nil {
 		return err
 	}
-	if err := outWritable(c.Out); err != nil {
+	if err := ensureOutWritable(c.Out); err != nil {
 		return usageError{err}
 	}
-	work := &variantsRun{plan: plan, tally: mutation.Tally{},
+	run := &variantsRun{plan: plan, tally: mutation.Tally{},
 		table: mutation.NewTable(os.Stdout, plan.variants)}
-	err = work.carryOut(ctx, c)
+	err = run.run(ctx, c)
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
 	if err != nil {
 		return err
 	}
-	return work.conclude(c.Out)
+	return run.finish(c.Out)
 }
 
-// conclude prints the results of the checks, writes the page, and returns the exit status.
-func (w *variantsRun) conclude(folder string) error {
-	account := w.coverage.Account(w.plan.lists, w.plan.others, w.plan.complete && w.skipped == 0)
-	summary := mutation.Summary(w.tally, account)
-	fmt.Print(account.Listing(w.plan.complete))
-	fmt.Print(w.plan.note())
+// finish prints the results of the checks, writes the page, and returns the exit status.
+func (r *variantsRun) finish(folder string) error {
+	account := r.coverage.Account(r.plan.excuses, r.plan.others, r.plan.complete && r.skipped == 0)
+	summary := mutation.Summary(r.tally, account)
+	fmt.Print(account.Listing(r.plan.complete))
+	fmt.Print(r.plan.note())
 	fmt.Println(summary)
 	if folder != "" {
 		page := mutation.Page{
-			Rows: w.rows, Account: account, Complete: w.plan.complete, Summary: summary,
+			Rows: r.rows, Account: account, Complete: r.plan.complete, Summary: summary,
 		}
 		if err := writePage(filepath.Join(folder, "variants.html"), page); err != nil {
 			return err
 		}
 	}
-	lacking := w.plan.complete && account.Lacks()
+	hasGaps := r.plan.complete && account.HasGaps()
 	switch {
-	case w.tally[mutation.Survived] > 0, w.clean.Failed > 0, lacking:
+	case r.tally[mutation.Survived] > 0, r.clean.Failed > 0, hasGaps:
 		return status(exitFailed)
-	case w.tally[mutation.Trouble] > 0, w.clean.Verdict() == check.Inconclusive && w.cleanRuns+w.skipped > 0:
+	case r.tally[mutation.Trouble] > 0, r.clean.Verdict() == check.Inconclusive && r.cleanRuns+r.skipped > 0:
 		return status(exitInconclusive)
 	}
 	return nil
@@ -83,19 +83,19 @@ func writePage(path string, page mutation.Page) (err error) {
 	return page.Write(file)
 }
 
-// takeClean counts the result of a scenario without any variant, and prints it if it did not pass: then, the results
+// addCleanRun counts the result of a scenario without any variant, and prints it if it did not pass: then, the results
 // with variants prove nothing.
-func (w *variantsRun) takeClean(each mutation.Run) {
-	w.clean = w.clean.Plus(report.Count(each.Result))
-	w.coverage.Add(each, mutation.Clean, true)
-	if each.Result.Skipped != "" {
-		w.skipped++
-		fmt.Printf("skip %s: %s\n", each.Result.Scenario, each.Result.Skipped)
+func (r *variantsRun) addCleanRun(run mutation.Run) {
+	r.clean = r.clean.Plus(report.Count(run.Result))
+	r.coverage.Add(run, mutation.Clean, true)
+	if run.Result.Skipped != "" {
+		r.skipped++
+		fmt.Printf("skip %s: %s\n", run.Result.Scenario, run.Result.Skipped)
 		return
 	}
-	w.cleanRuns++
-	if each.Result.Verdict != check.Pass {
+	r.cleanRuns++
+	if run.Result.Verdict != check.Pass {
 		fmt.Println("the unchanged system does not pass:")
-		report.NewText(os.Stdout).Result(each.Result)
+		report.NewText(os.Stdout).Result(run.Result)
 	}
 }

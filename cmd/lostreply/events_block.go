@@ -15,24 +15,24 @@ import (
 type suggestion struct {
 	database   string
 	label      string
-	statements []constant
+	statements []fixedText
 }
 
-// constant is the fixed text of a statement: the pieces between the values that a driver has inlined. If the values are
-// parameters, it is the whole statement.
-type constant []string
+// fixedText is the fixed text of a statement: the pieces between the values that a driver has inlined. If the values
+// are parameters, it is the whole statement.
+type fixedText []string
 
-func constantOf(statement postgres.Statement) constant {
+func fixedTextOf(statement postgres.Statement) fixedText {
 	if strings.Contains(statement.Text, "$1") { // the values are parameters
-		return constant{strings.Join(strings.Fields(statement.Text), " ")}
+		return fixedText{strings.Join(strings.Fields(statement.Text), " ")}
 	}
 	return strings.Split(statement.Shape(), "?")
 }
 
-// eventsBlock writes an `events:` block for system.yaml with these statements. If several have the same label, it uses a part
-// of their text.
+// eventsBlock writes an `events:` block for system.yaml with these statements. If several have the same label, it uses
+// a part of their text.
 func eventsBlock(system *scenario.System, sent []sentStatement) string {
-	suggestions := gather(sent)
+	suggestions := groupStatements(sent)
 	if len(suggestions) == 0 {
 		return ""
 	}
@@ -41,7 +41,7 @@ func eventsBlock(system *scenario.System, sent []sentStatement) string {
 	taken := map[string]int{}
 	for _, s := range suggestions {
 		for _, statement := range s.statements {
-			name := unique(taken, identifier(s.label))
+			name := uniqueName(taken, identifier(s.label))
 			fmt.Fprintf(&text, "  %s: {", name)
 			if system.OnlyDatabase() == "" {
 				fmt.Fprintf(&text, "database: %s, ", s.database)
@@ -50,37 +50,37 @@ func eventsBlock(system *scenario.System, sent []sentStatement) string {
 				fmt.Fprintf(&text, "label: %s}\n", strconv.Quote(s.label))
 				continue
 			}
-			fmt.Fprintf(&text, "contains: %s}\n", strconv.Quote(statement.distinctive(s.statements)))
+			fmt.Fprintf(&text, "contains: %s}\n", strconv.Quote(statement.uniquePiece(s.statements)))
 		}
 	}
 	return text.String()
 }
 
-// gather groups statements by database and label.
-func gather(sent []sentStatement) []*suggestion {
+// groupStatements groups statements by database and label.
+func groupStatements(sent []sentStatement) []*suggestion {
 	var suggestions []*suggestion
 	index := map[string]*suggestion{}
-	for _, each := range sent {
-		if isControlStatement(each.statement) {
+	for _, s := range sent {
+		if isControlStatement(s.statement) {
 			continue
 		}
-		key := each.database + "\x00" + each.statement.Label
-		found := index[key]
-		if found == nil {
-			found = &suggestion{database: each.database, label: each.statement.Label}
-			index[key] = found
-			suggestions = append(suggestions, found)
+		key := s.database + "\x00" + s.statement.Label
+		group := index[key]
+		if group == nil {
+			group = &suggestion{database: s.database, label: s.statement.Label}
+			index[key] = group
+			suggestions = append(suggestions, group)
 		}
-		own := constantOf(each.statement)
-		if !slices.ContainsFunc(found.statements, own.equals) {
-			found.statements = append(found.statements, own)
+		text := fixedTextOf(s.statement)
+		if !slices.ContainsFunc(group.statements, text.equals) {
+			group.statements = append(group.statements, text)
 		}
 	}
 	return suggestions
 }
 
-// isControlStatement reports whether a statement only controls a session or transaction. COMMIT is an event already, and nobody
-// needs a name for the others.
+// isControlStatement reports whether a statement only controls a session or transaction. COMMIT is an event already,
+// and nobody needs a name for the others.
 func isControlStatement(statement postgres.Statement) bool {
 	switch strings.ToUpper(strings.Fields(statement.Label + " ?")[0]) {
 	case "BEGIN", "START", "COMMIT", "END", "ROLLBACK", "SET", "RESET", "SHOW", "DISCARD",
@@ -98,8 +98,8 @@ func identifier(label string) string {
 	return strings.Trim(notIdentifier.ReplaceAllString(strings.ToLower(label), "_"), "_")
 }
 
-// unique adds a number to a name that is taken.
-func unique(taken map[string]int, name string) string {
+// uniqueName adds a number to a name that is taken.
+func uniqueName(taken map[string]int, name string) string {
 	taken[name]++
 	if taken[name] == 1 {
 		return name
@@ -107,18 +107,18 @@ func unique(taken map[string]int, name string) string {
 	return fmt.Sprintf("%s_%d", name, taken[name])
 }
 
-// longestPiece is how many bytes of a statement an event quotes at most.
-const longestPiece = 60
+// maxPieceBytes is how many bytes of a statement an event quotes at most.
+const maxPieceBytes = 60
 
-func (c constant) equals(other constant) bool { return slices.EqualFunc(c, other, strings.EqualFold) }
+func (c fixedText) equals(other fixedText) bool { return slices.EqualFunc(c, other, strings.EqualFold) }
 
-// distinctive returns the first piece of the statement that no other statement contains. If there is none, it returns
+// uniquePiece returns the first piece of the statement that no other statement contains. If there is none, it returns
 // the text before the first value.
-func (c constant) distinctive(all []constant) string {
+func (c fixedText) uniquePiece(all []fixedText) string {
 	for _, text := range c {
 		for from := 0; from < len(text); {
 			piece := strings.TrimSpace(strings.ToValidUTF8(
-				text[from:min(len(text), from+longestPiece)], ""))
+				text[from:min(len(text), from+maxPieceBytes)], ""))
 			if !c.shares(piece, all) {
 				return piece
 			}
@@ -133,9 +133,9 @@ func (c constant) distinctive(all []constant) string {
 }
 
 // shares reports whether another statement contains the piece too.
-func (c constant) shares(piece string, all []constant) bool {
+func (c fixedText) shares(piece string, all []fixedText) bool {
 	piece = strings.ToLower(piece)
-	return slices.ContainsFunc(all, func(other constant) bool {
+	return slices.ContainsFunc(all, func(other fixedText) bool {
 		return !c.equals(other) && strings.Contains(strings.ToLower(strings.Join(other, "?")), piece)
 	})
 }

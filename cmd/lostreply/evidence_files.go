@@ -11,9 +11,9 @@ import (
 	"lostreply/harness/report"
 )
 
-// file writes one file, or compares it and prints the difference. source is the scenario file that the evidence belongs
-// to; empty for the summary page.
-func (e *evidenceRun) file(
+// syncFile writes one file, or compares it and prints the difference. source is the scenario file that the evidence
+// belongs to; empty for the summary page.
+func (e *evidenceRun) syncFile(
 	path, source string, fresh []byte, difference func(old, new []byte) []string,
 ) {
 	if e.command.Write {
@@ -22,7 +22,7 @@ func (e *evidenceRun) file(
 			err = os.WriteFile(path, fresh, 0o644)
 		}
 		if err != nil {
-			e.trouble = append(e.trouble, fmt.Errorf("write evidence: %w", err))
+			e.errs = append(e.errs, fmt.Errorf("write evidence: %w", err))
 		}
 		return
 	}
@@ -30,9 +30,9 @@ func (e *evidenceRun) file(
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		e.missing++
-		fmt.Printf("NEW %s: no evidence yet, write it with `%s`\n", path, e.command.toWrite(source))
+		fmt.Printf("NEW %s: no evidence yet, write it with `%s`\n", path, e.command.writeCommand(source))
 	case err != nil:
-		e.trouble = append(e.trouble, fmt.Errorf("read evidence: %w", err))
+		e.errs = append(e.errs, fmt.Errorf("read evidence: %w", err))
 	case bytes.Equal(committed, fresh):
 		e.equal++
 		fmt.Printf("same %s\n", path)
@@ -45,8 +45,8 @@ func (e *evidenceRun) file(
 	}
 }
 
-// toWrite is the command that writes the evidence of a scenario file, with the same flags as this one.
-func (c *evidenceCommand) toWrite(source string) string {
+// writeCommand is the command that writes the evidence of a scenario file, with the same flags as this one.
+func (c *evidenceCommand) writeCommand(source string) string {
 	words := []string{commandName(), "evidence --write"}
 	if c.Into != "" {
 		words = append(words, "--into "+report.ShellWord(relative(c.Into)))
@@ -60,13 +60,13 @@ func (c *evidenceCommand) toWrite(source string) string {
 	return strings.Join(words, " ")
 }
 
-// conclude prints the summary, and returns the exit status.
-func (e *evidenceRun) conclude(reported int) error {
+// finish prints the summary, and returns the exit status.
+func (e *evidenceRun) finish(reported int) error {
 	for _, path := range e.stale {
 		fmt.Printf("STALE %s: no scenario produces this evidence any more: delete it\n", path)
 	}
 	if e.command.Write {
-		fmt.Printf("wrote the evidence of %s\n", counted(reported-len(e.failing), "scenario"))
+		fmt.Printf("wrote the evidence of %s\n", pluralise(reported-len(e.failing), "scenario"))
 		if len(e.failing) > 0 {
 			fmt.Printf("NOT WRITTEN, because it fails: %s: fix that and write again; to keep a failure for "+
 				"comparison, write it elsewhere with --into DIR\n", strings.Join(e.failing, ", "))
@@ -87,15 +87,15 @@ func (e *evidenceRun) conclude(reported int) error {
 // summary is the last line of a comparison. It leaves out counts that are 0.
 func (e *evidenceRun) summary() string {
 	line := fmt.Sprintf("EVIDENCE equal=%d", e.equal)
-	for _, each := range []struct {
+	for _, total := range []struct {
 		name  string
 		count int
 	}{
 		{"differs", e.differ}, {"new", e.missing}, {"stale", len(e.stale)},
 		{"failing", len(e.failing)},
 	} {
-		if each.count > 0 {
-			line += fmt.Sprintf(" %s=%d", each.name, each.count)
+		if total.count > 0 {
+			line += fmt.Sprintf(" %s=%d", total.name, total.count)
 		}
 	}
 	if len(e.failing) > 0 {

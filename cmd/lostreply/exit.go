@@ -31,14 +31,14 @@ type usageError struct{ error }
 // Unwrap gives the mistake itself.
 func (u usageError) Unwrap() error { return u.error }
 
-// conclude prints an error on standard error, and returns the exit status.
-func conclude(err error) int {
+// reportError prints an error on standard error, and returns the exit status.
+func reportError(err error) int {
 	if err == nil {
 		return exitPassed
 	}
-	var known status
-	if errors.As(err, &known) {
-		return int(known)
+	var code status
+	if errors.As(err, &code) {
+		return int(code)
 	}
 	fmt.Fprintln(os.Stderr, err)
 	var problems yaml.Problems

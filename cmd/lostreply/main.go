@@ -74,8 +74,8 @@ func main() {
 
 // execute runs one command line, and returns the exit status.
 func execute(ctx context.Context, arguments []string) int {
-	var line commands
-	parser, err := kong.New(&line,
+	var cli commands
+	parser, err := kong.New(&cli,
 		kong.Name(commandName()),
 		kong.Vars{"version": "lostreply " + version},
 		kong.Description("Fault injection for programs that keep work in PostgreSQL and deliver it "+
@@ -84,23 +84,23 @@ func execute(ctx context.Context, arguments []string) int {
 			"in lostreply; 130 interrupted."),
 		kong.UsageOnError(),
 		kong.BindTo(ctx, (*context.Context)(nil)),
-		kong.KindMapper(reflect.Int, kong.MapperFunc(wholeNumber)),
+		kong.KindMapper(reflect.Int, kong.MapperFunc(decodeInt)),
 	)
 	if err != nil {
-		return conclude(fmt.Errorf("the command line is malformed: %w", err))
+		return reportError(fmt.Errorf("the command line is malformed: %w", err))
 	}
-	if err := misspelt(parser, arguments); err != nil {
-		return conclude(err)
+	if err := checkCommandTypo(parser, arguments); err != nil {
+		return reportError(err)
 	}
 	parsed, err := parser.Parse(arguments)
 	if err != nil {
-		return conclude(usageError{fmt.Errorf("%w (see --help)", err)})
+		return reportError(usageError{fmt.Errorf("%w (see --help)", err)})
 	}
-	return conclude(parsed.Run())
+	return reportError(parsed.Run())
 }
 
-// wholeNumber reads an integer. It accepts a negative one, so that each command can say what it expects.
-func wholeNumber(ctx *kong.DecodeContext, target reflect.Value) error {
+// decodeInt reads an integer. It accepts a negative one, so that each command can say what it expects.
+func decodeInt(ctx *kong.DecodeContext, target reflect.Value) error {
 	word := ctx.Scan.Pop().String()
 	number, err := strconv.Atoi(word)
 	if err != nil {
@@ -110,9 +110,9 @@ func wholeNumber(ctx *kong.DecodeContext, target reflect.Value) error {
 	return nil
 }
 
-// misspelt refuses a first argument that is almost the name of a command, and is not a file or folder. Otherwise,
-// lostreply would take it for a path.
-func misspelt(parser *kong.Kong, arguments []string) error {
+// checkCommandTypo refuses a first argument that is almost the name of a command, and is not a file or folder.
+// Otherwise, lostreply would take it for a path.
+func checkCommandTypo(parser *kong.Kong, arguments []string) error {
 	if len(arguments) == 0 || strings.ContainsAny(arguments[0], "-./") {
 		return nil
 	}

@@ -24,21 +24,21 @@ const stepSummaryVariable = "GITHUB_STEP_SUMMARY"
 // workspaceVariable is the environment variable with the repository's folder on GitHub.
 const workspaceVariable = "GITHUB_WORKSPACE"
 
-// withinWorkspace is the working folder, relative to the repository on GitHub. It is empty anywhere else.
-func withinWorkspace() string {
-	here, err := os.Getwd()
+// workDirInRepo is the working folder, relative to the repository on GitHub. It is empty anywhere else.
+func workDirInRepo() string {
+	workDir, err := os.Getwd()
 	if err != nil {
 		return ""
 	}
-	within, err := filepath.Rel(os.Getenv(workspaceVariable), here)
-	if err != nil || !filepath.IsLocal(within) {
+	rel, err := filepath.Rel(os.Getenv(workspaceVariable), workDir)
+	if err != nil || !filepath.IsLocal(rel) {
 		return ""
 	}
-	return within
+	return rel
 }
 
-// output are the flags for the formats and files of the results.
-type output struct {
+// outputFlags are the flags for the formats and files of the results.
+type outputFlags struct {
 	Format []string `help:"The format of the results: text, junit, json, html or github. Several formats (junit,html) need --out, and text is printed." placeholder:"F"`
 	Out    string   `help:"Write results (JSON), histories (JSONL) and a file for each --format into this folder." placeholder:"DIR" type:"path"`
 }
@@ -48,11 +48,11 @@ type reports struct {
 	folder    string // for results and histories; empty to save none
 	reporters []report.Reporter
 	files     []io.Closer
-	failure   error
+	saveErr   error
 }
 
 // open makes the reporters, before anything runs. It fails if the flags are wrong, or if a file can't be written.
-func (o output) open(options report.Options) (*reports, error) {
+func (o outputFlags) open(options report.Options) (*reports, error) {
 	var formats []report.Format
 	for _, name := range o.Format {
 		format, err := report.FormatNamed(name)
@@ -67,35 +67,35 @@ func (o output) open(options report.Options) (*reports, error) {
 		return nil, usageError{fmt.Errorf("--format %s: several formats need a folder for "+
 			"their files: add --out DIR", strings.Join(o.Format, ","))}
 	}
-	if err := outWritable(o.Out); err != nil {
+	if err := ensureOutWritable(o.Out); err != nil {
 		return nil, usageError{err}
 	}
-	options.Within = withinWorkspace()
-	opened := &reports{folder: o.Out}
-	opened.print(formats, o.Out == "", options)
-	err := opened.stepSummary(formats, options)
+	options.WorkDir = workDirInRepo()
+	r := &reports{folder: o.Out}
+	r.addStdout(formats, o.Out == "", options)
+	err := r.addStepSummary(formats, options)
 	for _, format := range formats {
 		if o.Out != "" && err == nil {
-			err = opened.file(filepath.Join(o.Out, format.File), os.O_TRUNC, format.New, options)
+			err = r.addFile(filepath.Join(o.Out, format.File), os.O_TRUNC, format.New, options)
 		}
 	}
 	if err != nil {
-		return nil, errors.Join(err, opened.closeFiles())
+		return nil, errors.Join(err, r.closeFiles())
 	}
-	return opened, nil
+	return r, nil
 }
 
-// outWritable checks the folder of --out.
-func outWritable(folder string) error {
-	if err := writable(folder); err != nil {
+// ensureOutWritable checks the folder of --out.
+func ensureOutWritable(folder string) error {
+	if err := ensureWritable(folder); err != nil {
 		return fmt.Errorf("--out %s: %w", folder, err)
 	}
 	return nil
 }
 
-// writable makes a folder, and checks that it can write files there. Call it before anything runs, so that no result is
-// lost. An empty name is fine: then, nothing is saved.
-func writable(folder string) error {
+// ensureWritable makes a folder, and checks that it can write files there. Call it before anything runs, so that no
+// result is lost. An empty name is fine: then, nothing is saved.
+func ensureWritable(folder string) error {
 	if folder == "" {
 		return nil
 	}
@@ -103,9 +103,9 @@ func writable(folder string) error {
 		return fmt.Errorf("can't create the folder: %w; name another", err)
 	}
 	probe, err := os.CreateTemp(folder, ".lostreply-*")
-	var refused *os.PathError
-	if errors.As(err, &refused) {
-		err = refused.Err // without the name of the temporary file
+	var pathErr *os.PathError
+	if errors.As(err, &pathErr) {
+		err = pathErr.Err // without the name of the temporary file
 	}
 	if err != nil {
 		return fmt.Errorf("can't write there: %w; name another folder", err)
@@ -113,9 +113,9 @@ func writable(folder string) error {
 	return errors.Join(probe.Close(), os.Remove(probe.Name()))
 }
 
-// print chooses what goes to standard output. If there are no files and only one format, it is that format, or else
+// addStdout chooses what goes to standard output. If there are no files and only one format, it is that format, or else
 // text. With the format github, it is always text with annotations.
-func (r *reports) print(formats []report.Format, noFiles bool, options report.Options) {
+func (r *reports) addStdout(formats []report.Format, noFiles bool, options report.Options) {
 	names := []string{textFormat}
 	for _, format := range formats {
 		names = append(names, format.Name)
@@ -131,18 +131,18 @@ func (r *reports) print(formats []report.Format, noFiles bool, options report.Op
 	}
 }
 
-// stepSummary adds the page that GitHub shows below the step.
-func (r *reports) stepSummary(formats []report.Format, options report.Options) error {
+// addStepSummary adds the page that GitHub shows below the step.
+func (r *reports) addStepSummary(formats []report.Format, options report.Options) error {
 	path := os.Getenv(stepSummaryVariable)
 	for _, format := range formats {
 		if format.Name == githubFormat && path != "" {
-			return r.file(path, os.O_APPEND, format.New, options)
+			return r.addFile(path, os.O_APPEND, format.New, options)
 		}
 	}
 	return nil
 }
 
-func (r *reports) file(
+func (r *reports) addFile(
 	path string, mode int, open func(io.Writer, report.Options) report.Reporter,
 	options report.Options,
 ) error {
@@ -158,29 +158,29 @@ func (r *reports) file(
 	return nil
 }
 
-// take gives a result to every format, and saves it if --out was given.
-func (r *reports) take(one report.Result) {
+// addResult gives a result to every format, and saves it if --out was given.
+func (r *reports) addResult(result report.Result) {
 	for _, reporter := range r.reporters {
-		reporter.Result(one)
+		reporter.Result(result)
 	}
-	if r.folder != "" && r.failure == nil {
-		r.failure = save(r.folder, one)
+	if r.folder != "" && r.saveErr == nil {
+		r.saveErr = saveResult(r.folder, result)
 	}
 }
 
 // close closes every reporter, and returns their write errors.
 func (r *reports) close(end report.End) error {
-	failures := []error{r.failure}
+	errs := []error{r.saveErr}
 	for _, reporter := range r.reporters {
-		failures = append(failures, reporter.Close(end))
+		errs = append(errs, reporter.Close(end))
 	}
-	return errors.Join(append(failures, r.closeFiles())...)
+	return errors.Join(append(errs, r.closeFiles())...)
 }
 
 func (r *reports) closeFiles() error {
-	var failures []error
+	var errs []error
 	for _, file := range r.files {
-		failures = append(failures, file.Close())
+		errs = append(errs, file.Close())
 	}
-	return errors.Join(failures...)
+	return errors.Join(errs...)
 }

@@ -25,12 +25,12 @@ import (
 // --compose adds services of a Compose file.
 func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 	var all []try.Program
-	for _, each := range c.Commands {
-		if filepath.Base(each) != "Procfile" {
-			all = append(all, try.Program{Name: nameOf(each), Command: scriptOr(each)})
+	for _, arg := range c.Commands {
+		if filepath.Base(arg) != "Procfile" {
+			all = append(all, try.Program{Name: programName(arg), Command: scriptOr(arg)})
 			continue
 		}
-		processes, err := readProcfile(each)
+		processes, err := readProcfile(arg)
 		if err != nil {
 			return nil, err
 		}
@@ -42,8 +42,8 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 			}
 		}
 	}
-	for _, each := range c.Compose {
-		program, err := readCompose(ctx, each)
+	for _, arg := range c.Compose {
+		program, err := readCompose(ctx, arg)
 		if err != nil {
 			return nil, err
 		}
@@ -51,7 +51,7 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 	}
 	if len(all) == 0 {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
-			" try 'npm run worker'" + choices())
+			" try 'npm run worker'" + commandHint())
 	}
 	if len(c.Commands) > 1 && !strings.Contains(strings.Join(c.Commands, ""), " ") {
 		if _, err := exec.LookPath(c.Commands[1]); err != nil {
@@ -63,9 +63,9 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 		all[0].Name = "worker"
 	}
 	taken := map[string]int{}
-	for i, each := range all {
-		if taken[each.Name]++; taken[each.Name] > 1 {
-			all[i].Name = fmt.Sprintf("%s_%d", each.Name, taken[each.Name])
+	for i, program := range all {
+		if taken[program.Name]++; taken[program.Name] > 1 {
+			all[i].Name = fmt.Sprintf("%s_%d", program.Name, taken[program.Name])
 		}
 	}
 	return all, nil
@@ -75,8 +75,8 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 var runners = regexp.MustCompile(`^(npm|pnpm|yarn|npx|run|exec|node|bun|deno|tsx|python3?|ruby|bundle|go|sh|bash|uv|poetry|env|` +
 	`manage\.py|-\S*|\S+=\S*)$`)
 
-// nameOf makes a name for a program from its command.
-func nameOf(command string) string {
+// programName makes a name for a program from its command.
+func programName(command string) string {
 	for _, word := range strings.Fields(command) {
 		base := filepath.Base(word)
 		name := identifier(strings.TrimSuffix(base, filepath.Ext(base)))
@@ -87,32 +87,32 @@ func nameOf(command string) string {
 	return "worker"
 }
 
-// scripts returns the scripts in package.json, if there is one.
-func scripts() map[string]string {
-	var described struct{ Scripts map[string]string }
+// npmScripts returns the scripts in package.json, if there is one.
+func npmScripts() map[string]string {
+	var manifest struct{ Scripts map[string]string }
 	text, err := os.ReadFile("package.json")
-	if err != nil || json.Unmarshal(text, &described) != nil {
+	if err != nil || json.Unmarshal(text, &manifest) != nil {
 		return nil
 	}
-	return described.Scripts
+	return manifest.Scripts
 }
 
 // scriptOr turns the name of a script in package.json into the command that runs it. It leaves other commands as they
 // are.
 func scriptOr(command string) string {
-	if _, is := scripts()[command]; is {
+	if _, ok := npmScripts()[command]; ok {
 		return "npm run " + command
 	}
 	return command
 }
 
-// choices lists the scripts and the Procfile that the user could mean.
-func choices() string {
+// commandHint lists the scripts and the Procfile that the user could mean.
+func commandHint() string {
 	var words []string
 	if _, err := os.Stat("Procfile"); err == nil {
 		words = append(words, "Procfile")
 	}
-	words = append(words, slices.Sorted(maps.Keys(scripts()))...)
+	words = append(words, slices.Sorted(maps.Keys(npmScripts()))...)
 	if len(words) == 0 {
 		return ""
 	}
@@ -126,37 +126,37 @@ func readProcfile(file string) ([]try.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	var all []try.Program
+	var programs []try.Program
 	for line := range strings.Lines(string(text)) {
-		if found := procfileLine.FindStringSubmatch(line); found != nil {
-			all = append(all, try.Program{Name: identifier(found[1]), Command: found[2]})
+		if match := procfileLine.FindStringSubmatch(line); match != nil {
+			programs = append(programs, try.Program{Name: identifier(match[1]), Command: match[2]})
 		}
 	}
-	return all, nil
+	return programs, nil
 }
 
 // readCompose reads a service of a Compose file, given as FILE:SERVICE.
-func readCompose(ctx context.Context, place string) (try.Program, error) {
-	file, name, named := strings.Cut(place, ":")
-	if !named {
-		return try.Program{}, fmt.Errorf("--compose %s: write FILE:SERVICE", place)
+func readCompose(ctx context.Context, spec string) (try.Program, error) {
+	file, name, ok := strings.Cut(spec, ":")
+	if !ok {
+		return try.Program{}, fmt.Errorf("--compose %s: write FILE:SERVICE", spec)
 	}
 	options, err := cli.NewProjectOptions([]string{file}, cli.WithOsEnv, cli.WithDotEnv)
 	if err != nil {
-		return try.Program{}, fmt.Errorf("--compose %s: %w", place, err)
+		return try.Program{}, fmt.Errorf("--compose %s: %w", spec, err)
 	}
 	project, err := options.LoadProject(ctx)
 	if err != nil {
-		return try.Program{}, fmt.Errorf("--compose %s: %w", place, err)
+		return try.Program{}, fmt.Errorf("--compose %s: %w", spec, err)
 	}
 	service, err := project.GetService(name)
 	if err != nil {
-		return try.Program{}, fmt.Errorf("--compose %s: %w: it has %s", place, err, strings.Join(project.ServiceNames(), ", "))
+		return try.Program{}, fmt.Errorf("--compose %s: %w: it has %s", spec, err, strings.Join(project.ServiceNames(), ", "))
 	}
 	words := append(slices.Clone(service.Entrypoint), service.Command...)
 	if len(words) == 0 {
 		return try.Program{}, fmt.Errorf("--compose %s: the service has no command, and lostreply does not read its "+
-			"image: give the command, such as %s try 'npm run worker'", place, commandName())
+			"image: give the command, such as %s try 'npm run worker'", spec, commandName())
 	}
 	for i, word := range words {
 		words[i] = report.ShellWord(word)
@@ -170,11 +170,11 @@ func readCompose(ctx context.Context, place string) (try.Program, error) {
 	return program, nil
 }
 
-var secret = regexp.MustCompile(`(?i)key|secret|token|passw|credential`)
+var secretName = regexp.MustCompile(`(?i)key|secret|token|passw|credential`)
 
 // redactSecret replaces secrets in the value of an environment variable, because the value is written into a file.
 func redactSecret(name, value string) string {
-	if secret.MatchString(name) {
+	if secretName.MatchString(name) {
 		return "test"
 	}
 	address, err := url.Parse(value)

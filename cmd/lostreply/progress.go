@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// progress is a line on standard error that shows how far a run is.
+// progress is a line on standard error that shows the progress of a run.
 var progress progressLine
 
 // progressLine is a line that changes in place. It appears only at a terminal.
@@ -62,14 +62,14 @@ func (p *progressLine) draw(text string) {
 
 // overview shows the progress of many scenarios: how many are done, which ones run, and the first failure.
 type overview struct {
-	mutex      sync.Mutex
-	all, ended int
-	running    []string
-	failure    string
+	mutex        sync.Mutex
+	total, ended int
+	running      []string
+	failure      string
 }
 
-// take is called when a scenario begins, with no result, and again when it has one.
-func (o *overview) take(s *scenario.Scenario, result *report.Result) {
+// update is called when a scenario begins, with no result, and again when it has one.
+func (o *overview) update(s *scenario.Scenario, result *report.Result) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	if result == nil {
@@ -87,7 +87,7 @@ func (o *overview) take(s *scenario.Scenario, result *report.Result) {
 
 // String is the overview on one line. The running scenarios come last: a narrow terminal cuts them off.
 func (o *overview) String() string {
-	line := fmt.Sprintf("%d of %d done", o.ended, o.all)
+	line := fmt.Sprintf("%d of %d done", o.ended, o.total)
 	if o.failure != "" {
 		line += "   first failure: " + o.failure
 	}

@@ -45,9 +45,9 @@ func (c *collector) add(database string, statement postgres.Statement) {
 }
 
 // recordScenario runs a scenario and records its events.
-func recordScenario(ctx context.Context, in *fixture.Shared, s *scenario.Scenario) recording {
+func recordScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenario) recording {
 	statements := &collector{}
-	r := harness.RunScenario(ctx, in, s, harness.Hooks{Statement: statements.add})
+	r := harness.RunScenario(ctx, shared, s, harness.Hooks{Statement: statements.add})
 	return recording{Result: r, Events: eventsBlock(s.Under, statements.sent)}
 }
 
@@ -78,14 +78,14 @@ func parseInvocation(system *scenario.System, text string) (invocation, error) {
 				yaml.Unknown("argument of program "+words[0], name, program.Args.Names()))
 		}
 		run.Arguments.Entries = append(run.Arguments.Entries,
-			yaml.Entry[yaml.Value]{Name: name, Value: typed(argument.Type, value)})
+			yaml.Entry[yaml.Value]{Name: name, Value: parseValue(argument.Type, value)})
 	}
-	return run, program.Complete(words[0], run.Arguments)
+	return run, program.ValidateArguments(words[0], run.Arguments)
 }
 
-// typed converts a text to the type of an argument. If that fails, the value stays a text, and Program.Complete refuses
-// it.
-func typed(kind, text string) yaml.Value {
+// parseValue converts a text to the type of an argument. If that fails, the value stays a text, and
+// Program.ValidateArguments refuses it.
+func parseValue(kind, text string) yaml.Value {
 	value := yaml.Value{Source: text, Data: text}
 	switch kind {
 	case "integer":
@@ -93,8 +93,8 @@ func typed(kind, text string) yaml.Value {
 			value.Data = number
 		}
 	case "boolean":
-		if truth, err := strconv.ParseBool(text); err == nil {
-			value.Data = truth
+		if b, err := strconv.ParseBool(text); err == nil {
+			value.Data = b
 		}
 	}
 	return value
@@ -103,7 +103,7 @@ func typed(kind, text string) yaml.Value {
 // recordSystem runs programs one after the other, and records their events. Without invocations, it runs every program
 // that needs no argument. If a program does not exit, it moves on once that program is at rest.
 func recordSystem(
-	ctx context.Context, in *fixture.Shared, system *scenario.System, invocations []invocation, sql []string,
+	ctx context.Context, shared *fixture.Shared, system *scenario.System, invocations []invocation, sql []string,
 ) recording {
 	var notRun []string
 	if len(invocations) == 0 {
@@ -111,7 +111,7 @@ func recordSystem(
 			if entry.Value.Sidecar {
 				continue
 			}
-			err := entry.Value.Complete(entry.Name, yaml.Map[yaml.Value]{})
+			err := entry.Value.ValidateArguments(entry.Name, yaml.Map[yaml.Value]{})
 			if err != nil {
 				notRun = append(notRun, err.Error())
 				continue
@@ -119,32 +119,32 @@ func recordSystem(
 			invocations = append(invocations, invocation{Program: entry.Name})
 		}
 	}
-	recording := recordScenario(ctx, in, scenarioOf(system, invocations, sql))
+	recording := recordScenario(ctx, shared, recordingScenario(system, invocations, sql))
 	recording.NotRun = notRun
 	return recording
 }
 
-// scenarioOf makes a scenario that runs the SQL and the programs.
-func scenarioOf(system *scenario.System, invocations []invocation, sql []string) *scenario.Scenario {
+// recordingScenario makes a scenario that runs the SQL and the programs.
+func recordingScenario(system *scenario.System, invocations []invocation, sql []string) *scenario.Scenario {
 	s := &scenario.Scenario{
 		ID: yaml.Text{Value: "record"}, Title: "a recording", Under: system, File: system.File,
 	}
 	for _, text := range sql {
 		s.Steps = append(s.Steps, scenario.Step{Kind: "sql", Action: &step.SQL{Run: text}})
 	}
-	var all scenario.Names
+	var workers scenario.Names
 	for _, invocation := range invocations {
 		name := yaml.Text{Value: invocation.Program}
-		all = append(all, name)
+		workers = append(workers, name)
 		s.Steps = append(s.Steps,
 			scenario.Step{Kind: "start", Action: &step.Start{
 				Program: name, Args: invocation.Arguments,
 			}},
 			scenario.Step{Kind: "wait", Action: &step.Wait{Worker: scenario.Names{name}, Rest: true, Recording: true}})
 	}
-	if len(all) > 1 { // a later program may have made work for an earlier one
+	if len(workers) > 1 { // a later program may have made work for an earlier one
 		s.Steps = append(s.Steps, scenario.Step{
-			Kind: "wait", Action: &step.Wait{Worker: all, Rest: true, Recording: true},
+			Kind: "wait", Action: &step.Wait{Worker: workers, Rest: true, Recording: true},
 		})
 	}
 	s.Prepare()
@@ -160,7 +160,7 @@ func (r recording) byWorker() []string {
 		for _, e := range r.Result.History {
 			if e.Worker == worker.Name && e.Incarnation == worker.Incarnation &&
 				!(worker.Quiet && e.Kind == fault.Exit) {
-				lines = append(lines, "  "+describe(e))
+				lines = append(lines, "  "+describeEvent(e))
 			}
 		}
 		if worker.Quiet {
@@ -170,8 +170,8 @@ func (r recording) byWorker() []string {
 	return lines
 }
 
-// describe is an event with the names and numbers by which a scenario can hold it.
-func describe(e fault.Event) string {
+// describeEvent is an event with the names and numbers by which a scenario can hold it.
+func describeEvent(e fault.Event) string {
 	text := fmt.Sprintf("%-8s %s", e.Phase, e.Label)
 	if e.Kind == fault.Exit {
 		text = "exit     " + e.Label

@@ -23,59 +23,59 @@ type repeats struct {
 	took                time.Duration   // by all runs together
 	distinct            []report.Result // one run for each combination of outcome and history
 	outcomes, histories map[string]bool
-	judged              []string // the checks of the first run
-	others              []string // checks of other runs that have the same verdict with another value
+	firstChecks         []string // the checks of the first run
+	otherValues         []string // checks of other runs that have the same verdict with another value
 }
 
 // repeatEach repeats each scenario. The repeats follow each other.
 func repeatEach(scenarios []*scenario.Scenario, times int) []*scenario.Scenario {
 	var all []*scenario.Scenario
-	for _, each := range scenarios {
+	for _, s := range scenarios {
 		for range times {
-			all = append(all, each)
+			all = append(all, s)
 		}
 	}
 	return all
 }
 
-// take adds a run. It must get all runs of a scenario in a row.
-func (r *repeats) take(one report.Result) {
+// addResult adds a run. It must get all runs of a scenario in a row.
+func (r *repeats) addResult(result report.Result) {
 	if r.times <= 1 {
-		r.show(one)
+		r.show(result)
 		return
 	}
 	if r.seen == 0 {
-		r.distinct, r.took, r.judged, r.others = nil, 0, nil, nil
+		r.distinct, r.took, r.firstChecks, r.otherValues = nil, 0, nil, nil
 		r.outcomes, r.histories = map[string]bool{}, map[string]bool{}
 	}
 	r.seen++
-	r.took += one.Duration
-	judged, history := split(report.Evidence(one))
-	outcome := verdicts(one)
+	r.took += result.Duration
+	checkLines, history := splitEvidence(report.Evidence(result))
+	outcome := verdicts(result)
 	switch {
 	case !r.outcomes[outcome] || !r.histories[history]:
-		r.distinct = append(r.distinct, one)
-		if r.judged == nil {
-			r.judged = judged
+		r.distinct = append(r.distinct, result)
+		if r.firstChecks == nil {
+			r.firstChecks = checkLines
 		}
 	case outcome == verdicts(r.distinct[0]):
-		r.noteValues(judged)
+		r.noteValues(checkLines)
 	}
 	r.outcomes[outcome], r.histories[history] = true, true
 	if r.seen == r.times {
-		r.conclude()
+		r.flush()
 	}
 }
 
-// conclude shows one run for each different result, and adds a check that there is only one.
-func (r *repeats) conclude() {
+// flush shows one run for each different result, and adds a check that there is only one.
+func (r *repeats) flush() {
 	if r.seen == 0 {
 		return
 	}
 	first := r.distinct[0]
 	first.Attempts, first.Duration = r.seen, r.took
 	if first.Skipped == "" {
-		first.Entries = append(append([]report.Entry{}, first.Entries...), r.judgement(first)...)
+		first.Entries = append(append([]report.Entry{}, first.Entries...), r.consistencyEntries(first)...)
 	}
 	r.show(first)
 	for _, other := range r.distinct[1:] {
@@ -84,8 +84,8 @@ func (r *repeats) conclude() {
 	r.seen = 0
 }
 
-// judgement is the check that all runs were the same, with notes.
-func (r *repeats) judgement(first report.Result) []report.Entry {
+// consistencyEntries is the check that all runs were the same, with notes.
+func (r *repeats) consistencyEntries(first report.Result) []report.Entry {
 	tally := func(runs, outcomes, histories int) string {
 		return fmt.Sprintf("repeat=%d outcomes=%d histories=%d", runs, outcomes, histories)
 	}
@@ -100,33 +100,34 @@ func (r *repeats) judgement(first report.Result) []report.Entry {
 				report.Difference(report.Evidence(first), report.Evidence(other))...)
 		}
 	}
-	_, history := split(report.Evidence(first))
+	_, history := splitEvidence(report.Evidence(first))
 	sum := sha256.Sum256([]byte(history))
 	entries := []report.Entry{{Kind: report.Note, Text: "history " + hex.EncodeToString(sum[:6])}}
-	for _, other := range r.others {
+	for _, other := range r.otherValues {
 		entries = append(entries, report.Entry{Kind: report.Note, Text: "in another run: " + other})
 	}
 	return append(entries,
 		report.Entry{Kind: report.Check, Line: line, At: first.File, After: len(first.History)})
 }
 
-// othersShown is how many notes about other values are shown.
-const othersShown = 5
+// maxOtherValues is how many notes about other values are shown.
+const maxOtherValues = 5
 
 // noteValues keeps the lines of a run that differ from those of the first.
-func (r *repeats) noteValues(judged []string) {
-	for _, change := range check.Changes(r.judged, judged) {
-		line, other := strings.CutPrefix(change, "+ ")
-		if line = strings.TrimSpace(line); other && len(r.others) < othersShown && !slices.Contains(r.others, line) {
-			r.others = append(r.others, line)
+func (r *repeats) noteValues(checkLines []string) {
+	for _, change := range check.Changes(r.firstChecks, checkLines) {
+		line, added := strings.CutPrefix(change, "+ ")
+		line = strings.TrimSpace(line)
+		if added && len(r.otherValues) < maxOtherValues && !slices.Contains(r.otherValues, line) {
+			r.otherValues = append(r.otherValues, line)
 		}
 	}
 }
 
 // verdicts returns the verdict of each check, and the verdict of the run.
-func verdicts(of report.Result) string {
+func verdicts(result report.Result) string {
 	var text strings.Builder
-	for _, entry := range of.Entries {
+	for _, entry := range result.Entries {
 		switch entry.Kind {
 		case report.Check:
 			fmt.Fprintln(&text, entry.Line.Word(), entry.Line.Name)
@@ -134,20 +135,20 @@ func verdicts(of report.Result) string {
 			fmt.Fprintln(&text, check.Inconclusive)
 		}
 	}
-	fmt.Fprintln(&text, of.Verdict)
+	fmt.Fprintln(&text, result.Verdict)
 	return text.String()
 }
 
-// split separates the events in an evidence file from everything else.
-func split(evidence []byte) (judged []string, history string) {
+// splitEvidence separates the events in an evidence file from everything else.
+func splitEvidence(evidence []byte) (checkLines []string, history string) {
 	var events strings.Builder
 	for _, line := range strings.SplitAfter(string(evidence), "\n") {
 		word := strings.TrimSpace(line)
 		if strings.HasPrefix(word, "events ") || strings.HasPrefix(word, "held ") {
 			events.WriteString(line)
 		} else {
-			judged = append(judged, word)
+			checkLines = append(checkLines, word)
 		}
 	}
-	return judged, events.String()
+	return checkLines, events.String()
 }

@@ -18,13 +18,13 @@ import (
 
 // defaultFolders hold the scenarios that run when no path is given: the user's own, and those that `try` has written.
 func defaultFolders() []string {
-	const own, tried = "scenarios", "lostreply-tests"
-	folders := slices.DeleteFunc([]string{own, tried}, func(folder string) bool {
+	const handWritten, generated = "scenarios", "lostreply-tests"
+	folders := slices.DeleteFunc([]string{handWritten, generated}, func(folder string) bool {
 		_, err := os.Stat(folder)
 		return err != nil
 	})
 	if len(folders) == 0 {
-		return []string{own} // messages name it as the one that is missing
+		return []string{handWritten} // messages name it as the one that is missing
 	}
 	return folders
 }
@@ -47,55 +47,55 @@ type selected struct {
 	tags      []string // all tags of the loaded scenarios
 }
 
-// places returns the given paths, or the default folders.
-func (s selection) places() []string {
+// paths returns the given paths, or the default folders.
+func (s selection) paths() []string {
 	if len(s.Paths) == 0 {
 		return defaultFolders()
 	}
-	places := make([]string, len(s.Paths))
+	paths := make([]string, len(s.Paths))
 	for i, path := range s.Paths {
-		places[i] = relative(path)
+		paths[i] = relative(path)
 	}
-	return places
+	return paths
 }
 
 // load reads the files and chooses the scenarios. It fails if there is none, because a run of nothing must not look
 // like a pass.
 func (s selection) load() (selected, error) {
 	var chosen selected
-	var wrong mistakes
-	if _, err := os.Stat(s.places()[0]); err != nil && len(s.Paths) == 0 {
+	var errs loadErrors
+	if _, err := os.Stat(s.paths()[0]); err != nil && len(s.Paths) == 0 {
 		return selected{}, usageError{fmt.Errorf("there are no scenarios here yet. To write some, try a worker: %s try "+
 			"'npm run worker'", commandName())}
 	}
-	for _, path := range s.places() {
-		path, suite, err := loadPlace(path)
+	for _, path := range s.paths() {
+		path, suite, err := loadTarget(path)
 		if err != nil {
-			wrong.add(err)
+			errs.add(err)
 			continue
 		}
-		named := len(s.Paths) > 0 && allSlow(suite.Scenarios)
+		explicit := len(s.Paths) > 0 && allSlow(suite.Scenarios)
 		chosen.addSystems(suite.Systems)
 		chosen.addComplete(path, suite.Systems)
 		chosen.loaded = append(chosen.loaded, suite.Scenarios...)
-		for _, each := range suite.Scenarios {
-			if !named && len(s.Tag) == 0 && each.IsSlow() {
-				chosen.leftOut = append(chosen.leftOut, each.Name())
+		for _, sc := range suite.Scenarios {
+			if !explicit && len(s.Tag) == 0 && sc.IsSlow() {
+				chosen.leftOut = append(chosen.leftOut, sc.Name())
 				continue
 			}
-			chosen.scenarios = append(chosen.scenarios, each)
+			chosen.scenarios = append(chosen.scenarios, sc)
 		}
 	}
-	if err := wrong.err(); err != nil {
+	if err := errs.err(); err != nil {
 		return selected{}, err
 	}
 	chosen.tags = tagsOf(chosen.loaded)
-	return chosen, s.narrow(&chosen)
+	return chosen, s.filter(&chosen)
 }
 
-// loadPlace loads a file or a folder. If that does not exist or has no scenario, it loads the system with this name. It
-// also returns the path that it loaded.
-func loadPlace(path string) (string, *scenario.Suite, error) {
+// loadTarget loads a file or a folder. If that does not exist or has no scenario, it loads the system with this name.
+// It also returns the path that it loaded.
+func loadTarget(path string) (string, *scenario.Suite, error) {
 	if filepath.Ext(path) == ".md" {
 		scenario, err := bugreport.Unpack(path)
 		if err != nil {
@@ -104,40 +104,40 @@ func loadPlace(path string) (string, *scenario.Suite, error) {
 		path = scenario
 	}
 	suite, err := scenario.Load(step.All(), path)
-	_, missing := os.Stat(path)
-	nothing := missing != nil || errors.Is(err, scenario.ErrNothingSelected)
-	if err == nil || !nothing || filepath.Base(path) != path {
+	_, statErr := os.Stat(path)
+	noScenarios := statErr != nil || errors.Is(err, scenario.ErrNothingSelected)
+	if err == nil || !noScenarios || filepath.Base(path) != path {
 		return path, suite, err
 	}
-	folder, name, notNamed := placeOf(path)
-	if notNamed != nil || name == "" {
-		if file := fileOf(path); file != "" {
+	folder, name, resolveErr := resolveTarget(path)
+	if resolveErr != nil || name == "" {
+		if file := findScenarioFile(path); file != "" {
 			return path, nil, fmt.Errorf("no file or folder %s, but a scenario has that name: use --run %s, "+
 				"or %s", path, path, file)
 		}
-		return path, nil, errors.Join(err, notNamed)
+		return path, nil, errors.Join(err, resolveErr)
 	}
 	if suite, err = scenario.Load(step.All(), folder); err != nil {
 		return path, nil, err
 	}
-	suite.Scenarios = slices.DeleteFunc(suite.Scenarios, func(each *scenario.Scenario) bool {
-		return each.Under.Name.Value != name // below a system's folder there may be others
+	suite.Scenarios = slices.DeleteFunc(suite.Scenarios, func(s *scenario.Scenario) bool {
+		return s.Under.Name.Value != name // below a system's folder there may be others
 	})
-	suite.Systems = slices.DeleteFunc(suite.Systems, func(each *scenario.System) bool {
-		return each.Name.Value != name
+	suite.Systems = slices.DeleteFunc(suite.Systems, func(system *scenario.System) bool {
+		return system.Name.Value != name
 	})
 	return folder, suite, nil
 }
 
-// fileOf is the file of the scenario with this name; empty if there is none.
-func fileOf(name string) string {
+// findScenarioFile is the file of the scenario with this name; empty if there is none.
+func findScenarioFile(name string) string {
 	suite, err := scenario.Load(step.All(), defaultFolders()...)
 	if err != nil {
 		return ""
 	}
-	for _, each := range suite.Scenarios {
-		if each.ID.Value == name {
-			return each.File
+	for _, s := range suite.Scenarios {
+		if s.ID.Value == name {
+			return s.File
 		}
 	}
 	return ""
@@ -160,21 +160,21 @@ func (c *selected) addComplete(path string, systems []*scenario.System) {
 	}
 	root, err := filepath.Abs(path)
 	for _, system := range systems {
-		folder, other := filepath.Abs(system.Folder)
-		inside, notBelow := filepath.Rel(root, folder)
-		if errors.Join(err, other, notBelow) == nil && filepath.IsLocal(inside) {
+		folder, absErr := filepath.Abs(system.Folder)
+		rel, relErr := filepath.Rel(root, folder)
+		if errors.Join(err, absErr, relErr) == nil && filepath.IsLocal(rel) {
 			c.complete = append(c.complete, system)
 		}
 	}
 }
 
-// mistakes collects the errors of several paths, to report all at once.
-type mistakes struct {
+// loadErrors collects the errors of several paths, to report all at once.
+type loadErrors struct {
 	paths []error       // of paths that can't be loaded
 	files yaml.Problems // mistakes in files
 }
 
-func (m *mistakes) add(err error) {
+func (m *loadErrors) add(err error) {
 	var problems yaml.Problems
 	if errors.As(err, &problems) {
 		m.files = append(m.files, problems...)
@@ -183,7 +183,7 @@ func (m *mistakes) add(err error) {
 	m.paths = append(m.paths, err)
 }
 
-func (m *mistakes) err() error {
+func (m *loadErrors) err() error {
 	if err := errors.Join(append(slices.Clone(m.paths), m.files.Err())...); err != nil {
 		return usageError{err}
 	}
@@ -192,17 +192,17 @@ func (m *mistakes) err() error {
 
 // relative shortens a path that is in the working folder.
 func relative(path string) string {
-	working, err := os.Getwd()
+	workDir, err := os.Getwd()
 	if err != nil {
 		return path
 	}
-	if short, inside := strings.CutPrefix(path, working+string(os.PathSeparator)); inside {
+	if short, inside := strings.CutPrefix(path, workDir+string(os.PathSeparator)); inside {
 		return short
 	}
 	return path
 }
 
-func hasOneOf(s *scenario.Scenario, tags []string) bool {
+func hasAnyTag(s *scenario.Scenario, tags []string) bool {
 	return slices.ContainsFunc(tags, s.HasTag)
 }
 
@@ -210,8 +210,8 @@ func allSlow(scenarios []*scenario.Scenario) bool {
 	return !slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool { return !s.IsSlow() })
 }
 
-// narrow keeps the scenarios that the flags choose.
-func (s selection) narrow(chosen *selected) error {
+// filter keeps the scenarios that the flags choose.
+func (s selection) filter(chosen *selected) error {
 	chosen.scenarios = distinct(chosen.scenarios)
 	tags := chosen.tags
 	if s.Match != "" {
@@ -219,13 +219,13 @@ func (s selection) narrow(chosen *selected) error {
 		if err != nil {
 			return usageError{fmt.Errorf("--run is not a regular expression: %w", err)}
 		}
-		chosen.keep(func(each *scenario.Scenario) bool { return pattern.MatchString(each.Name()) })
+		chosen.keep(func(s *scenario.Scenario) bool { return pattern.MatchString(s.Name()) })
 	}
-	if err := s.knowsTags(tags); err != nil {
+	if err := s.checkTags(tags); err != nil {
 		return err
 	}
 	if len(s.Tag) > 0 {
-		chosen.keep(func(each *scenario.Scenario) bool { return hasOneOf(each, s.Tag) })
+		chosen.keep(func(sc *scenario.Scenario) bool { return hasAnyTag(sc, s.Tag) })
 	}
 	if err := s.shard(chosen); err != nil {
 		return err
@@ -237,8 +237,8 @@ func (s selection) narrow(chosen *selected) error {
 	return nil
 }
 
-// knowsTags refuses a tag that no scenario has. Otherwise, a misspelt tag among valid ones would go unnoticed.
-func (s selection) knowsTags(tags []string) error {
+// checkTags refuses a tag that no scenario has. Otherwise, a misspelt tag among valid ones would go unnoticed.
+func (s selection) checkTags(tags []string) error {
 	for _, tag := range s.Tag {
 		if !slices.Contains(tags, tag) && tag != scenario.SlowTag {
 			return usageError{fmt.Errorf("--tag: %s", yaml.Unknown("tag", tag, tags))}
@@ -250,8 +250,8 @@ func (s selection) knowsTags(tags []string) error {
 // tagsOf returns the tags of the scenarios, sorted.
 func tagsOf(scenarios []*scenario.Scenario) []string {
 	var tags []string
-	for _, each := range scenarios {
-		for _, tag := range each.Tags {
+	for _, s := range scenarios {
+		for _, tag := range s.Tags {
 			tags = append(tags, tag.Value)
 		}
 	}
@@ -263,10 +263,10 @@ func tagsOf(scenarios []*scenario.Scenario) []string {
 func distinct(scenarios []*scenario.Scenario) []*scenario.Scenario {
 	seen := map[string]bool{}
 	var kept []*scenario.Scenario
-	for _, each := range scenarios {
-		key := each.File + "\x00" + each.Cell
+	for _, s := range scenarios {
+		key := s.File + "\x00" + s.Cell
 		if !seen[key] {
-			kept = append(kept, each)
+			kept = append(kept, s)
 		}
 		seen[key] = true
 	}
@@ -275,9 +275,9 @@ func distinct(scenarios []*scenario.Scenario) []*scenario.Scenario {
 
 func (c *selected) keep(wanted func(*scenario.Scenario) bool) {
 	var kept []*scenario.Scenario
-	for _, each := range c.scenarios {
-		if wanted(each) {
-			kept = append(kept, each)
+	for _, s := range c.scenarios {
+		if wanted(s) {
+			kept = append(kept, s)
 		}
 	}
 	c.scenarios = kept
@@ -292,10 +292,10 @@ func (s selection) shard(chosen *selected) error {
 	if err != nil {
 		return err
 	}
-	place := -1
+	index := -1
 	chosen.keep(func(*scenario.Scenario) bool {
-		place++
-		return place%n == i-1
+		index++
+		return index%n == i-1
 	})
 	return nil
 }
@@ -305,10 +305,10 @@ func parseShard(shard string) (i, n int, err error) {
 	if shard == "" {
 		return 0, 0, nil
 	}
-	first, of, found := strings.Cut(shard, "/")
-	i, errPart := strconv.Atoi(first)
-	n, errOf := strconv.Atoi(of)
-	if !found || errPart != nil || errOf != nil || i < 1 || n < i {
+	index, total, found := strings.Cut(shard, "/")
+	i, indexErr := strconv.Atoi(index)
+	n, totalErr := strconv.Atoi(total)
+	if !found || indexErr != nil || totalErr != nil || i < 1 || n < i {
 		return 0, 0, usageError{
 			fmt.Errorf("--shard %s: expected I/N with 1 <= I <= N, such as 1/3", shard)}
 	}
@@ -326,17 +326,17 @@ func (s selection) tagNote(tags []string) string {
 	return "; tags: " + strings.Join(tags, ", ")
 }
 
-// counted is a number with its noun: "1 scenario", "2 scenarios".
-func counted(n int, thing string) string {
+// pluralise is a number with its noun: "1 scenario", "2 scenarios".
+func pluralise(n int, noun string) string {
 	if n != 1 {
-		thing += "s"
+		noun += "s"
 	}
-	return fmt.Sprintf("%d %s", n, thing)
+	return fmt.Sprintf("%d %s", n, noun)
 }
 
-// byScenario lists the names of scenarios. For a matrix, it gives only the number of cells, because there may be
+// summariseNames lists the names of scenarios. For a matrix, it gives only the number of cells, because there may be
 // hundreds.
-func byScenario(names []string) string {
+func summariseNames(names []string) string {
 	var listed []string
 	cells := map[string]int{}
 	for _, name := range names {
@@ -347,7 +347,7 @@ func byScenario(names []string) string {
 	}
 	for i, id := range listed {
 		if cells[id] > 1 {
-			listed[i] = fmt.Sprintf("%s (%s)", id, counted(cells[id], "cell"))
+			listed[i] = fmt.Sprintf("%s (%s)", id, pluralise(cells[id], "cell"))
 		}
 	}
 	return strings.Join(listed, ", ")

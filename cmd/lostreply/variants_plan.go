@@ -21,8 +21,8 @@ type variantsPlan struct {
 	runs     [][]mutation.Run             // by variant
 	clean    []mutation.Run               // without a variant
 	controls []mutation.Run               // negative controls without a variant: checks that fail there can notice a bug
-	lists    map[string][]scenario.Excuse // by system
-	// complete tells that each check of the chosen scenarios must fail against a variant, or have an excuse.
+	excuses  map[string][]scenario.Excuse // by system
+	// complete is true if each check of the chosen scenarios must fail against a variant, or have an excuse.
 	complete bool
 	// others are the other scenarios of the systems.
 	others []*scenario.Scenario
@@ -30,7 +30,7 @@ type variantsPlan struct {
 
 // plan loads and checks everything, before anything runs.
 func (c *variantsCommand) plan() (*variantsPlan, error) {
-	chosen, named, err := c.load()
+	chosen, namedFiles, err := c.load()
 	if err != nil {
 		return nil, err
 	}
@@ -39,68 +39,68 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 		return nil, usageError{fmt.Errorf("--run is not a regular expression: %w", err)}
 	}
 	plan := &variantsPlan{
-		lists: map[string][]scenario.Excuse{}, complete: c.Match == "" && len(named) == 0,
+		excuses: map[string][]scenario.Excuse{}, complete: c.Match == "" && len(namedFiles) == 0,
 	}
-	picked := c.chosen(chosen.scenarios, named)
+	picked := c.pickScenarios(chosen.scenarios, namedFiles)
 	plan.others = slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool {
 		return slices.Contains(picked, s) || len(s.Failing) > 0
 	})
 	var problems yaml.Problems
-	var misfits []error
+	var applyErrs []error
 	var labels []string
 	for _, system := range chosen.systems {
 		variants, mutations, err := variantsOf(system)
 		if err != nil {
 			return nil, usageError{err}
 		}
-		if plan.lists[system.Name.Value], err = scenario.LoadUnfailed(system); err != nil {
+		if plan.excuses[system.Name.Value], err = scenario.LoadUnfailed(system); err != nil {
 			return nil, usageError{err}
 		}
-		for _, each := range variants {
-			problems = append(problems, each.Missing(chosen.scenarios)...)
-			each = each.Of(picked)
-			if len(each.Fails) == 0 {
+		for _, variant := range variants {
+			problems = append(problems, variant.UnknownScenarios(chosen.scenarios)...)
+			variant = variant.RestrictTo(picked)
+			if len(variant.Fails) == 0 {
 				continue
 			}
-			labels = append(labels, each.Label())
-			if !pattern.MatchString(each.Label()) {
+			labels = append(labels, variant.Label())
+			if !pattern.MatchString(variant.Label()) {
 				continue
 			}
-			plan.variants = append(plan.variants, each)
-			if bug := mutations[each.Name]; bug != nil {
-				misfits = append(misfits, build.Fit(system, bug))
+			plan.variants = append(plan.variants, variant)
+			if m := mutations[variant.Name]; m != nil {
+				applyErrs = append(applyErrs, build.CheckApplies(system, m))
 			}
 		}
 	}
-	if err := errors.Join(problems.Err(), errors.Join(misfits...)); err != nil {
+	if err := errors.Join(problems.Err(), errors.Join(applyErrs...)); err != nil {
 		return nil, usageError{err}
 	}
 	if len(plan.variants) == 0 {
-		return nil, noVariant(c.Match, labels)
+		return nil, noVariantError(c.Match, labels)
 	}
-	plan.fill(picked, c.Full)
+	plan.addRuns(picked, c.Full)
 	return plan, nil
 }
 
-// noVariant says why there is nothing to run, with an example of a name.
-func noVariant(match string, labels []string) error {
+// noVariantError says why there is nothing to run, with an example of a name.
+func noVariantError(match string, labels []string) error {
 	text := "no variant selected, so nothing was tested"
 	if len(labels) > 0 {
 		text += fmt.Sprintf("; --run %s matches none of %s, which are named like %s", match,
-			counted(len(labels), "variant"), labels[0])
+			pluralise(len(labels), "variant"), labels[0])
 	}
 	return usageError{errors.New(text)}
 }
 
-// fill lists the runs. Each scenario that runs against a variant also runs without one. If the plan is complete, so do
-// all other scenarios.
-func (p *variantsPlan) fill(picked []*scenario.Scenario, full bool) {
+// addRuns lists the runs. Each scenario that runs against a variant also runs without one. If the plan is complete, so
+// do all other scenarios.
+func (p *variantsPlan) addRuns(picked []*scenario.Scenario, full bool) {
 	needed := map[string]bool{}
-	for _, each := range p.variants {
-		runs := each.Runs(picked, full)
+	for _, variant := range p.variants {
+		runs := variant.Runs(picked, full)
 		p.runs = append(p.runs, runs)
-		for _, one := range runs {
-			needed[one.Scenario.File+one.Scenario.Name()] = true
+		for _, run := range runs {
+			needed[run.Scenario.File+run.Scenario.Name()] = true
 		}
 	}
 	for _, s := range picked {
@@ -116,37 +116,37 @@ func (p *variantsPlan) fill(picked []*scenario.Scenario, full bool) {
 	}
 }
 
-// chosen returns the scenarios in the named files, or with one of the tags. Without files and tags, they are all
+// pickScenarios returns the scenarios in the named files, or with one of the tags. Without files and tags, they are all
 // scenarios that are not tagged slow. If all scenarios of a system are slow, all of them are chosen.
-func (c *variantsCommand) chosen(all []*scenario.Scenario, named map[string]bool) []*scenario.Scenario {
+func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map[string]bool) []*scenario.Scenario {
 	hasQuick := map[*scenario.System]bool{}
 	for _, s := range all {
 		hasQuick[s.Under] = hasQuick[s.Under] || !s.IsSlow()
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(s *scenario.Scenario) bool {
 		switch {
-		case len(named) > 0 && !named[s.File]:
+		case len(namedFiles) > 0 && !namedFiles[s.File]:
 			return true
 		case len(c.Tag) > 0:
-			return !hasOneOf(s, c.Tag)
+			return !hasAnyTag(s, c.Tag)
 		}
-		return len(named) == 0 && s.IsSlow() && hasQuick[s.Under]
+		return len(namedFiles) == 0 && s.IsSlow() && hasQuick[s.Under]
 	})
 }
 
 // note says which scenarios were left out, and how to include them.
 func (p *variantsPlan) note() string {
-	var left []string
+	var leftOut []string
 	for _, s := range p.others {
 		if p.complete && s.IsSlow() {
-			left = append(left, s.Name())
+			leftOut = append(leftOut, s.Name())
 		}
 	}
-	if len(left) == 0 {
+	if len(leftOut) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("note %d left out (%s): use --tag slow to cover their checks\n",
-		len(left), byScenario(left))
+		len(leftOut), summariseNames(leftOut))
 }
 
 // load loads all scenarios of the systems that the targets name. If a target is a single file, it also returns the
@@ -156,11 +156,11 @@ func (c *variantsCommand) load() (selected, map[string]bool, error) {
 	if len(targets) == 0 {
 		targets = defaultFolders()[:1] // `try` writes no variants
 	}
-	named, singles := map[string]bool{}, false
+	namedFiles, hasFile := map[string]bool{}, false
 	var folders []string
 	var loaded []*scenario.Scenario
 	for _, target := range targets {
-		path, system, err := placeOf(target)
+		path, system, err := resolveTarget(target)
 		if err != nil {
 			return selected{}, nil, err
 		}
@@ -169,25 +169,25 @@ func (c *variantsCommand) load() (selected, map[string]bool, error) {
 			return selected{}, nil, usageError{err}
 		}
 		info, err := os.Stat(path)
-		single := err == nil && !info.IsDir() && filepath.Base(path) != scenario.SystemFile
+		isFile := err == nil && !info.IsDir() && filepath.Base(path) != scenario.SystemFile
 		loaded = append(loaded, suite.Scenarios...)
-		singles = singles || single
-		asked := len(c.Targets) > 0 && (single || allSlow(suite.Scenarios))
+		hasFile = hasFile || isFile
+		explicit := len(c.Targets) > 0 && (isFile || allSlow(suite.Scenarios))
 		for _, s := range suite.Scenarios {
 			if system != "" && s.Under.Name.Value != system {
 				continue // below a system's folder there may be others
 			}
-			if hasOneOf(s, c.Tag) || len(c.Tag) == 0 && (asked || !s.IsSlow()) {
+			if hasAnyTag(s, c.Tag) || len(c.Tag) == 0 && (explicit || !s.IsSlow()) {
 				folders = append(folders, s.Under.Folder)
-				named[s.File] = true
+				namedFiles[s.File] = true
 			}
 		}
 	}
-	if err := (selection{Tag: c.Tag}).knowsTags(tagsOf(loaded)); err != nil {
+	if err := (selection{Tag: c.Tag}).checkTags(tagsOf(loaded)); err != nil {
 		return selected{}, nil, err
 	}
-	if !singles {
-		clear(named)
+	if !hasFile {
+		clear(namedFiles)
 	}
 	slices.Sort(folders)
 	folders = slices.Compact(folders)
@@ -195,11 +195,11 @@ func (c *variantsCommand) load() (selected, map[string]bool, error) {
 	if err != nil {
 		return selected{}, nil, usageError{err}
 	}
-	return only(suite, folders), named, nil
+	return selectFolders(suite, folders), namedFiles, nil
 }
 
-// only keeps the systems in these folders, without systems in folders below.
-func only(suite *scenario.Suite, folders []string) selected {
+// selectFolders keeps the systems in these folders, without systems in folders below.
+func selectFolders(suite *scenario.Suite, folders []string) selected {
 	var chosen selected
 	for _, system := range suite.Systems {
 		if slices.Contains(folders, system.Folder) && !slices.Contains(chosen.systems, system) {
@@ -214,15 +214,15 @@ func only(suite *scenario.Suite, folders []string) selected {
 	return chosen
 }
 
-// placeOf finds a target, which is the name of a system or a path. For a system, it returns the folder and the name.
-// The name of a system wins over a path, because the folder with the system's source often has the same name.
-func placeOf(target string) (path, name string, err error) {
-	_, missing := os.Stat(target)
-	if missing == nil && filepath.Base(target) != target {
+// resolveTarget finds a target, which is the name of a system or a path. For a system, it returns the folder and the
+// name. The name of a system wins over a path, because the folder with the system's source often has the same name.
+func resolveTarget(target string) (path, name string, err error) {
+	_, statErr := os.Stat(target)
+	if statErr == nil && filepath.Base(target) != target {
 		return relative(target), "", nil
 	}
 	suite, err := scenario.Load(step.All(), defaultFolders()...)
-	if err != nil && missing == nil {
+	if err != nil && statErr == nil {
 		return target, "", nil
 	}
 	if err != nil {
@@ -236,7 +236,7 @@ func placeOf(target string) (path, name string, err error) {
 		}
 		names = append(names, system.Name.Value)
 	}
-	if missing == nil {
+	if statErr == nil {
 		return target, "", nil
 	}
 	return "", "", usageError{fmt.Errorf("%s: no such file or folder; %s", target,
@@ -262,14 +262,14 @@ func variantsOf(
 		return nil, nil, err
 	}
 	byName = map[string]*scenario.Mutation{}
-	for _, bug := range mutations {
-		if bug.System.Value != system.Name.Value {
-			return nil, nil, fmt.Errorf("%s: the mutation is for system %s, but is in the folder of %s", bug.System.At,
-				bug.System.Value, system.Name.Value)
+	for _, m := range mutations {
+		if m.System.Value != system.Name.Value {
+			return nil, nil, fmt.Errorf("%s: the mutation is for system %s, but is in the folder of %s", m.System.At,
+				m.System.Value, system.Name.Value)
 		}
-		byName[bug.Name.Value] = bug
-		all = append(all, mutation.Variant{System: system, Name: bug.Name.Value,
-			Title: bug.Title, Fails: bug.Fails, Also: bug.Also})
+		byName[m.Name.Value] = m
+		all = append(all, mutation.Variant{System: system, Name: m.Name.Value,
+			Title: m.Title, Fails: m.Fails, Also: m.Also})
 	}
 	return all, byName, nil
 }

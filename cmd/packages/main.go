@@ -17,8 +17,8 @@ import (
 
 // platform is a build target, with its names in Go, npm and Python.
 type platform struct {
-	system, goarch, cpu string
-	wheel               []string // a static binary runs with any C library
+	goos, goarch, cpu string
+	wheelTags         []string // a static binary runs with any C library
 }
 
 var platforms = []platform{
@@ -53,30 +53,30 @@ func main() {
 // write builds the packages for the platforms: a folder for each npm package, and the Python wheels.
 func write(checkout, folder, version string, platforms []platform) error {
 	readme, err := os.ReadFile(filepath.Join(checkout, "README.md"))
-	license, unread := os.ReadFile(filepath.Join(checkout, "LICENSE"))
-	if err := errors.Join(err, unread); err != nil {
+	license, licenseErr := os.ReadFile(filepath.Join(checkout, "LICENSE"))
+	if err := errors.Join(err, licenseErr); err != nil {
 		return err
 	}
 	optional := map[string]string{}
 	for _, p := range platforms {
 		binary, err := build(checkout, version, p)
 		if err != nil {
-			return fmt.Errorf("build lostreply for %s/%s: %w", p.system, p.goarch, err)
+			return fmt.Errorf("build lostreply for %s/%s: %w", p.goos, p.goarch, err)
 		}
-		name := p.system + "-" + p.cpu
+		name := p.goos + "-" + p.cpu
 		optional["@lostreply/"+name] = version
 		err = errors.Join(
-			forNPM(filepath.Join(folder, "npm", name), binary, license, map[string]any{
+			writeNPMPackage(filepath.Join(folder, "npm", name), binary, license, map[string]any{
 				"name": "@lostreply/" + name, "version": version, "license": "Apache-2.0",
-				"description": "lostreply for " + name, "os": []string{p.system}, "cpu": []string{p.cpu},
+				"description": "lostreply for " + name, "os": []string{p.goos}, "cpu": []string{p.cpu},
 			}),
-			wheel(folder, version, p.wheel, binary, readme, license))
+			writeWheel(folder, version, p.wheelTags, binary, readme, license))
 		if err != nil {
 			return err
 		}
 	}
 	main := filepath.Join(folder, "npm", "lostreply")
-	err = forNPM(main, launcher, license, map[string]any{
+	err = writeNPMPackage(main, launcher, license, map[string]any{
 		"name": "lostreply", "version": version, "license": "Apache-2.0", "description": summary,
 		"os": []string{"linux"}, "bin": "lostreply", "optionalDependencies": optional,
 	})
@@ -94,15 +94,15 @@ func build(checkout, version string, p platform) ([]byte, error) {
 	command := exec.Command("go", "build", "-trimpath", "-buildvcs=false",
 		"-ldflags=-s -w -X main.version="+version, "-o", binary, "./cmd/lostreply")
 	command.Dir = checkout
-	command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.system, "GOARCH="+p.goarch)
+	command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.goos, "GOARCH="+p.goarch)
 	if output, err := command.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, output)
 	}
 	return os.ReadFile(binary)
 }
 
-// forNPM writes the folder of a package that npm can publish.
-func forNPM(folder string, program, license []byte, manifest map[string]any) error {
+// writeNPMPackage writes the folder of a package that npm can publish.
+func writeNPMPackage(folder string, program, license []byte, manifest map[string]any) error {
 	text, err := json.MarshalIndent(manifest, "", "  ")
 	if err != nil {
 		return err

@@ -22,7 +22,7 @@ func TestPackages(t *testing.T) {
 		t.Fatal(err)
 	}
 	own := slices.IndexFunc(platforms, func(p platform) bool {
-		return p.system == runtime.GOOS && p.goarch == runtime.GOARCH
+		return p.goos == runtime.GOOS && p.goarch == runtime.GOARCH
 	})
 	if own < 0 {
 		t.Fatalf("there is no package for %s/%s", runtime.GOOS, runtime.GOARCH)

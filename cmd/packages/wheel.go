@@ -13,12 +13,12 @@ import (
 	"time"
 )
 
-// wheel writes a Python package whose script is the binary itself, so no Python runs. See "Binary distribution format"
-// at packaging.python.org.
-func wheel(folder, version string, tags []string, binary, readme, license []byte) error {
+// writeWheel writes a Python package whose script is the binary itself, so no Python runs. See "Binary distribution
+// format" at packaging.python.org.
+func writeWheel(folder, version string, tags []string, binary, readme, license []byte) error {
 	var archive, record bytes.Buffer
 	files := zip.NewWriter(&archive)
-	var failed error
+	var writeErr error
 	add := func(name string, mode os.FileMode, content []byte) {
 		header := &zip.FileHeader{
 			Name: "lostreply-" + version + "." + name, Method: zip.Deflate,
@@ -29,7 +29,7 @@ func wheel(folder, version string, tags []string, binary, readme, license []byte
 		if err == nil {
 			_, err = file.Write(content)
 		}
-		failed = errors.Join(failed, err)
+		writeErr = errors.Join(writeErr, err)
 		digest := sha256.Sum256(content)
 		fmt.Fprintf(&record, "%s,sha256=%s,%d\n", header.Name,
 			base64.RawURLEncoding.EncodeToString(digest[:]), len(content))
@@ -44,6 +44,6 @@ func wheel(folder, version string, tags []string, binary, readme, license []byte
 	fmt.Fprintf(&record, "lostreply-%s.dist-info/RECORD,,\n", version) // it can't hold its own digest
 	add("dist-info/RECORD", 0o644, record.Bytes())
 	name := fmt.Sprintf("lostreply-%s-py3-none-%s.whl", version, strings.Join(tags, "."))
-	return errors.Join(failed, files.Close(),
+	return errors.Join(writeErr, files.Close(),
 		os.WriteFile(filepath.Join(folder, name), archive.Bytes(), 0o644))
 }

@@ -14,8 +14,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// mostBytes is the greatest size of all files of a page together: an issue on GitHub may have 65,536 characters.
-const mostBytes = 60 << 10
+// maxBytes is the greatest size of all files of a page together: an issue on GitHub may have 65,536 characters.
+const maxBytes = 60 << 10
 
 // Gather reads the files that a scenario needs: the scenario, its system, and the programs' folders. It leaves out
 // other scenarios and generated files. It fails if the files are too large for a page.
@@ -24,7 +24,7 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 	if err != nil {
 		return nil, err
 	}
-	real, err := filepath.EvalSymlinks(root)
+	realRoot, err := filepath.EvalSymlinks(root)
 	if err != nil {
 		return nil, fmt.Errorf("gather the files: %w", err)
 	}
@@ -34,12 +34,12 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 		switch {
 		case err != nil:
 			return err
-		case path != root && strings.HasPrefix(entry.Name(), "."), leftOut[entry.Name()], leftOut[filepath.Ext(path)]:
+		case path != root && strings.HasPrefix(entry.Name(), "."), ignored[entry.Name()], ignored[filepath.Ext(path)]:
 			if entry.IsDir() {
 				return fs.SkipDir
 			}
 			return nil
-		case path != absolute(s.File) && isOneOf(path, others):
+		case path != absolute(s.File) && isScenarioFile(path, others):
 			return nil
 		}
 		if entry.IsDir() {
@@ -49,16 +49,16 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 			return nil
 		}
 		target, err := filepath.EvalSymlinks(path)
-		if err != nil || !strings.HasPrefix(target, real+string(filepath.Separator)) {
+		if err != nil || !strings.HasPrefix(target, realRoot+string(filepath.Separator)) {
 			return nil // a link to a file outside
 		}
 		text, err := os.ReadFile(path)
 		if err != nil || !utf8.Valid(text) {
 			return err
 		}
-		if size += len(text); size > mostBytes {
+		if size += len(text); size > maxBytes {
 			return fmt.Errorf("%s contains more than %d KB, which is too much for a report: write a small program that "+
-				"fails in the same way, in a folder of its own", root, mostBytes>>10)
+				"fails in the same way, in a folder of its own", root, maxBytes>>10)
 		}
 		name, err := filepath.Rel(root, path)
 		files = append(files, File{Name: filepath.ToSlash(name), Text: strings.TrimSuffix(string(text), "\n") + "\n"})
@@ -75,9 +75,9 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 	return files, nil
 }
 
-// Built returns the commands of a scenario's system that are binary files in its folders. A page can't contain them, so
-// somebody has to build them.
-func Built(s *scenario.Scenario) []string {
+// Binaries returns the commands of a scenario's system that are binary files in its folders. A page can't contain them,
+// so somebody has to build them.
+func Binaries(s *scenario.Scenario) []string {
 	var built []string
 	for _, entry := range s.Under.Programs.Entries {
 		command := entry.Value.Command[0].Value
@@ -93,8 +93,8 @@ func Built(s *scenario.Scenario) []string {
 	return slices.Compact(built)
 }
 
-// leftOut are the names and extensions of generated files, and of documents.
-var leftOut = map[string]bool{
+// ignored are the names and extensions of generated files, and of documents.
+var ignored = map[string]bool{
 	"node_modules": true, "__pycache__": true, "evidence": true, "package-lock.json": true, "yarn.lock": true,
 	"pnpm-lock.yaml": true, ".svg": true, ".html": true, ".md": true, ".log": true,
 }
@@ -102,20 +102,20 @@ var leftOut = map[string]bool{
 // Root is the innermost folder that contains the scenario, its system and all programs.
 func Root(s *scenario.Scenario) (string, error) {
 	root := absolute(s.Under.Folder)
-	places := []string{filepath.Dir(absolute(s.File))}
+	folders := []string{filepath.Dir(absolute(s.File))}
 	for _, entry := range s.Under.Programs.Entries {
 		program := &entry.Value
-		places = append(places, filepath.Join(root, program.Folder.Value))
+		folders = append(folders, filepath.Join(root, program.Folder.Value))
 		if program.Build != nil {
 			module, err := scenario.ModuleRoot(s.Under.Folder)
 			if err != nil {
 				return "", fmt.Errorf("gather the files: %w", err)
 			}
-			places = append(places, module)
+			folders = append(folders, module)
 		}
 	}
-	for _, place := range places {
-		for !strings.HasPrefix(place+"/", strings.TrimSuffix(root, "/")+"/") {
+	for _, folder := range folders {
+		for !strings.HasPrefix(folder+"/", strings.TrimSuffix(root, "/")+"/") {
 			root = filepath.Dir(root)
 		}
 	}
@@ -123,14 +123,14 @@ func Root(s *scenario.Scenario) (string, error) {
 }
 
 func absolute(path string) string {
-	found, err := filepath.Abs(path)
+	abs, err := filepath.Abs(path)
 	if err != nil {
 		return path
 	}
-	return found
+	return abs
 }
 
-func isOneOf(path string, scenarios []*scenario.Scenario) bool {
+func isScenarioFile(path string, scenarios []*scenario.Scenario) bool {
 	return slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool { return absolute(s.File) == path })
 }
 
@@ -141,18 +141,18 @@ func withInstalledVersions(text, folder string) string {
 		return text
 	}
 	for _, kind := range []string{"dependencies", "devDependencies"} {
-		wanted, _ := manifest[kind].(map[string]any)
-		for name := range wanted {
+		dependencies, _ := manifest[kind].(map[string]any)
+		for name := range dependencies {
 			if version := installedVersion(folder, name); version != "" {
-				wanted[name] = version
+				dependencies[name] = version
 			}
 		}
 	}
-	written, err := json.MarshalIndent(manifest, "", "  ")
+	data, err := json.MarshalIndent(manifest, "", "  ")
 	if err != nil {
 		return text
 	}
-	return string(written) + "\n"
+	return string(data) + "\n"
 }
 
 // installedVersion is the version of an npm package; empty if it is not installed.

@@ -15,13 +15,13 @@ import (
 // Page is the content of a report.
 type Page struct {
 	Title    string
-	Times    int      // how many runs failed
+	Failures int      // how many runs failed
 	Runs     int      // how many runs there were
 	Story    []string // what happened, and which checks failed
 	Picture  string   // in Mermaid
 	Versions []string // of libraries and servers
 	Files    []File   // the program and the scenario
-	Built    []string // programs that the reader must build from Files first
+	Binaries []string // programs that the reader must build from Files first
 }
 
 // File is a file in a page.
@@ -35,13 +35,14 @@ func (p Page) Markdown(name string) string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
 	write("# %s\n", p.Title)
-	write("This test fails in %d of %d runs. It loses a reply, or kills a program, at one exact point:\n", p.Times, p.Runs)
+	write("This test fails in %d of %d runs. It loses a reply, or kills a program, at one exact point:\n",
+		p.Failures, p.Runs)
 	write("```text\n%s\n```\n", strings.Join(p.Story, "\n"))
 	write("```mermaid\n%s\n```\n", strings.TrimSpace(p.Picture))
 	write("With %s.\n", strings.Join(p.Versions, ", "))
-	if len(p.Built) > 0 {
+	if len(p.Binaries) > 0 {
 		write("`lostreply lint %s` unpacks it. Build `%s` there: its program is not included.\n", name,
-			strings.Join(p.Built, "` and `"))
+			strings.Join(p.Binaries, "` and `"))
 	}
 	write("`lostreply %s` runs it again. These are all the files it needs:", name)
 	for _, file := range p.Files {
@@ -69,16 +70,16 @@ var (
 // Files reads the files in a page.
 func Files(page string) []File {
 	var files []File
-	open := "" // the fence of the current file; empty between files
+	openFence := "" // the fence of the current file; empty between files
 	for line := range strings.Lines(page) {
 		bare := strings.TrimRight(line, "\r\n")
 		last := len(files) - 1
-		if found := heading.FindStringSubmatch(bare); open == "" && found != nil {
-			files = append(files, File{Name: found[1]})
-		} else if open == "" {
-			open = fence.FindString(bare)
-		} else if bare == open {
-			open = ""
+		if match := heading.FindStringSubmatch(bare); openFence == "" && match != nil {
+			files = append(files, File{Name: match[1]})
+		} else if openFence == "" {
+			openFence = fence.FindString(bare)
+		} else if bare == openFence {
+			openFence = ""
 		} else if last >= 0 {
 			files[last].Text += line
 		}
@@ -99,18 +100,18 @@ func Unpack(name string) (scenario string, err error) {
 	}
 	folder, scenario := strings.TrimSuffix(name, filepath.Ext(name)), ""
 	for _, file := range files {
-		if !filepath.IsLocal(file.Name) || hidden.MatchString(file.Name) {
+		if !filepath.IsLocal(file.Name) || hiddenPath.MatchString(file.Name) {
 			return "", fmt.Errorf("%s has a file %q, which is not allowed in a report", name, file.Name)
 		}
 		if scenario == "" && strings.Contains("\n"+file.Text, "\nscenario: ") {
 			scenario = filepath.Join(folder, filepath.FromSlash(file.Name))
 		}
 	}
-	if scenario == "" || hidden.MatchString(filepath.Base(folder)) {
+	if scenario == "" || hiddenPath.MatchString(filepath.Base(folder)) {
 		return "", fmt.Errorf("%s contains no scenario: use a page written by `lostreply report`", name)
 	}
 	if _, err := os.Lstat(folder); err == nil {
-		return scenario, compare(folder, name, files)
+		return scenario, checkUnchanged(folder, name, files)
 	}
 	for _, file := range files {
 		path, mode := filepath.Join(folder, filepath.FromSlash(file.Name)), os.FileMode(0o644)
@@ -125,15 +126,15 @@ func Unpack(name string) (scenario string, err error) {
 	return scenario, install(folder, files)
 }
 
-// hidden matches paths with a part that begins with a dot, such as .git/hooks or .npmrc. They could make tools run
+// hiddenPath matches paths with a part that begins with a dot, such as .git/hooks or .npmrc. They could make tools run
 // commands, so a page from a stranger must not write them.
-var hidden = regexp.MustCompile(`(^|/)\.`)
+var hiddenPath = regexp.MustCompile(`(^|/)\.`)
 
-// compare fails if a file in the folder differs from the page. Somebody may have changed it to try a fix.
-func compare(folder, name string, files []File) error {
+// checkUnchanged fails if a file in the folder differs from the page. Somebody may have changed it to try a fix.
+func checkUnchanged(folder, name string, files []File) error {
 	for _, file := range files {
 		path := filepath.Join(folder, filepath.FromSlash(file.Name))
-		if there, err := os.ReadFile(path); err != nil || string(there) != file.Text {
+		if onDisk, err := os.ReadFile(path); err != nil || string(onDisk) != file.Text {
 			return fmt.Errorf("%s differs from %s: run the folder %s, or delete it", path, name, folder)
 		}
 	}
@@ -146,14 +147,14 @@ func install(folder string, files []File) error {
 		if filepath.Base(file.Name) != "package.json" {
 			continue
 		}
-		within := filepath.Join(folder, filepath.Dir(filepath.FromSlash(file.Name)))
-		if _, err := os.Stat(filepath.Join(within, "node_modules")); err == nil {
+		dir := filepath.Join(folder, filepath.Dir(filepath.FromSlash(file.Name)))
+		if _, err := os.Stat(filepath.Join(dir, "node_modules")); err == nil {
 			continue
 		}
 		npm := exec.Command("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--no-package-lock")
-		npm.Dir = within
+		npm.Dir = dir
 		if output, err := npm.CombinedOutput(); err != nil {
-			return fmt.Errorf("npm install in %s: %w\n%s", within, err, output)
+			return fmt.Errorf("npm install in %s: %w\n%s", dir, err, output)
 		}
 	}
 	return nil

@@ -34,10 +34,10 @@ func Versions(ctx context.Context, s *scenario.Scenario, files []File) []string 
 			_ = json.Unmarshal([]byte(file.Text), &manifest) // a broken one names none
 			maps.Copy(libraries, manifest.Dependencies)
 		case path.Base(file.Name) == "go.mod":
-			maps.Copy(libraries, required(file.Text))
+			maps.Copy(libraries, goRequirements(file.Text))
 		case path.Ext(file.Name) == ".py":
-			for _, found := range imports.FindAllStringSubmatch(file.Text, -1) {
-				modules += " " + found[1]
+			for _, match := range pythonImport.FindAllStringSubmatch(file.Text, -1) {
+				modules += " " + match[1]
 			}
 		}
 	}
@@ -65,8 +65,8 @@ func Versions(ctx context.Context, s *scenario.Scenario, files []File) []string 
 	return versions
 }
 
-// imports matches the modules that a Python program imports.
-var imports = regexp.MustCompile(`(?m)^\s*(?:import|from) (\w+)`)
+// pythonImport matches the modules that a Python program imports.
+var pythonImport = regexp.MustCompile(`(?m)^\s*(?:import|from) (\w+)`)
 
 // pythonVersions prints the version of Python, and of the packages that contain the given modules.
 const pythonVersions = `
@@ -74,8 +74,8 @@ import importlib.metadata as known, platform, sys
 packages = {p for m in sys.argv[1].split() for p in known.packages_distributions().get(m, [])}
 print(*[p + " " + known.version(p) for p in sorted(packages)], "Python " + platform.python_version(), sep=", ")`
 
-// required returns the versions of the direct dependencies in a go.mod, by module.
-func required(text string) map[string]string {
+// goRequirements returns the versions of the direct dependencies in a go.mod, by module.
+func goRequirements(text string) map[string]string {
 	modules := map[string]string{}
 	for line := range strings.Lines(text) {
 		words := strings.Fields(strings.TrimPrefix(strings.TrimSpace(line), "require "))

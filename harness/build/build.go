@@ -46,26 +46,26 @@ type Builder struct {
 	// CacheDir is the folder for the binaries.
 	CacheDir string
 
-	sources sync.Map // by Program: a hash of its sources when the Builder first saw them
+	sourceHashes sync.Map // by Program: a hash of its sources when the Builder first saw them
 }
 
-// Build returns the path of a program's binary. The program has a mutation unless that is nil. Build calls begin if the
-// cache does not have the binary.
+// Build returns the path of a program's binary. The program has a mutation unless that is nil. Build calls onCompile if
+// the cache does not have the binary.
 func (b *Builder) Build(
-	ctx context.Context, program Program, mutation *scenario.Mutation, begin func(),
+	ctx context.Context, program Program, mutation *scenario.Mutation, onCompile func(),
 ) (binary string, err error) {
 	edited := map[string][]byte{}
-	with := ""
+	errSuffix := ""
 	if mutation != nil {
 		if edited, err = Apply(program.Root, mutation); err != nil {
 			return "", err
 		}
-		with = " with mutation " + mutation.Name.Value
+		errSuffix = " with mutation " + mutation.Name.Value
 	}
 	if err := os.MkdirAll(filepath.Join(b.CacheDir, "bin"), 0o755); err != nil {
 		return "", err
 	}
-	sources, err := b.sourcesOf(ctx, program)
+	sources, err := b.sourceHash(ctx, program)
 	if err == nil {
 		parts := []string{sources}
 		for _, path := range slices.Sorted(maps.Keys(edited)) {
@@ -73,14 +73,14 @@ func (b *Builder) Build(
 		}
 		folder := filepath.Join(b.CacheDir, "bin", digest(parts...))
 		if !cache.Touch(folder) {
-			begin()
+			onCompile()
 			err = b.compile(ctx, program, edited, folder)
 		}
 		if err == nil {
 			return onlyFile(folder)
 		}
 	}
-	return "", fmt.Errorf("build %s%s: %w", program.Package, with, err)
+	return "", fmt.Errorf("build %s%s: %w", program.Package, errSuffix, err)
 }
 
 func onlyFile(folder string) (string, error) {
@@ -91,37 +91,37 @@ func onlyFile(folder string) (string, error) {
 	return filepath.Join(folder, files[0].Name()), nil
 }
 
-// sourcesOf is a hash of everything that a program without a mutation is built from.
-func (b *Builder) sourcesOf(ctx context.Context, program Program) (string, error) {
-	if known, found := b.sources.Load(program); found {
-		return known.(string), nil
+// sourceHash is a hash of everything that a program without a mutation is built from.
+func (b *Builder) sourceHash(ctx context.Context, program Program) (string, error) {
+	if cached, found := b.sourceHashes.Load(program); found {
+		return cached.(string), nil
 	}
 	packages, err := b.goCommand(ctx, program, "list", "-deps", "-export", "-f", "{{.ImportPath}} {{.BuildID}}",
 		program.Package)
 	if err != nil {
 		return "", err
 	}
-	found := digest(program.Root, program.Package, program.Settings, os.Getenv("GOFLAGS"), string(packages))
-	b.sources.Store(program, found)
-	return found, nil
+	hash := digest(program.Root, program.Package, program.Settings, os.Getenv("GOFLAGS"), string(packages))
+	b.sourceHashes.Store(program, hash)
+	return hash, nil
 }
 
 // compile builds a program into a folder of the cache. The folder appears when it is complete.
 func (b *Builder) compile(ctx context.Context, program Program, edited map[string][]byte, folder string) error {
-	partial, err := os.MkdirTemp(filepath.Dir(folder), "partial-")
+	tempDir, err := os.MkdirTemp(filepath.Dir(folder), "partial-")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(partial)
+	defer os.RemoveAll(tempDir)
 	list := struct{ Replace map[string]string }{map[string]string{}}
 	for path, content := range edited {
-		list.Replace[path] = filepath.Join(partial, fmt.Sprintf("edited-%d.go", len(list.Replace)))
+		list.Replace[path] = filepath.Join(tempDir, fmt.Sprintf("edited-%d.go", len(list.Replace)))
 		content = append([]byte("//line "+path+":1:1\n"), content...) // so that messages name the source
 		err = errors.Join(err, os.WriteFile(list.Replace[path], content, 0o644))
 	}
-	overlay, marshalling := json.Marshal(list)
-	overlayFile, target := filepath.Join(partial, "overlay.json"), filepath.Join(partial, "bin")
-	err = errors.Join(err, marshalling, os.WriteFile(overlayFile, overlay, 0o644), os.Mkdir(target, 0o755))
+	overlay, marshalErr := json.Marshal(list)
+	overlayFile, target := filepath.Join(tempDir, "overlay.json"), filepath.Join(tempDir, "bin")
+	err = errors.Join(err, marshalErr, os.WriteFile(overlayFile, overlay, 0o644), os.Mkdir(target, 0o755))
 	if err != nil {
 		return err
 	}
@@ -154,8 +154,8 @@ func (b *Builder) goCommand(ctx context.Context, program Program, arguments ...s
 	command := exec.CommandContext(ctx, "go", arguments...)
 	command.Dir = program.Root
 	command.Env = append(append(os.Environ(), "PWD="+program.Root), strings.Split(program.Settings, "\n")...)
-	var output, words bytes.Buffer
-	command.Stdout, command.Stderr = &output, &words
+	var output, stderr bytes.Buffer
+	command.Stdout, command.Stderr = &output, &stderr
 	err := runTool(command)
 	var exit *exec.ExitError
 	switch {
@@ -164,7 +164,7 @@ func (b *Builder) goCommand(ctx context.Context, program Program, arguments ...s
 	case errors.Is(err, exec.ErrNotFound):
 		return nil, errors.New("there is no go command in PATH: install Go (https://go.dev/dl)")
 	case errors.As(err, &exit):
-		return nil, fmt.Errorf("the go command failed:\n%s", indented(words.String()))
+		return nil, fmt.Errorf("the go command failed:\n%s", indented(stderr.String()))
 	}
 	return output.Bytes(), err
 }

@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Fit checks that a mutation's edits can be made, without a build.
-func Fit(system *scenario.System, mutation *scenario.Mutation) error {
+// CheckApplies checks that a mutation's edits can be made, without a build.
+func CheckApplies(system *scenario.System, mutation *scenario.Mutation) error {
 	root, err := scenario.ModuleRoot(system.Folder)
 	if err != nil {
 		return fmt.Errorf("apply the mutation %s: %w", mutation.Name.Value, err)
@@ -32,7 +32,7 @@ func Apply(moduleRoot string, mutation *scenario.Mutation) (map[string][]byte, e
 			return nil, fmt.Errorf("%s: mutation %s: edit of %s in %s: %w", edit.At, mutation.Name.Value,
 				edit.Function.Value, edit.Package.Value, err)
 		}
-		if _, kept := originals[file.path]; !kept {
+		if _, ok := originals[file.path]; !ok {
 			originals[file.path] = file.content
 		}
 		edited[file.path] = &source{path: file.path, name: file.name, content: content}
@@ -54,20 +54,20 @@ func applyEdit(root string, edit scenario.Edit, edited map[string]*source) (*sou
 	if err != nil {
 		return nil, nil, err
 	}
-	declared, names, err := declarations(files, edit.Function.Value)
+	declaration, names, err := findDeclaration(files, edit.Function.Value)
 	if err != nil {
 		return nil, nil, err
 	}
-	if declared == nil {
+	if declaration == nil {
 		return nil, nil, errors.New(yaml.Unknown("function", edit.Function.Value, names))
 	}
-	file := declared.file
-	found := patternOf(edit.Code.Old.Value).FindAllStringIndex(declared.text(), -1)
-	if len(found) != 1 {
-		return nil, nil, fmt.Errorf("the old code occurs %d times, but must occur exactly once (%s)", len(found),
-			file.place(declared.start))
+	file := declaration.file
+	matches := patternOf(edit.Code.Old.Value).FindAllStringIndex(declaration.text(), -1)
+	if len(matches) != 1 {
+		return nil, nil, fmt.Errorf("the old code occurs %d times, but must occur exactly once (%s)", len(matches),
+			file.position(declaration.start))
 	}
-	start, end := declared.start+found[0][0], declared.start+found[0][1]
+	start, end := declaration.start+matches[0][0], declaration.start+matches[0][1]
 	content := splice(file.content, start, end, strings.TrimSpace(edit.Code.New.Value))
 	if string(content) == string(file.content) {
 		return nil, nil, errors.New("old and new are the same: the edit changes nothing")
@@ -80,8 +80,8 @@ func applyEdit(root string, edit scenario.Edit, edited map[string]*source) (*sou
 
 // codeParts matches the words of code, and all other characters except white space.
 var (
-	codeParts  = regexp.MustCompile(`[\p{L}\p{N}_]+|\S`)
-	wordBegins = regexp.MustCompile(`^[\p{L}\p{N}_]`)
+	codeParts = regexp.MustCompile(`[\p{L}\p{N}_]+|\S`)
+	wordStart = regexp.MustCompile(`^[\p{L}\p{N}_]`)
 )
 
 // patternOf matches code whatever its white space is. It matches whole words only.
@@ -89,7 +89,7 @@ func patternOf(code string) *regexp.Regexp {
 	var pattern strings.Builder
 	afterWord := false
 	for _, part := range codeParts.FindAllString(code, -1) {
-		isWord := wordBegins.MatchString(part)
+		isWord := wordStart.MatchString(part)
 		switch {
 		case isWord && afterWord:
 			pattern.WriteString(`\s+`)

@@ -80,8 +80,8 @@ func parseUses(content []byte, name string) (uses, error) {
 	}
 	names := map[string]bool{}
 	ast.Inspect(file, func(node ast.Node) bool {
-		if selector, is := node.(*ast.SelectorExpr); is {
-			if name, is := selector.X.(*ast.Ident); is && slices.Contains(file.Unresolved, name) {
+		if selector, ok := node.(*ast.SelectorExpr); ok {
+			if name, ok := selector.X.(*ast.Ident); ok && slices.Contains(file.Unresolved, name) {
 				names[name.Name] = true
 			}
 		}

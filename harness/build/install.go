@@ -36,21 +36,21 @@ type Installer struct {
 // chooses the versions of their own dependencies. Install returns Unmet if there is no npm, or if npm can't
 // reach its registry.
 func (i *Installer) Install(ctx context.Context, packages map[string]string) (string, error) {
-	within, err := filepath.Abs(i.CacheDir)
+	cacheDir, err := filepath.Abs(i.CacheDir)
 	if err != nil {
 		return "", fmt.Errorf("locate the cache %s: %w", i.CacheDir, err)
 	}
 	key := installKey(packages)
-	folder := filepath.Join(within, "npm", key)
+	folder := filepath.Join(cacheDir, "npm", key)
 	if cache.Touch(folder) {
 		return folder, nil
 	}
 	for _, name := range []string{"npm", "locks", "scratch"} {
-		if err := os.MkdirAll(filepath.Join(within, name), 0o755); err != nil {
+		if err := os.MkdirAll(filepath.Join(cacheDir, name), 0o755); err != nil {
 			return "", fmt.Errorf("create the package cache: %w", err)
 		}
 	}
-	unlock, err := cache.Lock(ctx, filepath.Join(within, "locks", key))
+	unlock, err := cache.Lock(ctx, filepath.Join(cacheDir, "locks", key))
 	if err != nil {
 		return "", err
 	}
@@ -58,35 +58,35 @@ func (i *Installer) Install(ctx context.Context, packages map[string]string) (st
 	if cache.Touch(folder) { // another process may have installed them
 		return folder, nil
 	}
-	return folder, i.fill(ctx, filepath.Join(within, "scratch"), folder, packages)
+	return folder, i.installInto(ctx, filepath.Join(cacheDir, "scratch"), folder, packages)
 }
 
-// fill installs the packages into a temporary folder, and then renames it.
-func (i *Installer) fill(
+// installInto installs the packages into a temporary folder, and then renames it.
+func (i *Installer) installInto(
 	ctx context.Context, scratch, folder string, packages map[string]string,
 ) (err error) {
 	started := clock.Now()
-	partial, err := os.MkdirTemp(scratch, "npm-")
+	tempDir, err := os.MkdirTemp(scratch, "npm-")
 	if err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(partial)) }()
-	wanted, err := json.MarshalIndent(map[string]any{
+	defer func() { err = errors.Join(err, os.RemoveAll(tempDir)) }()
+	manifest, err := json.MarshalIndent(map[string]any{
 		"name": "installed", "private": true, "dependencies": packages,
 	}, "", "  ")
 	if err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
-	if err := os.WriteFile(filepath.Join(partial, "package.json"), wanted, 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(tempDir, "package.json"), manifest, 0o644); err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
-	if err := npmInstall(ctx, partial, packages); err != nil {
+	if err := npmInstall(ctx, tempDir, packages); err != nil {
 		return err
 	}
-	if err := os.Chmod(partial, 0o755); err != nil {
+	if err := os.Chmod(tempDir, 0o755); err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
-	if err := os.Rename(partial, folder); err != nil {
+	if err := os.Rename(tempDir, folder); err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
 	if i.Log != nil {

@@ -36,24 +36,24 @@ func FindPython(ctx context.Context, environment, modules []string) (string, err
 			tried = append(tried, candidate+" does not exist")
 			continue
 		}
-		lacks, err := lacksModule(ctx, environment, path, modules)
+		problem, err := importProblem(ctx, environment, path, modules)
 		if err != nil {
 			return "", err
 		}
-		if lacks == "" {
+		if problem == "" {
 			return path, nil
 		}
-		tried = append(tried, fmt.Sprintf("%s %s", path, lacks))
+		tried = append(tried, fmt.Sprintf("%s %s", path, problem))
 	}
-	what := "no Python"
+	reason := "no Python"
 	if len(modules) > 0 {
-		what += " with " + strings.Join(modules, ", ")
+		reason += " with " + strings.Join(modules, ", ")
 	}
-	return "", Unmet{Reason: what + ": " + strings.Join(slices.Compact(tried), "; ")}
+	return "", Unmet{Reason: reason + ": " + strings.Join(slices.Compact(tried), "; ")}
 }
 
-// lacksModule says why an interpreter can't import the modules. It is empty if it can.
-func lacksModule(
+// importProblem says why an interpreter can't import the modules. It is empty if it can.
+func importProblem(
 	ctx context.Context, environment []string, python string, modules []string,
 ) (string, error) {
 	script := "pass"
@@ -62,7 +62,7 @@ func lacksModule(
 	}
 	command := exec.CommandContext(ctx, python, "-c", script)
 	command.Env = environment
-	words, err := command.CombinedOutput()
+	output, err := command.CombinedOutput()
 	var exit *exec.ExitError
 	switch {
 	case err == nil:
@@ -72,6 +72,6 @@ func lacksModule(
 	case !errors.As(err, &exit):
 		return fmt.Sprintf("can't be run (%v)", err), nil
 	}
-	lines := strings.Split(strings.TrimSpace(string(words)), "\n")
+	lines := strings.Split(strings.TrimSpace(string(output)), "\n")
 	return fmt.Sprintf("says %q", lines[len(lines)-1]), nil
 }

@@ -15,8 +15,8 @@ import (
 	"lostreply/harness/clock"
 )
 
-// installLimit is how long one call of npm may take.
-const installLimit = 5 * time.Minute
+// installTimeout is how long one call of npm may take.
+const installTimeout = 5 * time.Minute
 
 // unreachable matches the error codes of npm if it can't reach its registry.
 var unreachable = regexp.MustCompile(
@@ -30,27 +30,27 @@ func npmInstall(ctx context.Context, folder string, packages map[string]string) 
 		return Unmet{Reason: fmt.Sprintf("no npm in PATH to install %s: install Node.js with npm",
 			packageList(packages))}
 	}
-	ctx, cancel := clock.WithDeadline(ctx, installLimit)
+	ctx, cancel := clock.WithDeadline(ctx, installTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, npm, "install", "--no-audit", "--no-fund", "--ignore-scripts",
 		"--loglevel=error")
 	command.Dir = folder
-	var words bytes.Buffer
-	command.Stdout, command.Stderr = &words, &words
+	var buffer bytes.Buffer
+	command.Stdout, command.Stderr = &buffer, &buffer
 	err = runTool(command)
-	said := strings.TrimSpace(words.String())
+	output := strings.TrimSpace(buffer.String())
 	var exit *exec.ExitError
 	switch {
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
 		return fmt.Errorf("npm install %s: %w", packageList(packages), context.Cause(ctx))
-	case errors.As(err, &exit) && unreachable.MatchString(said):
+	case errors.As(err, &exit) && unreachable.MatchString(output):
 		return Unmet{Reason: fmt.Sprintf("npm can't reach its registry to install %s (%s): "+
 			"it must reach the registry once; later runs use the cache",
-			packageList(packages), unreachable.FindString(said))}
+			packageList(packages), unreachable.FindString(output))}
 	case errors.As(err, &exit):
-		return fmt.Errorf("npm install %s failed:\n%s", packageList(packages), indented(said))
+		return fmt.Errorf("npm install %s failed:\n%s", packageList(packages), indented(output))
 	default:
 		return fmt.Errorf("npm install %s: %w", packageList(packages), err)
 	}

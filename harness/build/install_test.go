@@ -52,7 +52,7 @@ func npmFrom(t *testing.T, url string) {
 }
 
 func (r *registry) serve(w http.ResponseWriter, request *http.Request) {
-	if version, is := strings.CutPrefix(request.URL.Path, "/archives/"); is {
+	if version, ok := strings.CutPrefix(request.URL.Path, "/archives/"); ok {
 		r.fetched.Add(1)
 		_, _ = w.Write(r.archives[version])
 		return

@@ -27,8 +27,8 @@ func LoadMutations(folder string) ([]*scenario.Mutation, error) {
 		first     = map[string]yaml.Position{}
 	)
 	for _, file := range files {
-		mutation, wrong := loadMutation(file)
-		problems = append(problems, wrong...)
+		mutation, fileProblems := loadMutation(file)
+		problems = append(problems, fileProblems...)
 		if mutation == nil {
 			continue
 		}
@@ -105,7 +105,7 @@ func loadMutation(file string) (*scenario.Mutation, yaml.Problems) {
 			At: yaml.Position{File: file, Line: 1, Column: 1}, Message: err.Error(),
 		}}
 	}
-	mutation := &scenario.Mutation{File: file}
+	mutation := &scenario.Mutation{}
 	problems := yaml.Load(file, content, mutation)
 	if mutation.Name.Value == "" {
 		return nil, problems

@@ -26,8 +26,8 @@ type region struct {
 
 func (r region) text() string { return string(r.file.content[r.start:r.end]) }
 
-// place is the position of a byte offset, as file:line.
-func (s *source) place(offset int) string {
+// position is the position of a byte offset, as file:line.
+func (s *source) position(offset int) string {
 	return fmt.Sprintf("%s:%d", s.name, 1+strings.Count(string(s.content[:offset]), "\n"))
 }
 
@@ -49,8 +49,8 @@ func readPackage(root, folder string, edited map[string]*source) ([]*source, err
 			continue
 		}
 		path := filepath.Join(directory, name)
-		if already, ok := edited[path]; ok {
-			files = append(files, already)
+		if file, ok := edited[path]; ok {
+			files = append(files, file)
 			continue
 		}
 		built, err := build.Default.MatchFile(directory, name)
@@ -74,8 +74,8 @@ func readPackage(root, folder string, edited map[string]*source) ([]*source, err
 	return files, nil
 }
 
-// declarations finds the declaration with a name. If there is none, it returns all names instead.
-func declarations(files []*source, name string) (found *region, names []string, err error) {
+// findDeclaration finds the declaration with a name. If there is none, it returns all names instead.
+func findDeclaration(files []*source, name string) (found *region, names []string, err error) {
 	wanted := plainName(name)
 	for _, file := range files {
 		positions := token.NewFileSet()
@@ -83,7 +83,7 @@ func declarations(files []*source, name string) (found *region, names []string, 
 		if err != nil {
 			return nil, nil, fmt.Errorf("parse %s: %w", file.name, err)
 		}
-		look := func(name string, start, end token.Pos) {
+		visit := func(name string, start, end token.Pos) {
 			names = append(names, name)
 			if plainName(name) == wanted {
 				found = &region{file, positions.Position(start).Offset, positions.Position(end).Offset}
@@ -92,16 +92,16 @@ func declarations(files []*source, name string) (found *region, names []string, 
 		for _, declaration := range tree.Decls {
 			switch declaration := declaration.(type) {
 			case *ast.FuncDecl:
-				look(functionName(declaration), declaration.Type.Pos(), declaration.End())
+				visit(functionName(declaration), declaration.Type.Pos(), declaration.End())
 			case *ast.GenDecl:
 				for _, spec := range declaration.Specs {
 					switch spec := spec.(type) {
 					case *ast.ValueSpec:
 						for _, name := range spec.Names {
-							look(name.Name, spec.Pos(), spec.End())
+							visit(name.Name, spec.Pos(), spec.End())
 						}
 					case *ast.TypeSpec:
-						look(spec.Name.Name, spec.Pos(), spec.End())
+						visit(spec.Name.Name, spec.Pos(), spec.End())
 					}
 				}
 			}
@@ -139,9 +139,9 @@ func functionName(function *ast.FuncDecl) string {
 	return name + "." + function.Name.Name
 }
 
-var inName = strings.NewReplacer("(", "", ")", "", "*", "", " ", "")
+var receiverPunctuation = strings.NewReplacer("(", "", ")", "", "*", "", " ", "")
 
 // plainName is the same for (*Store).finish and Store.finish. A type can't have both.
 func plainName(name string) string {
-	return inName.Replace(name)
+	return receiverPunctuation.Replace(name)
 }

@@ -16,13 +16,13 @@ const contextLines = 2
 func Changes(old, new []string) []string {
 	before := asLines(old)
 	edits := udiff.Lines(before, asLines(new))
-	whole, err := udiff.ToUnifiedDiff("old", "new", before, edits, contextLines)
+	diff, err := udiff.ToUnifiedDiff("old", "new", before, edits, contextLines)
 	if err != nil {
 		return nil // impossible: the edits were made for this text
 	}
 	var lines []string
-	end := 1 // the line of the old list after the hunk before
-	for _, hunk := range whole.Hunks {
+	end := 1 // the first line of the old list after the previous hunk
+	for _, hunk := range diff.Hunks {
 		if hunk.FromLine > end {
 			lines = append(lines, "  …")
 		}
@@ -50,36 +50,36 @@ func Changes(old, new []string) []string {
 // differences lists how two lists of rows or values differ, in the form of a patch. Same is true if both have the same
 // elements, in whatever order. Equal ones may have different texts, such as 1 and 1.00.
 func differences(expected, actual []string, equal func(i, j int) bool) (patch []string, same bool) {
-	left, actual := make([]int, len(expected)), slices.Clone(actual)
-	for i := range left {
-		left[i] = i
+	unmatched, actual := make([]int, len(expected)), slices.Clone(actual)
+	for i := range unmatched {
+		unmatched[i] = i
 	}
 	same = len(expected) == len(actual)
 	for j := range actual {
-		at := slices.IndexFunc(left, func(i int) bool { return equal(i, j) })
+		at := slices.IndexFunc(unmatched, func(i int) bool { return equal(i, j) })
 		if at < 0 {
 			same = false
 			continue
 		}
-		actual[j] = expected[left[at]]
-		left = slices.Delete(left, at, at+1)
+		actual[j] = expected[unmatched[at]]
+		unmatched = slices.Delete(unmatched, at, at+1)
 	}
 	if changes := Changes(expected, actual); len(changes) > 0 {
-		patch = append([]string{"- expected, + actual:"}, atMost(changes, "lines")...)
+		patch = append([]string{"- expected, + actual:"}, truncateLines(changes, "lines")...)
 	}
 	return patch, same
 }
 
-// anotherOrder is the message for rows that differ only in their order.
-const anotherOrder = "the same rows in another order; does the query have `order by`?"
+// wrongOrderHint is the message for rows that differ only in their order.
+const wrongOrderHint = "the same rows in another order; does the query have `order by`?"
 
-// atMost shortens a long list, and says how many lines are left out.
-func atMost(lines []string, what string) []string {
-	const most = 10
-	if len(lines) <= most+1 {
+// truncateLines shortens a long list, and says how many lines are left out.
+func truncateLines(lines []string, unit string) []string {
+	const limit = 10
+	if len(lines) <= limit+1 {
 		return lines
 	}
-	return append(lines[:most:most], fmt.Sprintf("… and %d more %s", len(lines)-most, what))
+	return append(lines[:limit:limit], fmt.Sprintf("… and %d more %s", len(lines)-limit, unit))
 }
 
 // asLines joins a list into a text with one line for each element, also if an element contains line ends.

@@ -9,22 +9,22 @@ import (
 // CompareClaim checks whether a worker printed a line that contains a text as whole words: "attempt=1" is not in
 // "attempt=12". Lines are the worker's whole output. The result is marked as a claim, because the worker may be wrong.
 func CompareClaim(worker, text string, lines []string) Line {
-	name := named(worker, "prints")
+	name := checkName(worker, "prints")
 	if strings.TrimSpace(text) == "" {
-		return undecided(name, Text(text), "", "an empty string matches every line")
+		return inconclusiveLine(name, Text(text), "", "an empty string matches every line")
 	}
 	for _, line := range lines {
 		if containsWords(line, text) {
-			found := judged(name, true, Text(text), Text(line))
+			found := newLine(name, true, Text(text), Text(line))
 			found.Claim = true
 			return found
 		}
 	}
 	actual := "no output"
-	if nearest, any := nearestLine(text, lines); any {
+	if nearest, ok := nearestLine(text, lines); ok {
 		actual = Text(nearest)
 	}
-	missing := judged(name, false, Text(text), actual)
+	missing := newLine(name, false, Text(text), actual)
 	missing.Claim = true
 	missing.Difference = lastLines(lines)
 	return missing
@@ -33,12 +33,12 @@ func CompareClaim(worker, text string, lines []string) Line {
 // CompareClaimCount checks how many lines contain a text as whole words. For example, if eight workers create the same
 // thing, only one may print that it did. Without any output, the result is inconclusive.
 func CompareClaimCount(workers, text string, lines []string, expected Amount) Line {
-	name := named(workers, "prints "+Text(text))
+	name := checkName(workers, "prints "+Text(text))
 	if strings.TrimSpace(text) == "" {
-		return undecided(name, expected.String(), "", "an empty string matches every line")
+		return inconclusiveLine(name, expected.String(), "", "an empty string matches every line")
 	}
 	if len(lines) == 0 {
-		line := undecided(name, expected.String(), "no output", "there was no line to check")
+		line := inconclusiveLine(name, expected.String(), "no output", "there was no line to check")
 		line.Claim = true
 		return line
 	}
@@ -70,7 +70,7 @@ func containsWords(line, text string) bool {
 		first, _ := utf8.DecodeRuneInString(text)
 		last, size := utf8.DecodeLastRuneInString(text)
 		after, _ := utf8.DecodeRuneInString(line[at+len(text):])
-		if !(inWord(before) && inWord(first)) && !(inWord(last) && inWord(after)) {
+		if !(isWordRune(before) && isWordRune(first)) && !(isWordRune(last) && isWordRune(after)) {
 			return true
 		}
 		from = at + max(1, len(text)-size)
@@ -80,14 +80,14 @@ func containsWords(line, text string) bool {
 	}
 }
 
-func inWord(r rune) bool {
+func isWordRune(r rune) bool {
 	return r != utf8.RuneError && (r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r))
 }
 
 // nearestLine is the line that has the most words of the text. If several have the same number, it is the last of them.
 func nearestLine(text string, lines []string) (string, bool) {
 	words := strings.Fields(text)
-	best, shared := -1, -1
+	best, bestCount := -1, -1
 	for i, line := range lines {
 		if strings.TrimSpace(line) == "" {
 			continue
@@ -98,8 +98,8 @@ func nearestLine(text string, lines []string) (string, bool) {
 				count++
 			}
 		}
-		if count >= shared {
-			best, shared = i, count
+		if count >= bestCount {
+			best, bestCount = i, count
 		}
 	}
 	if best < 0 {
@@ -109,9 +109,9 @@ func nearestLine(text string, lines []string) (string, bool) {
 }
 
 func lastLines(lines []string) []string {
-	const most = 5
+	const limit = 5
 	var last []string
-	for _, line := range lines[max(0, len(lines)-most):] {
+	for _, line := range lines[max(0, len(lines)-limit):] {
 		last = append(last, "printed: "+Shorten(Text(line)))
 	}
 	return last

@@ -23,21 +23,21 @@ func (c Column) Keyword() string {
 }
 
 func (c Column) judge(subject string, table Table) []Line {
-	name, expected := named(subject, c.Field), listText(c.Values)
-	values, trouble := table.values(c.Field)
-	if trouble != "" {
-		return []Line{undecided(name, expected, "no such column", trouble)}
+	name, expected := checkName(subject, c.Field), listText(c.Values)
+	values, problem := table.values(c.Field)
+	if problem != "" {
+		return []Line{inconclusiveLine(name, expected, "no such column", problem)}
 	}
 	if c.AnyOrder { // equal sets then look equal
-		values = c.arranged(values)
+		values = c.inExpectedOrder(values)
 	}
-	line := judged(name, slices.EqualFunc(c.Values, values, Equal), expected, listText(values))
+	line := newLine(name, slices.EqualFunc(c.Values, values, Equal), expected, listText(values))
 	if line.Verdict == Pass {
 		return []Line{line}
 	}
 	for i := range min(len(values), len(c.Values)) {
 		if line.Why == "" {
-			line.Why = mistaken(c.Values[i], values[i])
+			line.Why = typeHint(c.Values[i], values[i])
 		}
 	}
 	patch, same := differences(briefTexts(c.Values), briefTexts(values), func(i, j int) bool {
@@ -52,17 +52,17 @@ func (c Column) judge(subject string, table Table) []Line {
 	return []Line{line}
 }
 
-// arranged puts the values in the order in which they are expected. Unexpected ones come last.
-func (c Column) arranged(values []any) []any {
-	var found []any
-	left := slices.Clone(values)
+// inExpectedOrder puts the values in the order in which they are expected. Unexpected ones come last.
+func (c Column) inExpectedOrder(values []any) []any {
+	var ordered []any
+	unmatched := slices.Clone(values)
 	for _, expected := range c.Values {
-		at := slices.IndexFunc(left, func(value any) bool { return Equal(expected, value) })
+		at := slices.IndexFunc(unmatched, func(value any) bool { return Equal(expected, value) })
 		if at >= 0 {
-			found = append(found, left[at])
-			left = slices.Delete(left, at, at+1)
+			ordered = append(ordered, unmatched[at])
+			unmatched = slices.Delete(unmatched, at, at+1)
 		}
 	}
-	slices.SortStableFunc(left, func(a, b any) int { return strings.Compare(Text(a), Text(b)) })
-	return append(found, left...)
+	slices.SortStableFunc(unmatched, func(a, b any) int { return strings.Compare(Text(a), Text(b)) })
+	return append(ordered, unmatched...)
 }

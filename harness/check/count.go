@@ -27,8 +27,8 @@ func (a Amount) String() string {
 
 // CompareAmount checks how many there were of something.
 func CompareAmount(name string, expected Amount, actual int64) Line {
-	holds := actual >= expected.Min && (expected.Max == nil || actual <= *expected.Max)
-	return judged(name, holds, expected.String(), fmt.Sprint(actual))
+	passed := actual >= expected.Min && (expected.Max == nil || actual <= *expected.Max)
+	return newLine(name, passed, expected.String(), fmt.Sprint(actual))
 }
 
 // Size expects this many rows.
@@ -38,7 +38,7 @@ type Size Amount
 func (Size) Keyword() string { return "count" }
 
 func (s Size) judge(subject string, table Table) []Line {
-	return []Line{table.counted(subject, Amount(s), int64(len(table.Rows)))}
+	return []Line{table.compareCount(subject, Amount(s), int64(len(table.Rows)))}
 }
 
 // Totals expects counts of a journal, such as {requests: 2, effects: 1}. Each count gives a line.
@@ -56,7 +56,7 @@ func (Totals) Keyword() string { return "count" }
 func (t Totals) judge(subject string, table Table) []Line {
 	var lines []Line
 	for _, expected := range t {
-		lines = append(lines, judgeTotal(named(subject, expected.Name), expected, table))
+		lines = append(lines, judgeTotal(checkName(subject, expected.Name), expected, table))
 	}
 	return lines
 }
@@ -65,18 +65,18 @@ func judgeTotal(name string, expected ExpectedTotal, table Table) Line {
 	var known []string
 	for _, actual := range table.Totals {
 		if actual.Name == expected.Name {
-			return table.counted(name, expected.Number, actual.Number)
+			return table.compareCount(name, expected.Number, actual.Number)
 		}
 		known = append(known, actual.Name)
 	}
-	return undecided(name, expected.Number.String(), "no such count", yaml.Unknown("count", expected.Name, known))
+	return inconclusiveLine(name, expected.Number.String(), "no such count", yaml.Unknown("count", expected.Name, known))
 }
 
-// counted is the result for a count, with the rows if it is wrong.
-func (t Table) counted(name string, expected Amount, actual int64) Line {
+// compareCount is the result for a count, with the rows if it is wrong.
+func (t Table) compareCount(name string, expected Amount, actual int64) Line {
 	line := CompareAmount(name, expected, actual)
 	if line.Verdict == Fail {
-		line.Difference = t.listing()
+		line.Difference = t.compactListing()
 	}
 	return line
 }

@@ -28,18 +28,18 @@ func (e Ending) signal() string {
 
 // CompareEnding checks how a worker ended. Actual is nil if the worker still runs.
 func CompareEnding(worker string, expected Ending, actual *Ending) Line {
-	name := named(worker, "ended")
+	name := checkName(worker, "ended")
 	if actual == nil {
-		return judged(name, false, expected.String(), "still running")
+		return newLine(name, false, expected.String(), "still running")
 	}
-	return judged(name, expected.String() == actual.String(), expected.String(), actual.String())
+	return newLine(name, expected.String() == actual.String(), expected.String(), actual.String())
 }
 
 // CompareEnded checks whether a worker ended in any way. Actual is nil if the worker still runs.
 func CompareEnded(worker string, actual *Ending) Line {
-	name := named(worker, "ended")
+	name := checkName(worker, "ended")
 	if actual == nil {
-		return judged(name, false, "any end", "still running")
+		return newLine(name, false, "any end", "still running")
 	}
-	return judged(name, true, "any end", actual.String())
+	return newLine(name, true, "any end", actual.String())
 }

@@ -43,29 +43,29 @@ func Compare(subject string, table Table, expectation Expectation) []Line {
 		if len(lines) == 1 || !isPart {
 			part = ""
 		}
-		lines[i].Name = named(expectation.Title, part)
+		lines[i].Name = checkName(expectation.Title, part)
 	}
 	return lines
 }
 
 func compare(subject string, table Table, expectation Expectation) []Line {
 	if expectation.Comparison == nil {
-		return []Line{undecided(subject, "", "", "the check has no comparison")}
+		return []Line{inconclusiveLine(subject, "", "", "the check has no comparison")}
 	}
-	if trouble := table.trouble(); trouble != "" {
-		line := undecided(subject, expectation.Comparison.Keyword(), "unreadable", trouble)
+	if problem := table.problem(); problem != "" {
+		line := inconclusiveLine(subject, expectation.Comparison.Keyword(), "unreadable", problem)
 		line.Exposes = expectation.Exposes
 		return []Line{line}
 	}
 	lines := expectation.Comparison.judge(subject, table)
 	if len(lines) == 0 {
 		why := fmt.Sprintf("`%s` names nothing to compare", expectation.Comparison.Keyword())
-		lines = []Line{undecided(subject, "", "", why)}
+		lines = []Line{inconclusiveLine(subject, "", "", why)}
 	}
 	if expectation.Exposes != "" {
-		lines = []Line{joined(subject, lines, expectation.Exposes)}
+		lines = []Line{mergeLines(subject, lines, expectation.Exposes)}
 	}
-	if why := provesNothing(table, expectation); why != "" {
+	if why := vacuousReason(table, expectation); why != "" {
 		for i := range lines {
 			if expectation.Of != nil || lines[i].Verdict == Pass { // without Of, a failure still counts
 				lines[i].Verdict, lines[i].Why, lines[i].Difference = Inconclusive, why, nil
@@ -75,12 +75,12 @@ func compare(subject string, table Table, expectation Expectation) []Line {
 	return lines
 }
 
-// provesNothing says why a pass would prove nothing: the rows that the check is about do not exist, or a negative
+// vacuousReason says why a pass would prove nothing: the rows that the check is about do not exist, or a negative
 // control shows its damage by an empty table. It is empty if a pass proves something.
-func provesNothing(table Table, expectation Expectation) string {
-	if of := expectation.Of; of != nil {
-		if of.Table.empty() {
-			return fmt.Sprintf("%s is empty, so the check proves nothing", of.Name)
+func vacuousReason(table Table, expectation Expectation) string {
+	if required := expectation.Of; required != nil {
+		if required.Table.empty() {
+			return fmt.Sprintf("%s is empty, so the check proves nothing", required.Name)
 		}
 		return ""
 	}
@@ -90,13 +90,13 @@ func provesNothing(table Table, expectation Expectation) string {
 	return "an empty result proves nothing: use `of` to name the rows that must exist"
 }
 
-// joined makes one line of all lines of a check, for a negative control.
-func joined(subject string, lines []Line, exposes string) Line {
+// mergeLines makes one line of all lines of a check, for a negative control.
+func mergeLines(subject string, lines []Line, exposes string) Line {
 	if len(lines) == 1 {
 		lines[0].Exposes = exposes
 		return lines[0]
 	}
-	whole := Line{Name: subject, Exposes: exposes}
+	merged := Line{Name: subject, Exposes: exposes}
 	var verdicts []Verdict
 	var expected, actual, reasons []string
 	for _, line := range lines {
@@ -107,11 +107,11 @@ func joined(subject string, lines []Line, exposes string) Line {
 		if line.Why != "" {
 			reasons = append(reasons, part+": "+line.Why)
 		}
-		whole.Difference = append(whole.Difference, line.Difference...)
+		merged.Difference = append(merged.Difference, line.Difference...)
 	}
-	whole.Verdict = Worst(verdicts...)
-	whole.Expected = "{" + strings.Join(expected, ", ") + "}"
-	whole.Actual = "{" + strings.Join(actual, ", ") + "}"
-	whole.Why = strings.Join(reasons, "; ")
-	return whole
+	merged.Verdict = Worst(verdicts...)
+	merged.Expected = "{" + strings.Join(expected, ", ") + "}"
+	merged.Actual = "{" + strings.Join(actual, ", ") + "}"
+	merged.Why = strings.Join(reasons, "; ")
+	return merged
 }

@@ -72,8 +72,8 @@ func Explain(line Line) []string {
 	return append(explanation, line.Difference...)
 }
 
-// judged is a line that passed or failed.
-func judged(name string, passed bool, expected, actual string) Line {
+// newLine is a line that passed or failed.
+func newLine(name string, passed bool, expected, actual string) Line {
 	line := Line{Verdict: Fail, Name: name, Expected: Shorten(expected), Actual: Shorten(actual)}
 	if passed {
 		line.Verdict = Pass
@@ -83,15 +83,15 @@ func judged(name string, passed bool, expected, actual string) Line {
 	return line
 }
 
-// undecided is an inconclusive line.
-func undecided(name, expected, actual, why string) Line {
+// inconclusiveLine is an inconclusive line.
+func inconclusiveLine(name, expected, actual, why string) Line {
 	return Line{
 		Verdict: Inconclusive, Name: name,
 		Expected: Shorten(expected), Actual: Shorten(actual), Why: why,
 	}
 }
 
-// named joins the names of a subject and of a part of it: "task state".
-func named(subject string, part string) string {
+// checkName joins the names of a subject and of a part of it: "task state".
+func checkName(subject string, part string) string {
 	return strings.TrimSpace(subject + " " + part)
 }

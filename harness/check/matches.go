@@ -17,19 +17,19 @@ type Matches struct {
 func (Matches) Keyword() string { return "matches" }
 
 func (m Matches) judge(subject string, table Table) []Line {
-	name := named(subject, m.Field)
+	name := checkName(subject, m.Field)
 	expected := "/" + m.Pattern.String() + "/"
-	values, trouble := table.values(m.Field)
-	if trouble != "" {
-		return []Line{undecided(name, expected, "no such column", trouble)}
+	values, problem := table.values(m.Field)
+	if problem != "" {
+		return []Line{inconclusiveLine(name, expected, "no such column", problem)}
 	}
 	if len(values) == 0 {
-		return []Line{undecided(name, expected, "no rows", "there was no value to check")}
+		return []Line{inconclusiveLine(name, expected, "no rows", "there was no value to check")}
 	}
-	var others []string
+	var mismatches []string
 	for i, value := range values {
 		if !m.match(value) {
-			others = append(others,
+			mismatches = append(mismatches,
 				fmt.Sprintf("at %d: %s does not match", i+1, Shorten(Text(value))))
 		}
 	}
@@ -37,16 +37,16 @@ func (m Matches) judge(subject string, table Table) []Line {
 	if len(values) == 1 {
 		actual = Text(values[0])
 	}
-	line := judged(name, len(others) == 0, expected, actual)
+	line := newLine(name, len(mismatches) == 0, expected, actual)
 	line.Difference = nil
 	if len(values) > 1 {
-		line.Difference = atMost(others, "values")
+		line.Difference = truncateLines(mismatches, "values")
 	}
 	return []Line{line}
 }
 
 func (m Matches) match(value any) bool {
-	switch v := plain(value).(type) {
+	switch v := normalise(value).(type) {
 	case nil:
 		return false
 	case string:

@@ -8,15 +8,15 @@ import (
 // CompareStatus checks the HTTP status with which a worker answered a request, such as POST /webhooks. The expected
 // status 0 stands for any 2xx. The actual status 0 means that no reply came.
 func CompareStatus(worker, request string, expected, actual int, body string) Line {
-	wanted, came := fmt.Sprint(expected), fmt.Sprint(actual)
+	expectedText, actualText := fmt.Sprint(expected), fmt.Sprint(actual)
 	if expected == 0 {
-		wanted = "2xx"
+		expectedText = "2xx"
 	}
 	if actual == 0 {
-		came = "no reply"
+		actualText = "no reply"
 	}
 	passed := actual != 0 && actual == expected || expected == 0 && actual/100 == 2
-	line := judged(named(worker, request), passed, wanted, came)
+	line := newLine(checkName(worker, request), passed, expectedText, actualText)
 	if !passed && actual != 0 {
 		line.Difference = []string{"answered: " + Shorten(Text(body))}
 	}
@@ -26,11 +26,11 @@ func CompareStatus(worker, request string, expected, actual int, body string) Li
 // CompareReply checks whether the body of a worker's reply contains a text as whole words. The result is marked as a
 // claim, because the worker may be wrong.
 func CompareReply(worker, text, body string) Line {
-	name := named(worker, "replies")
+	name := checkName(worker, "replies")
 	if strings.TrimSpace(text) == "" {
-		return undecided(name, Text(text), "", "an empty string matches every reply")
+		return inconclusiveLine(name, Text(text), "", "an empty string matches every reply")
 	}
-	line := judged(name, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
+	line := newLine(name, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
 	line.Claim, line.Difference = true, nil
 	return line
 }

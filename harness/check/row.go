@@ -12,19 +12,19 @@ func (Row) Keyword() string { return "row" }
 func (r Row) judge(subject string, table Table) []Line {
 	var lines []Line
 	for _, pair := range r {
-		lines = append(lines, judgeRowColumn(named(subject, pair.Key), pair, table))
+		lines = append(lines, judgeRowColumn(checkName(subject, pair.Key), pair, table))
 	}
 	return lines
 }
 
 func judgeRowColumn(name string, expected Pair, table Table) Line {
-	index, trouble := table.column(expected.Key)
-	if trouble != "" {
-		return undecided(name, Text(expected.Value), "no such column", trouble)
+	index, problem := table.column(expected.Key)
+	if problem != "" {
+		return inconclusiveLine(name, Text(expected.Value), "no such column", problem)
 	}
 	switch len(table.Rows) {
 	case 0:
-		line := judged(name, false, Text(expected.Value), "no rows")
+		line := newLine(name, false, Text(expected.Value), "no rows")
 		line.Why = "exactly 1 row was expected"
 		return line
 	case 1:
@@ -35,14 +35,14 @@ func judgeRowColumn(name string, expected Pair, table Table) Line {
 		values[i] = row[index]
 	}
 	actual := fmt.Sprintf("%d rows: %s", len(values), listText(values))
-	line := judged(name, false, Text(expected.Value), actual)
+	line := newLine(name, false, Text(expected.Value), actual)
 	line.Why = "exactly 1 row was expected"
-	line.Difference = table.listing()
+	line.Difference = table.compactListing()
 	return line
 }
 
 func judgeValue(name string, expected, actual any) Line {
-	line := judged(name, Equal(expected, actual), Text(expected), Text(actual))
-	line.Why = mistaken(expected, actual)
+	line := newLine(name, Equal(expected, actual), Text(expected), Text(actual))
+	line.Why = typeHint(expected, actual)
 	return line
 }

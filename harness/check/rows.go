@@ -15,12 +15,12 @@ func (Rows) Keyword() string { return "rows" }
 
 func (r Rows) judge(subject string, table Table) []Line {
 	expected := bracketed(rowTexts(r))
-	matchers, trouble := r.matchers(table)
-	if trouble != "" {
-		return []Line{undecided(subject, expected, "rows with different columns", trouble)}
+	matchers, problem := r.matchers(table)
+	if problem != "" {
+		return []Line{inconclusiveLine(subject, expected, "rows with different columns", problem)}
 	}
-	actual := r.formOf(table)
-	line := judged(subject, slices.EqualFunc(matchers, table.Rows, rowMatcher.matches), expected,
+	actual := r.reshape(table)
+	line := newLine(subject, slices.EqualFunc(matchers, table.Rows, rowMatcher.matches), expected,
 		bracketed(rowTexts(actual)))
 	if line.Verdict == Pass {
 		return []Line{line}
@@ -30,12 +30,12 @@ func (r Rows) judge(subject string, table Table) []Line {
 	})
 	line.Difference = append(line.Difference, patch...)
 	if same {
-		line.Why = anotherOrder
+		line.Why = wrongOrderHint
 		return []Line{line}
 	}
 	if len(r) == len(table.Rows) {
 		for i, matcher := range matchers {
-			for _, field := range matcher.fields(table.Rows[i]) {
+			for _, field := range matcher.mismatches(table.Rows[i]) {
 				if len(r) > 1 {
 					field = fmt.Sprintf("row %d %s", i+1, field)
 				}
@@ -52,16 +52,16 @@ func namedRow(row any) (Map, bool) {
 	case Map:
 		return v, true
 	case map[string]any:
-		pairs, isMap := plain(v).(Map)
+		pairs, isMap := normalise(v).(Map)
 		return pairs, isMap
 	default:
 		return nil, false
 	}
 }
 
-// formOf gives the actual rows the form of the expected ones: lists, or with the columns that an expected row names. If
-// no row is expected, it names all columns.
-func (r Rows) formOf(table Table) []any {
+// reshape gives the actual rows the form of the expected ones: lists, or with the columns that an expected row names.
+// If no row is expected, it names all columns.
+func (r Rows) reshape(table Table) []any {
 	var columns []string
 	for _, row := range r {
 		pairs, isMap := namedRow(row)
@@ -79,9 +79,9 @@ func (r Rows) formOf(table Table) []any {
 		}
 	}
 	if columns == nil {
-		return table.named()
+		return table.namedRows()
 	}
-	return table.with(columns...).named()
+	return table.selectColumns(columns...).namedRows()
 }
 
 // rowMatcher is an expected row. columns are the indexes of its values in an actual row.
@@ -93,38 +93,38 @@ type rowMatcher struct {
 func (r Rows) matchers(table Table) ([]rowMatcher, string) {
 	matchers := make([]rowMatcher, len(r))
 	for i, row := range r {
-		var trouble string
+		var problem string
 		if pairs, isMap := namedRow(row); isMap {
-			matchers[i], trouble = matchNames(pairs, table)
+			matchers[i], problem = matcherByName(pairs, table)
 		} else if values, isList := row.([]any); isList {
-			matchers[i], trouble = matchPlaces(values, table)
+			matchers[i], problem = matcherByPosition(values, table)
 		} else {
-			trouble = fmt.Sprintf("%s is not a row: write a list of its values, or {column: value}",
+			problem = fmt.Sprintf("%s is not a row: write a list of its values, or {column: value}",
 				Text(row))
 		}
-		if trouble != "" {
-			return nil, fmt.Sprintf("row %d: %s", i+1, trouble)
+		if problem != "" {
+			return nil, fmt.Sprintf("row %d: %s", i+1, problem)
 		}
 	}
 	return matchers, ""
 }
 
-func matchNames(expected Map, table Table) (rowMatcher, string) {
+func matcherByName(expected Map, table Table) (rowMatcher, string) {
 	if len(expected) == 0 {
 		return rowMatcher{}, "{} names no column, so any row would match"
 	}
 	matcher := rowMatcher{pairs: expected}
 	for _, pair := range expected {
-		index, trouble := table.column(pair.Key)
-		if trouble != "" {
-			return rowMatcher{}, trouble
+		index, problem := table.column(pair.Key)
+		if problem != "" {
+			return rowMatcher{}, problem
 		}
 		matcher.columns = append(matcher.columns, index)
 	}
 	return matcher, ""
 }
 
-func matchPlaces(expected []any, table Table) (rowMatcher, string) {
+func matcherByPosition(expected []any, table Table) (rowMatcher, string) {
 	if len(expected) != len(table.Columns) {
 		return rowMatcher{}, fmt.Sprintf("it lists %d values, but there are %d columns (%s)",
 			len(expected), len(table.Columns), strings.Join(table.Columns, ", "))
@@ -146,13 +146,13 @@ func (m rowMatcher) matches(row []any) bool {
 	return true
 }
 
-// fields lists the columns that differ, with a hint at a wrong type.
-func (m rowMatcher) fields(row []any) []string {
+// mismatches lists the columns that differ, with a hint at a wrong type.
+func (m rowMatcher) mismatches(row []any) []string {
 	var fields []string
 	for i, pair := range m.pairs {
 		if actual := row[m.columns[i]]; !Equal(pair.Value, actual) {
 			text := fmt.Sprintf("%s: expected %s, was %s", pair.Key, Shorten(Text(pair.Value)), Shorten(Text(actual)))
-			if why := mistaken(pair.Value, actual); why != "" {
+			if why := typeHint(pair.Value, actual); why != "" {
 				text += " (" + why + ")"
 			}
 			fields = append(fields, text)

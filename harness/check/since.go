@@ -26,38 +26,38 @@ func (s Since) Keyword() string {
 }
 
 func (s Since) judge(subject string, now Table) []Line {
-	name, expected := named(subject, s.Field), strings.Replace(s.Keyword(), "_", " ", 1)+" "+s.Step
-	then, trouble := s.Before.only(s.Field)
+	name, expected := checkName(subject, s.Field), strings.Replace(s.Keyword(), "_", " ", 1)+" "+s.Step
+	before, problem := s.Before.selectField(s.Field)
 	if !slices.Equal(s.Before.Columns, now.Columns) {
-		trouble = fmt.Sprintf("the columns were %s and are now %s",
+		problem = fmt.Sprintf("the columns were %s and are now %s",
 			strings.Join(s.Before.Columns, ", "), strings.Join(now.Columns, ", "))
 	}
-	if trouble != "" {
-		return []Line{undecided(name, expected, "not comparable", trouble)}
+	if problem != "" {
+		return []Line{inconclusiveLine(name, expected, "not comparable", problem)}
 	}
-	now, _ = now.only(s.Field)
-	if !s.Changed && then.empty() && now.empty() {
-		return []Line{undecided(name, expected, "no rows",
+	now, _ = now.selectField(s.Field)
+	if !s.Changed && before.empty() && now.empty() {
+		return []Line{inconclusiveLine(name, expected, "no rows",
 			"there were no rows then and there are none now; to expect no rows, use `rows: []`")}
 	}
 	equal := func(a, b []any) bool { return slices.EqualFunc(a, b, Equal) }
-	patch, same := differences(briefTexts(then.named()), briefTexts(now.named()), func(i, j int) bool {
-		return equal(then.Rows[i], now.Rows[j])
+	patch, same := differences(briefTexts(before.namedRows()), briefTexts(now.namedRows()), func(i, j int) bool {
+		return equal(before.Rows[i], now.Rows[j])
 	})
 	if s.Changed {
 		// The changed values are not printed: tokens and times vary, and evidence must be the same in each run.
-		line := judged(name, !same, expected, changeText(!same))
+		line := newLine(name, !same, expected, changeText(!same))
 		if same {
-			line.Difference = now.listing()
+			line.Difference = now.compactListing()
 		}
 		return []Line{line}
 	}
-	unchanged := slices.EqualFunc(then.Rows, now.Rows, equal)
-	line := judged(name, unchanged, expected, changeText(!unchanged))
+	unchanged := slices.EqualFunc(before.Rows, now.Rows, equal)
+	line := newLine(name, unchanged, expected, changeText(!unchanged))
 	if !unchanged {
 		line.Difference = patch
 		if same {
-			line.Why = anotherOrder
+			line.Why = wrongOrderHint
 		}
 	}
 	return []Line{line}
@@ -70,11 +70,11 @@ func changeText(changed bool) string {
 	return "unchanged"
 }
 
-// only is the table with just one column; with all, if no field is given.
-func (t Table) only(field string) (Table, string) {
+// selectField is the table with just one column; with all, if no field is given.
+func (t Table) selectField(field string) (Table, string) {
 	if field == "" {
 		return t, ""
 	}
-	_, trouble := t.column(field)
-	return t.with(field), trouble
+	_, problem := t.column(field)
+	return t.selectColumns(field), problem
 }

@@ -46,9 +46,9 @@ func (t Table) column(name string) (int, string) {
 func (t Table) values(field string) ([]any, string) {
 	index := 0
 	if field != "" {
-		var trouble string
-		if index, trouble = t.column(field); trouble != "" {
-			return nil, trouble
+		var problem string
+		if index, problem = t.column(field); problem != "" {
+			return nil, problem
 		}
 	} else if len(t.Columns) != 1 {
 		return nil, fmt.Sprintf("there are %d columns (%s): name one with `field`",
@@ -71,8 +71,8 @@ func (t Table) empty() bool {
 	return len(t.Rows) == 0
 }
 
-// named returns the rows, with the names of their columns.
-func (t Table) named() []any {
+// namedRows returns the rows, with the names of their columns.
+func (t Table) namedRows() []any {
 	rows := make([]any, len(t.Rows))
 	for i, row := range t.Rows {
 		pairs := make(Map, len(t.Columns))
@@ -84,10 +84,10 @@ func (t Table) named() []any {
 	return rows
 }
 
-// listing shows the rows below a line that only counts them: the columns in which they differ, if they do.
-func (t Table) listing() []string {
+// compactListing lists the rows for a failed check. If the rows differ, it shows only the columns that vary.
+func (t Table) compactListing() []string {
 	if t.Totals != nil {
-		t = t.with("worker", "call", "key", "ref", "outcome")
+		t = t.selectColumns("worker", "call", "key", "ref", "outcome")
 	}
 	var varying []string
 	for i, column := range t.Columns {
@@ -96,50 +96,50 @@ func (t Table) listing() []string {
 		}
 	}
 	if varying != nil {
-		t = t.with(varying...)
+		t = t.selectColumns(varying...)
 	}
 	var lines []string
-	for i, text := range briefTexts(t.named()) {
+	for i, text := range briefTexts(t.namedRows()) {
 		lines = append(lines, fmt.Sprintf("row %d: %s", i+1, text))
 	}
-	return atMost(lines, "rows")
+	return truncateLines(lines, "rows")
 }
 
-// with is the table with only these columns, in this order. It leaves out those that it does not have.
-func (t Table) with(names ...string) Table {
-	short := Table{Rows: make([][]any, len(t.Rows))}
+// selectColumns is the table with only these columns, in this order. It leaves out those that it does not have.
+func (t Table) selectColumns(names ...string) Table {
+	projected := Table{Rows: make([][]any, len(t.Rows))}
 	for _, name := range names {
 		index := slices.Index(t.Columns, name)
 		if index < 0 {
 			continue
 		}
-		short.Columns = append(short.Columns, name)
+		projected.Columns = append(projected.Columns, name)
 		for n, row := range t.Rows {
-			short.Rows[n] = append(short.Rows[n], row[index])
+			projected.Rows[n] = append(projected.Rows[n], row[index])
 		}
 	}
-	return short
+	return projected
 }
 
-// Listing gives a line for each row, with the names of the columns. It stops after most rows, and says how many are
+// Listing gives a line for each row, with the names of the columns. It stops after limit rows, and says how many are
 // left.
-func (t Table) Listing(most int) []string {
-	lines := briefTexts(t.named())
-	if len(lines) > most {
-		lines = append(lines[:most], fmt.Sprintf("… and %d more", len(lines)-most))
+func (t Table) Listing(limit int) []string {
+	lines := briefTexts(t.namedRows())
+	if len(lines) > limit {
+		lines = append(lines[:limit], fmt.Sprintf("… and %d more", len(lines)-limit))
 	}
 	return lines
 }
 
-// trouble says why the table can't be checked: a row has the wrong length, or a value has an unknown Go type. Both are
+// problem says why the table can't be checked: a row has the wrong length, or a value has an unknown Go type. Both are
 // bugs in the code that read the table.
-func (t Table) trouble() string {
+func (t Table) problem() string {
 	for _, row := range t.Rows {
 		if len(row) != len(t.Columns) {
 			return fmt.Sprintf("a row holds %d values in %d columns", len(row), len(t.Columns))
 		}
 		for i, value := range row {
-			if v, bad := plain(value).(unreadable); bad {
+			if v, bad := normalise(value).(unsupported); bad {
 				return fmt.Sprintf("column %s holds a value of Go type %s, which can't be compared: "+
 					"cast it to text in the query", t.Columns[i], v.goType)
 			}

@@ -8,19 +8,19 @@ import (
 	"unicode/utf8"
 )
 
-// longestText is how many characters a value may have. In a longer one, the middle is left out.
-const longestText = 240
+// maxTextLength is how many characters a value may have. In a longer one, the middle is left out.
+const maxTextLength = 240
 
-// longestPart is the same limit for one value of a row, and longestRow for the whole row.
+// maxCellLength is the same limit for one value of a row, and maxRowLength for the whole row.
 const (
-	longestPart = 60
-	longestRow  = 2000
+	maxCellLength = 60
+	maxRowLength  = 2000
 )
 
 // Text prints a value: null, [a, b] or {key: value}, with sorted keys. A string gets quotes unless it is a simple word,
 // so the string "1" looks different from the number 1. Nothing is left out; see Shorten.
 func Text(value any) string {
-	switch v := plain(value).(type) {
+	switch v := normalise(value).(type) {
 	case nil:
 		return "null"
 	case string:
@@ -32,7 +32,7 @@ func Text(value any) string {
 		return listText(v)
 	case Map:
 		return mapText(v)
-	case unreadable:
+	case unsupported:
 		return "(a value of Go type " + v.goType + ")"
 	default:
 		return fmt.Sprint(v)
@@ -63,11 +63,11 @@ func isWord(text string) bool {
 	if !utf8.ValidString(text) {
 		return false
 	}
-	meaningful := false
+	hasAlphanumeric := false
 	for _, r := range text {
 		switch {
 		case unicode.IsLetter(r), unicode.IsDigit(r):
-			meaningful = true
+			hasAlphanumeric = true
 		case !strings.ContainsRune(`_-./:@+#%*\`, r):
 			return false
 		}
@@ -76,20 +76,20 @@ func isWord(text string) bool {
 	case "null", "true", "false":
 		return false
 	}
-	_, notNumber := strconv.ParseFloat(text, 64)
-	return meaningful && notNumber != nil
+	_, parseErr := strconv.ParseFloat(text, 64)
+	return hasAlphanumeric && parseErr != nil
 }
 
 // Shorten leaves out the middle of a long text, and says how long the text is.
-func Shorten(text string) string { return shortenTo(text, longestText) }
+func Shorten(text string) string { return shortenTo(text, maxTextLength) }
 
-func shortenTo(text string, most int) string {
+func shortenTo(text string, limit int) string {
 	length := utf8.RuneCountInString(text)
-	if length <= most {
+	if length <= limit {
 		return text
 	}
 	runes := []rune(text)
-	keep := most/2 - len(" … (1000000 characters) … ")/2
+	keep := limit/2 - len(" … (1000000 characters) … ")/2
 	return fmt.Sprintf("%s … (%d characters) … %s",
 		string(runes[:keep]), length, string(runes[length-keep:]))
 }
@@ -114,7 +114,7 @@ func rowTexts(rows []any) []string {
 func briefTexts(rows []any) []string {
 	texts := make([]string, len(rows))
 	for i, row := range rows {
-		texts[i] = shortenTo(rowText(brief(row)), longestRow)
+		texts[i] = shortenTo(rowText(brief(row)), maxRowLength)
 	}
 	return texts
 }
@@ -129,13 +129,13 @@ func brief(value any) any {
 		}
 		return short
 	}
-	switch v := plain(value).(type) {
+	switch v := normalise(value).(type) {
 	case string:
-		return shortenTo(v, longestPart)
+		return shortenTo(v, maxCellLength)
 	case []any:
 		values := make([]any, len(v))
-		for i, each := range v {
-			values[i] = brief(each)
+		for i, element := range v {
+			values[i] = brief(element)
 		}
 		return values
 	default:
@@ -147,7 +147,7 @@ func brief(value any) any {
 // both texts are short.
 func firstDifference(expected, actual string) []string {
 	e, a := []rune(expected), []rune(actual)
-	if expected == actual || len(e) <= longestText && len(a) <= longestText {
+	if expected == actual || len(e) <= maxTextLength && len(a) <= maxTextLength {
 		return nil
 	}
 	at := 0
@@ -155,19 +155,19 @@ func firstDifference(expected, actual string) []string {
 		at++
 	}
 	return []string{fmt.Sprintf("they differ at character %d: expected %s, actual %s",
-		at+1, around(e, at), around(a, at))}
+		at+1, quoteAround(e, at), quoteAround(a, at))}
 }
 
-// around quotes the part of a text around an index.
-func around(text []rune, at int) string {
+// quoteAround quotes the part of a text around an index.
+func quoteAround(text []rune, at int) string {
 	const before, after = 20, 40
 	from, to := max(0, at-before), min(len(text), at+after)
-	neighbourhood := string(text[from:to])
+	excerpt := string(text[from:to])
 	if from > 0 {
-		neighbourhood = "…" + neighbourhood
+		excerpt = "…" + excerpt
 	}
 	if to < len(text) {
-		neighbourhood += "…"
+		excerpt += "…"
 	}
-	return strconv.Quote(neighbourhood)
+	return strconv.Quote(excerpt)
 }

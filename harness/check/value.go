@@ -13,7 +13,7 @@ import (
 )
 
 // Expected and actual values have one of these types: nil, bool, int64, float64, Number, string, []any, and Map or
-// map[string]any for an object. plain converts a few more. A value of any other type equals nothing.
+// map[string]any for an object. normalise converts a few more. A value of any other type equals nothing.
 
 // Number is a decimal number as PostgreSQL writes a `numeric`: "25.00", "NaN". It is exact, and differs from a string
 // that looks the same.
@@ -35,13 +35,13 @@ type Pair struct {
 // Map is an object. Its entries keep the order that they have in the scenario, but Equal ignores the order.
 type Map []Pair
 
-// unreadable stands in for a value of any other type.
-type unreadable struct{ goType string }
+// unsupported stands in for a value of any other type.
+type unsupported struct{ goType string }
 
-// plain converts a value to one of the types that equalPlain compares.
-func plain(value any) any {
+// normalise converts a value to one of the types that equalNormalised compares.
+func normalise(value any) any {
 	switch v := value.(type) {
-	case nil, bool, int64, string, Number, JSONNull, unreadable:
+	case nil, bool, int64, string, Number, JSONNull, unsupported:
 		return v
 	case int:
 		return int64(v)
@@ -50,9 +50,9 @@ func plain(value any) any {
 	case int16:
 		return int64(v)
 	case float64:
-		return plainFloat(v, 64)
+		return normaliseFloat(v, 64)
 	case float32:
-		return plainFloat(float64(v), 32)
+		return normaliseFloat(float64(v), 32)
 	case json.Number:
 		return Number(v)
 	case time.Time:
@@ -60,13 +60,13 @@ func plain(value any) any {
 	case []byte:
 		return `\x` + hex.EncodeToString(v)
 	default:
-		return plainMany(value)
+		return normaliseCollection(value)
 	}
 }
 
-// plainFloat writes a float with as few digits as possible, so that 0.1 in a scenario equals 0.1 in a `numeric` and in
-// a `real`.
-func plainFloat(value float64, bits int) Number {
+// normaliseFloat writes a float with as few digits as possible, so that 0.1 in a scenario equals 0.1 in a `numeric` and
+// in a `real`.
+func normaliseFloat(value float64, bits int) Number {
 	switch {
 	case math.IsInf(value, 1):
 		return "Infinity"
@@ -81,12 +81,12 @@ func plainFloat(value float64, bits int) Number {
 	}
 }
 
-func plainMany(value any) any {
+func normaliseCollection(value any) any {
 	switch v := value.(type) {
 	case []any:
 		values := make([]any, len(v))
 		for i, element := range v {
-			values[i] = plain(element)
+			values[i] = normalise(element)
 		}
 		return values
 	case []string:
@@ -98,17 +98,17 @@ func plainMany(value any) any {
 	case map[string]any:
 		pairs := make(Map, 0, len(v))
 		for key, element := range v {
-			pairs = append(pairs, Pair{Key: key, Value: plain(element)})
+			pairs = append(pairs, Pair{Key: key, Value: normalise(element)})
 		}
 		return sortedByKey(pairs)
 	case Map:
 		pairs := make(Map, 0, len(v))
 		for _, pair := range v {
-			pairs = append(pairs, Pair{Key: pair.Key, Value: plain(pair.Value)})
+			pairs = append(pairs, Pair{Key: pair.Key, Value: normalise(pair.Value)})
 		}
 		return sortedByKey(pairs)
 	default:
-		return unreadable{goType: fmt.Sprintf("%T", value)}
+		return unsupported{goType: fmt.Sprintf("%T", value)}
 	}
 }
 
@@ -119,9 +119,9 @@ func sortedByKey(pairs Map) Map {
 
 // Equal compares an expected value with an actual one. Numbers of different types can be equal. A string never equals a
 // number, and null equals only null.
-func Equal(expected, actual any) bool { return equalPlain(plain(expected), plain(actual)) }
+func Equal(expected, actual any) bool { return equalNormalised(normalise(expected), normalise(actual)) }
 
-func equalPlain(expected, actual any) bool {
+func equalNormalised(expected, actual any) bool {
 	switch e := expected.(type) {
 	case nil, JSONNull:
 		return actual == expected
@@ -135,11 +135,11 @@ func equalPlain(expected, actual any) bool {
 		return equalNumbers(expected, actual)
 	case []any:
 		a, isList := actual.([]any)
-		return isList && slices.EqualFunc(e, a, equalPlain)
+		return isList && slices.EqualFunc(e, a, equalNormalised)
 	case Map:
 		a, isMap := actual.(Map)
 		return isMap && slices.EqualFunc(e, a, func(x, y Pair) bool {
-			return x.Key == y.Key && equalPlain(x.Value, y.Value)
+			return x.Key == y.Key && equalNormalised(x.Value, y.Value)
 		})
 	default:
 		return false
@@ -183,11 +183,11 @@ func decimal(value any) (*big.Rat, bool) {
 	}
 }
 
-// mistaken says how to write an expected value that differs from the actual one only by its type. It is empty if the
+// typeHint says how to write an expected value that differs from the actual one only by its type. It is empty if the
 // type is not the problem.
-func mistaken(expected, actual any) string {
-	expected, actual = plain(expected), plain(actual)
-	if equalPlain(expected, actual) {
+func typeHint(expected, actual any) string {
+	expected, actual = normalise(expected), normalise(actual)
+	if equalNormalised(expected, actual) {
 		return ""
 	}
 	switch a := actual.(type) {

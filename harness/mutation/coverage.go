@@ -27,9 +27,9 @@ type Coverage struct{ checks map[Check]*outcomes }
 // outcomes records how one check ended in the runs. A cell is a combination of the scenario's matrix. Without a matrix,
 // the only cell is "".
 type outcomes struct {
-	cells  []string // that have the check; none if only variants cause it
-	failed []string // the cells in which it has failed
-	by     []string // the builds against which it has failed
+	cells        []string // that have the check; none if only variants cause it
+	failed       []string // the cells in which it has failed
+	failedBuilds []string // the builds against which it has failed
 }
 
 // Clean is the name of the build without a mutation.
@@ -53,18 +53,18 @@ func (c *Coverage) Add(run Run, build string, intended bool) {
 		}
 		seen := c.checks[key]
 		if intended {
-			seen.cells = with(seen.cells, cell)
+			seen.cells = appendUnique(seen.cells, cell)
 		}
-		// A witness passes against its own variant. It shows that it can fail only against the clean build.
-		isWitness := run.Own && line.Exposes != ""
-		if line.Verdict == check.Fail && !isWitness {
-			seen.failed, seen.by = with(seen.failed, cell), with(seen.by, build)
+		// A check with `exposes` should pass against its own variant, so a failure there does not count.
+		exposesOwnVariant := run.IsControl && line.Exposes != ""
+		if line.Verdict == check.Fail && !exposesOwnVariant {
+			seen.failed, seen.failedBuilds = appendUnique(seen.failed, cell), appendUnique(seen.failedBuilds, build)
 		}
 	}
 }
 
-// with adds a text to a list that does not have it.
-func with(list []string, text string) []string {
+// appendUnique adds a text to a list that does not have it.
+func appendUnique(list []string, text string) []string {
 	if slices.Contains(list, text) {
 		return list
 	}
@@ -86,7 +86,7 @@ func (c *Coverage) checksOf(s *scenario.Scenario) []string {
 	var names []string
 	for _, key := range c.sorted() {
 		if key.System == s.Under.Name.Value && key.Scenario == s.ID.Value {
-			names = with(names, key.Name)
+			names = appendUnique(names, key.Name)
 		}
 	}
 	return names
@@ -128,8 +128,8 @@ type Account struct {
 // Checks is the number of all checks.
 func (a Account) Checks() int { return len(a.Failed) + a.ExcusedChecks() + len(a.Unexplained) }
 
-// Lacks reports whether a check needs an excuse or a variant, or whether an excuse is not needed.
-func (a Account) Lacks() bool { return len(a.Stale) > 0 || len(a.Unexplained) > 0 }
+// HasGaps reports whether a check needs an excuse or a variant, or whether an excuse is not needed.
+func (a Account) HasGaps() bool { return len(a.Stale) > 0 || len(a.Unexplained) > 0 }
 
 // ExcusedChecks is the number of excused checks.
 func (a Account) ExcusedChecks() int {
@@ -142,22 +142,22 @@ func (a Account) ExcusedChecks() int {
 	return len(excused)
 }
 
-// Account applies the excuses, which are by system. An excuse can only be stale if all variants have run, which
-// complete says, and if it names none of the scenarios that have not run.
+// Account applies the excuses, which are by system. An unused excuse is stale only if all variants have run
+// (complete), and it matches no scenario in notRun.
 func (c *Coverage) Account(
-	lists map[string][]scenario.Excuse, notRun []*scenario.Scenario, complete bool,
+	excuses map[string][]scenario.Excuse, notRun []*scenario.Scenario, complete bool,
 ) Account {
 	var account Account
 	excused := map[Check]bool{}
-	for _, system := range slices.Sorted(maps.Keys(lists)) {
-		for _, excuse := range lists[system] {
+	for _, system := range slices.Sorted(maps.Keys(excuses)) {
+		for _, excuse := range excuses[system] {
 			entry := c.apply(system, excuse)
 			for _, key := range entry.Checks {
 				excused[key] = true
 			}
 			if len(entry.Checks) > 0 {
 				account.Excused = append(account.Excused, entry)
-			} else if complete && !entry.names(notRun) {
+			} else if complete && !entry.matchesScenario(notRun) {
 				account.Stale = append(account.Stale, entry)
 			}
 		}
@@ -165,7 +165,7 @@ func (c *Coverage) Account(
 	for _, key := range c.sorted() {
 		switch {
 		case c.hasFailed(key):
-			account.Failed = append(account.Failed, Failed{key, c.checks[key].by})
+			account.Failed = append(account.Failed, Failed{key, c.checks[key].failedBuilds})
 		case !excused[key]:
 			account.Unexplained = append(account.Unexplained, Unfailed{key, c.checks[key].neverFailed()})
 		}

@@ -19,23 +19,23 @@ type Excused struct {
 func (c *Coverage) apply(system string, excuse scenario.Excuse) Excused {
 	entry := Excused{System: system, Excuse: excuse}
 	for _, key := range c.sorted() {
-		if key.System == system && !c.hasFailed(key) && named(excuse.Scenario, key.Scenario) &&
-			named(excuse.Check, key.Name) {
+		if key.System == system && !c.hasFailed(key) && matchesAny(excuse.Scenario, key.Scenario) &&
+			matchesAny(excuse.Check, key.Name) {
 			entry.Checks = append(entry.Checks, key)
 		}
 	}
 	return entry
 }
 
-// names reports whether the excuse names one of these scenarios.
-func (e Excused) names(scenarios []*scenario.Scenario) bool {
+// matchesScenario reports whether the excuse names one of these scenarios.
+func (e Excused) matchesScenario(scenarios []*scenario.Scenario) bool {
 	return slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool {
-		return s.Under.Name.Value == e.System && named(e.Excuse.Scenario, s.ID.Value)
+		return s.Under.Name.Value == e.System && matchesAny(e.Excuse.Scenario, s.ID.Value)
 	})
 }
 
-// named reports whether a pattern matches the name.
-func named(patterns scenario.Names, name string) bool {
+// matchesAny reports whether a pattern matches the name.
+func matchesAny(patterns scenario.Names, name string) bool {
 	return slices.ContainsFunc(patterns.Values(), func(pattern string) bool { return matches(pattern, name) })
 }
 

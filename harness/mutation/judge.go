@@ -23,8 +23,8 @@ const (
 	Survived Verdict = "survived" // a check that the variant names has passed
 )
 
-// order has the worst verdict last.
-var order = []Verdict{Caught, Skipped, Trouble, Survived}
+// bySeverity has the worst verdict last.
+var bySeverity = []Verdict{Caught, Skipped, Trouble, Survived}
 
 // Row is the result for one variant.
 type Row struct {
@@ -38,21 +38,21 @@ type Row struct {
 
 // worsen adds a reason, and changes the verdict if the new one is worse.
 func (r *Row) worsen(to Verdict, reason string) {
-	if slices.Index(order, to) > slices.Index(order, r.Verdict) {
+	if slices.Index(bySeverity, to) > slices.Index(bySeverity, r.Verdict) {
 		r.Verdict = to
 	}
 	r.Reasons = append(r.Reasons, reason)
 }
 
-// Judge judges a variant by the runs against it. Unbuilt is the error of its build, or nil. Clean has the
+// Judge judges a variant by the runs against it. BuildErr is the error of its build, or nil. Clean has the
 // checks of the runs without a mutation, which show whether a check exists at all.
-func Judge(v Variant, runs []Run, clean *Coverage, unbuilt error) Row {
+func Judge(v Variant, runs []Run, clean *Coverage, buildErr error) Row {
 	row := Row{Variant: v, Verdict: Caught}
 	for _, run := range runs {
 		row.Took += run.Result.Duration
 	}
-	if unbuilt != nil {
-		row.worsen(Trouble, unbuilt.Error())
+	if buildErr != nil {
+		row.worsen(Trouble, buildErr.Error())
 		return row
 	}
 	for _, f := range v.Fails {
@@ -73,43 +73,43 @@ func Judge(v Variant, runs []Run, clean *Coverage, unbuilt error) Row {
 
 // judge judges a check that the variant names, by one run of the check's scenario.
 func (r *Row) judge(f scenario.Failure, run Run, clean *Coverage) {
-	what := fmt.Sprintf("%s: %s", run.Scenario.Name(), f.Check.Value)
+	label := fmt.Sprintf("%s: %s", run.Scenario.Name(), f.Check.Value)
 	if run.Result.Skipped != "" {
-		r.worsen(Skipped, what+": "+run.Result.Skipped)
+		r.worsen(Skipped, label+": "+run.Result.Skipped)
 		return
 	}
-	var shown []string
-	undecided := false
+	var comparisons []string
+	inconclusive := false
 	for _, line := range run.Result.Lines() {
 		if line.Name != f.Check.Value {
 			continue
 		}
-		if showsDamage(line, run.Own) {
-			if broken := breakdown(run.Result); broken != "" {
-				r.worsen(Trouble, fmt.Sprintf("%s: it fails, as any check would: %s", what, broken))
+		if caughtVariant(line, run.IsControl) {
+			if reason := brokenReason(run.Result); reason != "" {
+				r.worsen(Trouble, fmt.Sprintf("%s: it fails, as any check would: %s", label, reason))
 			}
 			return
 		}
-		undecided = undecided || line.Verdict == check.Inconclusive
-		shown = append(shown, fmt.Sprintf("expected=%s, actual=%s", line.Expected, line.Actual))
+		inconclusive = inconclusive || line.Verdict == check.Inconclusive
+		comparisons = append(comparisons, fmt.Sprintf("expected=%s, actual=%s", line.Expected, line.Actual))
 	}
 	switch known := clean.checksOf(run.Scenario); {
-	case len(shown) > 0 && !undecided:
-		r.worsen(Survived, fmt.Sprintf("%s: it passes (%s)", what, strings.Join(shown, "; ")))
-	case len(shown) == 0 && !slices.Contains(known, f.Check.Value) && len(known) > 0:
+	case len(comparisons) > 0 && !inconclusive:
+		r.worsen(Survived, fmt.Sprintf("%s: it passes (%s)", label, strings.Join(comparisons, "; ")))
+	case len(comparisons) == 0 && !slices.Contains(known, f.Check.Value) && len(known) > 0:
 		r.worsen(Trouble, fmt.Sprintf("%s: %s: %s", f.Check.At, run.Scenario.Name(),
 			yaml.Unknown("check", f.Check.Value, known)))
-	case len(shown) > 0:
-		r.worsen(Trouble, fmt.Sprintf("%s: inconclusive (%s)", what, strings.Join(shown, "; ")))
+	case len(comparisons) > 0:
+		r.worsen(Trouble, fmt.Sprintf("%s: inconclusive (%s)", label, strings.Join(comparisons, "; ")))
 	default:
-		r.worsen(Trouble, fmt.Sprintf("%s: it was not judged: %s", what, firstTrouble(run.Result)))
+		r.worsen(Trouble, fmt.Sprintf("%s: it was not judged: %s", label, firstTrouble(run.Result)))
 	}
 }
 
-// showsDamage reports whether a check has noticed the variant: it has failed. The witness of a negative control passes
-// instead.
-func showsDamage(line check.Line, own bool) bool {
-	if own && line.Exposes != "" {
+// caughtVariant reports whether a check has noticed the variant: it has failed. In a negative control, the check with
+// `exposes` passes instead.
+func caughtVariant(line check.Line, isControl bool) bool {
+	if isControl && line.Exposes != "" {
 		return line.Verdict == check.Pass
 	}
 	return line.Verdict == check.Fail

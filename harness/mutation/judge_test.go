@@ -18,7 +18,7 @@ var mail = &scenario.System{Name: yaml.Text{Value: "mail"}}
 // ran returns a run of scenario A with these result entries.
 func ran(own bool, entries ...report.Entry) mutation.Run {
 	s := &scenario.Scenario{ID: yaml.Text{Value: "A"}, Under: mail}
-	return mutation.Run{Scenario: s, Own: own, Result: report.Result{Entries: entries}}
+	return mutation.Run{Scenario: s, IsControl: own, Result: report.Result{Entries: entries}}
 }
 
 func line(name string, verdict check.Verdict) report.Entry {

@@ -54,11 +54,11 @@ func indented(reasons []string) string {
 
 // scenarios returns the names of the scenarios whose checks must fail.
 func (v Variant) scenarios() []string {
-	var named []string
+	var names []string
 	for _, f := range v.Fails {
-		named = with(named, f.Scenario.Value)
+		names = appendUnique(names, f.Scenario.Value)
 	}
-	return named
+	return names
 }
 
 // Tally counts rows by verdict.
@@ -80,16 +80,16 @@ func Summary(tally Tally, account Account) string {
 // out the last unless complete is true: unless all variants have run, most checks had no chance to fail.
 func (a Account) Listing(complete bool) string {
 	var text strings.Builder
-	for _, each := range a.Excused {
-		fmt.Fprintf(&text, "excused %s (%d): %s\n", each, len(each.Checks), each.Excuse.Why.Value)
+	for _, entry := range a.Excused {
+		fmt.Fprintf(&text, "excused %s (%d): %s\n", entry, len(entry.Checks), entry.Excuse.Why.Value)
 	}
-	for _, each := range a.Stale {
-		fmt.Fprintf(&text, "STALE   %s: %s: it excuses nothing: remove it from the list\n", each.Excuse.At, each)
+	for _, entry := range a.Stale {
+		fmt.Fprintf(&text, "STALE   %s: %s: it excuses nothing: remove it from the list\n", entry.Excuse.At, entry)
 	}
 	if complete {
-		for _, each := range a.Unexplained {
+		for _, entry := range a.Unexplained {
 			fmt.Fprintf(&text, "UNEXPLAINED %s: no variant has made it fail%s\n",
-				each.Check, each.Where())
+				entry.Check, entry.Where())
 		}
 	}
 	return text.String()

@@ -19,8 +19,8 @@ type Variant struct {
 // Label is the variant's name with its system.
 func (v Variant) Label() string { return v.System.Name.Value + "/" + v.Name }
 
-// names reports whether the variant names the scenario, or the scenario the variant, as a negative control does.
-func (v Variant) names(s *scenario.Scenario) bool {
+// isLinkedTo reports whether the variant names the scenario, or the scenario the variant, as a negative control does.
+func (v Variant) isLinkedTo(s *scenario.Scenario) bool {
 	fails := slices.ContainsFunc(v.Fails, func(f scenario.Failure) bool {
 		return isNamed(f.Scenario, s)
 	})
@@ -30,8 +30,8 @@ func (v Variant) names(s *scenario.Scenario) bool {
 	return fails || also || s.Variant.Value == v.Name
 }
 
-// Of is the variant with only those Fails that name one of these scenarios.
-func (v Variant) Of(scenarios []*scenario.Scenario) Variant {
+// RestrictTo is the variant with only those Fails that name one of these scenarios.
+func (v Variant) RestrictTo(scenarios []*scenario.Scenario) Variant {
 	v.Fails = slices.DeleteFunc(slices.Clone(v.Fails), func(f scenario.Failure) bool {
 		return !slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool {
 			return s.Under == v.System && isNamed(f.Scenario, s)
@@ -45,8 +45,8 @@ func isNamed(name yaml.Text, s *scenario.Scenario) bool {
 	return name.Value == s.ID.Value || name.Value == s.Name()
 }
 
-// Missing reports the scenarios that the variant names, but that do not exist.
-func (v Variant) Missing(all []*scenario.Scenario) yaml.Problems {
+// UnknownScenarios reports the scenarios that the variant names, but that do not exist.
+func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	var valid []string
 	for _, s := range all {
 		if s.Under.File == v.System.File {
@@ -74,10 +74,10 @@ func (v Variant) Missing(all []*scenario.Scenario) yaml.Problems {
 // Run is a run of one scenario against one build.
 type Run struct {
 	Scenario *scenario.Scenario
-	// Own means that the scenario is a negative control for this build: it always runs against it, and its
-	// witness passes if it sees the damage.
-	Own    bool
-	Result report.Result
+	// IsControl means that the scenario is a negative control for this build: it always runs against it, and its
+	// check with `exposes` passes if it sees the damage.
+	IsControl bool
+	Result    report.Result
 }
 
 // Runs returns the runs against the variant. They are for the scenarios that name it or that it names. With full, they
@@ -85,14 +85,14 @@ type Run struct {
 func (v Variant) Runs(all []*scenario.Scenario, full bool) []Run {
 	var runs []Run
 	for _, s := range all {
-		own := s.Variant.Value == v.Name
-		wanted := v.names(s) || full && s.Variant.Value == ""
+		isControl := s.Variant.Value == v.Name
+		wanted := v.isLinkedTo(s) || full && s.Variant.Value == ""
 		if s.Under != v.System || len(s.Failing) > 0 || !wanted {
 			continue
 		}
-		against := *s
-		against.Variant = yaml.Text{Value: v.Name, At: s.At}
-		runs = append(runs, Run{Scenario: &against, Own: own})
+		copied := *s
+		copied.Variant = yaml.Text{Value: v.Name, At: s.At}
+		runs = append(runs, Run{Scenario: &copied, IsControl: isControl})
 	}
 	return runs
 }

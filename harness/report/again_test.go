@@ -8,18 +8,18 @@ import (
 
 // The rerun command must include every flag that can change the result.
 func TestAgain(t *testing.T) {
-	one := report.Result{Scenario: "a", File: "s/a.yaml"}
+	result := report.Result{Scenario: "a", File: "s/a.yaml"}
 	cell := report.Result{Scenario: "a[n=1]", File: "s/a b.yaml"}
 	for _, each := range []struct {
 		again report.Again
 		of    report.Result
 		want  string
 	}{
-		{report.Again{}, one, "lostreply s/a.yaml"},
+		{report.Again{}, result, "lostreply s/a.yaml"},
 		{report.Again{}, cell, `lostreply run --run '^a\[n=1\]$' 's/a b.yaml'`},
-		{report.Again{Variant: "v", Repeat: 3}, one,
+		{report.Again{Variant: "v", Repeat: 3}, result,
 			"lostreply run --variant v --repeat 3 s/a.yaml"},
-		{report.Again{Binaries: "/opt/p g"}, one,
+		{report.Again{Binaries: "/opt/p g"}, result,
 			"LOSTREPLY_POSTGRES_BIN='/opt/p g' lostreply s/a.yaml"},
 	} {
 		if got := each.again.Of(each.of); got != each.want {

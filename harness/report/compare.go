@@ -34,27 +34,27 @@ type side struct {
 // Compare writes a page with two pictures of each scenario that changed, and returns how many changed. Old and new are
 // folders that `--out` wrote, or results in them.
 func Compare(out io.Writer, old, new string) (changed int, err error) {
-	before, err := saved(old)
+	before, err := loadResults(old)
 	if err != nil {
 		return 0, err
 	}
-	after, err := saved(new)
+	after, err := loadResults(new)
 	if err != nil {
 		return 0, err
 	}
-	was := map[string]Result{}
+	beforeByName := map[string]Result{}
 	for _, r := range before {
-		was[r.System+" "+r.Scenario] = r
+		beforeByName[r.System+" "+r.Scenario] = r
 	}
 	var pairs []pair
 	common := 0
 	for _, r := range after {
 		name := r.System + " " + r.Scenario
-		if _, both := was[name]; !both {
+		if _, ok := beforeByName[name]; !ok {
 			continue
 		}
 		common++
-		first, second := was[name].Picture(), r.Picture()
+		first, second := beforeByName[name].Picture(), r.Picture()
 		first.Title, second.Title = "", ""
 		if first.IsLike(second) {
 			continue
@@ -62,8 +62,8 @@ func Compare(out io.Writer, old, new string) (changed int, err error) {
 		first.Other, second.Other = second.Lines, first.Lines
 		pairs = append(pairs, pair{
 			Name: name, Title: r.Title,
-			Before: side{markOf(was[name]), template.HTML(first.Inline())},
-			After:  side{markOf(r), template.HTML(second.Inline())},
+			Before: side{verdictWord(beforeByName[name]), template.HTML(first.Inline())},
+			After:  side{verdictWord(r), template.HTML(second.Inline())},
 		})
 	}
 	if common == 0 {
@@ -82,8 +82,8 @@ func Compare(out io.Writer, old, new string) (changed int, err error) {
 	return len(pairs), nil
 }
 
-// saved reads the results that `run --out` saved.
-func saved(path string) ([]Result, error) {
+// loadResults reads the results that `run --out` saved.
+func loadResults(path string) ([]Result, error) {
 	var results []Result
 	err := filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || filepath.Ext(file) != ".json" || entry.Name() == "report.json" {
@@ -93,17 +93,17 @@ func saved(path string) ([]Result, error) {
 		if err != nil {
 			return err
 		}
-		var one Result
-		if err := json.Unmarshal(text, &one); err != nil || one.Scenario == "" {
+		var result Result
+		if err := json.Unmarshal(text, &result); err != nil || result.Scenario == "" {
 			return errors.Join(fmt.Errorf("%s is not a saved result", file), err)
 		}
 		strict := json.NewDecoder(bytes.NewReader(text))
 		strict.DisallowUnknownFields()
 		hasOldPhase := func(e fault.Event) bool { return !slices.Contains(fault.Phases(), e.Phase) }
-		if strict.Decode(new(Result)) != nil || slices.ContainsFunc(one.History, hasOldPhase) {
+		if strict.Decode(new(Result)) != nil || slices.ContainsFunc(result.History, hasOldPhase) {
 			return fmt.Errorf("%s was saved by another version of lostreply: run its scenario again", file)
 		}
-		results = append(results, one)
+		results = append(results, result)
 		return nil
 	})
 	if err == nil && len(results) == 0 {

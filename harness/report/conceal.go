@@ -4,7 +4,7 @@ package report
 // prints or saves comes from results, so no secret gets past it. The names of workers, events and checks stay: they
 // come from the project's own files, and evidence compares them.
 func (r *Result) Conceal(hide func(string) string) {
-	each := func(texts []string) (hidden []string) { // a new slice: other results may share the old one
+	hideAll := func(texts []string) (hidden []string) { // a new slice: other results may share the old one
 		for _, text := range texts {
 			hidden = append(hidden, hide(text))
 		}
@@ -16,13 +16,13 @@ func (r *Result) Conceal(hide func(string) string) {
 			entry.Text = hide(entry.Text)
 		}
 		entry.Line.Expected, entry.Line.Actual = hide(entry.Line.Expected), hide(entry.Line.Actual)
-		entry.Line.Why, entry.Line.Difference = hide(entry.Line.Why), each(entry.Line.Difference)
-		entry.Line.Fields = each(entry.Line.Fields)
-		entry.Step, entry.Facts, entry.Context = each(entry.Step), each(entry.Facts), each(entry.Context)
+		entry.Line.Why, entry.Line.Difference = hide(entry.Line.Why), hideAll(entry.Line.Difference)
+		entry.Line.Fields = hideAll(entry.Line.Fields)
+		entry.Step, entry.Facts, entry.Context = hideAll(entry.Step), hideAll(entry.Facts), hideAll(entry.Context)
 	}
 	for i := range r.Workers {
 		worker := &r.Workers[i]
-		worker.Command, worker.Lines, worker.Output = each(worker.Command), each(worker.Lines), each(worker.Output)
+		worker.Command, worker.Lines, worker.Output = hideAll(worker.Command), hideAll(worker.Lines), hideAll(worker.Output)
 	}
 	for i := range r.Steps {
 		r.Steps[i].Text = hide(r.Steps[i].Text)

@@ -21,13 +21,13 @@ func FileName(scenario string) string {
 
 // Difference lists the lines that differ between two evidence files; empty if none do.
 func Difference(old, new []byte) []string {
-	return slices.DeleteFunc(check.Changes(separated(old), separated(new)), func(line string) bool {
+	return slices.DeleteFunc(check.Changes(evidenceLines(old), evidenceLines(new)), func(line string) bool {
 		return strings.HasPrefix(line, "  ")
 	})
 }
 
-// separated splits evidence into lines, with one line for each event.
-func separated(evidence []byte) []string {
+// evidenceLines splits evidence into lines, with one line for each event.
+func evidenceLines(evidence []byte) []string {
 	var lines []string
 	for line := range strings.Lines(string(evidence)) {
 		line = strings.TrimSpace(line)
@@ -53,8 +53,8 @@ func DiffPaths(old, new string) (changes []string, files int, err error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	_, oneFile := before[""]
-	if _, otherFile := after[""]; oneFile != otherFile {
+	_, oldIsFile := before[""]
+	if _, newIsFile := after[""]; oldIsFile != newIsFile {
 		return nil, 0, fmt.Errorf("%s and %s: one is a file and the other a folder: name two files, "+
 			"or two folders", old, new)
 	}
@@ -66,14 +66,14 @@ func DiffPaths(old, new string) (changes []string, files int, err error) {
 func diffSets(before, after map[string][]byte) ([]string, error) {
 	names := slices.Sorted(maps.Keys(before))
 	for _, name := range slices.Sorted(maps.Keys(after)) {
-		if _, both := before[name]; !both {
+		if _, ok := before[name]; !ok {
 			names = append(names, name)
 		}
 	}
 	var lines []string
 	var problems []error
 	for _, name := range names {
-		problems = append(problems, notComparable(before[name], after[name]))
+		problems = append(problems, checkComparable(before[name], after[name]))
 		changes := Difference(before[name], after[name])
 		if len(changes) > 0 && name != "" {
 			lines = append(lines, name)
@@ -83,9 +83,9 @@ func diffSets(before, after map[string][]byte) ([]string, error) {
 	return lines, errors.Join(problems...)
 }
 
-// notComparable returns an error if two evidence files are for different scenarios, or different versions of one: a
+// checkComparable returns an error if two evidence files are for different scenarios, or different versions of one: a
 // diff then says nothing about the program.
-func notComparable(old, new []byte) error {
+func checkComparable(old, new []byte) error {
 	if len(old) == 0 || len(new) == 0 {
 		return nil
 	}
@@ -94,9 +94,9 @@ func notComparable(old, new []byte) error {
 	if before != after {
 		return fmt.Errorf("evidence of two scenarios, %s and %s", before, after)
 	}
-	if was, is := valueOf(old, versionWord), valueOf(new, versionWord); was != is {
+	if oldVersion, newVersion := valueOf(old, versionWord), valueOf(new, versionWord); oldVersion != newVersion {
 		return fmt.Errorf("evidence of two versions of scenario %s, %s and %s: run both sides with one version of "+
-			"the scenario", before, was, is)
+			"the scenario", before, oldVersion, newVersion)
 	}
 	return nil
 }

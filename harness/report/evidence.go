@@ -61,7 +61,7 @@ func namedEvents(r Result, worker Worker) string {
 	}
 	var kept []fault.Event
 	idleRequests := map[string]int{} // left out, by label: their replies are left out too
-	looks := map[string]bool{}       // the names of the events that are polls
+	polls := map[string]bool{}       // the names of the events that are polls
 	for _, e := range r.History {
 		switch {
 		case e.Worker != worker.Name, e.Incarnation != worker.Incarnation, len(e.Names) == 0:
@@ -72,27 +72,27 @@ func namedEvents(r Result, worker Worker) string {
 		case e.Idle && idleRequests[e.Label] > 0:
 			idleRequests[e.Label]--
 		case e.Idle:
-			kept, looks[e.Names[0]] = withoutRequestOf(kept, e), true
+			kept, polls[e.Names[0]] = withoutRequestOf(kept, e), true
 		default:
 			kept = append(kept, e)
 		}
 	}
 	if worker.Quiet {
-		kept = kept[:heldLast(r, kept)+1]
+		kept = kept[:lastHeldIndex(r, kept)+1]
 	}
-	kept = withoutLastPoll(kept, looks)
+	kept = withoutLastPoll(kept, polls)
 	if last := len(kept) - 1; worker.Quiet && last >= 0 && kept[last].Phase == fault.Request {
 		kept = kept[:last]
 	}
 	names := make([]string, 0, len(kept))
 	for _, e := range kept {
-		names = append(names, brief(e))
+		names = append(names, briefEvent(e))
 	}
 	return strings.Join(names, ", ")
 }
 
-// heldLast is the index of the last event that a step held; -1 if there is none.
-func heldLast(r Result, events []fault.Event) int {
+// lastHeldIndex is the index of the last event that a step held; -1 if there is none.
+func lastHeldIndex(r Result, events []fault.Event) int {
 	held := map[string]bool{}
 	for _, entry := range r.Entries {
 		held[entry.Text] = held[entry.Text] || entry.Kind == Held
@@ -106,21 +106,21 @@ func heldLast(r Result, events []fault.Event) int {
 }
 
 // withoutLastPoll removes the last poll if the worker ended before the reply.
-func withoutLastPoll(kept []fault.Event, looks map[string]bool) []fault.Event {
-	open := -1
+func withoutLastPoll(kept []fault.Event, polls map[string]bool) []fault.Event {
+	pending := -1
 	for i, e := range kept {
 		switch {
-		case !looks[e.Names[0]]:
+		case !polls[e.Names[0]]:
 		case e.Phase == fault.Request:
-			open = i
+			pending = i
 		default:
-			open = -1
+			pending = -1
 		}
 	}
-	if open < 0 {
+	if pending < 0 {
 		return kept
 	}
-	return slices.Delete(kept, open, open+1)
+	return slices.Delete(kept, pending, pending+1)
 }
 
 // withoutRequestOf removes the request of an idle reply.

@@ -63,13 +63,13 @@ func details(r Result, entry Entry) []string {
 // previousFailure is the last check before the entry that did not pass; nil if there is none.
 func previousFailure(r Result, entry Entry) *Entry {
 	var previous *Entry
-	for _, p := range notPassed(r) {
-		if p.entry.At == entry.At && p.entry.Line.Name == entry.Line.Name &&
-			p.entry.After == entry.After && p.entry.Text == entry.Text {
+	for _, o := range notPassed(r) {
+		if o.entry.At == entry.At && o.entry.Line.Name == entry.Line.Name &&
+			o.entry.After == entry.After && o.entry.Text == entry.Text {
 			return previous
 		}
-		if p.entry.Kind == Check {
-			previous = &p.entry
+		if o.entry.Kind == Check {
+			previous = &o.entry
 		}
 	}
 	return nil
@@ -81,27 +81,27 @@ func eventsSince(r Result, after int) []string {
 	varies := map[string]bool{}
 	for _, worker := range r.Workers {
 		if worker.Quiet || worker.Competes {
-			varies[idOf(worker.Name, worker.Incarnation)] = true
+			varies[incarnationID(worker.Name, worker.Incarnation)] = true
 		}
 	}
 	byWorker := map[string][]string{}
 	for _, e := range r.History[min(after, len(r.History)):] {
-		id := idOf(e.Worker, e.Incarnation)
+		id := incarnationID(e.Worker, e.Incarnation)
 		if varies[id] || e.Idle || len(byWorker[id]) == eventsAfter {
 			continue
 		}
-		byWorker[id] = append(byWorker[id], brief(e))
+		byWorker[id] = append(byWorker[id], briefEvent(e))
 	}
-	return listed("events after it, by worker:", byWorker)
+	return workerSection("events after it, by worker:", byWorker)
 }
 
-// idOf names an incarnation: "a.2" is worker a after its first restart.
-func idOf(worker string, incarnation int) string {
+// incarnationID names an incarnation: "a.2" is worker a after its first restart.
+func incarnationID(worker string, incarnation int) string {
 	return fmt.Sprintf("%s.%d", worker, incarnation)
 }
 
-// listed is a heading with a line for each worker, or nothing if there is no worker.
-func listed(heading string, byWorker map[string][]string) []string {
+// workerSection is a heading with a line for each worker, or nothing if there is no worker.
+func workerSection(heading string, byWorker map[string][]string) []string {
 	if len(byWorker) == 0 {
 		return nil
 	}
@@ -147,28 +147,28 @@ func eventsByWorker(history []fault.Event, after int) []string {
 	events := withoutRepeatedPolls(history[:min(after, len(history))])
 	byWorker := map[string][]string{}
 	for _, e := range events[max(0, len(events)-eventsBefore):] {
-		id := idOf(e.Worker, e.Incarnation)
-		byWorker[id] = append(byWorker[id], brief(e))
+		id := incarnationID(e.Worker, e.Incarnation)
+		byWorker[id] = append(byWorker[id], briefEvent(e))
 	}
-	return listed("events before it, by worker:", byWorker)
+	return workerSection("events before it, by worker:", byWorker)
 }
 
 // withoutRepeatedPolls keeps only the first of consecutive empty polls. A poller has so many that they would hide its
 // work.
 func withoutRepeatedPolls(history []fault.Event) []fault.Event {
-	type look struct{ id, label string }
-	requests, foundNothing, repeated := map[look]int{}, map[look]bool{}, map[int]bool{}
+	type poll struct{ id, label string }
+	requests, foundNothing, repeated := map[poll]int{}, map[poll]bool{}, map[int]bool{}
 	for i, e := range history {
-		this := look{idOf(e.Worker, e.Incarnation), e.Label}
+		key := poll{incarnationID(e.Worker, e.Incarnation), e.Label}
 		switch {
 		case e.Phase == fault.Request:
-			requests[this] = i
+			requests[key] = i
 		case !e.Idle:
-			maps.DeleteFunc(foundNothing, func(other look, _ bool) bool { return other.id == this.id })
-		case foundNothing[this]:
-			repeated[i], repeated[requests[this]] = true, true
+			maps.DeleteFunc(foundNothing, func(other poll, _ bool) bool { return other.id == key.id })
+		case foundNothing[key]:
+			repeated[i], repeated[requests[key]] = true, true
 		default:
-			foundNothing[this] = true
+			foundNothing[key] = true
 		}
 	}
 	var kept []fault.Event

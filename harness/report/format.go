@@ -46,8 +46,8 @@ type Options struct {
 	Verbose bool
 	// Again makes the command that runs a scenario again.
 	Again Again
-	// Within is the working folder, relative to the repository. GitHub needs file names relative to the repository.
-	Within string
+	// WorkDir is the working folder, relative to the repository. GitHub needs file names relative to the repository.
+	WorkDir string
 }
 
 // Format is one way to write results.
@@ -89,102 +89,102 @@ func Count(r Result) check.Summary {
 		return check.Summary{Skipped: 1}
 	}
 	var summary check.Summary
-	for _, p := range points(r) {
-		summary.Add(p.verdict)
+	for _, o := range outcomes(r) {
+		summary.Add(o.verdict)
 	}
 	return summary
 }
 
-// attempted says how long a scenario took, and how many times it ran.
-func attempted(r Result) string {
+// timingNote says how long a scenario took, and how many times it ran.
+func timingNote(r Result) string {
 	return fmt.Sprintf("took %s, attempts=%d", r.Duration.Round(time.Millisecond), r.Attempts)
 }
 
-// point is a check, or trouble that left a scenario inconclusive. Every format has a line for each.
-type point struct {
+// outcome is a check, or trouble that left a scenario inconclusive. Every format has a line for each.
+type outcome struct {
 	entry   Entry
 	name    string
 	verdict check.Verdict
 }
 
-// points returns the points of a result, in order.
-func points(r Result) []point {
-	var all []point
+// outcomes returns the outcomes of a result, in order.
+func outcomes(r Result) []outcome {
+	var all []outcome
 	for _, entry := range r.Entries {
 		if entry.Kind == Check || entry.Kind == Trouble {
-			all = append(all, pointOf(entry))
+			all = append(all, outcomeOf(entry))
 		}
 	}
 	return all
 }
 
-func pointOf(entry Entry) point {
+func outcomeOf(entry Entry) outcome {
 	if entry.Kind == Check {
-		return point{entry, entry.Line.Name, entry.Line.Verdict}
+		return outcome{entry, entry.Line.Name, entry.Line.Verdict}
 	}
-	return point{entry, entry.Text, check.Inconclusive}
+	return outcome{entry, entry.Text, check.Inconclusive}
 }
 
-// statement is the point as written in evidence: "FAIL task state (expected=UNKNOWN, actual=FAILED)".
-func (p point) statement() string {
-	if p.entry.Kind == Check {
-		return p.entry.Line.String()
+// statement is the outcome as written in evidence: "FAIL task state (expected=UNKNOWN, actual=FAILED)".
+func (o outcome) statement() string {
+	if o.entry.Kind == Check {
+		return o.entry.Line.String()
 	}
-	return "INCONCLUSIVE " + p.entry.Text
+	return "INCONCLUSIVE " + o.entry.Text
 }
 
-// inWords is the point in plain words: "push effects: expected 1, was 2".
-func (p point) inWords() string {
-	line := p.entry.Line
-	if p.entry.Kind != Check || line.Expected == "" && line.Actual == "" {
-		return p.name
+// describe is the outcome in plain words: "push effects: expected 1, was 2".
+func (o outcome) describe() string {
+	line := o.entry.Line
+	if o.entry.Kind != Check || line.Expected == "" && line.Actual == "" {
+		return o.name
 	}
-	if n := len(line.Fields); n > 0 && n <= mostReasons {
+	if n := len(line.Fields); n > 0 && n <= maxReasons {
 		return line.Subject() + ", " + strings.Join(line.Fields, "; ")
 	}
-	if len(line.Difference) > 0 && utf8.RuneCountInString(line.Expected+line.Actual) > longestValues {
+	if len(line.Difference) > 0 && utf8.RuneCountInString(line.Expected+line.Actual) > maxInlineLength {
 		return line.Subject() + ": not as expected"
 	}
 	return fmt.Sprintf("%s: expected %s, was %s", line.Subject(), line.Expected, line.Actual)
 }
 
-// longestValues is the greatest combined length at which two values are still shown above their diff.
-const longestValues = 100
+// maxInlineLength is the greatest combined length at which two values are still shown above their diff.
+const maxInlineLength = 100
 
-// mostReasons is how many lines of a difference, or of what a worker printed, are shown in a short report.
-const mostReasons = 4
+// maxReasons is how many lines of a difference, or of what a worker printed, are shown in a short report.
+const maxReasons = 4
 
-// why explains a point: what differs, or what the workers printed.
-func (p point) why() []string {
-	if p.entry.Kind != Check {
-		return p.entry.Context
+// reasons explains an outcome: what differs, or what the workers printed.
+func (o outcome) reasons() []string {
+	if o.entry.Kind != Check {
+		return o.entry.Context
 	}
-	lines := slices.DeleteFunc(check.Explain(p.entry.Line), func(line string) bool {
+	lines := slices.DeleteFunc(check.Explain(o.entry.Line), func(line string) bool {
 		return strings.HasPrefix(line, "  ") // it is in both lists
 	})
-	if n := len(p.entry.Line.Fields); n > 0 && n <= mostReasons {
-		lines = nil // inWords has them all
+	if n := len(o.entry.Line.Fields); n > 0 && n <= maxReasons {
+		lines = nil // describe has them all
 	}
-	if len(lines) > mostReasons+1 {
-		lines = append(slices.Clone(lines[:mostReasons]), "…")
+	if len(lines) > maxReasons+1 {
+		lines = append(slices.Clone(lines[:maxReasons]), "…")
 	}
 	if len(lines) > 0 {
 		return lines
 	}
-	seen := p.entry.Context
-	if len(seen) > mostReasons+1 {
-		seen = slices.Concat(seen[:1], seen[len(seen)-mostReasons:])
+	context := o.entry.Context
+	if len(context) > maxReasons+1 {
+		context = slices.Concat(context[:1], context[len(context)-maxReasons:])
 	}
-	return seen
+	return context
 }
 
-// notPassed returns the points that did not pass.
-func notPassed(r Result) []point {
-	var left []point
-	for _, p := range points(r) {
-		if p.verdict != check.Pass {
-			left = append(left, p)
+// notPassed returns the outcomes that did not pass.
+func notPassed(r Result) []outcome {
+	var failed []outcome
+	for _, o := range outcomes(r) {
+		if o.verdict != check.Pass {
+			failed = append(failed, o)
 		}
 	}
-	return left
+	return failed
 }

@@ -14,8 +14,8 @@ import (
 // a line of the scenario.
 type annotations struct {
 	*Text
-	runner io.Writer
-	within string
+	runner  io.Writer
+	workDir string
 }
 
 // NewAnnotated writes text with annotations for GitHub Actions.
@@ -23,7 +23,7 @@ func NewAnnotated(out io.Writer, options Options) Reporter {
 	text := NewText(out)
 	text.out = withoutCommands{out}
 	text.Verbose, text.Again = options.Verbose, options.Again
-	return &annotations{Text: text, runner: out, within: options.Within}
+	return &annotations{Text: text, runner: out, workDir: options.WorkDir}
 }
 
 // withoutCommands breaks up everything that GitHub's runner would execute as a command, because the text includes the
@@ -65,11 +65,11 @@ func (a *annotations) commands(r Result) []string {
 		return []string{workflowCommand("notice", a.file(r.File), 1, title, r.Skipped)}
 	}
 	var lines []string
-	for _, p := range notPassed(r) {
-		text := append(append([]string{p.inWords()}, p.why()...), story.Text(r.Story())...)
+	for _, o := range notPassed(r) {
+		text := append(append([]string{o.describe()}, o.reasons()...), story.Text(r.Story())...)
 		text = append(text, "run it again: "+a.Again.Of(r))
-		file, line := splitPosition(p.entry.At)
-		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, p.name)
+		file, line := splitPosition(o.entry.At)
+		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, o.name)
 		lines = append(lines,
 			workflowCommand("error", a.file(file), line, title, strings.Join(text, "\n")))
 	}
@@ -81,7 +81,7 @@ func (a *annotations) file(name string) string {
 	if name == "" || filepath.IsAbs(name) {
 		return name
 	}
-	return filepath.Join(a.within, name)
+	return filepath.Join(a.workDir, name)
 }
 
 // workflowCommand is one command for GitHub's runner. See docs.github.com, "Workflow commands".
@@ -95,11 +95,11 @@ func workflowCommand(kind, file string, line int, title, message string) string 
 	return fmt.Sprintf("::%s %s::%s", kind, properties, data.Replace(message))
 }
 
-// explainedAtMost is how many failed scenarios a step summary explains: GitHub refuses a summary of more than 1 MiB.
-const explainedAtMost = 50
+// maxExplained is how many failed scenarios a step summary explains: GitHub refuses a summary of more than 1 MiB.
+const maxExplained = 50
 
-// drawnAtMost is how many of them have a picture, because the browser has to draw each.
-const drawnAtMost = 10
+// maxPictures is how many of them have a picture, because the browser has to draw each.
+const maxPictures = 10
 
 // stepSummary writes a page in Markdown for $GITHUB_STEP_SUMMARY.
 type stepSummary struct {
@@ -126,13 +126,13 @@ func (s *stepSummary) explain(page *strings.Builder) {
 		if r.Skipped != "" || r.Verdict == check.Pass {
 			continue
 		}
-		if explained++; explained > explainedAtMost {
+		if explained++; explained > maxExplained {
 			page.WriteString("There are more; the log has them all.\n\n")
 			break
 		}
 		fmt.Fprintf(page, "### %s %s\n\n%s\n\n", r.System, r.Scenario, fenced(s.explanation(r)))
-		if drawn := r.Picture(); len(drawn.Lines) > 0 && explained <= drawnAtMost {
-			fmt.Fprintf(page, "```mermaid\n%s```\n\n", drawn.Mermaid())
+		if diagram := r.Picture(); len(diagram.Lines) > 0 && explained <= maxPictures {
+			fmt.Fprintf(page, "```mermaid\n%s```\n\n", diagram.Mermaid())
 		}
 	}
 }
@@ -156,8 +156,8 @@ func (s *stepSummary) Close(end End) error {
 		if r.Skipped != "" {
 			title += ": " + r.Skipped
 		}
-		fmt.Fprintf(&page, "| %s | %s | %s | %s | %d of %d | %s s | %d |\n", markOf(r), cell(r.System),
-			cell(r.Scenario), cell(title), Count(r).Passed, len(points(r)), seconds(r.Duration),
+		fmt.Fprintf(&page, "| %s | %s | %s | %s | %d of %d | %s s | %d |\n", verdictWord(r), escapeCell(r.System),
+			escapeCell(r.Scenario), escapeCell(title), Count(r).Passed, len(outcomes(r)), seconds(r.Duration),
 			r.Attempts)
 	}
 	if _, err := io.WriteString(s.out, page.String()); err != nil {
@@ -169,16 +169,16 @@ func (s *stepSummary) Close(end End) error {
 // explanation is the short report of one result, cut to a length that leaves room for the others.
 func (s *stepSummary) explanation(r Result) string {
 	lines := append(InShort(r), "run it again: "+s.options.Again.Of(r))
-	const most = 12_000
+	const maxBytes = 12_000
 	text := strings.Join(lines, "\n")
-	if len(text) > most {
-		text = strings.ToValidUTF8(text[:most], "") + "\n…"
+	if len(text) > maxBytes {
+		text = strings.ToValidUTF8(text[:maxBytes], "") + "\n…"
 	}
 	return text
 }
 
-// markOf is the verdict in one word, or "skipped".
-func markOf(r Result) string {
+// verdictWord is the verdict in one word, or "skipped".
+func verdictWord(r Result) string {
 	if r.Skipped != "" {
 		return "skipped"
 	}

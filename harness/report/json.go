@@ -26,11 +26,11 @@ type document struct {
 	Duration int64         `json:"duration_ns"`
 	Notes    []string      `json:"notes,omitempty"`
 	Trouble  string        `json:"trouble,omitempty"`
-	Results  []reported    `json:"results"`
+	Results  []jsonResult  `json:"results"`
 }
 
-// reported is a result with the command that runs it again.
-type reported struct {
+// jsonResult is a result with the command that runs it again.
+type jsonResult struct {
 	Result
 	Again string `json:"again"`
 }
@@ -43,27 +43,27 @@ type jsonReport struct {
 
 func newJSON(out io.Writer, options Options) Reporter {
 	return &jsonReport{out: out, options: options, document: document{
-		Format: jsonVersion, Results: []reported{},
+		Format: jsonVersion, Results: []jsonResult{},
 	}}
 }
 
 // Result adds one scenario.
 func (j *jsonReport) Result(r Result) {
 	j.document.Summary = j.document.Summary.Plus(Count(r))
-	j.document.Results = append(j.document.Results, reported{r, j.options.Again.Of(r)})
+	j.document.Results = append(j.document.Results, jsonResult{r, j.options.Again.Of(r)})
 }
 
 // Close writes the document.
 func (j *jsonReport) Close(end End) error {
-	whole := &j.document
-	whole.Summary.NotRun = end.NotRun
-	whole.Verdict = end.verdict(whole.Summary)
-	whole.Notes, whole.Trouble = end.Notes, end.Trouble
-	whole.Duration = end.Took.Nanoseconds()
+	doc := &j.document
+	doc.Summary.NotRun = end.NotRun
+	doc.Verdict = end.verdict(doc.Summary)
+	doc.Notes, doc.Trouble = end.Notes, end.Trouble
+	doc.Duration = end.Took.Nanoseconds()
 	encoder := json.NewEncoder(j.out)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(whole); err != nil {
+	if err := encoder.Encode(doc); err != nil {
 		return fmt.Errorf("write JSON: %w", err)
 	}
 	return nil

@@ -39,7 +39,7 @@ func (j *junitXML) Result(r Result) {
 	testcase := junit.Testcase{
 		Name: r.Scenario, Classname: r.System, Time: seconds(r.Duration),
 		SystemOut: &junit.Output{Data: xmlText(fmt.Sprintf("%s\n%s\n%s",
-			r.Title, attempted(r), strings.Join(statements(r), "\n")))},
+			r.Title, timingNote(r), strings.Join(statements(r), "\n")))},
 	}
 	switch {
 	case r.Skipped != "":
@@ -53,17 +53,17 @@ func (j *junitXML) Result(r Result) {
 	j.took[r.System] += r.Duration
 }
 
-// problem lists everything that did not pass. Its message is the first point with the scenario's verdict.
+// problem lists everything that did not pass. Its message is the first outcome with the scenario's verdict.
 func (j *junitXML) problem(r Result, verdict check.Verdict) *junit.Result {
 	var text strings.Builder
 	problem := &junit.Result{Type: verdict.String(), Message: "nothing was judged"}
 	found := false
-	for _, p := range notPassed(r) {
-		if p.verdict == verdict && !found {
-			problem.Message, found = xmlText(p.statement()), true
+	for _, o := range notPassed(r) {
+		if o.verdict == verdict && !found {
+			problem.Message, found = xmlText(o.statement()), true
 		}
-		fmt.Fprintln(&text, p.statement())
-		for _, line := range explanation(r, p.entry, j.options.Again) {
+		fmt.Fprintln(&text, o.statement())
+		for _, line := range explanation(r, o.entry, j.options.Again) {
 			fmt.Fprintln(&text, "  "+line)
 		}
 	}
@@ -73,8 +73,8 @@ func (j *junitXML) problem(r Result, verdict check.Verdict) *junit.Result {
 
 func statements(r Result) []string {
 	var lines []string
-	for _, p := range points(r) {
-		lines = append(lines, p.statement())
+	for _, o := range outcomes(r) {
+		lines = append(lines, o.statement())
 	}
 	return lines
 }
@@ -82,31 +82,31 @@ func statements(r Result) []string {
 // Close writes the XML. If lostreply had trouble, or did not run all scenarios, that is a failed test case of its own:
 // many programs look only at test cases.
 func (j *junitXML) Close(end End) error {
-	var short *junit.Result
+	var runError *junit.Result
 	switch {
 	case end.Trouble != "":
-		short = &junit.Result{
+		runError = &junit.Result{
 			Type: "trouble", Message: "error in lostreply", Data: xmlText(end.Trouble),
 		}
 	case end.NotRun > 0:
 		message := fmt.Sprintf("scenarios that were selected but did not run: %d", end.NotRun)
-		short = &junit.Result{Type: "not run", Message: message}
+		runError = &junit.Result{Type: "not run", Message: message}
 	}
-	if short != nil {
+	if runError != nil {
 		j.suite("lostreply").AddTestcase(junit.Testcase{
-			Name: "harness", Classname: "lostreply", Error: short,
+			Name: "harness", Classname: "lostreply", Error: runError,
 		})
 	}
-	whole := junit.Testsuites{Name: "lostreply", Time: seconds(end.Took)}
+	suites := junit.Testsuites{Name: "lostreply", Time: seconds(end.Took)}
 	for _, suite := range j.suites {
 		suite.Time = seconds(j.took[suite.Name])
-		whole.AddSuite(*suite)
+		suites.AddSuite(*suite)
 	}
-	whole.Skipped = 0 // the schema allows it only in a suite
+	suites.Skipped = 0 // the schema allows it only in a suite
 	if _, err := io.WriteString(j.out, `<?xml version="1.0" encoding="UTF-8"?>`+"\n"); err != nil {
 		return fmt.Errorf("write JUnit XML: %w", err)
 	}
-	if err := whole.WriteXML(j.out); err != nil {
+	if err := suites.WriteXML(j.out); err != nil {
 		return fmt.Errorf("write JUnit XML: %w", err)
 	}
 	return nil

@@ -25,26 +25,26 @@ func Page(results []Result) []byte {
 			summary.Add(line.Verdict)
 		}
 		total = total.Plus(summary)
-		fmt.Fprintf(&text, "| %s | %s | %d | %s |\n", r.Scenario, cell(r.Title),
-			summary.Passed+summary.Failed+summary.Inconclusive, outcome(r))
+		fmt.Fprintf(&text, "| %s | %s | %d | %s |\n", r.Scenario, escapeCell(r.Title),
+			summary.Passed+summary.Failed+summary.Inconclusive, verdictCell(r))
 	}
-	limits(&text, results)
+	writeLimits(&text, results)
 	fmt.Fprintf(&text, "\n`%s`\n", total)
 	return []byte(text.String())
 }
 
-// outcome is the verdict, and what a negative control exposes.
-func outcome(r Result) string {
+// verdictCell is the verdict, and what a negative control exposes.
+func verdictCell(r Result) string {
 	for _, line := range r.Lines() {
 		if line.Exposes != "" && line.Verdict == check.Pass {
-			return fmt.Sprintf("%s (exposes: %s)", r.Verdict, cell(line.Exposes))
+			return fmt.Sprintf("%s (exposes: %s)", r.Verdict, escapeCell(line.Exposes))
 		}
 	}
-	return markOf(r)
+	return verdictWord(r)
 }
 
-// limits lists the limits that scenarios declare: what they do not prove.
-func limits(text *strings.Builder, results []Result) {
+// writeLimits lists the limits that scenarios declare: what they do not prove.
+func writeLimits(text *strings.Builder, results []Result) {
 	heading := "\n## Stated limits\n\n"
 	for _, r := range results {
 		for _, limit := range r.Limits {
@@ -54,7 +54,7 @@ func limits(text *strings.Builder, results []Result) {
 	}
 }
 
-// cell escapes a text for a table in Markdown, where <this> would be invisible HTML.
-func cell(text string) string { return inCell.Replace(text) }
+// escapeCell escapes a text for a table in Markdown, where <this> would be invisible HTML.
+func escapeCell(text string) string { return cellEscaper.Replace(text) }
 
-var inCell = strings.NewReplacer("|", "\\|", "<", "&lt;", "\n", " ")
+var cellEscaper = strings.NewReplacer("|", "\\|", "<", "&lt;", "\n", " ")

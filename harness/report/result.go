@@ -98,8 +98,8 @@ func (r *Result) Judge() {
 		return
 	}
 	var verdicts []check.Verdict
-	for _, p := range points(*r) {
-		verdicts = append(verdicts, p.verdict)
+	for _, o := range outcomes(*r) {
+		verdicts = append(verdicts, o.verdict)
 	}
 	r.Verdict = check.Worst(verdicts...)
 }

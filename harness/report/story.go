@@ -24,8 +24,8 @@ func (r Result) Story() []story.Line {
 	return story.Tell(run)
 }
 
-// silent stands in for the last lines of a worker that printed nothing.
-const silent = "(it printed nothing)"
+// noOutput stands in for the last lines of a worker that printed nothing.
+const noOutput = "(it printed nothing)"
 
 // errorLine matches a line that names an error.
 var errorLine = regexp.MustCompile(`(?i)error|exception|fatal|panic|already|failed|denied`)
@@ -33,14 +33,14 @@ var errorLine = regexp.MustCompile(`(?i)error|exception|fatal|panic|already|fail
 // Why is the line in which the worker says why it ended: the first that names an error, or else the last. It is empty
 // if the worker printed nothing.
 func (w Worker) Why() string {
-	if len(w.Lines) < 2 || strings.TrimSpace(w.Lines[1]) == silent {
+	if len(w.Lines) < 2 || strings.TrimSpace(w.Lines[1]) == noOutput {
 		return ""
 	}
-	said := w.Lines[1:] // after the headline
-	if at := slices.IndexFunc(said, errorLine.MatchString); at >= 0 {
-		return strings.TrimSpace(said[at])
+	output := w.Lines[1:] // after the headline
+	if at := slices.IndexFunc(output, errorLine.MatchString); at >= 0 {
+		return strings.TrimSpace(output[at])
 	}
-	return strings.TrimSpace(said[len(said)-1])
+	return strings.TrimSpace(output[len(output)-1])
 }
 
 // storyLines returns the story as text, indented.
@@ -52,13 +52,14 @@ func storyLines(r Result) []string {
 	return lines
 }
 
-// InShort is the short report of a result that did not pass: its story, each point that did not pass, and how many did.
+// InShort is the short report of a result that did not pass: its story, each outcome that did not pass, and how many
+// did.
 func InShort(r Result) []string {
 	lines := storyLines(r)
 	var previous []string
-	for _, p := range notPassed(r) {
-		lines = append(lines, fmt.Sprintf("%-4s %s   %s", check.Line{Verdict: p.verdict}.Word(), p.inWords(), p.entry.At))
-		if why := p.why(); !slices.Equal(why, previous) {
+	for _, o := range notPassed(r) {
+		lines = append(lines, fmt.Sprintf("%-4s %s   %s", check.Line{Verdict: o.verdict}.Word(), o.describe(), o.entry.At))
+		if why := o.reasons(); !slices.Equal(why, previous) {
 			previous = why
 			for _, line := range why {
 				lines = append(lines, "     "+line)
@@ -71,10 +72,10 @@ func InShort(r Result) []string {
 	return lines
 }
 
-// First is the first point that did not pass, in a few words; empty if all passed.
+// First is the first outcome that did not pass, in a few words; empty if all passed.
 func First(r Result) string {
-	for _, p := range notPassed(r) {
-		return p.inWords()
+	for _, o := range notPassed(r) {
+		return o.describe()
 	}
 	return ""
 }
@@ -84,21 +85,21 @@ func FailsAt(variant, check string) string { return variant + " fails at " + che
 
 // Picture is the story and the failed checks, ready to be drawn.
 func (r Result) Picture() picture.Picture {
-	drawn := picture.Picture{Title: r.Title, Lines: r.Story(), Passed: Count(r).Passed}
+	diagram := picture.Picture{Title: r.Title, Lines: r.Story(), Passed: Count(r).Passed}
 	for _, worker := range r.Workers {
-		drawn.Starts = append(drawn.Starts, picture.Start{Worker: worker.Name, Incarnation: worker.Incarnation})
+		diagram.Starts = append(diagram.Starts, picture.Start{Worker: worker.Name, Incarnation: worker.Incarnation})
 	}
-	for _, p := range points(r) {
-		line := p.entry.Line
+	for _, o := range outcomes(r) {
+		line := o.entry.Line
 		switch {
-		case p.verdict != check.Pass:
-			drawn.Failed = append(drawn.Failed, p.inWords())
+		case o.verdict != check.Pass:
+			diagram.Failed = append(diagram.Failed, o.describe())
 		case line.Exposes == FailsAt(r.Variant, line.Name):
-			p.entry.Line.Exposes = ""
-			drawn.Failed = append(drawn.Failed, p.inWords())
+			o.entry.Line.Exposes = ""
+			diagram.Failed = append(diagram.Failed, o.describe())
 		case line.Exposes != "":
-			drawn.Exposed = append(drawn.Exposed, line.Exposes)
+			diagram.Exposed = append(diagram.Exposed, line.Exposes)
 		}
 	}
-	return drawn
+	return diagram
 }

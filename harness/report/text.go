@@ -40,8 +40,8 @@ func NewText(out io.Writer) *Text {
 		faint: color.New(color.Faint),
 	}
 	if out != os.Stdout { // color.NoColor only applies to standard output
-		for _, each := range []*color.Color{text.green, text.red, text.yellow, text.faint} {
-			each.DisableColor()
+		for _, colour := range []*color.Color{text.green, text.red, text.yellow, text.faint} {
+			colour.DisableColor()
 		}
 	}
 	return text
@@ -63,29 +63,29 @@ func (t *Text) Result(r Result) {
 		return
 	}
 	if r.Verdict != check.Pass {
-		t.failed = append(t.failed, t.oneLine(r))
+		t.failed = append(t.failed, t.failureLine(r))
 	}
 	if r.Verdict != check.Pass && !t.Verbose {
-		t.lines(InShort(r))
+		t.printLines(InShort(r))
 		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.Again.Of(r))
 		return
 	}
 	if r.Verdict != check.Pass {
-		t.lines(storyLines(r))
+		t.printLines(storyLines(r))
 	}
 	for _, entry := range r.Entries {
-		t.entry(r, entry)
+		t.printEntry(r, entry)
 	}
 	for _, limit := range r.Limits {
 		fmt.Fprintf(t.out, "  note not proved: %s\n", limit)
 	}
 	if t.Verbose {
-		fmt.Fprintf(t.out, "  note %s\n", attempted(r))
-		t.everything(r)
+		fmt.Fprintf(t.out, "  note %s\n", timingNote(r))
+		t.printHistory(r)
 	}
 }
 
-func (t *Text) lines(lines []string) {
+func (t *Text) printLines(lines []string) {
 	for _, line := range lines {
 		fmt.Fprintf(t.out, "  %s\n", t.coloured(line))
 	}
@@ -104,17 +104,17 @@ func (t *Text) coloured(line string) string {
 	return line[:len(line)-len(bare)] + colour.Sprint(word) + " " + rest
 }
 
-// oneLine says where a scenario failed first, and how to run it again.
-func (t *Text) oneLine(r Result) string {
-	place := r.File
-	for _, p := range notPassed(r) {
-		if p.verdict == r.Verdict && p.entry.At != "" {
-			place = p.entry.At
+// failureLine says where a scenario failed first, and how to run it again.
+func (t *Text) failureLine(r Result) string {
+	position := r.File
+	for _, o := range notPassed(r) {
+		if o.verdict == r.Verdict && o.entry.At != "" {
+			position = o.entry.At
 			break
 		}
 	}
 	word := t.paint(r.Verdict, check.Line{Verdict: r.Verdict}.Word())
-	return fmt.Sprintf("%s %s/%s at %s, run it again: %s", word, r.System, r.Scenario, place, t.Again.Of(r))
+	return fmt.Sprintf("%s %s/%s at %s, run it again: %s", word, r.System, r.Scenario, position, t.Again.Of(r))
 }
 
 func (t *Text) explain(r Result, entry Entry) {
@@ -123,7 +123,7 @@ func (t *Text) explain(r Result, entry Entry) {
 	}
 }
 
-func (t *Text) entry(r Result, entry Entry) {
+func (t *Text) printEntry(r Result, entry Entry) {
 	switch entry.Kind {
 	case Check:
 		word := t.paint(entry.Line.Verdict, fmt.Sprintf("%-4s", entry.Line.Word()))
@@ -131,7 +131,7 @@ func (t *Text) entry(r Result, entry Entry) {
 			fmt.Fprintf(t.out, "  %s %s\n", word, entry.Line.Statement())
 			return
 		}
-		fmt.Fprintf(t.out, "  %s %s\n", word, pointOf(entry).inWords())
+		fmt.Fprintf(t.out, "  %s %s\n", word, outcomeOf(entry).describe())
 		t.explain(r, entry)
 	case Held, Sent, Note:
 		fmt.Fprintf(t.out, "  %s %s\n", entry.Kind, entry.Text)
@@ -153,8 +153,8 @@ func (t *Text) paint(verdict check.Verdict, word string) string {
 	}
 }
 
-// brief is an event in a few words, such as "push#1 request".
-func brief(e fault.Event) string {
+// briefEvent is an event in a few words, such as "push#1 request".
+func briefEvent(e fault.Event) string {
 	if e.Kind == fault.Exit {
 		return "exit (" + e.Label + ")"
 	}
@@ -167,8 +167,8 @@ func brief(e fault.Event) string {
 	return fmt.Sprintf("%s#%d %s", e.Names[0], e.Nth.Of(e.Names[0]), e.Phase)
 }
 
-// everything prints each worker and each event.
-func (t *Text) everything(r Result) {
+// printHistory prints each worker and each event.
+func (t *Text) printHistory(r Result) {
 	for _, worker := range r.Workers {
 		ending := worker.Ending
 		if worker.Quiet {

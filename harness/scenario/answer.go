@@ -17,15 +17,15 @@ const (
 type answerMapping Answer
 
 // DecodeStrict reads an answer: hang, reset, or a mapping that describes it.
-func (a *Answer) DecodeStrict(d *yaml.Context, node *yaml.Node) {
+func (a *Answer) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	if node.Kind != yaml.ScalarNode {
-		d.Decode(node, (*answerMapping)(a))
+		dec.Decode(node, (*answerMapping)(a))
 		return
 	}
-	a.At = d.PositionOf(node)
+	a.At = dec.PositionOf(node)
 	silences := []string{Hang, Reset}
 	if !slices.Contains(silences, node.Value) {
-		d.Problem(node, "%s; or a mapping such as {status: 200}",
+		dec.Problem(node, "%s; or a mapping such as {status: 200}",
 			yaml.Unknown("answer", node.Value, silences))
 		return
 	}
@@ -43,13 +43,13 @@ func (Answer) StrictSchema(g *yaml.Generator) map[string]any {
 type keyMapping Key
 
 // DecodeStrict reads a key: the name of its header, or a mapping.
-func (k *Key) DecodeStrict(d *yaml.Context, node *yaml.Node) {
+func (k *Key) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	if node.Kind != yaml.ScalarNode {
-		d.Decode(node, (*keyMapping)(k))
+		dec.Decode(node, (*keyMapping)(k))
 		return
 	}
-	k.At = d.PositionOf(node)
-	d.Decode(node, &k.Header)
+	k.At = dec.PositionOf(node)
+	dec.Decode(node, &k.Header)
 }
 
 // StrictSchema describes a key.

@@ -23,17 +23,17 @@ type argumentMapping struct {
 }
 
 // DecodeStrict reads an argument: its type alone, or a mapping.
-func (a *Argument) DecodeStrict(d *yaml.Context, node *yaml.Node) {
-	a.At = d.PositionOf(node)
+func (a *Argument) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	a.At = dec.PositionOf(node)
 	if node.Kind != yaml.ScalarNode {
 		var mapping argumentMapping
-		d.Decode(node, &mapping)
+		dec.Decode(node, &mapping)
 		a.Type, a.Optional, a.Default = mapping.Type, mapping.Optional, mapping.Default
 		return
 	}
-	d.Decode(node, &a.Type)
+	dec.Decode(node, &a.Type)
 	if a.Type != "" && !slices.Contains(argumentTypes(), a.Type) {
-		d.Problem(node, "%s", yaml.Unknown("type of an argument", a.Type, argumentTypes()))
+		dec.Problem(node, "%s", yaml.Unknown("type of an argument", a.Type, argumentTypes()))
 	}
 }
 
@@ -48,8 +48,8 @@ func (Argument) StrictSchema(g *yaml.Generator) map[string]any {
 func (a Argument) text(value yaml.Value) (string, error) {
 	switch a.Type {
 	case "boolean":
-		if truth, ok := value.Data.(bool); ok {
-			return strconv.FormatBool(truth), nil
+		if b, ok := value.Data.(bool); ok {
+			return strconv.FormatBool(b), nil
 		}
 	case "integer":
 		if number, ok := value.Data.(int64); ok {
@@ -123,8 +123,8 @@ func (p *Program) checkArguments(
 	}
 }
 
-// Complete returns an error if arguments are missing, unknown or of the wrong type.
-func (p *Program) Complete(program string, given yaml.Map[yaml.Value]) error {
+// ValidateArguments returns an error if arguments are missing, unknown or of the wrong type.
+func (p *Program) ValidateArguments(program string, given yaml.Map[yaml.Value]) error {
 	var problems problemList
 	p.checkArguments(&problems, p.At, program, given)
 	var texts []string

@@ -48,15 +48,15 @@ func (s *System) CallNames() []string {
 
 // Method returns the call's HTTP method and its paths.
 func (c *Call) Method() (method string, paths []string) {
-	for _, each := range []struct {
+	for _, endpoint := range []struct {
 		method string
 		paths  Strings
 	}{
 		{http.MethodGet, c.Get}, {http.MethodPost, c.Post}, {http.MethodPut, c.Put},
 		{http.MethodPatch, c.Patch}, {http.MethodDelete, c.Delete},
 	} {
-		if len(each.paths) > 0 {
-			return each.method, each.paths
+		if len(endpoint.paths) > 0 {
+			return endpoint.method, endpoint.paths
 		}
 	}
 	return "", nil
@@ -65,21 +65,21 @@ func (c *Call) Method() (method string, paths []string) {
 // Reads returns true if the call changes nothing, because it is a GET (RFC 9110, section 9.2.1).
 func (c *Call) Reads() bool { return len(c.Get) > 0 }
 
-// partOfPath matches {NAME} and * in a path, after regexp.QuoteMeta.
-var partOfPath = regexp.MustCompile(`\\\{([A-Za-z][A-Za-z0-9_]*)\\\}|\\\*`)
+// quotedPathWildcard matches {NAME} and * in a path, after regexp.QuoteMeta.
+var quotedPathWildcard = regexp.MustCompile(`\\\{([A-Za-z][A-Za-z0-9_]*)\\\}|\\\*`)
 
 // Patterns returns a regular expression for each path of the call. Its groups are named as the path's {NAME} parts.
 func (c *Call) Patterns() []*regexp.Regexp {
 	_, paths := c.Method()
 	patterns := make([]*regexp.Regexp, len(paths))
 	for i, path := range paths {
-		open := partOfPath.ReplaceAllStringFunc(regexp.QuoteMeta(path), func(part string) string {
+		pattern := quotedPathWildcard.ReplaceAllStringFunc(regexp.QuoteMeta(path), func(part string) string {
 			if part == `\*` {
 				return ".*"
 			}
 			return "(?P<" + part[2:len(part)-2] + ">[^/]+)"
 		})
-		patterns[i] = regexp.MustCompile("^" + open + "$")
+		patterns[i] = regexp.MustCompile("^" + pattern + "$")
 	}
 	return patterns
 }
@@ -99,11 +99,11 @@ func (s *System) KeepsConnection(event string) bool {
 // IsStatementLabel returns true if an event's name is the label of a statement, such as "update orders" or "do".
 // Other names have no space.
 func IsStatementLabel(event string) bool {
-	return event != fault.CommitName && (strings.Contains(event, " ") || slices.Contains(commands, event))
+	return event != fault.CommitName && (strings.Contains(event, " ") || slices.Contains(sqlCommands, event))
 }
 
-// isLabel returns true if an event's name is the label of a statement, such as "update orders", or of what workers ask
-// other servers, such as "lpush".
+// isLabel returns true if an event's name is the label of a statement, such as "update orders", or of a query to
+// another server, such as "lpush".
 func (s *System) isLabel(event string) bool {
 	return IsStatementLabel(event) ||
 		s.hasOtherServers() && !strings.Contains(event, ".") && !slices.Contains(s.eventNames(), event)

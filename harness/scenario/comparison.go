@@ -93,26 +93,26 @@ func comparisonsFor(worker bool) string {
 
 // CheckComparison reports the mistakes of a subject and its comparison.
 func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
-	p.subject(subject)
+	p.checkSubject(subject)
 	kinds := comparison.kinds()
-	ofWorker := len(subject.Worker) > 0
+	isWorker := len(subject.Worker) > 0
 	switch {
 	case len(kinds) == 0:
-		p.Problemf(at, "nothing is compared: give one of %s", comparisonsFor(ofWorker))
+		p.Problemf(at, "nothing is compared: give one of %s", comparisonsFor(isWorker))
 		return
 	case slices.Equal(kinds, []string{"event"}):
 		p.Problemf(at, "event needs count: how often the event must occur")
 		return
-	case len(kinds) > 1 && !(ofWorker && slices.Contains([]string{"count line", "count event"}, strings.Join(kinds, " "))):
+	case len(kinds) > 1 && !(isWorker && slices.Contains([]string{"count line", "count event"}, strings.Join(kinds, " "))):
 		p.Problemf(at, "more than one comparison (%s): write one check for each",
 			strings.Join(kinds, ", "))
 		return
 	}
 	workerKind := slices.Contains([]string{"ended", "event", "line"}, kinds[len(kinds)-1])
-	if kind := subject.kind(); kind != "" && ofWorker != workerKind {
-		p.Problemf(at, "%s can't be compared by %s: give one of %s", kind, kinds[0], comparisonsFor(ofWorker))
+	if kind := subject.kind(); kind != "" && isWorker != workerKind {
+		p.Problemf(at, "%s can't be compared by %s: give one of %s", kind, kinds[0], comparisonsFor(isWorker))
 	}
-	if comparison.printsSome() {
+	if comparison.expectsOutput() {
 		p.ExpectOutput(subject.Worker)
 	}
 	if comparison.Matches != nil {
@@ -121,7 +121,7 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		}
 	}
 	if comparison.Ended != nil {
-		p.ended(comparison.Ended)
+		p.checkEnded(comparison.Ended)
 		for _, name := range subject.Worker {
 			if worker := p.Worker(name.Value); worker != nil {
 				worker.Judged = true
@@ -132,17 +132,17 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		p.Problemf(at, "count of %s is a number; only a journal has counts by name", subject.kind())
 	}
 	if comparison.Rows != nil {
-		p.rows(comparison.Rows)
+		p.checkRows(comparison.Rows)
 	}
 	p.CheckEvent(comparison.Event)
 	for _, earlier := range []yaml.Text{comparison.UnchangedSince, comparison.ChangedSince} {
 		if earlier.Value != "" {
-			p.recall(earlier)
+			p.checkReference(earlier)
 		}
 	}
 }
 
-func (p *Plan) subject(subject *Subject) {
+func (p *Plan) checkSubject(subject *Subject) {
 	if subject.Fact.Value != "" {
 		p.CheckFact(subject.Fact)
 	}
@@ -153,7 +153,7 @@ func (p *Plan) subject(subject *Subject) {
 		}
 	}
 	for _, name := range subject.Worker {
-		p.started(name)
+		p.startedWorker(name)
 	}
 	if path := subject.File.Value; path != "" && (!filepath.IsLocal(path) || len(Placeholders(path)) > 0) {
 		p.Problemf(subject.File.At, "give the file's path within ${scratch}, as in report.txt: "+
@@ -161,8 +161,8 @@ func (p *Plan) subject(subject *Subject) {
 	}
 }
 
-// rows reports a value that is not a list of rows.
-func (p *Plan) rows(rows *yaml.Value) {
+// checkRows reports a value that is not a list of rows.
+func (p *Plan) checkRows(rows *yaml.Value) {
 	list, isList := rows.Data.([]yaml.Value)
 	if !isList {
 		p.Problemf(rows.At, "rows: expected a list of rows, got %s", rows)
@@ -176,10 +176,10 @@ func (p *Plan) rows(rows *yaml.Value) {
 	}
 }
 
-// recall reports a name that no earlier check has.
-func (p *Plan) recall(name yaml.Text) {
-	if !p.checked[name.Value] {
+// checkReference reports a name that no earlier check has.
+func (p *Plan) checkReference(name yaml.Text) {
+	if !p.checkNames[name.Value] {
 		p.Problemf(name.At, "%s (given by as: in an earlier check)",
-			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.checked))))
+			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.checkNames))))
 	}
 }

@@ -26,16 +26,16 @@ type amountBounds struct {
 }
 
 // DecodeStrict reads a number or bounds.
-func (a *Amount) DecodeStrict(d *yaml.Context, node *yaml.Node) {
+func (a *Amount) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	if node.Kind != yaml.MappingNode {
 		a.Max = new(int64)
-		d.Decode(node, a.Max)
+		dec.Decode(node, a.Max)
 		a.Min = *a.Max
 		return
 	}
 	var bounds amountBounds
-	if d.Decode(node, &bounds) && bounds == (amountBounds{}) {
-		d.Problem(node, "give min, max or both")
+	if dec.Decode(node, &bounds) && bounds == (amountBounds{}) {
+		dec.Problem(node, "give min, max or both")
 	}
 	if a.Max = bounds.Max; bounds.Min != nil {
 		a.Min = *bounds.Min
@@ -54,17 +54,17 @@ type Count struct {
 }
 
 // DecodeStrict reads an amount, or a mapping such as {effects: 1}.
-func (c *Count) DecodeStrict(d *yaml.Context, node *yaml.Node) {
+func (c *Count) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	if node.Kind != yaml.MappingNode || len(node.Content) == 0 ||
 		slices.Contains([]string{"min", "max"}, node.Content[0].Value) {
-		d.Decode(node, &c.Amount)
+		dec.Decode(node, &c.Amount)
 		return
 	}
 	c.Of = &yaml.Map[Amount]{}
-	d.Decode(node, c.Of)
+	dec.Decode(node, c.Of)
 	for i := 0; i < len(node.Content); i += 2 {
 		if name := node.Content[i].Value; !slices.Contains(JournalCounts(), name) {
-			d.Problem(node.Content[i], "%s", yaml.Unknown("count of a journal", name, JournalCounts()))
+			dec.Problem(node.Content[i], "%s", yaml.Unknown("count of a journal", name, JournalCounts()))
 		}
 	}
 }

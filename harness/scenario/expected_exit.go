@@ -18,8 +18,8 @@ func (p *Plan) ExpectExit(at yaml.Position, status int, workers Names) {
 	}
 	p.needs.expectsError = true
 	for _, name := range workers {
-		if worker := p.workers[name.Value]; worker != nil && worker.fails == nil {
-			worker.fails = &ExpectedExit{At: at, Status: status}
+		if worker := p.workers[name.Value]; worker != nil && worker.expectedExit == nil {
+			worker.expectedExit = &ExpectedExit{At: at, Status: status}
 		}
 	}
 }
@@ -33,17 +33,17 @@ func (p *Plan) ExpectOutput(workers Names) {
 	}
 }
 
-// printsSome returns true if the comparison expects a line to be there.
-func (c *Comparison) printsSome() bool {
+// expectsOutput returns true if the comparison expects a line to be there.
+func (c *Comparison) expectsOutput() bool {
 	return c.Line != nil && !c.AdmitsNone()
 }
 
 // Unexplained returns the error status that steps expect of this incarnation of a worker. Found is false if they expect
 // none, or if a step says what the worker prints then.
 func (s *Scenario) Unexplained(id WorkerID) (expected ExpectedExit, found bool) {
-	worker := s.needs.id(id)
-	if worker.fails == nil || worker.explained {
+	worker := s.needs.worker(id)
+	if worker.expectedExit == nil || worker.explained {
 		return ExpectedExit{}, false
 	}
-	return *worker.fails, true
+	return *worker.expectedExit, true
 }

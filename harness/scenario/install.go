@@ -51,9 +51,9 @@ func (s *System) RequirementsOf(program *Program, variant string) Requirements {
 
 // installs returns true if lostreply installs packages for the program, at least with one variant.
 func (s *System) installs(program *Program) bool {
-	some := s.Install != nil || program.Install != nil
+	found := s.Install != nil || program.Install != nil
 	for _, entry := range s.Variants.Entries {
-		some = some || entry.Value.Install != nil
+		found = found || entry.Value.Install != nil
 	}
-	return some
+	return found
 }

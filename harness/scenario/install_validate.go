@@ -69,7 +69,7 @@ func (s *System) validateBuilds(problems *problemList) {
 				entry.Name, s.MutationsFolder())
 		}
 		entry.Value.Install.validate(problems)
-		checkEnvironment(problems, entry.Value.Env, s.programNames(&Program{}))
+		checkEnvironment(problems, entry.Value.Env, s.programPlaceholders(&Program{}))
 		if entry.Value.Install == nil && entry.Value.Env.Len() == 0 {
 			problems.addf(entry.At, "variant %s changes nothing: give install or env", entry.Name)
 		}

@@ -12,7 +12,7 @@ func Lint(s *Scenario) yaml.Problems {
 		return nil // the scenario that it copies has the same warnings
 	}
 	warnings := problemList{list: s.warnings}
-	cutOff(&warnings, s.File, s.Document)
+	warnTruncatedText(&warnings, s.File, s.Document)
 	return warnings.list.Sorted()
 }
 
@@ -20,14 +20,14 @@ func Lint(s *Scenario) yaml.Problems {
 // After a single word, only a number is taken for text: "frozen #real" has a comment.
 var probablyText = regexp.MustCompile(`^\S+ #\d|^.* .* #[^\s#]`)
 
-// cutOff warns of unquoted texts that end at a #.
-func cutOff(warnings *problemList, file string, node *yaml.Node) {
+// warnTruncatedText warns of unquoted texts that end at a #.
+func warnTruncatedText(warnings *problemList, file string, node *yaml.Node) {
 	if node.Kind == yaml.ScalarNode && node.Style == 0 && probablyText.MatchString(node.Value+" "+node.LineComment) {
 		warnings.addf(yaml.Position{File: file, Line: node.Line, Column: node.Column},
 			"the text ends before %q, because a # after a space starts a comment: quote the text to keep the "+
 				"rest", node.LineComment)
 	}
 	for _, inner := range node.Content {
-		cutOff(warnings, file, inner)
+		warnTruncatedText(warnings, file, inner)
 	}
 }

@@ -38,20 +38,20 @@ func LoadSystem(path string) (*System, error) {
 		return nil, fmt.Errorf("%w in %s", ErrNoSystem, path)
 	}
 	loader := &loader{systems: map[string]*System{}, suite: &Suite{}}
-	system := loader.system(file)
+	system := loader.loadSystem(file)
 	return system, loader.problems.err()
 }
 
 type loader struct {
-	steps     []yaml.Kind
-	problems  problemList
-	systems   map[string]*System // by path; nil for one that could not be read
-	suite     *Suite
-	positions map[string]yaml.Position // of scenarios, by system file and name
-	folders   []string                 // that were loaded as a whole
-	under     *System                  // the system of every scenario; nil to search for the system files
-	read      map[string]bool          // scenario files, by absolute path
-	fix       *fix                     // if set, files in an old form are rewritten, and scenarios aren't loaded
+	steps       []yaml.Kind
+	problems    problemList
+	systems     map[string]*System // by path; nil for one that could not be read
+	suite       *Suite
+	positions   map[string]yaml.Position // of scenarios, by system file and name
+	folders     []string                 // that were loaded as a whole
+	fixedSystem *System                  // the system of every scenario; nil to search for the system files
+	loaded      map[string]bool          // scenario files, by absolute path
+	upgrader    *upgrader                // if set, files in an old form are rewritten, and scenarios aren't loaded
 }
 
 // Load reads scenario files, and folders of them, with their system files. Steps are the kinds of steps: step.All.
@@ -60,10 +60,10 @@ func Load(steps []yaml.Kind, paths ...string) (*Suite, error) {
 	loader := &loader{
 		steps:   steps,
 		systems: map[string]*System{}, suite: &Suite{}, positions: map[string]yaml.Position{},
-		read: map[string]bool{},
+		loaded: map[string]bool{},
 	}
 	for _, path := range paths {
-		if err := loader.path(filepath.Clean(path)); err != nil {
+		if err := loader.loadPath(filepath.Clean(path)); err != nil {
 			return nil, err
 		}
 	}
@@ -74,16 +74,17 @@ func Load(steps []yaml.Kind, paths ...string) (*Suite, error) {
 	return loader.suite, nil
 }
 
-// path loads a scenario file, or all scenario files below a folder. The path of a system file stands for its folder.
-func (l *loader) path(path string) error {
+// loadPath loads a scenario file, or all scenario files below a folder. The path of a system file stands for its
+// folder.
+func (l *loader) loadPath(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
-		return fmt.Errorf("no such file or folder: %s%s", path, neighbours(path))
+		return fmt.Errorf("no such file or folder: %s%s", path, similarFileHint(path))
 	}
 	if filepath.Base(path) == SystemFile {
 		path = filepath.Dir(path)
 	} else if !info.IsDir() {
-		l.file(path)
+		l.loadFile(path)
 		return nil
 	}
 	files, err := scenarioFiles(path)
@@ -95,13 +96,14 @@ func (l *loader) path(path string) error {
 	}
 	l.folders = append(l.folders, path)
 	for _, file := range files {
-		l.file(file)
+		l.loadFile(file)
 	}
 	return nil
 }
 
-// neighbours returns the end of the message for a missing file. It names a file with a similar name, if there is one.
-func neighbours(path string) string {
+// similarFileHint returns the end of the message for a missing file. It names a file with a similar name, if there is
+// one.
+func similarFileHint(path string) string {
 	entries, err := os.ReadDir(filepath.Dir(path))
 	if err != nil {
 		return ""
@@ -125,7 +127,7 @@ func scenarioFiles(folder string) ([]string, error) {
 		}
 		name := entry.Name()
 		if entry.IsDir() {
-			if path != folder && holdsNoScenarios(name) {
+			if path != folder && isIgnoredFolder(name) {
 				return filepath.SkipDir
 			}
 			return nil
@@ -139,8 +141,8 @@ func scenarioFiles(folder string) ([]string, error) {
 	return files, err
 }
 
-// holdsNoScenarios returns true for folders that are never searched for scenarios.
-func holdsNoScenarios(folder string) bool {
+// isIgnoredFolder returns true for folders that are never searched for scenarios.
+func isIgnoredFolder(folder string) bool {
 	switch folder {
 	case "node_modules", mutationsFolder, oldMutationsFolder, evidenceFolder:
 		return true
@@ -154,24 +156,24 @@ func isYAML(name string) bool {
 	return extension == ".yaml" || extension == ".yml"
 }
 
-// file loads a scenario file, unless it is already loaded.
-func (l *loader) file(path string) {
-	if l.read[absolute(path)] {
+// loadFile loads a scenario file, unless it is already loaded.
+func (l *loader) loadFile(path string) {
+	if l.loaded[absolute(path)] {
 		return // the user named it twice, or also named its folder
 	}
-	l.read[absolute(path)] = true
+	l.loaded[absolute(path)] = true
 	source, err := os.ReadFile(path)
 	if err != nil {
 		l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1}, "can't be read: %v", err)
 		return
 	}
-	l.text(path, source)
+	l.loadText(path, source)
 }
 
 // absolute returns the absolute path, or the path itself if that can't be found out.
 func absolute(path string) string {
-	if whole, err := filepath.Abs(path); err == nil {
-		return whole
+	if abs, err := filepath.Abs(path); err == nil {
+		return abs
 	}
 	return path
 }
@@ -179,10 +181,10 @@ func absolute(path string) string {
 // LoadText reads a scenario from text that is in no file yet. Path is where the file would be. If the text has
 // mistakes, the error is yaml.Problems.
 func LoadText(
-	steps []yaml.Kind, path string, text []byte, under *System,
+	steps []yaml.Kind, path string, text []byte, system *System,
 ) (*Scenario, error) {
-	loader := &loader{steps: steps, suite: &Suite{}, positions: map[string]yaml.Position{}, under: under}
-	loader.text(path, text)
+	loader := &loader{steps: steps, suite: &Suite{}, positions: map[string]yaml.Position{}, fixedSystem: system}
+	loader.loadText(path, text)
 	if err := loader.problems.err(); err != nil {
 		return nil, err
 	}
@@ -192,19 +194,19 @@ func LoadText(
 	return loader.suite.Scenarios[0], nil
 }
 
-// text loads the scenarios in a file's text: one, or one for each cell of the matrix.
-func (l *loader) text(path string, source []byte) {
+// loadText loads the scenarios in a file's text: one, or one for each cell of the matrix.
+func (l *loader) loadText(path string, source []byte) {
 	document, err := yaml.Parse(path, source)
 	if document != nil && !isScenario(document) {
 		l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1},
-			"not a scenario: it has none of the keys %s; %s", strings.Join(everyScenarioHas, ", "), keepApart)
+			"not a scenario: it has none of the keys %s; %s", strings.Join(requiredKeys, ", "), foreignYAMLHint)
 		return
 	}
-	var unreadable yaml.Problems
-	if document == nil && errors.As(err, &unreadable) &&
-		!strings.Contains(string(source), everyScenarioHas[0]+":") {
-		for _, each := range unreadable {
-			l.problems.addf(each.At, "%s. If it is not a scenario: %s", each.Message, keepApart)
+	var problems yaml.Problems
+	if document == nil && errors.As(err, &problems) &&
+		!strings.Contains(string(source), requiredKeys[0]+":") {
+		for _, problem := range problems {
+			l.problems.addf(problem.At, "%s. If it is not a scenario: %s", problem.Message, foreignYAMLHint)
 		}
 		return
 	}
@@ -214,10 +216,10 @@ func (l *loader) text(path string, source []byte) {
 	if document == nil {
 		return
 	}
-	if l.fix != nil {
+	if l.upgrader != nil {
 		if system := child(document.Root(), "system"); err == nil && system != nil {
-			if under := l.systemOf(path, yaml.Text{Value: system.Value}); under != nil {
-				l.fix.file(path, source, under.document)
+			if loaded := l.systemOf(path, yaml.Text{Value: system.Value}); loaded != nil {
+				l.upgrader.rewriteFile(path, source, loaded.document)
 			}
 		}
 		return
@@ -226,22 +228,22 @@ func (l *loader) text(path string, source []byte) {
 		return
 	}
 	for _, cell := range cells(document, &l.problems) {
-		l.scenario(path, cell, strings.Split(string(source), "\n"))
+		l.loadScenario(path, cell, strings.Split(string(source), "\n"))
 	}
 }
 
-// everyScenarioHas are required keys. A file with none of them is probably another program's.
-var everyScenarioHas = []string{"scenario", "title", "system", "steps"}
+// requiredKeys are required keys. A file with none of them is probably another program's.
+var requiredKeys = []string{"scenario", "title", "system", "steps"}
 
-// keepApart is the advice if another program's YAML file is among the scenarios. lostreply doesn't just ignore such
-// a file, because it could be a scenario with mistakes.
-const keepApart = "every YAML file beside " + SystemFile + " and below is read as a scenario. Put " +
+// foreignYAMLHint is the advice if another program's YAML file is among the scenarios. lostreply doesn't just ignore
+// such a file, because it could be a scenario with mistakes.
+const foreignYAMLHint = "every YAML file beside " + SystemFile + " and below is read as a scenario. Put " +
 	SystemFile + " and the scenarios into a folder of their own; `folder: ..` then runs a " +
 	"program in the parent folder"
 
 // isScenario returns true if the document has at least one key that every scenario has.
 func isScenario(document *yaml.Document) bool {
-	return slices.ContainsFunc(everyScenarioHas, func(key string) bool {
+	return slices.ContainsFunc(requiredKeys, func(key string) bool {
 		return child(document.Root(), key) != nil
 	})
 }
@@ -256,8 +258,8 @@ func (l *loader) parseFailure(path string, err error) {
 	l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1}, "%v", err)
 }
 
-// scenario decodes and checks one scenario, which is one cell of the file's matrix.
-func (l *loader) scenario(path string, cell cell, source []string) {
+// loadScenario decodes and checks one scenario, which is one cell of the file's matrix.
+func (l *loader) loadScenario(path string, cell cell, source []string) {
 	scenario := &Scenario{File: path, Cell: cell.name}
 	scenario.Source, scenario.Document = source, cell.document.Root()
 	problems := yaml.Decode(cell.document, scenario, l.steps...)
@@ -274,15 +276,15 @@ func (l *loader) scenario(path string, cell cell, source []string) {
 	} else {
 		l.positions[key] = scenario.ID.At
 	}
-	scenario.validate(&l.problems, len(problems) == 0 && scenario.Under.whole)
+	scenario.validate(&l.problems, len(problems) == 0 && scenario.Under.decoded)
 	l.suite.Scenarios = append(append(l.suite.Scenarios, scenario), scenario.twins()...)
 }
 
 // systemOf finds the system file of a scenario in its folder or in one above. The file may be a link to another
 // folder's system file.
 func (l *loader) systemOf(path string, name yaml.Text) *System {
-	if l.under != nil {
-		return l.under
+	if l.fixedSystem != nil {
+		return l.fixedSystem
 	}
 	absolute, err := filepath.Abs(path)
 	if err != nil {
@@ -293,8 +295,8 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	for folder := filepath.Dir(absolute); ; folder = filepath.Dir(folder) {
 		file := filepath.Join(folder, SystemFile)
 		if _, err := os.Stat(file); err == nil {
-			file = linked(file)
-			system := l.system(relative(file))
+			file = resolveLink(file)
+			system := l.loadSystem(relative(file))
 			if system == nil || system.Name.Value == name.Value {
 				return system
 			}
@@ -314,9 +316,9 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	return nil
 }
 
-// linked returns the file that a link leads to, because paths in a system file are relative to that. Other files are
-// returned as they are.
-func linked(file string) string {
+// resolveLink returns the file that a link leads to, because paths in a system file are relative to that. Other files
+// are returned as they are.
+func resolveLink(file string) string {
 	if target, err := os.Readlink(file); err == nil {
 		if !filepath.IsAbs(target) {
 			target = filepath.Join(filepath.Dir(file), target)
@@ -328,20 +330,20 @@ func linked(file string) string {
 
 // relative returns a path relative to the working directory, if it is below that.
 func relative(path string) string {
-	working, err := os.Getwd()
+	workDir, err := os.Getwd()
 	if err != nil {
 		return path
 	}
-	short, err := filepath.Rel(working, path)
-	if err != nil || strings.HasPrefix(short, "..") {
+	rel, err := filepath.Rel(workDir, path)
+	if err != nil || strings.HasPrefix(rel, "..") {
 		return path
 	}
-	return short
+	return rel
 }
 
-// system loads a system file once. It returns nil if the file can't be parsed.
-func (l *loader) system(file string) *System {
-	if system, read := l.systems[file]; read {
+// loadSystem loads a system file once. It returns nil if the file can't be parsed.
+func (l *loader) loadSystem(file string) *System {
+	if system, loaded := l.systems[file]; loaded {
 		return system
 	}
 	l.systems[file] = nil
@@ -355,16 +357,16 @@ func (l *loader) system(file string) *System {
 		l.parseFailure(file, err)
 		return nil
 	}
-	if l.fix != nil {
-		l.fix.file(file, source, document.Root())
-		l.fix.mutations(filepath.Dir(file), document.Root())
+	if l.upgrader != nil {
+		l.upgrader.rewriteFile(file, source, document.Root())
+		l.upgrader.rewriteMutations(filepath.Dir(file), document.Root())
 	} else if l.problems.isOld(document) || l.problems.hasOldFolder(file) {
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}
 	problems := yaml.Decode(document, system)
 	l.problems.add(problems)
-	system.whole = len(problems) == 0
+	system.decoded = len(problems) == 0
 	system.completeServices(&l.problems)
 	system.validate(&l.problems)
 	l.systems[file] = system

@@ -50,8 +50,8 @@ func TestEveryValueOfAMatrixIsACase(t *testing.T) {
 			return "", err
 		}
 		var names []string
-		for _, each := range suite.Scenarios {
-			names = append(names, each.Name())
+		for _, s := range suite.Scenarios {
+			names = append(names, s.Name())
 		}
 		return strings.Join(names, " "), nil
 	}

@@ -18,14 +18,14 @@ type cell struct {
 // matrixPrefix begins the placeholders for parameters of the matrix: ${matrix.NAME}.
 const matrixPrefix = "matrix."
 
-// mostCells is the greatest number of combinations. More are probably a mistake.
-const mostCells = 256
+// maxCells is the greatest number of combinations. More are probably a mistake.
+const maxCells = 256
 
 // cells returns a cell for each combination of the matrix. A scenario without a matrix has one cell without a name.
 func cells(document *yaml.Document, problems *problemList) []cell {
 	matrix := child(document.Root(), "matrix")
 	if matrix == nil || matrix.Kind != yaml.MappingNode {
-		leftovers(document, document.Root(), nil, problems)
+		checkMatrixPlaceholders(document, document.Root(), nil, problems)
 		return []cell{{document: document}}
 	}
 	combinations := []map[string]*yaml.Node{{}}
@@ -38,22 +38,22 @@ func cells(document *yaml.Document, problems *problemList) []cell {
 			problems.addf(at, "matrix parameter %s: expected a list of values", name)
 			return nil
 		}
-		if twice := label(values.Content, labels); twice != nil {
-			at.Line, at.Column = twice.Line, twice.Column
-			problems.addf(at, "matrix parameter %s: a second value is called %s", name, labels[twice])
+		if duplicate := labelValues(values.Content, labels); duplicate != nil {
+			at.Line, at.Column = duplicate.Line, duplicate.Column
+			problems.addf(at, "matrix parameter %s: a second value is called %s", name, labels[duplicate])
 			return nil
 		}
 		names = append(names, name)
 		combinations = product(combinations, name, values.Content)
-		if len(combinations) > mostCells {
-			problems.addf(at, "the matrix has more than %d combinations", mostCells)
+		if len(combinations) > maxCells {
+			problems.addf(at, "the matrix has more than %d combinations", maxCells)
 			return nil
 		}
 	}
 	result := make([]cell, 0, len(combinations))
 	for _, combination := range combinations {
 		root := substitute(document.Root(), combination)
-		leftovers(document, root, names, problems)
+		checkMatrixPlaceholders(document, root, names, problems)
 		result = append(result, cell{
 			name: cellName(names, combination, labels), document: document.WithRoot(root),
 		})
@@ -76,10 +76,10 @@ func product(
 	return all
 }
 
-// label notes how each value of a parameter appears in the names of cells. That is its text, or its number from 1
+// labelValues notes how each value of a parameter appears in the names of cells. That is its text, or its number from 1
 // if it is a list, a mapping or longer than a line. If two values have the same label, label returns the second
 // one, because their cells would have the same name.
-func label(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
+func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 	taken := map[string]bool{}
 	for i, value := range values {
 		labels[value] = value.Value
@@ -125,13 +125,13 @@ func substitute(node *yaml.Node, combination map[string]*yaml.Node) *yaml.Node {
 	copied := *node
 	if node.Kind == yaml.ScalarNode {
 		for name, value := range combination {
-			whole := "${" + matrixPrefix + name + "}"
-			if node.Value == whole {
+			placeholder := "${" + matrixPrefix + name + "}"
+			if node.Value == placeholder {
 				replaced := *value
 				replaced.Line, replaced.Column = node.Line, node.Column
 				return &replaced
 			}
-			copied.Value = strings.ReplaceAll(copied.Value, whole, value.Value)
+			copied.Value = strings.ReplaceAll(copied.Value, placeholder, value.Value)
 		}
 		return &copied
 	}
@@ -142,17 +142,17 @@ func substitute(node *yaml.Node, combination map[string]*yaml.Node) *yaml.Node {
 	return &copied
 }
 
-// leftovers reports placeholders for parameters that the matrix does not have.
-func leftovers(
+// checkMatrixPlaceholders reports placeholders for parameters that the matrix does not have.
+func checkMatrixPlaceholders(
 	document *yaml.Document, node *yaml.Node, names []string, problems *problemList,
 ) {
 	for _, name := range Placeholders(node.Value) {
-		if parameter, is := strings.CutPrefix(name, matrixPrefix); is {
+		if parameter, ok := strings.CutPrefix(name, matrixPrefix); ok {
 			at := yaml.Position{File: document.File(), Line: node.Line, Column: node.Column}
 			problems.addf(at, "%s", yaml.Unknown("matrix parameter", parameter, names))
 		}
 	}
 	for _, inner := range node.Content {
-		leftovers(document, inner, names, problems)
+		checkMatrixPlaceholders(document, inner, names, problems)
 	}
 }

@@ -16,9 +16,6 @@ type Mutation struct {
 	Edits  []Edit        `key:"edits" one:"change" min:"1" doc:"Several changes, in this order."`
 	Fails  []Failure     `key:"fails,required" min:"1" doc:"Checks that must fail with it."`
 	Also   []yaml.Text   `key:"also" doc:"More scenarios that variants runs against it. * stands for any text."`
-
-	// File is where the mutation was read from.
-	File string `key:"-"`
 }
 
 // Edit replaces one place in the source code. The old text must be there exactly once.
@@ -44,9 +41,9 @@ type Failure struct {
 }
 
 // Changes returns the edits in the order in which they are made.
-func (d *Mutation) Changes() []Edit {
-	if d.Edit != nil {
-		return append([]Edit{*d.Edit}, d.Edits...)
+func (m *Mutation) Changes() []Edit {
+	if m.Edit != nil {
+		return append([]Edit{*m.Edit}, m.Edits...)
 	}
-	return d.Edits
+	return m.Edits
 }

@@ -8,8 +8,8 @@ import (
 type Names []yaml.Text
 
 // DecodeStrict reads a text or a list of texts.
-func (n *Names) DecodeStrict(d *yaml.Context, node *yaml.Node) {
-	*n = decodeOneOrMany[yaml.Text](d, node)
+func (n *Names) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	*n = decodeOneOrMany[yaml.Text](dec, node)
 }
 
 // StrictSchema describes a text or a list of texts.
@@ -36,8 +36,8 @@ func (n Names) Or(other yaml.Text) Names {
 type Strings []string
 
 // DecodeStrict reads a text or a list of texts.
-func (s *Strings) DecodeStrict(d *yaml.Context, node *yaml.Node) {
-	*s = decodeOneOrMany[string](d, node)
+func (s *Strings) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	*s = decodeOneOrMany[string](dec, node)
 }
 
 // StrictSchema describes a text or a list of texts.
@@ -45,17 +45,17 @@ func (Strings) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany()
 
 // decodeOneOrMany reads a list, or a single value as a list of one. An empty list is a mistake: a step would do
 // nothing.
-func decodeOneOrMany[T any](d *yaml.Context, node *yaml.Node) []T {
+func decodeOneOrMany[T any](dec *yaml.Context, node *yaml.Node) []T {
 	if node.Kind == yaml.SequenceNode {
 		if len(node.Content) == 0 {
-			d.Problem(node, "the list is empty")
+			dec.Problem(node, "the list is empty")
 		}
 		var many []T
-		d.Decode(node, &many)
+		dec.Decode(node, &many)
 		return many
 	}
 	var one T
-	d.Decode(node, &one)
+	dec.Decode(node, &one)
 	return []T{one}
 }
 

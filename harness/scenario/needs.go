@@ -21,8 +21,8 @@ func newNeeds() *needs {
 	return &needs{programs: map[string]bool{}, events: map[string]bool{}, servers: map[string]bool{}}
 }
 
-// id returns an incarnation of a worker, or an empty Worker if no step starts it.
-func (n *needs) id(id WorkerID) Worker {
+// worker returns an incarnation of a worker, or an empty Worker if no step starts it.
+func (n *needs) worker(id WorkerID) Worker {
 	for _, worker := range n.incarnations {
 		if worker.WorkerID == id {
 			return *worker
@@ -58,28 +58,28 @@ func (s *Scenario) Labels() []string {
 }
 
 // IsScheduled returns true if schedule steps say when this incarnation of a worker goes on.
-func (s *Scenario) IsScheduled(id WorkerID) bool { return s.needs.id(id).Scheduled }
+func (s *Scenario) IsScheduled(id WorkerID) bool { return s.needs.worker(id).Scheduled }
 
 // IsContained returns true if this incarnation of a worker must be the first process of a container, because it gets a
 // signal.
-func (s *Scenario) IsContained(id WorkerID) bool { return s.needs.id(id).contained }
+func (s *Scenario) IsContained(id WorkerID) bool { return s.needs.worker(id).inContainer }
 
 // NeedsContainer returns true if any worker must be the first process of a container.
 func (s *Scenario) NeedsContainer() bool {
-	return slices.ContainsFunc(s.needs.incarnations, func(worker *Worker) bool { return worker.contained })
+	return slices.ContainsFunc(s.needs.incarnations, func(worker *Worker) bool { return worker.inContainer })
 }
 
 // Competes returns true if this incarnation of a worker runs beside others without a breakpoint, or races with them for
 // one. The order of its events can then differ from run to run.
 func (s *Scenario) Competes(id WorkerID) bool {
-	worker := s.needs.id(id)
-	return worker.crowded && worker.breakpoints == 0 || worker.raced
+	worker := s.needs.worker(id)
+	return worker.concurrent && worker.breakpoints == 0 || worker.raced
 }
 
 // MustRest returns true if the expectations wait until this incarnation of a worker has nothing more to do. It goes on
 // after the last step, and something was done since a step last waited for it.
 func (s *Scenario) MustRest(id WorkerID) bool {
-	worker := s.needs.id(id)
+	worker := s.needs.worker(id)
 	return s.GoesOn(id) && !s.needs.endsByFact && (!worker.Awaited || worker.Serves)
 }
 
@@ -88,29 +88,29 @@ func (s *Scenario) EndsByFact() bool { return s.needs.endsByFact }
 
 // GoesOn returns true if this incarnation of a worker can do more after the last step.
 func (s *Scenario) GoesOn(id WorkerID) bool {
-	worker := s.needs.id(id)
+	worker := s.needs.worker(id)
 	return s.Ends == "" && worker.RunsFreely()
 }
 
-// AffectsAllWorkers returns true if something may go wrong forevery running worker, and not only for one whose event gets a fault.
+// AffectsAllWorkers returns true if a fault may hit any running worker, not only one at a breakpoint.
 func (s *Scenario) AffectsAllWorkers() bool {
-	upsetting := []string{"continue", "database", "refuse"}
+	globalFaults := []string{"continue", "database", "refuse"}
 	return len(s.Services.Entries) > 0 ||
-		slices.ContainsFunc(s.Steps, func(step Step) bool { return slices.Contains(upsetting, step.Kind) })
+		slices.ContainsFunc(s.Steps, func(step Step) bool { return slices.Contains(globalFaults, step.Kind) })
 }
 
 // Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests. It then
 // does only what it is asked for.
 func (s *Scenario) Serves(id WorkerID) bool {
-	worker := s.needs.id(id)
+	worker := s.needs.worker(id)
 	return worker.Serves && worker.RunsFreely()
 }
 
 // MayFail returns true if this incarnation of a worker may end with an error: a step checks or causes its end, or the
 // worker is started again.
 func (s *Scenario) MayFail(id WorkerID) bool {
-	worker := s.needs.id(id)
-	return !worker.Alive || worker.Over || worker.Judged || worker.Grace > 0 || worker.startedAgain
+	worker := s.needs.worker(id)
+	return !worker.Alive || worker.Over || worker.Judged || worker.Grace > 0 || worker.restarted
 }
 
 // NeedsServerFor returns true if a step crashes or restarts the server of this database. No other scenario may

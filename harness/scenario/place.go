@@ -23,29 +23,31 @@ type Place struct {
 type Places []Place
 
 // DecodeStrict reads a text.
-func (p *Place) DecodeStrict(d *yaml.Context, node *yaml.Node) {
+func (p *Place) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	var text string
-	if !d.Decode(node, &text) {
+	if !dec.Decode(node, &text) {
 		return
 	}
-	read, err := readPlace(text)
+	place, err := parsePlace(text)
 	if err != nil {
-		d.Problem(node, "%v", err)
+		dec.Problem(node, "%v", err)
 	}
-	read.At = d.PositionOf(node)
-	*p = read
+	place.At = dec.PositionOf(node)
+	*p = place
 }
 
 // StrictSchema describes a text.
 func (Place) StrictSchema(*yaml.Generator) map[string]any { return map[string]any{"type": "string"} }
 
 // DecodeStrict reads a place or a list of places.
-func (p *Places) DecodeStrict(d *yaml.Context, node *yaml.Node) { *p = decodeOneOrMany[Place](d, node) }
+func (p *Places) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	*p = decodeOneOrMany[Place](dec, node)
+}
 
 // StrictSchema describes a text or a list of texts.
 func (Places) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
 
-func readPlace(text string) (Place, error) {
+func parsePlace(text string) (Place, error) {
 	if _, rest, isURL := strings.Cut(text, "://"); isURL {
 		return Place{}, fmt.Errorf("%q is a URL: write the host alone, %s", text, strings.SplitN(rest, "/", 2)[0])
 	}
@@ -86,8 +88,8 @@ func isLocal(host string) bool {
 
 // Matches returns true if a connection to a host and port is to this place.
 func (p Place) Matches(host string, port uint16) bool {
-	named, _ := path.Match(p.Host, host)
-	return (named || p.IsLocal() && isLocal(host) || p.Host == "") && (p.Port == 0 || p.Port == port)
+	hostMatches, _ := path.Match(p.Host, host)
+	return (hostMatches || p.IsLocal() && isLocal(host) || p.Host == "") && (p.Port == 0 || p.Port == port)
 }
 
 // Match returns true if a connection to a host and port is to one of the places.

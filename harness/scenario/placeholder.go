@@ -20,19 +20,19 @@ func Placeholders(text string) []string {
 	return names
 }
 
-// Expand replaces each placeholder of a text by its value. An unknown name is an error, but the loader refuses it
-// before.
+// Expand replaces each placeholder of a text by its value. An unknown name is an error, but the loader has already
+// rejected it.
 func Expand(text string, values map[string]string) (string, error) {
-	var missing error
+	var err error
 	expanded := placeholder.ReplaceAllStringFunc(text, func(match string) string {
 		name := match[2 : len(match)-1]
 		value, known := values[name]
-		if !known && missing == nil {
-			missing = fmt.Errorf("${%s} is not defined here", name)
+		if !known && err == nil {
+			err = fmt.Errorf("${%s} is not defined here", name)
 		}
 		return value
 	})
-	return expanded, missing
+	return expanded, err
 }
 
 // databaseFields returns the fields in the placeholders of a database, such as ${main.url}.
@@ -48,9 +48,9 @@ const (
 	ScratchName = "scratch" // a folder that all workers share during one run of the scenario
 )
 
-// programNames returns the placeholders that a program's command and environment can use. They can also use
+// programPlaceholders returns the placeholders that a program's command and environment can use. They can also use
 // ${port.NAME} with any name, for a free port.
-func (s *System) programNames(program *Program) []string {
+func (s *System) programPlaceholders(program *Program) []string {
 	names := []string{WorkerName, PythonName, ScratchName}
 	if s.installs(program) {
 		names = append(names, InstallName)

@@ -17,42 +17,42 @@ type Plan struct {
 	// Whole is true if the whole file could be decoded. Otherwise, a missing value may only be misspelt.
 	Whole bool
 
-	// unread is true if the start of a worker could not be decoded. An unknown worker may then be that one.
-	unread bool
+	// undecodedStart is true if the start of a worker could not be decoded. An unknown worker may then be that one.
+	undecodedStart bool
 
-	problems *problemList
-	warnings *problemList // lint's
-	needs    *needs
-	ahead    *needs             // the result of an earlier plan of the same steps, which knows the later ones
-	workers  map[string]*Worker // the latest incarnation of each
-	held     map[fault.Address]bool
-	checked  map[string]bool // names of checks (as)
-	kept     map[any]any     // see Kept
-	ends     []func()        // see AtEnd
-	checks   int
-	facts    int // checks of more than what a worker prints
+	problems    *problemList
+	warnings    *problemList // for lint
+	needs       *needs
+	firstPass   *needs             // the result of an earlier plan of the same steps, which knows the later ones
+	workers     map[string]*Worker // the latest incarnation of each
+	held        map[fault.Address]bool
+	checkNames  map[string]bool // names of checks (as)
+	kept        map[any]any     // see Kept
+	finalChecks []func()        // see AtEnd
+	checks      int
+	stateChecks int // checks of anything but a worker's output
 }
 
-func newPlan(s *Scenario, whole bool, ahead *needs) *Plan {
+func newPlan(s *Scenario, decoded bool, firstPass *needs) *Plan {
 	return &Plan{
-		Scenario: s, System: s.Under, Whole: whole, problems: &problemList{}, warnings: &problemList{},
-		needs: newNeeds(), ahead: ahead, workers: map[string]*Worker{}, held: map[fault.Address]bool{},
-		checked: map[string]bool{}, kept: map[any]any{},
+		Scenario: s, System: s.Under, Whole: decoded, problems: &problemList{}, warnings: &problemList{},
+		needs: newNeeds(), firstPass: firstPass, workers: map[string]*Worker{}, held: map[fault.Address]bool{},
+		checkNames: map[string]bool{}, kept: map[any]any{},
 	}
 }
 
 // validate reports the mistakes that the decoder can't find. If the file could not be decoded as a whole, it leaves
 // out mistakes that may only follow from that.
-func (s *Scenario) validate(problems *problemList, whole bool) {
+func (s *Scenario) validate(problems *problemList, decoded bool) {
 	for _, script := range s.Services.Entries {
 		call, known := s.Under.Call(script.Name)
 		if !known {
 			problems.addf(script.At, "%s", yaml.Unknown("call", script.Name, s.Under.CallNames()))
-		} else if whole {
+		} else if decoded {
 			problems.add(CheckScript(call, script.Value))
 		}
 	}
-	problems.add(s.plan(whole))
+	problems.add(s.plan(decoded))
 }
 
 // Prepare plans the steps of a scenario that lostreply has made itself. It ignores mistakes.
@@ -60,47 +60,47 @@ func (s *Scenario) Prepare() { s.plan(false) }
 
 // plan plans the steps, and returns their mistakes. If a worker is scheduled, it plans them twice: only a step
 // after the worker's start says so.
-func (s *Scenario) plan(whole bool) yaml.Problems {
-	p := newPlan(s, whole, &needs{})
-	p.steps()
+func (s *Scenario) plan(decoded bool) yaml.Problems {
+	p := newPlan(s, decoded, &needs{})
+	p.planSteps()
 	if slices.ContainsFunc(p.needs.incarnations, func(worker *Worker) bool { return worker.Scheduled }) {
-		p = newPlan(s, whole, p.needs)
-		p.steps()
+		p = newPlan(s, decoded, p.needs)
+		p.planSteps()
 	}
-	if whole {
+	if decoded {
 		p.finish()
 	}
 	s.needs, s.warnings = p.needs, p.warnings.list
 	return p.problems.list
 }
 
-func (p *Plan) steps() {
+func (p *Plan) planSteps() {
 	for _, step := range p.Scenario.Steps {
-		p.step(step)
+		p.planStep(step)
 	}
 	for _, step := range p.Scenario.Expect {
 		if step.Kind != "check" && step.Kind != "note" && step.Kind != "" {
 			p.Problemf(step.At, "expect takes only checks and notes; %s belongs under steps", step.Kind)
 			continue
 		}
-		p.step(step)
+		p.planStep(step)
 	}
 }
 
-// waits are the steps that only wait or check.
-var waits = map[string]bool{"wait": true, "check": true, "await": true, "note": true}
+// passiveSteps are the steps that only wait or check.
+var passiveSteps = map[string]bool{"wait": true, "check": true, "await": true, "note": true}
 
-func (p *Plan) step(step Step) {
+func (p *Plan) planStep(step Step) {
 	if step.Action != nil {
 		p.Kind = step.Kind
-		if !waits[step.Kind] {
+		if !passiveSteps[step.Kind] {
 			for _, worker := range p.needs.incarnations {
 				worker.Awaited = false
 			}
 			p.needs.endsByFact = false
 		}
 		step.Action.Plan(p)
-		p.crowd(nil)
+		p.markConcurrent(nil)
 	}
 }
 
@@ -112,14 +112,14 @@ func (p *Plan) finish() {
 				"release, kill or another fault", name, breakpoint.Address.Event)
 		}
 	}
-	for _, end := range p.ends {
+	for _, end := range p.finalChecks {
 		end()
 	}
 	s := p.Scenario
 	switch {
 	case p.checks == 0:
 		p.Problemf(s.At, "the scenario checks nothing: add at least one check of a fact or a journal")
-	case p.facts == 0:
+	case p.stateChecks == 0:
 		p.Problemf(s.At, "only a worker's output is checked: "+
 			"add a check of a fact, a journal, a file or how a worker ended")
 	}
@@ -142,7 +142,7 @@ func (p *Plan) Warnf(at yaml.Position, format string, arguments ...any) {
 }
 
 // AtEnd calls the check after all steps are planned, unless a part of the file could not be decoded.
-func (p *Plan) AtEnd(check func()) { p.ends = append(p.ends, check) }
+func (p *Plan) AtEnd(check func()) { p.finalChecks = append(p.finalChecks, check) }
 
 // Kept returns the plan's only value of type T. Steps use it to pass something to later steps. At first, it is T's
 // zero value.
@@ -179,12 +179,12 @@ func (p *Plan) Database(at yaml.Position, name yaml.Text) string {
 	return p.System.DatabaseOf(name)
 }
 
-// MarkStarted marks workers as started, and reports the mistakes. If goesOn is true, they still run after the step.
+// MarkStarted marks workers as started, and reports the mistakes. With keepsRunning, they outlive the step.
 func (p *Plan) MarkStarted(
-	at yaml.Position, program yaml.Text, as Names, args yaml.Map[yaml.Value], goesOn bool,
+	at yaml.Position, program yaml.Text, as Names, args yaml.Map[yaml.Value], keepsRunning bool,
 ) {
 	if !p.Whole && (program.Value == "" || slices.Contains(as.Values(), "")) {
-		p.unread = true
+		p.undecodedStart = true
 		return
 	}
 	if known, ok := p.System.checkProgram(p.problems, program); ok {
@@ -200,17 +200,17 @@ func (p *Plan) MarkStarted(
 			p.Problemf(name.At, "two workers are called %s here: give each a name of its own", name.Value)
 			continue
 		}
-		p.start(at, name, program.Value, goesOn)
+		p.start(at, name, program.Value, keepsRunning)
 	}
-	p.crowd(as.Values())
+	p.markConcurrent(as.Values())
 }
 
-// CountCheck counts a check, because a scenario without one could not fail. Printed is true for a check of what a
-// worker prints: a scenario needs at least one other check.
-func (p *Plan) CountCheck(printed bool) {
+// CountCheck counts a check, because a scenario without one could not fail. OutputOnly marks a check of a
+// worker's output: a scenario needs at least one other check.
+func (p *Plan) CountCheck(outputOnly bool) {
 	p.checks++
-	if !printed {
-		p.facts++
+	if !outputOnly {
+		p.stateChecks++
 	}
 }
 
@@ -225,8 +225,8 @@ func (p *Plan) NeedServer(database string, standby bool) {
 
 // NameCheck notes the name of a check. Later checks can compare with its value.
 func (p *Plan) NameCheck(at yaml.Position, name string) {
-	if p.checked[name] {
+	if p.checkNames[name] {
 		p.Problemf(at, "a second check is called %q", name)
 	}
-	p.checked[name] = true
+	p.checkNames[name] = true
 }

@@ -42,14 +42,14 @@ type Worker struct {
 	Grace time.Duration
 
 	at           yaml.Position // of the step that starts it
-	isNamed      bool          // a step has done something to it
+	actedOn      bool          // a step has done something to it
 	raced        bool          // it races with others for a breakpoint
-	startedAgain bool          // it has a later incarnation
-	crowded      bool          // it ran freely beside another worker
+	restarted    bool          // it has a later incarnation
+	concurrent   bool          // it ran freely beside another worker
 	breakpoints  int           // the number of all its breakpoints
-	fails        *ExpectedExit // nil if it must end with 0
+	expectedExit *ExpectedExit // nil if it must end with 0
 	explained    bool          // a step says what it prints, or held it before its end
-	contained    bool          // it gets a signal as the first process of a container
+	inContainer  bool          // it gets a signal as the first process of a container
 	lastSchedule yaml.Position // of the last schedule step that names it, unless it is killed later
 }
 
@@ -68,29 +68,31 @@ func (w *Worker) RunsFreely() bool {
 }
 
 // start adds the next incarnation of a worker.
-func (p *Plan) start(at yaml.Position, name yaml.Text, program string, goesOn bool) {
+func (p *Plan) start(at yaml.Position, name yaml.Text, program string, keepsRunning bool) {
 	id := WorkerID{Worker: name.Value, Incarnation: 1}
 	if earlier := p.workers[name.Value]; earlier != nil {
 		if earlier.Alive && !earlier.Over && !earlier.Judged {
 			p.Problemf(name.At, "worker %s may still be running: wait for it or kill it before it "+
 				"starts again", name.Value)
 		}
-		earlier.startedAgain = true
+		earlier.restarted = true
 		id.Incarnation = earlier.Incarnation + 1
 	}
-	worker := &Worker{WorkerID: id, Program: program, Alive: goesOn, Scheduled: p.ahead.id(id).Scheduled, at: at}
+	worker := &Worker{
+		WorkerID: id, Program: program, Alive: keepsRunning, Scheduled: p.firstPass.worker(id).Scheduled, at: at,
+	}
 	p.workers[name.Value] = worker
 	p.needs.incarnations = append(p.needs.incarnations, worker)
 }
 
-// crowd marks the workers that run freely at the same time, because the order of their events can differ from run
-// to run. These are all that go on now, and those named, which one step has started side by side.
-func (p *Plan) crowd(sideBySide []string) {
+// markConcurrent marks the workers that run freely at the same time, because the order of their events can differ from
+// run to run. It includes startedTogether, the workers that one step has just started.
+func (p *Plan) markConcurrent(startedTogether []string) {
 	var free []*Worker
 	for _, worker := range p.needs.incarnations {
 		runs := worker.Alive && !worker.Stopped && len(worker.Held) == 0
-		runs = runs || slices.Contains(sideBySide, worker.Worker)
-		if !worker.startedAgain && !worker.Scheduled && runs {
+		runs = runs || slices.Contains(startedTogether, worker.Worker)
+		if !worker.restarted && !worker.Scheduled && runs {
 			free = append(free, worker)
 		}
 	}
@@ -98,13 +100,13 @@ func (p *Plan) crowd(sideBySide []string) {
 		return
 	}
 	for _, worker := range free {
-		worker.crowded = true
+		worker.concurrent = true
 	}
 }
 
 // MarkOverlapping notes that a worker serves several requests at once. Unless it is held, the order of its events
 // can then differ from run to run.
-func (p *Plan) MarkOverlapping(worker *Worker) { worker.crowded = true }
+func (p *Plan) MarkOverlapping(worker *Worker) { worker.concurrent = true }
 
 // Names returns the sorted names of the workers that earlier steps have started.
 func (p *Plan) Names() []string { return slices.Sorted(maps.Keys(p.workers)) }
@@ -112,21 +114,21 @@ func (p *Plan) Names() []string { return slices.Sorted(maps.Keys(p.workers)) }
 // Worker returns the latest incarnation of a worker, or nil if no earlier step has started it.
 func (p *Plan) Worker(name string) *Worker { return p.workers[name] }
 
-// started is like Worker, but reports a worker that no earlier step has started.
-func (p *Plan) started(name yaml.Text) *Worker {
+// startedWorker is like Worker, but reports a worker that no earlier step has started.
+func (p *Plan) startedWorker(name yaml.Text) *Worker {
 	worker := p.workers[name.Value]
-	if worker == nil && !p.unread {
+	if worker == nil && !p.undecodedStart {
 		p.Problemf(name.At, "%s (started before this step)", yaml.Unknown("worker", name.Value, p.Names()))
 	}
 	if worker != nil {
-		worker.isNamed = worker.isNamed || !waits[p.Kind]
+		worker.actedOn = worker.actedOn || !passiveSteps[p.Kind]
 	}
 	return worker
 }
 
 // Living returns a worker that may still run. If there is none, it reports that and returns nil.
 func (p *Plan) Living(name yaml.Text) *Worker {
-	worker := p.started(name)
+	worker := p.startedWorker(name)
 	if worker != nil && !worker.Alive {
 		p.Problemf(name.At, "worker %s has already ended", name.Value)
 		return nil
@@ -157,12 +159,12 @@ func (p *Plan) MustNotBeScheduled(name yaml.Text) {
 // AddBreakpoint adds a breakpoint for an event of a started worker, or of whichever of several comes first, and
 // completes its address with the worker. If the event is already held, AddBreakpoint reports that and returns nil.
 func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Address) *Breakpoint {
-	if len(names) > 1 && !p.race(names) {
+	if len(names) > 1 && !p.markRace(names) {
 		return nil
 	}
 	breakpoint := &Breakpoint{At: at}
 	for _, name := range names {
-		worker := p.started(name)
+		worker := p.startedWorker(name)
 		if worker == nil {
 			return nil
 		}
@@ -189,14 +191,14 @@ func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Addres
 	return breakpoint
 }
 
-// race lets workers race for a breakpoint. It returns false if it has reported one that can't take another's name.
-func (p *Plan) race(names Names) bool {
+// markRace lets workers race for a breakpoint. It returns false if it has reported one that can't take another's name.
+func (p *Plan) markRace(names Names) bool {
 	first := p.workers[names[0].Value]
 	for i, name := range names {
 		worker := p.workers[name.Value]
 		switch {
 		case worker == nil:
-			p.started(name) // reports it
+			p.startedWorker(name) // reports it
 			return false
 		case slices.Contains(names[:i].Values(), name.Value):
 			p.Problemf(name.At, "worker %s is named twice", name.Value)
@@ -205,7 +207,7 @@ func (p *Plan) race(names Names) bool {
 			p.Problemf(name.At, "workers %s and %s may differ, so they can't swap names: start them in one "+
 				"step, with as: [%[1]s, %[2]s]", names[0].Value, name.Value)
 			return false
-		case worker.isNamed:
+		case worker.actedOn:
 			p.Problemf(name.At, "this breakpoint decides which worker is %[1]s, but an earlier step names %[1]s already: put this "+
 				"breakpoint first, or hold one worker by its name", name.Value)
 			return false
@@ -227,7 +229,7 @@ func (p *Plan) IsHeld(name, event yaml.Text) bool {
 // breakpoint. Without an event, it is the worker's only breakpoint. If there is no such breakpoint, or several,
 // TakeBreakpoint reports that and returns nil.
 func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoint {
-	worker := p.started(name)
+	worker := p.startedWorker(name)
 	if worker == nil {
 		return nil
 	}
@@ -262,8 +264,8 @@ func (p *Plan) MarkSignalled(name yaml.Text) {
 		return
 	}
 	if program, _ := p.System.Programs.Get(worker.Program); program.Container == nil || *program.Container {
-		for _, each := range p.needs.incarnations { // it may be any of those with which it raced
-			each.contained = each.contained || each == worker || worker.raced && each.at == worker.at
+		for _, other := range p.needs.incarnations { // it may be any of those with which it raced
+			other.inContainer = other.inContainer || other == worker || worker.raced && other.at == worker.at
 		}
 	}
 }
@@ -279,7 +281,7 @@ func (p *Plan) MarkScheduled(name string, at yaml.Position) {
 // step kills it.
 func (p *Plan) EndsAt(name string, at yaml.Position) bool {
 	worker := p.workers[name]
-	return worker != nil && p.ahead.id(worker.WorkerID).lastSchedule == at
+	return worker != nil && p.firstPass.worker(worker.WorkerID).lastSchedule == at
 }
 
 // MarkKilled notes that a worker was killed, so no schedule step has to let it end.
@@ -292,11 +294,11 @@ func (p *Plan) MarkKilled(name string) {
 
 // Databases returns the names of the databases that a started worker uses.
 func (p *Plan) Databases(worker yaml.Text) []string {
-	id := p.workers[worker.Value]
-	if id == nil {
+	planned := p.workers[worker.Value]
+	if planned == nil {
 		return nil
 	}
-	if program, _ := p.System.Programs.Get(id.Program); program.Databases != nil {
+	if program, _ := p.System.Programs.Get(planned.Program); program.Databases != nil {
 		return Names(*program.Databases).Values()
 	}
 	return p.System.Databases.Names()
@@ -304,8 +306,8 @@ func (p *Plan) Databases(worker yaml.Text) []string {
 
 // CheckReachable reports an event in a database that the worker's program does not use. Such an event never comes.
 func (p *Plan) CheckReachable(worker, event yaml.Text) {
-	id := p.workers[worker.Value]
-	if id == nil {
+	planned := p.workers[worker.Value]
+	if planned == nil {
 		return
 	}
 	uses := p.Databases(worker)
@@ -314,9 +316,9 @@ func (p *Plan) CheckReachable(worker, event yaml.Text) {
 	switch {
 	case event.Value == fault.CommitName && len(uses) == 0:
 		p.Problemf(event.At, "worker %s has no commit: its program %s uses no database",
-			worker.Value, id.Program)
+			worker.Value, planned.Program)
 	case isNamed && database != "" && !slices.Contains(uses, database):
 		p.Problemf(event.At, "event %s belongs to database %s, which the program %s of worker "+
-			"%s does not use", event.Value, database, id.Program, worker.Value)
+			"%s does not use", event.Value, database, planned.Program, worker.Value)
 	}
 }

@@ -91,7 +91,7 @@ func (s *System) Lint() yaml.Problems {
 			}
 		}
 	}
-	cutOff(&warnings, s.File, s.document)
+	warnTruncatedText(&warnings, s.File, s.document)
 	return warnings.list.Sorted()
 }
 

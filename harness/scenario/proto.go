@@ -22,9 +22,9 @@ type Proto struct {
 }
 
 // DecodeStrict reads the file's name.
-func (p *Proto) DecodeStrict(d *yaml.Context, node *yaml.Node) {
-	p.At = d.PositionOf(node)
-	d.Decode(node, &p.File)
+func (p *Proto) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	p.At = dec.PositionOf(node)
+	dec.Decode(node, &p.File)
 }
 
 // StrictSchema describes the file's name.
@@ -69,24 +69,24 @@ func MethodPath(method protoreflect.MethodDescriptor) string {
 
 // addMethods adds a call for each method whose path no call of the service has. Methods of the same name share one
 // call.
-func (c *Service) addMethods() {
+func (s *Service) addMethods() {
 	var calls yaml.Map[Call]
-	for _, method := range c.Proto.Methods {
+	for _, method := range s.Proto.Methods {
 		path, name := MethodPath(method), string(method.Name())
-		if slices.ContainsFunc(c.Calls.Entries, func(own yaml.Entry[Call]) bool {
-			return slices.Contains(own.Value.Post, path)
+		if slices.ContainsFunc(s.Calls.Entries, func(call yaml.Entry[Call]) bool {
+			return slices.Contains(call.Value.Post, path)
 		}) {
 			continue
 		}
-		same := slices.Index(calls.Names(), name)
-		if same < 0 {
-			same = calls.Len()
-			calls.Entries = append(calls.Entries, yaml.Entry[Call]{At: c.Proto.At, Name: name, Value: Call{At: c.Proto.At}})
+		index := slices.Index(calls.Names(), name)
+		if index < 0 {
+			index = calls.Len()
+			calls.Entries = append(calls.Entries, yaml.Entry[Call]{At: s.Proto.At, Name: name, Value: Call{At: s.Proto.At}})
 		}
-		call := &calls.Entries[same].Value
+		call := &calls.Entries[index].Value
 		call.Post = append(call.Post, path)
 	}
 	for _, call := range calls.Entries {
-		c.addCall(call)
+		s.addCall(call)
 	}
 }

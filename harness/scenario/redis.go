@@ -19,13 +19,13 @@ type Redis struct {
 type Command []string
 
 // DecodeStrict reads a text or a list of texts.
-func (c *Command) DecodeStrict(d *yaml.Context, node *yaml.Node) {
-	words := decodeOneOrMany[string](d, node)
+func (c *Command) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	words := decodeOneOrMany[string](dec, node)
 	if len(words) == 1 {
 		words = strings.Fields(words[0])
 	}
 	if len(words) == 0 {
-		d.Problem(node, "expected a Redis command, such as LLEN jobs")
+		dec.Problem(node, "expected a Redis command, such as LLEN jobs")
 	}
 	*c = words
 }

@@ -4,7 +4,6 @@ package scenario
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"time"
 
@@ -46,14 +45,13 @@ type Scenario struct {
 	Failing []string `key:"-"`
 	// Learns is true if nothing is checked, and lostreply only learns where workers look for work.
 	Learns bool `key:"-"`
-	// Heartbeats are the heartbeats: statements that programs are known to send all the time, even without work, by program
-	// and label.
+	// Heartbeats are the statements that programs send even without a job, by program and label.
 	Heartbeats map[string]bool `key:"-"`
 	// Under is the system that the scenario is for.
 	Under *System `key:"-"`
 
 	needs    *needs
-	warnings yaml.Problems // lint's
+	warnings yaml.Problems // for lint
 }
 
 // Name returns the scenario's short name, with its combination of the matrix.
@@ -64,20 +62,9 @@ func (s *Scenario) Name() string {
 	return s.ID.Value + "[" + s.Cell + "]"
 }
 
-// FileName returns the name in a form that can be a part of a file name.
-func (s *Scenario) FileName() string {
-	if s.Cell == "" {
-		return s.ID.Value
-	}
-	return s.ID.Value + "-" + notInFileNames.ReplaceAllString(s.Cell, "-")
-}
-
-// notInFileNames matches what must not be in a file name.
-var notInFileNames = regexp.MustCompile(`[^A-Za-z0-9_.]+`)
-
 // HasTag returns true if the scenario has the tag.
 func (s *Scenario) HasTag(tag string) bool {
-	return slices.ContainsFunc(s.Tags, func(own yaml.Text) bool { return own.Value == tag })
+	return slices.ContainsFunc(s.Tags, func(t yaml.Text) bool { return t.Value == tag })
 }
 
 // SlowTag marks scenarios that run only if a user names their path or tag.

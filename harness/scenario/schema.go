@@ -38,7 +38,7 @@ func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 
 // allSchemas returns one schema that accepts any kind of file, so that an editor needs only one.
 func allSchemas(steps []yaml.Kind) ([]byte, error) {
-	whole := map[string]any{
+	combined := map[string]any{
 		"$schema": "https://json-schema.org/draft/2020-12/schema", "title": "lostreply",
 	}
 	var kinds []any
@@ -56,12 +56,12 @@ func allSchemas(steps []yaml.Kind) ([]byte, error) {
 		definitions[kind] = schema
 		kinds = append(kinds, map[string]any{"$ref": schema["$id"]})
 	}
-	whole["$defs"], whole["oneOf"] = definitions, kinds
+	combined["$defs"], combined["oneOf"] = definitions, kinds
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(whole); err != nil {
+	if err := encoder.Encode(combined); err != nil {
 		return nil, fmt.Errorf("write the schema: %w", err)
 	}
 	return out.Bytes(), nil

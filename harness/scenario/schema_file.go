@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// unreadable lists how files begin that are not SQL text, and what a user can do then.
-var unreadable = []struct{ begins, is, remedy string }{
+// nonSQLFormats lists file formats that users mistake for SQL text.
+var nonSQLFormats = []struct{ magic, name, remedy string }{
 	{"PGDMP", "a dump in PostgreSQL's own format",
 		"write it as text: pg_restore --file=schema.sql FILE, or pg_dump --schema-only > schema.sql"},
 	{"\x1f\x8b", "compressed", "unpack it with gunzip, or write it as text: pg_dump --schema-only > schema.sql"},
@@ -15,9 +15,9 @@ var unreadable = []struct{ begins, is, remedy string }{
 
 // checkSchema returns an error if a file is not SQL text.
 func checkSchema(content []byte) error {
-	for _, each := range unreadable {
-		if bytes.HasPrefix(content, []byte(each.begins)) {
-			return fmt.Errorf("it is %s: %s", each.is, each.remedy)
+	for _, format := range nonSQLFormats {
+		if bytes.HasPrefix(content, []byte(format.magic)) {
+			return fmt.Errorf("it is %s: %s", format.name, format.remedy)
 		}
 	}
 	return nil

@@ -12,33 +12,33 @@ import (
 
 // CheckService returns the mistakes of a service that the decoder can't find.
 func CheckService(service Service) yaml.Problems {
-	var found problemList
+	var problems problemList
 	if service.Log != "" {
-		found.checkPath(service.At, service.Log)
+		problems.checkPath(service.At, service.Log)
 	}
 	if service.Key != nil {
-		found.checkHeader(service.Key.At, service.Key.Header)
+		problems.checkHeader(service.Key.At, service.Key.Header)
 	}
 	taken := map[string]string{} // by method and path: the call that takes all such requests
 	for _, entry := range service.Calls.Entries {
 		call := entry.Value
 		method, paths := call.Method()
 		if method == "" {
-			found.addf(entry.At, "call %s has no path: give it one, such as post: /%s", entry.Name, entry.Name)
+			problems.addf(entry.At, "call %s has no path: give it one, such as post: /%s", entry.Name, entry.Name)
 		}
 		for _, path := range paths {
-			found.checkPath(call.At, path)
+			problems.checkPath(call.At, path)
 			endpoint := method + " " + path
-			if first, is := taken[endpoint]; is {
-				found.addf(entry.At, "%s is unreachable: %s matches every %s", entry.Name, first, endpoint)
+			if first, ok := taken[endpoint]; ok {
+				problems.addf(entry.At, "%s is unreachable: %s matches every %s", entry.Name, first, endpoint)
 			}
 			if call.With.Len() == 0 {
 				taken[endpoint] = entry.Name
 			}
 		}
-		found.checkCall(&call)
+		problems.checkCall(&call)
 	}
-	return found.list
+	return problems.list
 }
 
 func (p *problemList) checkCall(call *Call) {
@@ -49,7 +49,7 @@ func (p *problemList) checkCall(call *Call) {
 		p.checkHeader(call.Key.At, call.Key.Header)
 	}
 	if call.Answer != nil && call.Answer.Silence == "" {
-		p.checkAnswer(call.Answer, answerNames())
+		p.checkAnswer(call.Answer, answerPlaceholders())
 	}
 }
 
@@ -59,33 +59,33 @@ func (p *problemList) checkHeader(at yaml.Position, name string) {
 	}
 }
 
-// openParts matches the parts of a path that can vary: {NAME} and *.
-var openParts = regexp.MustCompile(`\{[^}/]*\}|\*`)
+// pathWildcard matches the parts of a path that can vary: {NAME} and *.
+var pathWildcard = regexp.MustCompile(`\{[^}/]*\}|\*`)
 
 func (p *problemList) checkPath(at yaml.Position, path string) {
-	plain := openParts.ReplaceAllString(path, "x")
+	plain := pathWildcard.ReplaceAllString(path, "x")
 	parsed, err := url.ParseRequestURI(plain)
 	if !strings.HasPrefix(path, "/") || err != nil || parsed.Path != plain {
 		p.addf(at, "path %q must begin with / and be a plain path, without ?, # or %%", path)
 		return
 	}
-	named := map[string]bool{}
-	for _, part := range openParts.FindAllString(path, -1) {
-		if name := strings.Trim(part, "{}"); part != "*" && (!openName.MatchString(name) || named[name]) {
+	seen := map[string]bool{}
+	for _, part := range pathWildcard.FindAllString(path, -1) {
+		if name := strings.Trim(part, "{}"); part != "*" && (!wildcardName.MatchString(name) || seen[name]) {
 			p.addf(at, "path %q: %s must be a unique name, such as {id}", path, part)
 		} else {
-			named[name] = true
+			seen[name] = true
 		}
 	}
 }
 
-var openName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
+var wildcardName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
 
 // FieldPrefix begins the placeholders for fields of the call, such as ${call.amount}.
 const FieldPrefix = "call."
 
-// answerNames returns the other placeholders of an answer. See Answer.
-func answerNames() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
+// answerPlaceholders returns the other placeholders of an answer. See Answer.
+func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
 
 // checkAnswer reports the mistakes of an answer that is not Hang or Reset. Names are the placeholders that it can use.
 func (p *problemList) checkAnswer(answer *Answer, names []string) {
@@ -95,11 +95,11 @@ func (p *problemList) checkAnswer(answer *Answer, names []string) {
 		p.addf(at, "answer: status %d is not between 200 and 599", status)
 	}
 	p.checkHeaders(answer, names)
-	body, whole := answer.Body.Data.(string)
-	if HasNoBody(status) && answer.Body.Given() && (!whole || body != "") {
+	body, isString := answer.Body.Data.(string)
+	if HasNoBody(status) && answer.Body.Given() && (!isString || body != "") {
 		p.addf(at, "answer: status %d never has a body", status)
 	}
-	p.checkNames(answer.Body, names)
+	p.checkBodyPlaceholders(answer.Body, names)
 	for _, part := range []struct {
 		name  string
 		bytes *int
@@ -108,7 +108,7 @@ func (p *problemList) checkAnswer(answer *Answer, names []string) {
 		case part.bytes == nil:
 		case HasNoBody(status):
 			p.addf(at, "answer: status %d never has a body, so %s has nothing to cut", status, part.name)
-		case whole && len(Placeholders(body)) == 0 && *part.bytes > len(body):
+		case isString && len(Placeholders(body)) == 0 && *part.bytes > len(body):
 			p.addf(at, "answer: %s %d is beyond the body, which has %d bytes", part.name, *part.bytes, len(body))
 		}
 	}
@@ -124,12 +124,12 @@ func (p *problemList) checkHeaders(answer *Answer, names []string) {
 		case strings.ContainsAny(header.Value, "\r\n\x00"):
 			p.addf(header.At, "answer: header %s contains a line break", header.Name)
 		}
-		p.checkNames(yaml.Value{At: header.At, Data: header.Value}, names)
+		p.checkBodyPlaceholders(yaml.Value{At: header.At, Data: header.Value}, names)
 	}
 }
 
-// checkNames reports unknown placeholders in a body.
-func (p *problemList) checkNames(body yaml.Value, names []string) {
+// checkBodyPlaceholders reports unknown placeholders in a body.
+func (p *problemList) checkBodyPlaceholders(body yaml.Value, names []string) {
 	switch data := body.Data.(type) {
 	case string:
 		for _, name := range Placeholders(data) {
@@ -139,11 +139,11 @@ func (p *problemList) checkNames(body yaml.Value, names []string) {
 		}
 	case []yaml.Value:
 		for _, item := range data {
-			p.checkNames(item, names)
+			p.checkBodyPlaceholders(item, names)
 		}
 	case yaml.Map[yaml.Value]:
 		for _, field := range data.Entries {
-			p.checkNames(field.Value, names)
+			p.checkBodyPlaceholders(field.Value, names)
 		}
 	}
 }

@@ -59,66 +59,66 @@ func ReadyMadeAt(host string, port uint16) string {
 // calls. A gRPC service gets a call for each method. Each call gets the service's key.
 func (s *System) completeServices(problems *problemList) {
 	for i := range s.Services.Entries {
-		own := &s.Services.Entries[i]
-		if slices.Contains(ReadyMadeNames(), own.Name) {
-			own.Value.add(ReadyMade(own.Name))
+		service := &s.Services.Entries[i]
+		if slices.Contains(ReadyMadeNames(), service.Name) {
+			service.Value.inherit(ReadyMade(service.Name))
 		}
-		if proto := &own.Value.Proto; proto.File != "" {
+		if proto := &service.Value.Proto; proto.File != "" {
 			if err := proto.read(s.Folder); err != nil {
-				problems.addf(proto.At, "proto of service %s: %v", own.Name, err)
+				problems.addf(proto.At, "proto of service %s: %v", service.Name, err)
 			}
-			own.Value.addMethods()
+			service.Value.addMethods()
 		}
-		own.Value.shareKey()
+		service.Value.shareKey()
 	}
 }
 
-// add completes the service from a ready-made service. The service's own calls come first.
-func (c *Service) add(known Service) {
-	if len(c.Host) == 0 {
-		c.Host = known.Host
+// inherit completes the service from a ready-made service. The service's own calls come first.
+func (s *Service) inherit(preset Service) {
+	if len(s.Host) == 0 {
+		s.Host = preset.Host
 	}
-	known.shareKey()
-	for _, call := range known.Calls.Entries {
-		c.addCall(call)
+	preset.shareKey()
+	for _, call := range preset.Calls.Entries {
+		s.addCall(call)
 	}
-	if c.Key == nil {
-		c.Key = known.Key
+	if s.Key == nil {
+		s.Key = preset.Key
 	}
 }
 
 // addCall adds a ready-made call. If the service has a call of the same name without a path, the two are merged,
 // and the service's values count. If the service's call has a path, it replaces the ready-made one.
-func (c *Service) addCall(known yaml.Entry[Call]) {
-	same := slices.IndexFunc(c.Calls.Entries, func(own yaml.Entry[Call]) bool { return own.Name == known.Name })
-	if same < 0 {
-		c.Calls.Entries = append(c.Calls.Entries, known)
+func (s *Service) addCall(preset yaml.Entry[Call]) {
+	index := slices.IndexFunc(s.Calls.Entries, func(call yaml.Entry[Call]) bool { return call.Name == preset.Name })
+	if index < 0 {
+		s.Calls.Entries = append(s.Calls.Entries, preset)
 		return
 	}
-	own := &c.Calls.Entries[same].Value
-	if method, _ := own.Method(); method != "" {
+	custom := &s.Calls.Entries[index].Value
+	if method, _ := custom.Method(); method != "" {
 		return
 	}
-	merged := known.Value
-	merged.At, merged.Key, merged.Answer = own.At, cmp.Or(own.Key, merged.Key), cmp.Or(own.Answer, merged.Answer)
-	merged.Ref, merged.ID = cmp.Or(own.Ref, merged.Ref), cmp.Or(own.ID, merged.ID)
-	if len(own.Headers) > 0 {
-		merged.Headers = own.Headers
+	merged := preset.Value
+	merged.At, merged.Key, merged.Answer = custom.At, cmp.Or(custom.Key, merged.Key), cmp.Or(custom.Answer, merged.Answer)
+	merged.Ref, merged.ID = cmp.Or(custom.Ref, merged.Ref), cmp.Or(custom.ID, merged.ID)
+	if len(custom.Headers) > 0 {
+		merged.Headers = custom.Headers
 	}
-	if len(own.Says) > 0 {
-		merged.Says = own.Says
+	if len(custom.Says) > 0 {
+		merged.Says = custom.Says
 	}
-	if own.With.Len() > 0 {
-		merged.With = own.With
+	if custom.With.Len() > 0 {
+		merged.With = custom.With
 	}
-	*own = merged
+	*custom = merged
 }
 
 // shareKey gives the service's key to each call that has none. Reads need no key.
-func (c *Service) shareKey() {
-	for i := range c.Calls.Entries {
-		if call := &c.Calls.Entries[i].Value; call.Key == nil && !call.Reads() {
-			call.Key = c.Key
+func (s *Service) shareKey() {
+	for i := range s.Calls.Entries {
+		if call := &s.Calls.Entries[i].Value; call.Key == nil && !call.Reads() {
+			call.Key = s.Key
 		}
 	}
 }

@@ -9,46 +9,46 @@ import (
 // CheckScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request can
 // reach, and impossible answers.
 func CheckScript(call Call, script []Entry) yaml.Problems {
-	var found problemList
+	var problems problemList
 	for i := range script {
 		entry := &script[i]
 		if entry.Key != "" && call.Key == nil {
-			found.addf(entry.At, "the call has no key: give it one in system.yaml, such as key: Idempotency-Key")
+			problems.addf(entry.At, "the call has no key: give it one in system.yaml, such as key: Idempotency-Key")
 		}
 		if first := slices.IndexFunc(script[:i], func(earlier Entry) bool { return earlier.covers(entry) }); first >= 0 {
-			found.addf(entry.At, "no call can reach this entry: the entry at line %d matches them all",
+			problems.addf(entry.At, "no call can reach this entry: the entry at line %d matches them all",
 				script[first].At.Line)
 		}
 		if !call.Reads() {
-			found.checkAcceptance(entry)
+			problems.checkAcceptance(entry)
 		} else if entry.Accept != nil {
-			found.addf(entry.At, "this call only reads: leave accept out")
+			problems.addf(entry.At, "this call only reads: leave accept out")
 		}
 		if entry.Answer != nil && entry.Answer.Silence == "" {
-			names := answerNames()
+			names := answerPlaceholders()
 			if entry.Accept != nil && !*entry.Accept {
 				names = slices.DeleteFunc(names, func(name string) bool { return name == "id" || name == "replayed" })
 			}
-			found.checkAnswer(entry.Answer, names)
+			problems.checkAnswer(entry.Answer, names)
 		}
 	}
-	return found.list
+	return problems.list
 }
 
 // checkAcceptance reports an entry that does not say whether the service did what it was asked for. An error status
 // alone does not say that: a service can fail before or after it does the work.
 func (p *problemList) checkAcceptance(entry *Entry) {
 	answers := entry.Answer == nil || entry.Answer.Silence == ""
-	status, body := 0, false
+	status, hasBody := 0, false
 	if entry.Answer != nil {
-		status, body = int(entry.Answer.Status), entry.Answer.Body.Given()
+		status, hasBody = int(entry.Answer.Status), entry.Answer.Body.Given()
 	}
 	refuses := status != 0 && !IsSuccess(status)
 	switch {
 	case entry.Accept == nil && answers && refuses:
 		p.addf(entry.At, "set accept: true or accept: false: status %v does not tell whether the "+
 			"service carried out the call", entry.Answer.Status.Value())
-	case entry.Accept != nil && !*entry.Accept && answers && !refuses && !body:
+	case entry.Accept != nil && !*entry.Accept && answers && !refuses && !hasBody:
 		p.addf(entry.At, "accept: false needs an answer: an error status, a body, "+
 			"hang or reset")
 	}

@@ -19,19 +19,19 @@ var grpcStatuses = []string{
 	"INTERNAL", "UNAVAILABLE", "DATA_LOSS", "UNAUTHENTICATED",
 }
 
-// refusals returns the gRPC statuses that a file can give: all but OK, which is the default.
-func refusals() []string { return grpcStatuses[1:] }
+// grpcErrors returns the gRPC statuses that a file can give: all but OK, which is the default.
+func grpcErrors() []string { return grpcStatuses[1:] }
 
 // DecodeStrict reads a number, or a name of gRPC.
-func (s *Status) DecodeStrict(d *yaml.Context, node *yaml.Node) {
-	if number := slices.Index(refusals(), node.Value); number >= 0 {
+func (s *Status) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if number := slices.Index(grpcErrors(), node.Value); number >= 0 {
 		*s = Status(number + 1)
 		return
 	}
 	var number int
 	if _, err := strconv.Atoi(node.Value); err != nil && node.Kind == yaml.ScalarNode {
-		d.Problem(node, "%s; or an HTTP status, such as 503", yaml.Unknown("status", node.Value, refusals()))
-	} else if d.Decode(node, &number) {
+		dec.Problem(node, "%s; or an HTTP status, such as 503", yaml.Unknown("status", node.Value, grpcErrors()))
+	} else if dec.Decode(node, &number) {
 		*s = Status(number)
 	}
 }
@@ -40,7 +40,7 @@ func (s *Status) DecodeStrict(d *yaml.Context, node *yaml.Node) {
 func (Status) StrictSchema(*yaml.Generator) map[string]any {
 	return map[string]any{"oneOf": []any{
 		map[string]any{"type": "integer"},
-		map[string]any{"type": "string", "enum": refusals()},
+		map[string]any{"type": "string", "enum": grpcErrors()},
 	}}
 }
 

@@ -18,9 +18,9 @@ type Action interface {
 }
 
 // DecodeStrict reads a step: a mapping of one key, its kind.
-func (s *Step) DecodeStrict(c *yaml.Context, node *yaml.Node) {
-	s.At = c.PositionOf(node)
-	name, body, _ := yaml.DecodeOneKey(c, node, c.Kinds())
+func (s *Step) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	s.At = dec.PositionOf(node)
+	name, body, _ := yaml.DecodeOneKey(dec, node, dec.Kinds())
 	s.Kind = name
 	s.Action, _ = body.(Action)
 }

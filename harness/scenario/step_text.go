@@ -6,8 +6,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// mostStepLines is how many lines of a step are shown.
-const mostStepLines = 8
+// maxStepLines is how many lines of a step are shown.
+const maxStepLines = 8
 
 // Text returns the lines of the step at a position, as they are in the file. It returns nil if no step begins there.
 func (s *Scenario) Text(at yaml.Position) []string {
@@ -24,7 +24,7 @@ func (s *Scenario) Text(at yaml.Position) []string {
 		if strings.TrimSpace(line) == "" || indentOf(line) <= indent {
 			break
 		}
-		if len(lines) == mostStepLines {
+		if len(lines) == maxStepLines {
 			return append(lines, "  …")
 		}
 		lines = append(lines, line[indent:])

@@ -33,9 +33,9 @@ func (s *System) OnlyDatabase() string {
 }
 
 // DatabaseOf returns the database that a step means: the named one, or the only one.
-func (s *System) DatabaseOf(named yaml.Text) string {
-	if named.Value != "" {
-		return named.Value
+func (s *System) DatabaseOf(name yaml.Text) string {
+	if name.Value != "" {
+		return name.Value
 	}
 	return s.OnlyDatabase()
 }
@@ -69,7 +69,7 @@ const (
 
 // validate reports the mistakes of a system file that the decoder can't find.
 func (s *System) validate(problems *problemList) {
-	if len(s.Programs.Names()) == 0 && s.whole {
+	if len(s.Programs.Names()) == 0 && s.decoded {
 		problems.addf(s.At, "the system has no program")
 	}
 	for _, entry := range s.Databases.Entries {
@@ -116,7 +116,7 @@ func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Databa
 // checkSetup reports placeholders that have no value yet while a program sets up a database. There are no services
 // and no other databases then.
 func (s *System) checkSetup(problems *problemList, database string, name yaml.Text, program *Program) {
-	for _, known := range s.programNames(program) {
+	for _, known := range s.programPlaceholders(program) {
 		source, _, dotted := strings.Cut(known, ".")
 		hasValue := source == database || source == "args" || !dotted && known != ScratchName
 		if !hasValue && program.Refers(known) {
@@ -135,7 +135,7 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 				"expected %s, got %s", built, program.Command[0].Value)
 		}
 	}
-	known := s.programNames(&program)
+	known := s.programPlaceholders(&program)
 	for _, word := range program.Command {
 		checkPlaceholders(problems, word.At, word.Value, known)
 	}
@@ -187,14 +187,14 @@ func (s *System) validateReady(problems *problemList, ready *Ready, known []stri
 }
 
 func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEvent]) {
-	named := entry.Value
-	s.checkDatabase(problems, named.At, named.Database)
-	if named.Contains == "" && named.Label == "" && len(named.Params.Names()) == 0 {
-		problems.addf(named.At,
+	event := entry.Value
+	s.checkDatabase(problems, event.At, event.Database)
+	if event.Contains == "" && event.Label == "" && len(event.Params.Names()) == 0 {
+		problems.addf(event.At,
 			"event %s matches everything: give contains, label or params", entry.Name)
 	}
-	named.checkStatement(problems, entry.Name)
-	for _, parameter := range named.Params.Entries {
+	event.checkStatement(problems, entry.Name)
+	for _, parameter := range event.Params.Entries {
 		number, err := strconv.Atoi(parameter.Name)
 		if err != nil || number < 1 {
 			problems.addf(parameter.At, "a parameter is given by its number, from 1; got %q",

@@ -14,31 +14,31 @@ import (
 // Upgrade rewrites files in an old form. The paths are those for Load. It returns the rewritten files, each with
 // advice if a check was lost. Files that can't be read are left to Load, which reports them.
 func Upgrade(paths ...string) ([]string, error) {
-	fix := &fix{}
-	loader := &loader{systems: map[string]*System{}, suite: &Suite{}, read: map[string]bool{}, fix: fix}
+	fix := &upgrader{}
+	loader := &loader{systems: map[string]*System{}, suite: &Suite{}, loaded: map[string]bool{}, upgrader: fix}
 	for _, path := range paths {
-		_ = loader.path(filepath.Clean(path)) // Load reports the error
+		_ = loader.loadPath(filepath.Clean(path)) // Load reports the error
 	}
-	return fix.files, errors.Join(fix.troubles...)
+	return fix.files, errors.Join(fix.errs...)
 }
 
-// fix is the result of a loader that rewrites files.
-type fix struct {
-	files    []string // with advice; see Upgrade
-	troubles []error
+// upgrader rewrites the files that a loader finds, and collects the results.
+type upgrader struct {
+	files []string // with advice; see Upgrade
+	errs  []error
 }
 
-// file rewrites a file if it is in an old form. System is the root of its system file.
-func (f *fix) file(path string, source []byte, system *yaml.Node) {
-	written, err := upgrade.Rewrite(source, system)
-	if err == nil && bytes.Equal(written, source) {
+// rewriteFile rewrites a file if it is in an old form. System is the root of its system file.
+func (f *upgrader) rewriteFile(path string, source []byte, system *yaml.Node) {
+	rewritten, err := upgrade.Rewrite(source, system)
+	if err == nil && bytes.Equal(rewritten, source) {
 		return
 	}
 	if err == nil {
-		err = replace(path, written)
+		err = writeAtomically(path, rewritten)
 	}
 	if err != nil {
-		f.troubles = append(f.troubles, fmt.Errorf("rewrite %s: %w", path, err))
+		f.errs = append(f.errs, fmt.Errorf("rewrite %s: %w", path, err))
 		return
 	}
 	for _, service := range upgrade.NoLongerRefused(source) {
@@ -55,16 +55,16 @@ func (f *fix) file(path string, source []byte, system *yaml.Node) {
 // oldMutationsFolder is the name that mutationsFolder used to have.
 const oldMutationsFolder = "defects"
 
-// mutations rewrites the mutations of the system in a folder.
-func (f *fix) mutations(folder string, system *yaml.Node) {
-	own := filepath.Join(folder, mutationsFolder)
-	if err := os.Rename(filepath.Join(folder, oldMutationsFolder), own); err != nil && !os.IsNotExist(err) {
-		f.troubles = append(f.troubles, err)
+// rewriteMutations rewrites the mutations of the system in a folder.
+func (f *upgrader) rewriteMutations(folder string, system *yaml.Node) {
+	newFolder := filepath.Join(folder, mutationsFolder)
+	if err := os.Rename(filepath.Join(folder, oldMutationsFolder), newFolder); err != nil && !os.IsNotExist(err) {
+		f.errs = append(f.errs, err)
 	}
-	files, _ := filepath.Glob(filepath.Join(own, "*.yaml"))
+	files, _ := filepath.Glob(filepath.Join(newFolder, "*.yaml"))
 	for _, file := range files {
 		if source, err := os.ReadFile(file); err == nil {
-			f.file(file, source, system)
+			f.rewriteFile(file, source, system)
 		}
 	}
 }
@@ -80,8 +80,8 @@ func (p *problemList) hasOldFolder(systemFile string) bool {
 	return true
 }
 
-// replace writes a file atomically: if it fails, the old content stays. The file keeps its permissions.
-func replace(path string, content []byte) error {
+// writeAtomically writes a file atomically: if it fails, the old content stays. The file keeps its permissions.
+func writeAtomically(path string, content []byte) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return err
@@ -90,25 +90,25 @@ func replace(path string, content []byte) error {
 	if err != nil {
 		return err
 	}
-	written, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
+	temp, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
 	if err != nil {
 		return err
 	}
-	defer os.Remove(written.Name()) // does nothing after the rename
-	_, err = written.Write(content)
-	if err := errors.Join(err, written.Chmod(info.Mode().Perm()), written.Close()); err != nil {
+	defer os.Remove(temp.Name()) // does nothing after the rename
+	_, err = temp.Write(content)
+	if err := errors.Join(err, temp.Chmod(info.Mode().Perm()), temp.Close()); err != nil {
 		return err
 	}
-	return os.Rename(written.Name(), path)
+	return os.Rename(temp.Name(), path)
 }
 
 // isOld returns true for a file in an old form, and reports that. The caller then skips all other checks of the file.
 func (p *problemList) isOld(document *yaml.Document) bool {
-	at, now := upgrade.Needed(document.Root())
-	if at == nil {
+	node, change := upgrade.Needed(document.Root())
+	if node == nil {
 		return false
 	}
-	p.addf(yaml.Position{File: document.File(), Line: at.Line, Column: at.Column},
-		"%s: `lostreply lint --fix %s` rewrites the files there", now, filepath.Dir(document.File()))
+	p.addf(yaml.Position{File: document.File(), Line: node.Line, Column: node.Column},
+		"%s: `lostreply lint --fix %s` rewrites the files there", change, filepath.Dir(document.File()))
 	return true
 }

@@ -48,8 +48,8 @@ func (s *System) VariantNames() []string {
 
 // IsMutation returns true if the variant is not in the system file, so it must be a mutation.
 func (s *System) IsMutation(variant string) bool {
-	_, own := s.Variants.Get(variant)
-	return variant != "" && !own
+	_, declared := s.Variants.Get(variant)
+	return variant != "" && !declared
 }
 
 // mutationNames returns the sorted names of the system's mutations.
@@ -103,16 +103,16 @@ func (l *loader) checkFailures() {
 		}
 		l.checkPreFix(system)
 		var names []string
-		for _, each := range l.suite.Scenarios {
-			if each.Under == system && len(each.Failing) == 0 {
-				names = append(names, each.ID.Value, each.Name())
+		for _, s := range l.suite.Scenarios {
+			if s.Under == system && len(s.Failing) == 0 {
+				names = append(names, s.ID.Value, s.Name())
 			}
 		}
 		for _, entry := range system.Variants.Entries {
 			for _, failure := range entry.Value.Fails {
-				if named := failure.Scenario; !slices.Contains(names, named.Value) {
-					l.problems.addf(named.At, "%s",
-						yaml.Unknown("scenario", named.Value, slices.Compact(names)))
+				if name := failure.Scenario; !slices.Contains(names, name.Value) {
+					l.problems.addf(name.At, "%s",
+						yaml.Unknown("scenario", name.Value, slices.Compact(names)))
 				}
 			}
 		}

@@ -18,8 +18,8 @@ type Decoder interface {
 	StrictSchema(g *Generator) map[string]any
 }
 
-// ruled is a type of this package that applies the tags of its field: Text, Value or Map.
-type ruled interface {
+// ruleDecoder is a type of this package that applies the tags of its field: Text, Value or Map.
+type ruleDecoder interface {
 	decodeRuled(c *Context, node *yaml.Node, r rules)
 	schemaRuled(g *Generator, r rules) map[string]any
 }
@@ -61,11 +61,11 @@ func (c *Context) Decode(node *yaml.Node, target any) bool {
 
 func (c *Context) decodeRuled(node *yaml.Node, target any, r rules) bool {
 	before := len(c.problems)
-	c.decode(node, pointed(target), r)
+	c.decode(node, dereference(target), r)
 	return len(c.problems) == before
 }
 
-func pointed(target any) reflect.Value {
+func dereference(target any) reflect.Value {
 	v := reflect.ValueOf(target)
 	if v.Kind() != reflect.Pointer || v.IsNil() {
 		panic(fmt.Sprintf("yaml: the target of a decoding must be a pointer, not %T", target))
@@ -75,7 +75,7 @@ func pointed(target any) reflect.Value {
 
 func (c *Context) decode(node *yaml.Node, v reflect.Value, r rules) {
 	switch target := v.Addr().Interface().(type) {
-	case ruled:
+	case ruleDecoder:
 		target.decodeRuled(c, node, r)
 		return
 	case Decoder:
@@ -83,7 +83,7 @@ func (c *Context) decode(node *yaml.Node, v reflect.Value, r rules) {
 		return
 	}
 	if v.Type() == durationType {
-		if duration, ok := c.duration(node); ok && c.inRange(node, int64(duration), r, plainDuration) {
+		if duration, ok := c.duration(node); ok && c.inRange(node, int64(duration), r, formatDuration) {
 			v.SetInt(int64(duration))
 		}
 		return
@@ -105,7 +105,7 @@ func (c *Context) decodeScalar(node *yaml.Node, v reflect.Value, r rules) {
 	switch v.Kind() {
 	case reflect.String:
 		if text, ok := c.text(node); ok {
-			c.allowed(node, text, r)
+			c.checkText(node, text, r)
 			v.SetString(text) // even a refused text: otherwise it would also be reported as missing
 		}
 	case reflect.Bool:
@@ -113,7 +113,7 @@ func (c *Context) decodeScalar(node *yaml.Node, v reflect.Value, r rules) {
 			v.SetBool(value)
 		}
 	case reflect.Int, reflect.Int64:
-		if number, ok := c.whole(node); ok && c.inRange(node, number, r, plainNumber) {
+		if number, ok := c.integer(node); ok && c.inRange(node, number, r, formatNumber) {
 			v.SetInt(number)
 		}
 	default:
@@ -151,7 +151,7 @@ func (c *Context) entries(node *yaml.Node, r rules) ([]pair, bool) {
 	}
 	var pairs []pair
 	for i := 0; i+1 < len(node.Content); i += 2 {
-		if message := keyRefusal(node.Content[i]); message != "" {
+		if message := keyProblem(node.Content[i]); message != "" {
 			c.Problem(node.Content[i], "%s", message)
 			continue
 		}
@@ -165,8 +165,8 @@ func (c *Context) entries(node *yaml.Node, r rules) ([]pair, bool) {
 }
 
 func (c *Context) decodeStruct(node *yaml.Node, v reflect.Value) {
-	l, met := c.layouts[v.Type()]
-	if !met {
+	l, cached := c.layouts[v.Type()]
+	if !cached {
 		l = layoutOf(v.Type())
 		c.layouts[v.Type()] = l
 	}
@@ -191,9 +191,9 @@ func (c *Context) decodeStruct(node *yaml.Node, v reflect.Value) {
 			continue
 		}
 		if !ok {
-			beginning := "unknown key " + quote(p.key.Value)
-			c.Problem(p.key, "%s", unknown(beginning, "valid here", p.key.Value, l.keys()))
-			if f, ok = l.meant(p.key.Value, pairs); !ok {
+			prefix := "unknown key " + quote(p.key.Value)
+			c.Problem(p.key, "%s", unknown(prefix, "valid here", p.key.Value, l.keys()))
+			if f, ok = l.nearestField(p.key.Value, pairs); !ok {
 				continue
 			}
 			p.key.Value = f.key
@@ -207,12 +207,12 @@ func (c *Context) decodeStruct(node *yaml.Node, v reflect.Value) {
 		}
 	}
 	for _, g := range l.groups() {
-		c.exclusive(node, g)
+		c.checkGroup(node, g)
 	}
 }
 
-// exclusive checks that a mapping has exactly one, or at most one, of a group's keys.
-func (c *Context) exclusive(node *yaml.Node, g group) {
+// checkGroup checks that a mapping has exactly one, or at most one, of a group's keys.
+func (c *Context) checkGroup(node *yaml.Node, g group) {
 	var found []*yaml.Node
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		if slices.Contains(g.keys, node.Content[i].Value) {
@@ -220,14 +220,14 @@ func (c *Context) exclusive(node *yaml.Node, g group) {
 		}
 	}
 	quantity, name := "at most", ""
-	if g.needed {
+	if g.required {
 		quantity = "exactly"
 	}
 	if g.name != "" {
 		name = " as the " + g.name
 	}
 	wanted := fmt.Sprintf("%s one of %s%s", quantity, strings.Join(g.keys, ", "), name)
-	if len(found) == 0 && g.needed {
+	if len(found) == 0 && g.required {
 		c.Problem(node, "missing key: give %s", wanted)
 	}
 	for _, key := range found {

@@ -142,8 +142,8 @@ func explainSyntax(err error, source []byte) (line int, message string) {
 func firstLineWith(err error, source []byte) int {
 	lines := bytes.SplitAfter(source, []byte("\n"))
 	return 1 + sort.Search(len(lines)-1, func(i int) bool {
-		_, _, sooner := readNodes(bytes.Join(lines[:i+1], nil))
-		return sooner != nil && sooner.Error() == err.Error()
+		_, _, prefixErr := readNodes(bytes.Join(lines[:i+1], nil))
+		return prefixErr != nil && prefixErr.Error() == err.Error()
 	})
 }
 

@@ -19,13 +19,13 @@ var (
 
 // field is a key that a struct accepts. The package's comment explains the tags.
 type field struct {
-	index    []int // for reflect.Value.FieldByIndex
-	key      string
-	doc      string
-	required bool
-	one      string
-	most     string
-	rules    rules
+	index      []int // for reflect.Value.FieldByIndex
+	key        string
+	doc        string
+	required   bool
+	exactlyOne string
+	atMostOne  string
+	rules      rules
 }
 
 // rules are the tags that limit a field's value.
@@ -81,7 +81,7 @@ func fieldOf(f reflect.StructField, tag string) field {
 	key, option, _ := strings.Cut(tag, ",")
 	result := field{
 		index: f.Index, key: key, doc: f.Tag.Get("doc"), required: option == "required",
-		one: f.Tag.Get("one"), most: f.Tag.Get("most"), rules: rules{name: key},
+		exactlyOne: f.Tag.Get("one"), atMostOne: f.Tag.Get("most"), rules: rules{name: key},
 	}
 	if enum, ok := f.Tag.Lookup("enum"); ok {
 		result.rules.enum = strings.Split(enum, ",")
@@ -116,9 +116,9 @@ func (l layout) find(key string) (field, bool) {
 	return l.fields[i], true
 }
 
-// meant is the field that a misspelt key probably means, unless another key of the mapping is for this field.
+// nearestField is the field that a misspelt key probably means, unless another key of the mapping is for this field.
 // The value is then decoded as that field's. Otherwise the field might also be reported as missing.
-func (l layout) meant(word string, pairs []pair) (field, bool) {
+func (l layout) nearestField(word string, pairs []pair) (field, bool) {
 	nearest, near := Nearest(word, l.keys())
 	taken := slices.ContainsFunc(pairs, func(p pair) bool { return p.key.Value == nearest })
 	if !near || taken {
@@ -139,21 +139,21 @@ func (l layout) keys() []string {
 
 // group is a set of keys that exclude one another: the tags one and most.
 type group struct {
-	name   string
-	keys   []string
-	needed bool // one of them must be there: the tag one
+	name     string
+	keys     []string
+	required bool // one of them must be there: the tag one
 }
 
 // groups returns the struct's groups, in the order of their first fields.
 func (l layout) groups() []group {
 	var groups []group
 	for _, f := range l.fields {
-		for _, g := range []group{{name: f.one, needed: true}, {name: f.most}} {
+		for _, g := range []group{{name: f.exactlyOne, required: true}, {name: f.atMostOne}} {
 			if g.name == "" {
 				continue
 			}
 			i := slices.IndexFunc(groups, func(known group) bool {
-				return known.name == g.name && known.needed == g.needed
+				return known.name == g.name && known.required == g.required
 			})
 			if i < 0 {
 				groups, i = append(groups, g), len(groups)

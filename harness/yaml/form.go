@@ -17,7 +17,7 @@ func (f *formCheck) problem(node *yaml.Node, format string, args ...any) {
 }
 
 func (f *formCheck) check(node *yaml.Node) {
-	if why := refusal(node); why != "" {
+	if why := nodeProblem(node); why != "" {
 		f.problem(node, "%s", why)
 	}
 	if node.Kind == yaml.MappingNode {
@@ -30,8 +30,8 @@ func (f *formCheck) check(node *yaml.Node) {
 	}
 }
 
-// refusal says why a node is not part of the language. It is empty if it is.
-func refusal(node *yaml.Node) string {
+// nodeProblem says why a node is not part of the language. It is empty if it is.
+func nodeProblem(node *yaml.Node) string {
 	what := ""
 	switch {
 	case node.Kind == yaml.AliasNode:
@@ -50,7 +50,7 @@ func (f *formCheck) checkKeys(node *yaml.Node) {
 	first := make(map[string]*yaml.Node, len(node.Content)/2)
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		key := node.Content[i]
-		if message := keyRefusal(key); message != "" {
+		if message := keyProblem(key); message != "" {
 			f.problem(key, "%s", message)
 			continue
 		}
@@ -63,12 +63,12 @@ func (f *formCheck) checkKeys(node *yaml.Node) {
 	}
 }
 
-// keyRefusal says why a node can't be a key. It is empty if it can. Unlike as a value, an unquoted yes is
+// keyProblem says why a node can't be a key. It is empty if it can. Unlike as a value, an unquoted yes is
 // allowed: a column may have that name.
-func keyRefusal(key *yaml.Node) string {
+func keyProblem(key *yaml.Node) string {
 	switch {
-	case refusal(key) != "":
-		return refusal(key)
+	case nodeProblem(key) != "":
+		return nodeProblem(key)
 	case key.Kind != yaml.ScalarNode:
 		return fmt.Sprintf("expected text as a key, got %s", describe(key))
 	case key.Tag == "!!merge":

@@ -28,8 +28,8 @@ func distanceTo(word, candidate string) (int, bool) {
 	if short > long {
 		short, long = long, short
 	}
-	begins := utf8.RuneCountInString(word) >= 3 && strings.HasPrefix(candidate, word)
-	if short == 0 || (!begins && long-short > max(2, long/3)) {
+	isPrefix := utf8.RuneCountInString(word) >= 3 && strings.HasPrefix(candidate, word)
+	if short == 0 || (!isPrefix && long-short > max(2, long/3)) {
 		return 0, false // the lengths differ too much; this also avoids comparing very long texts
 	}
 	distance := levenshtein.ComputeDistance(word, candidate)
@@ -37,7 +37,7 @@ func distanceTo(word, candidate string) (int, bool) {
 	switch {
 	case distance == 2 && transposed(word, candidate):
 		return distance, short >= 3
-	case distance == 0, begins:
+	case distance == 0, isPrefix:
 		return distance, true
 	case distance == 1:
 		return distance, long >= 3
@@ -71,16 +71,16 @@ func Unknown(what, word string, valid []string) string {
 }
 
 // unknown adds a suggestion and the list of valid words to the beginning of a message.
-func unknown(beginning, listWord, word string, valid []string) string {
+func unknown(prefix, listWord, word string, valid []string) string {
 	sorted := slices.Compact(slices.Sorted(slices.Values(valid)))
 	list := fmt.Sprintf("%s: %s", listWord, strings.Join(sorted, ", "))
 	if len(sorted) == 0 {
 		list = fmt.Sprintf("%s: nothing", listWord)
 	}
 	if nearest, ok := Nearest(word, sorted); ok {
-		return fmt.Sprintf("%s: did you mean %q? %s", beginning, nearest, list)
+		return fmt.Sprintf("%s: did you mean %q? %s", prefix, nearest, list)
 	}
-	return fmt.Sprintf("%s: %s", beginning, list)
+	return fmt.Sprintf("%s: %s", prefix, list)
 }
 
 // quote is a word from a file, shortened and in quotes, for a message.
@@ -88,9 +88,9 @@ func quote(word string) string { return fmt.Sprintf("%q", shorten(word)) }
 
 // shorten cuts a text after 60 characters.
 func shorten(text string) string {
-	const most = 60
-	if utf8.RuneCountInString(text) <= most {
+	const maxRunes = 60
+	if utf8.RuneCountInString(text) <= maxRunes {
 		return text
 	}
-	return string([]rune(text)[:most]) + "…"
+	return string([]rune(text)[:maxRunes]) + "…"
 }

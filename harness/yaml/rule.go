@@ -13,11 +13,11 @@ import (
 // nameForm matches a name that can be part of a path, of a URL, and of ${NAME.url}.
 var nameForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]*$`)
 
-// allowed checks a text against enum, pattern, min and max.
-func (c *Context) allowed(node *yaml.Node, text string, r rules) bool {
+// checkText checks a text against enum, pattern, min and max.
+func (c *Context) checkText(node *yaml.Node, text string, r rules) bool {
 	if r.enum != nil && !slices.Contains(r.enum, text) {
-		beginning := fmt.Sprintf("unknown value %s%s", quote(text), forName(r.name))
-		c.Problem(node, "%s", unknown(beginning, "valid", text, r.enum))
+		prefix := fmt.Sprintf("unknown value %s%s", quote(text), forName(r.name))
+		c.Problem(node, "%s", unknown(prefix, "valid", text, r.enum))
 		return false
 	}
 	if r.pattern != nil && !r.pattern.MatchString(text) {
@@ -33,14 +33,14 @@ func (c *Context) allowed(node *yaml.Node, text string, r rules) bool {
 	return c.inRange(node, count, r, quantity("character", "characters"))
 }
 
-// inRange checks a number against min and max. The message writes all numbers with the function write.
-func (c *Context) inRange(node *yaml.Node, number int64, r rules, write func(int64) string) bool {
+// inRange checks a number against min and max. Format prints the numbers in the message.
+func (c *Context) inRange(node *yaml.Node, number int64, r rules, format func(int64) string) bool {
 	switch {
 	case r.min != nil && number < *r.min:
-		c.Problem(node, "expected at least %s%s, got %s", write(*r.min), forName(r.name), write(number))
+		c.Problem(node, "expected at least %s%s, got %s", format(*r.min), forName(r.name), format(number))
 		return false
 	case r.max != nil && number > *r.max:
-		c.Problem(node, "expected at most %s%s, got %s", write(*r.max), forName(r.name), write(number))
+		c.Problem(node, "expected at most %s%s, got %s", format(*r.max), forName(r.name), format(number))
 		return false
 	}
 	return true
@@ -48,9 +48,9 @@ func (c *Context) inRange(node *yaml.Node, number int64, r rules, write func(int
 
 var entryCount = quantity("entry", "entries")
 
-func plainNumber(number int64) string { return fmt.Sprint(number) }
+func formatNumber(number int64) string { return fmt.Sprint(number) }
 
-func plainDuration(nanoseconds int64) string { return time.Duration(nanoseconds).String() }
+func formatDuration(nanoseconds int64) string { return time.Duration(nanoseconds).String() }
 
 // quantity writes a number with the name of what it counts: "1 entry", "2 entries".
 func quantity(one, many string) func(int64) string {
@@ -67,11 +67,4 @@ func forName(name string) string {
 		return ""
 	}
 	return " for " + name
-}
-
-// Word reads a text that must be one of the valid words. Name is for the message. Word returns false if it has
-// reported a mistake.
-func (c *Context) Word(node *yaml.Node, name string, valid []string) (string, bool) {
-	text, ok := c.text(node)
-	return text, ok && c.allowed(node, text, rules{name: name, enum: valid})
 }

@@ -15,7 +15,7 @@ type scalarKind int
 
 const (
 	textScalar scalarKind = iota
-	wholeScalar
+	integerScalar
 	decimalScalar
 	boolScalar
 	nullScalar  // null or ~
@@ -24,11 +24,11 @@ const (
 	// These must be quoted, because not all YAML readers understand them in the same way.
 	dateScalar
 	yesNoScalar     // yes, no, on, off: a bool in YAML 1.1, a text in 1.2
-	oddNumberScalar // 0x1f, 1_000, 014, +5, .5, .inf: no numbers in JSON
+	oddNumberScalar // 0x1f, 1_000, 014, +5, .5, .inf: not valid JSON numbers
 )
 
 var (
-	wholeForm   = regexp.MustCompile(`^-?(0|[1-9][0-9]*)$`)
+	integerForm = regexp.MustCompile(`^-?(0|[1-9][0-9]*)$`)
 	decimalForm = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$`)
 	yesNoForm   = regexp.MustCompile(`^(?i:yes|no|on|off)$`)
 )
@@ -52,8 +52,8 @@ func kindOf(node *yaml.Node) scalarKind {
 		return dateScalar
 	case "!!int", "!!float":
 		switch {
-		case wholeForm.MatchString(node.Value):
-			return wholeScalar
+		case integerForm.MatchString(node.Value):
+			return integerScalar
 		case decimalForm.MatchString(node.Value):
 			return decimalScalar
 		}
@@ -75,7 +75,7 @@ func describe(node *yaml.Node) string {
 	}
 	value := shorten(node.Value)
 	switch kindOf(node) {
-	case wholeScalar, decimalScalar, oddNumberScalar:
+	case integerScalar, decimalScalar, oddNumberScalar:
 		return "number " + value
 	case boolScalar, nullScalar:
 		return value
@@ -133,10 +133,10 @@ func (c *Context) bool(node *yaml.Node) (value, ok bool) {
 	return false, false
 }
 
-// whole reads an integer.
-func (c *Context) whole(node *yaml.Node) (int64, bool) {
-	if node.Kind != yaml.ScalarNode || kindOf(node) != wholeScalar {
-		advice := unquoteAdvice(node, wholeForm.MatchString)
+// integer reads an integer.
+func (c *Context) integer(node *yaml.Node) (int64, bool) {
+	if node.Kind != yaml.ScalarNode || kindOf(node) != integerScalar {
+		advice := unquoteAdvice(node, integerForm.MatchString)
 		if node.Kind == yaml.ScalarNode && kindOf(node) == oddNumberScalar {
 			advice = plainDigits
 		}
@@ -165,7 +165,7 @@ func (c *Context) duration(node *yaml.Node) (time.Duration, bool) {
 		return 0, false
 	}
 	switch kindOf(node) {
-	case wholeScalar, decimalScalar, oddNumberScalar:
+	case integerScalar, decimalScalar, oddNumberScalar:
 		c.expected(node, durationWanted,
 			fmt.Sprintf("add a unit, as in %ss", shorten(node.Value)))
 		return 0, false

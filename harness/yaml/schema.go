@@ -79,17 +79,16 @@ func (g *Generator) OneKey(kinds []Kind) map[string]any {
 	return map[string]any{"oneOf": forms}
 }
 
-// OrPlaceholder changes the schema of a scalar so that it also allows a placeholder: see Schema. It is
-// for the StrictSchema of a Decoder.
-func (g *Generator) OrPlaceholder(scalar map[string]any) map[string]any {
+// orPlaceholder changes the schema of a scalar so that it also allows a placeholder: see Schema.
+func (g *Generator) orPlaceholder(scalar map[string]any) map[string]any {
 	if g.placeholder == "" {
 		return scalar
 	}
 	if len(scalar) == 1 && scalar["type"] == "string" {
 		return scalar // it allows any text
 	}
-	standsFor := map[string]any{"type": "string", "pattern": g.placeholder}
-	return map[string]any{"anyOf": []any{scalar, standsFor}}
+	placeholder := map[string]any{"type": "string", "pattern": g.placeholder}
+	return map[string]any{"anyOf": []any{scalar, placeholder}}
 }
 
 func (g *Generator) ofType(t reflect.Type, r rules) map[string]any {
@@ -97,23 +96,23 @@ func (g *Generator) ofType(t reflect.Type, r rules) map[string]any {
 		t = t.Elem()
 	}
 	zero := reflect.New(t).Interface()
-	if own, ok := zero.(ruled); ok {
-		return own.schemaRuled(g, r)
+	if custom, ok := zero.(ruleDecoder); ok {
+		return custom.schemaRuled(g, r)
 	}
-	if own, ok := zero.(Decoder); ok {
-		return g.define(t, func() map[string]any { return own.StrictSchema(g) })
+	if custom, ok := zero.(Decoder); ok {
+		return g.define(t, func() map[string]any { return custom.StrictSchema(g) })
 	}
 	if t == durationType {
-		return g.OrPlaceholder(map[string]any{"type": "string", "pattern": durationPattern})
+		return g.orPlaceholder(map[string]any{"type": "string", "pattern": durationPattern})
 	}
 	switch t.Kind() {
 	case reflect.Struct:
 		return g.define(t, func() map[string]any { return g.structSchema(t) })
 	case reflect.Slice:
 		schema := map[string]any{"type": "array", "items": g.ofType(t.Elem(), r.elements())}
-		return limit(schema, r, "minItems", "maxItems")
+		return addBounds(schema, r, "minItems", "maxItems")
 	}
-	return g.OrPlaceholder(scalarSchema(t, r))
+	return g.orPlaceholder(scalarSchema(t, r))
 }
 
 func (g *Generator) mapSchema(element reflect.Type, r rules) map[string]any {
@@ -122,7 +121,7 @@ func (g *Generator) mapSchema(element reflect.Type, r rules) map[string]any {
 	if r.names {
 		schema["propertyNames"] = map[string]any{"pattern": nameForm.String()}
 	}
-	return limit(schema, r, "minProperties", "maxProperties")
+	return addBounds(schema, r, "minProperties", "maxProperties")
 }
 
 func scalarSchema(t reflect.Type, r rules) map[string]any {
@@ -132,7 +131,7 @@ func scalarSchema(t reflect.Type, r rules) map[string]any {
 	case reflect.Bool:
 		return map[string]any{"type": "boolean"}
 	case reflect.Int, reflect.Int64:
-		return limit(map[string]any{"type": "integer"}, r, "minimum", "maximum")
+		return addBounds(map[string]any{"type": "integer"}, r, "minimum", "maximum")
 	}
 	panic(fmt.Sprintf("yaml: can't decode into the Go type %s", t))
 }
@@ -145,16 +144,16 @@ func textSchema(r rules) map[string]any {
 	if r.pattern != nil {
 		schema["pattern"] = r.pattern.String()
 	}
-	return limit(schema, r, "minLength", "maxLength")
+	return addBounds(schema, r, "minLength", "maxLength")
 }
 
-// limit adds the tags min and max to a schema, under the keys for its type.
-func limit(schema map[string]any, r rules, least, most string) map[string]any {
+// addBounds adds the tags min and max to a schema, under the keys for its type.
+func addBounds(schema map[string]any, r rules, minKey, maxKey string) map[string]any {
 	if r.min != nil {
-		schema[least] = *r.min
+		schema[minKey] = *r.min
 	}
 	if r.max != nil {
-		schema[most] = *r.max
+		schema[maxKey] = *r.max
 	}
 	return schema
 }
@@ -202,19 +201,19 @@ func (g *Generator) structSchema(t reflect.Type) map[string]any {
 	if len(required) > 0 {
 		schema["required"] = required
 	}
-	for _, each := range l.groups() {
-		schema = exclude(schema, each)
+	for _, g := range l.groups() {
+		schema = addGroup(schema, g)
 	}
 	return schema
 }
 
-// exclude adds a group to an object's schema.
-func exclude(schema map[string]any, each group) map[string]any {
+// addGroup adds a group to an object's schema.
+func addGroup(schema map[string]any, g group) map[string]any {
 	var forms []any
-	for _, key := range each.keys {
+	for _, key := range g.keys {
 		forms = append(forms, map[string]any{"required": []string{key}})
 	}
-	if !each.needed {
+	if !g.required {
 		none := map[string]any{"not": map[string]any{"anyOf": slices.Clone(forms)}}
 		forms = append(forms, none)
 	}
@@ -224,7 +223,7 @@ func exclude(schema map[string]any, each group) map[string]any {
 }
 
 func (t *Text) schemaRuled(g *Generator, r rules) map[string]any {
-	return g.OrPlaceholder(textSchema(r))
+	return g.orPlaceholder(textSchema(r))
 }
 
 func (m *Map[T]) schemaRuled(g *Generator, r rules) map[string]any {

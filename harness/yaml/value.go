@@ -22,7 +22,7 @@ func (t Text) String() string { return t.Value }
 func (t *Text) decodeRuled(c *Context, node *yaml.Node, r rules) {
 	t.At = c.PositionOf(node)
 	if text, ok := c.text(node); ok {
-		c.allowed(node, text, r)
+		c.checkText(node, text, r)
 		t.Value = text // even a refused text: see decodeScalar
 	}
 }
@@ -132,7 +132,7 @@ func (v Value) String() string {
 
 const valueWanted = "a value"
 
-func (v *Value) decodeRuled(c *Context, node *yaml.Node, r rules) {
+func (v *Value) decodeRuled(c *Context, node *yaml.Node, _ rules) {
 	v.At = c.PositionOf(node)
 	switch node.Kind {
 	case yaml.SequenceNode:
@@ -159,7 +159,7 @@ func (c *Context) literal(node *yaml.Node) any {
 	case boolScalar:
 		value, _ := c.bool(node)
 		return value
-	case wholeScalar, decimalScalar:
+	case integerScalar, decimalScalar:
 		if number, err := strconv.ParseInt(node.Value, 10, 64); err == nil {
 			return number
 		}

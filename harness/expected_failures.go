@@ -32,7 +32,7 @@ func expectFailures(r *report.Result, s *scenario.Scenario) {
 	for _, name := range s.Failing {
 		if !seen[name] && !hasTrouble(r) {
 			r.Entries = append(r.Entries, report.Entry{
-				Kind: report.Trouble, At: at(s.Variant.At),
+				Kind: report.Trouble, At: fileAndLine(s.Variant.At),
 				Text: fmt.Sprintf("variant %s must fail at check %q, but the scenario has no such check",
 					s.Variant.Value, name),
 			})

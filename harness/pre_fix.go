@@ -10,10 +10,10 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// ShowsItsBug checks the result of a scenario against the variant that brings its bug back. The scenario must fail, and
-// at each check that the variant names for it. Otherwise the run is no evidence of the bug, and the error says which
-// check passed.
-func ShowsItsBug(r report.Result, s *scenario.Scenario) error {
+// CheckPreFixResult checks the result of a scenario against the variant that brings its bug back. The scenario must
+// fail, and at each check that the variant names for it. Otherwise the run is no evidence of the bug, and the error
+// says which check passed.
+func CheckPreFixResult(r report.Result, s *scenario.Scenario) error {
 	if r.Verdict != check.Fail {
 		return fmt.Errorf("%s against %s does not fail (%s): its evidence from before the fix would "+
 			"show no bug", r.Scenario, r.Variant, r.Verdict)

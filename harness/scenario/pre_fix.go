@@ -6,11 +6,11 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// BeforeTheFix returns a copy of the scenario that runs against the bug it was written for (pre_fix in
+// PreFix returns a copy of the scenario that runs against the bug it was written for (pre_fix in
 // system.yaml). It returns nil if the system file names none.
-func (s *Scenario) BeforeTheFix() *Scenario {
-	variant, named := s.Under.PreFix.Get(s.ID.Value)
-	if !named || len(s.Failing) > 0 {
+func (s *Scenario) PreFix() *Scenario {
+	variant, ok := s.Under.PreFix.Get(s.ID.Value)
+	if !ok || len(s.Failing) > 0 {
 		return nil
 	}
 	before := *s
@@ -31,9 +31,9 @@ func (s *System) validatePreFix(problems *problemList) {
 // of the system must be loaded.
 func (l *loader) checkPreFix(system *System) {
 	var names []string
-	for _, each := range l.suite.Scenarios {
-		if each.Under == system && each.Variant.Value == "" {
-			names = append(names, each.ID.Value)
+	for _, s := range l.suite.Scenarios {
+		if s.Under == system && s.Variant.Value == "" {
+			names = append(names, s.ID.Value)
 		}
 	}
 	for _, entry := range system.PreFix.Entries {
