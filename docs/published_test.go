@@ -36,7 +36,7 @@ func TestPublishedBugs(t *testing.T) {
 	}
 	sections := map[string]string{}
 	for _, s := range suite.Scenarios {
-		if len(s.Failing) == 0 {
+		if len(s.MustFail) == 0 {
 			continue // each bug is drawn where it is
 		}
 		file, err := filepath.Rel(filepath.Join(root, folder), s.File)

@@ -27,7 +27,7 @@ func (s *Service) accept(number int, call call) (accepted acceptance, refusalSta
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	request, key := call.method+" "+call.path+" "+string(mustMarshal(call.fields)), ""
-	if call.key != "" && call.definition.Key.Repeats() {
+	if call.key != "" && call.definition.Key.ReplaysAnswer() {
 		key = call.key
 		reused := cmp.Or(call.definition.Key.Reused, http.StatusUnprocessableEntity)
 		replaces := scenario.IsSuccess(reused)

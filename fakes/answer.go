@@ -27,7 +27,7 @@ type answer struct {
 // refusal makes the answer to a call that is refused: JSON with an explanation. The explanation is inside an object
 // because some SDKs fail if `error` is a string.
 func refusal(status int, explanation string) answer {
-	if scenario.Status(status).OfGRPC() {
+	if scenario.Status(status).IsGRPC() {
 		return answer{status: status, body: []byte(explanation)}
 	}
 	body := map[string]any{"error": map[string]any{"message": explanation}}

@@ -95,7 +95,7 @@ func (s *Service) match(call *call) {
 			continue
 		}
 		call.name, call.definition, call.kind = endpoint.name, endpoint.call, RequestRecord
-		if endpoint.call.Reads() {
+		if endpoint.call.IsRead() {
 			call.kind = QueryRecord
 		}
 		maps.Copy(call.fields, params)

@@ -81,7 +81,7 @@ func (x *exchange) process() answer {
 		}
 	}
 	answer := service.answer(x.call, x.entry, accepted)
-	if answer.silence != "" || !x.call.grpc && !scenario.Status(answer.status).OfGRPC() {
+	if answer.silence != "" || !x.call.grpc && !scenario.Status(answer.status).IsGRPC() {
 		return answer
 	}
 	if err := answer.pack(&x.call); err != nil {

@@ -111,7 +111,7 @@ func (a *answer) pack(c *call) error {
 }
 
 // isGRPC reports whether an answer has a gRPC message or a gRPC status.
-func (a answer) isGRPC() bool { return a.message != nil || scenario.Status(a.status).OfGRPC() }
+func (a answer) isGRPC() bool { return a.message != nil || scenario.Status(a.status).IsGRPC() }
 
 // sendGRPC sends a whole answer. A success is a message, with the status at the end. A refusal is a status in the
 // headers, and nothing else: then a client knows that it may try again.

@@ -16,7 +16,7 @@ func expectFailures(r *report.Result, s *scenario.Scenario) {
 	seen := map[string]bool{}
 	for i, entry := range r.Entries {
 		line := &r.Entries[i].Line
-		if entry.Kind != report.Check || !slices.Contains(s.Failing, line.Name) {
+		if entry.Kind != report.Check || !slices.Contains(s.MustFail, line.Name) {
 			continue
 		}
 		seen[line.Name] = true
@@ -29,7 +29,7 @@ func expectFailures(r *report.Result, s *scenario.Scenario) {
 			line.Why = "the variant says that this check must fail, but it passed"
 		}
 	}
-	for _, name := range s.Failing {
+	for _, name := range s.MustFail {
 		if !seen[name] && !hasTrouble(r) {
 			r.Entries = append(r.Entries, report.Entry{
 				Kind: report.Trouble, At: fileAndLine(s.Variant.At),

@@ -64,7 +64,7 @@ func Run(t *testing.T, paths ...string) {
 	for _, s := range suite.Scenarios {
 		name := s.Name()
 		if ambiguous[name] {
-			name = s.Under.Name.Value + "." + name
+			name = s.System.Name.Value + "." + name
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -80,10 +80,10 @@ func Run(t *testing.T, paths ...string) {
 func ambiguousNames(scenarios []*scenario.Scenario) map[string]bool {
 	systems, ambiguous := map[string]*scenario.System{}, map[string]bool{}
 	for _, s := range scenarios {
-		if known := systems[s.Name()]; known != nil && known != s.Under {
+		if known := systems[s.Name()]; known != nil && known != s.System {
 			ambiguous[s.Name()] = true
 		}
-		systems[s.Name()] = s.Under
+		systems[s.Name()] = s.System
 	}
 	return ambiguous
 }

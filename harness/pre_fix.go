@@ -41,10 +41,10 @@ func CheckPreFixResult(r report.Result, s *scenario.Scenario) error {
 // expectedFailures returns the checks that must fail against the scenario's variant, according to system.yaml or the
 // mutation.
 func expectedFailures(s *scenario.Scenario) ([]scenario.Failure, error) {
-	if variant, ok := s.Under.Variants.Get(s.Variant.Value); ok {
+	if variant, ok := s.System.Variants.Get(s.Variant.Value); ok {
 		return variant.Fails, nil
 	}
-	mutation, err := build.LoadMutation(s.Under.MutationsFolder(), s.Variant.Value)
+	mutation, err := build.LoadMutation(s.System.MutationsFolder(), s.Variant.Value)
 	if err != nil {
 		return nil, err
 	}

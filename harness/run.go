@@ -35,7 +35,7 @@ func RunScenario(
 ) report.Result {
 	started := clock.Now()
 	r := report.Result{
-		Scenario: s.Name(), Title: s.Title, System: s.Under.Name.Value, Version: s.Version,
+		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
 		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
 	}
 	var fx *fixture.Fixture
@@ -165,7 +165,7 @@ func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r
 		entries, err := step.Do(ctx, fx, s)
 		for i := range entries {
 			entries[i].After = fx.Recorded()
-			addStepText(&entries[i], fx.Scenario().Text(s.At), r)
+			addStepText(&entries[i], fx.Scenario().StepText(s.At), r)
 		}
 		r.Entries = append(r.Entries, entries...)
 		if err != nil {
@@ -174,7 +174,7 @@ func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r
 				causes = fx.UnusedScriptEntries()
 			}
 			stopped := troubleEntry(err, s.At, causes...)
-			stopped.Step = fx.Scenario().Text(s.At)
+			stopped.Step = fx.Scenario().StepText(s.At)
 			r.Entries = append(r.Entries, stopped)
 			return false
 		}
@@ -293,7 +293,7 @@ func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool)
 		if worker.HasEnded() {
 			record.Ending = worker.Ending().String()
 		} else {
-			record.Quiet = true
+			record.StillRunning = true
 		}
 		all = append(all, record)
 	}

@@ -81,9 +81,9 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 func (c *evidenceCommand) folders(scenarios []*scenario.Scenario) map[string]string {
 	folders := map[string]string{}
 	for _, s := range scenarios {
-		folders[s.File] = s.Under.EvidenceFolder()
+		folders[s.File] = s.System.EvidenceFolder()
 		if c.Into != "" {
-			folders[s.File] = filepath.Join(c.Into, s.Under.Name.Value)
+			folders[s.File] = filepath.Join(c.Into, s.System.Name.Value)
 		}
 	}
 	return folders

@@ -22,7 +22,7 @@ func (c *listCommand) Run() error {
 	}
 	systemWidth, nameWidth := 0, 0
 	for _, s := range chosen.scenarios {
-		systemWidth = max(systemWidth, utf8.RuneCountInString(s.Under.Name.Value))
+		systemWidth = max(systemWidth, utf8.RuneCountInString(s.System.Name.Value))
 		nameWidth = max(nameWidth, min(utf8.RuneCountInString(s.Name()), maxNameWidth))
 	}
 	for _, s := range chosen.scenarios {
@@ -37,7 +37,7 @@ func (c *listCommand) Run() error {
 		if len(notes) > 0 {
 			note = " (" + strings.Join(notes, ", ") + ")"
 		}
-		fmt.Printf("%-*s  %-*s  %s%s\n", systemWidth, s.Under.Name.Value, nameWidth, s.Name(), s.Title, note)
+		fmt.Printf("%-*s  %-*s  %s%s\n", systemWidth, s.System.Name.Value, nameWidth, s.Name(), s.Title, note)
 	}
 	if len(chosen.leftOut) > 0 {
 		fmt.Printf("left out, tagged slow: %s\n", summariseNames(chosen.leftOut))

@@ -81,7 +81,7 @@ func (c *recordCommand) load() (*scenario.System, *scenario.Scenario, error) {
 	if len(c.Programs) > 0 || len(c.SQL) > 0 {
 		return nil, nil, usageError{errors.New("a scenario file already says what to run: leave out --run and --sql")}
 	}
-	return suite.Scenarios[0].Under, suite.Scenarios[0], nil
+	return suite.Scenarios[0].System, suite.Scenarios[0], nil
 }
 
 func printRecording(recording recording) error {
@@ -101,7 +101,7 @@ func printRecording(recording recording) error {
 			"already):\n\n%s", recording.Events)
 	}
 	for _, worker := range recording.Result.Workers {
-		if worker.Ending != "exit 0" && !worker.Quiet {
+		if worker.Ending != "exit 0" && !worker.StillRunning {
 			fmt.Fprintf(os.Stderr, "worker %s ended with %s\n", worker.Name, worker.Ending)
 			for _, line := range worker.Lines {
 				fmt.Fprintln(os.Stderr, "  "+line)

@@ -73,7 +73,7 @@ func (c *reportCommand) Run(ctx context.Context) error {
 }
 
 func buildBugReport(ctx context.Context, s *scenario.Scenario, failed report.Result) (bugreport.Page, error) {
-	others, err := selection{Paths: []string{s.Under.Folder}}.load()
+	others, err := selection{Paths: []string{s.System.Folder}}.load()
 	if err != nil {
 		return bugreport.Page{}, err
 	}
@@ -85,7 +85,7 @@ func buildBugReport(ctx context.Context, s *scenario.Scenario, failed report.Res
 	if err != nil {
 		return bugreport.Page{}, err
 	}
-	story := report.InShort(failed)
+	story := report.ShortReport(failed)
 	for i := range story { // keep the folders of this machine out of the report
 		story[i] = strings.ReplaceAll(story[i], root+string(filepath.Separator), "")
 	}

@@ -80,7 +80,7 @@ func (o *overview) update(s *scenario.Scenario, result *report.Result) {
 		o.running = slices.Delete(o.running, at, at+1)
 	}
 	if result != nil && o.failure == "" && result.Skipped == "" && result.Verdict != check.Pass {
-		o.failure = s.Name() + ", " + report.First(*result)
+		o.failure = s.Name() + ", " + report.FirstFailure(*result)
 	}
 	progress.show(o.String())
 }

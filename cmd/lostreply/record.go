@@ -48,7 +48,7 @@ func (c *collector) add(database string, statement postgres.Statement) {
 func recordScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenario) recording {
 	statements := &collector{}
 	r := harness.RunScenario(ctx, shared, s, harness.Hooks{Statement: statements.add})
-	return recording{Result: r, Events: eventsBlock(s.Under, statements.sent)}
+	return recording{Result: r, Events: eventsBlock(s.System, statements.sent)}
 }
 
 // invocation is a program with its arguments.
@@ -127,7 +127,7 @@ func recordSystem(
 // recordingScenario makes a scenario that runs the SQL and the programs.
 func recordingScenario(system *scenario.System, invocations []invocation, sql []string) *scenario.Scenario {
 	s := &scenario.Scenario{
-		ID: yaml.Text{Value: "record"}, Title: "a recording", Under: system, File: system.File,
+		ID: yaml.Text{Value: "record"}, Title: "a recording", System: system, File: system.File,
 	}
 	for _, text := range sql {
 		s.Steps = append(s.Steps, scenario.Step{Kind: "sql", Action: &step.SQL{Run: text}})
@@ -159,11 +159,11 @@ func (r recording) byWorker() []string {
 			worker.Name, worker.Incarnation, worker.Program))
 		for _, e := range r.Result.History {
 			if e.Worker == worker.Name && e.Incarnation == worker.Incarnation &&
-				!(worker.Quiet && e.Kind == fault.Exit) {
+				!(worker.StillRunning && e.Kind == fault.Exit) {
 				lines = append(lines, "  "+describeEvent(e))
 			}
 		}
-		if worker.Quiet {
+		if worker.StillRunning {
 			lines = append(lines, "  still running: the recording ended when it had nothing more to do")
 		}
 	}

@@ -121,7 +121,7 @@ func loadTarget(path string) (string, *scenario.Suite, error) {
 		return path, nil, err
 	}
 	suite.Scenarios = slices.DeleteFunc(suite.Scenarios, func(s *scenario.Scenario) bool {
-		return s.Under.Name.Value != name // below a system's folder there may be others
+		return s.System.Name.Value != name // below a system's folder there may be others
 	})
 	suite.Systems = slices.DeleteFunc(suite.Systems, func(system *scenario.System) bool {
 		return system.Name.Value != name

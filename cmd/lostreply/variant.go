@@ -22,13 +22,13 @@ func (f *runFlags) applyVariant(chosen *selected) error {
 	}
 	seen := map[*scenario.System]bool{}
 	for _, s := range chosen.scenarios {
-		if seen[s.Under] {
+		if seen[s.System] {
 			continue
 		}
-		seen[s.Under] = true
-		names := s.Under.VariantNames()
+		seen[s.System] = true
+		names := s.System.VariantNames()
 		if slices.Contains(names, f.Variant) {
-			if err := checkVariant(s.Under, f.Variant); err != nil {
+			if err := checkVariant(s.System, f.Variant); err != nil {
 				return err
 			}
 			continue
@@ -41,9 +41,9 @@ func (f *runFlags) applyVariant(chosen *selected) error {
 			hint = fmt.Sprintf("did you mean %s? %s", near, hint)
 		}
 		return usageError{fmt.Errorf("system %s has no variant %s: %s",
-			s.Under.Name.Value, f.Variant, hint)}
+			s.System.Name.Value, f.Variant, hint)}
 	}
-	chosen.keep(func(s *scenario.Scenario) bool { return len(s.Failing) == 0 })
+	chosen.keep(func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 })
 	return nil
 }
 
@@ -71,7 +71,7 @@ func checkScenarioVariants(scenarios []*scenario.Scenario) error {
 	seen := map[build]bool{}
 	var errs []error
 	for _, s := range scenarios {
-		key := build{s.Under, s.Variant.Value}
+		key := build{s.System, s.Variant.Value}
 		if key.variant != "" && !seen[key] {
 			seen[key] = true
 			errs = append(errs, checkVariant(key.system, key.variant))

@@ -43,7 +43,7 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 	}
 	picked := c.pickScenarios(chosen.scenarios, namedFiles)
 	plan.others = slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool {
-		return slices.Contains(picked, s) || len(s.Failing) > 0
+		return slices.Contains(picked, s) || len(s.MustFail) > 0
 	})
 	var problems yaml.Problems
 	var applyErrs []error
@@ -105,7 +105,7 @@ func (p *variantsPlan) addRuns(picked []*scenario.Scenario, full bool) {
 	}
 	for _, s := range picked {
 		switch {
-		case len(s.Failing) > 0 || !p.complete && !needed[s.File+s.Name()]:
+		case len(s.MustFail) > 0 || !p.complete && !needed[s.File+s.Name()]:
 		case s.Variant.Value == "":
 			p.clean = append(p.clean, mutation.Run{Scenario: s})
 		case p.complete:
@@ -121,7 +121,7 @@ func (p *variantsPlan) addRuns(picked []*scenario.Scenario, full bool) {
 func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map[string]bool) []*scenario.Scenario {
 	hasQuick := map[*scenario.System]bool{}
 	for _, s := range all {
-		hasQuick[s.Under] = hasQuick[s.Under] || !s.IsSlow()
+		hasQuick[s.System] = hasQuick[s.System] || !s.IsSlow()
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(s *scenario.Scenario) bool {
 		switch {
@@ -130,7 +130,7 @@ func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map
 		case len(c.Tag) > 0:
 			return !hasAnyTag(s, c.Tag)
 		}
-		return len(namedFiles) == 0 && s.IsSlow() && hasQuick[s.Under]
+		return len(namedFiles) == 0 && s.IsSlow() && hasQuick[s.System]
 	})
 }
 
@@ -174,11 +174,11 @@ func (c *variantsCommand) load() (selected, map[string]bool, error) {
 		hasFile = hasFile || isFile
 		explicit := len(c.Targets) > 0 && (isFile || allSlow(suite.Scenarios))
 		for _, s := range suite.Scenarios {
-			if system != "" && s.Under.Name.Value != system {
+			if system != "" && s.System.Name.Value != system {
 				continue // below a system's folder there may be others
 			}
 			if hasAnyTag(s, c.Tag) || len(c.Tag) == 0 && (explicit || !s.IsSlow()) {
-				folders = append(folders, s.Under.Folder)
+				folders = append(folders, s.System.Folder)
 				namedFiles[s.File] = true
 			}
 		}
@@ -207,7 +207,7 @@ func selectFolders(suite *scenario.Suite, folders []string) selected {
 		}
 	}
 	for _, s := range distinct(suite.Scenarios) {
-		if slices.Contains(folders, s.Under.Folder) {
+		if slices.Contains(folders, s.System.Folder) {
 			chosen.scenarios = append(chosen.scenarios, s)
 		}
 	}

@@ -79,12 +79,12 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 // so somebody has to build them.
 func Binaries(s *scenario.Scenario) []string {
 	var built []string
-	for _, entry := range s.Under.Programs.Entries {
+	for _, entry := range s.System.Programs.Entries {
 		command := entry.Value.Command[0].Value
 		if entry.Value.Build != nil || !strings.Contains(command, "/") || filepath.IsAbs(command) {
 			continue
 		}
-		text, err := os.ReadFile(filepath.Join(s.Under.Folder, entry.Value.Folder.Value, command))
+		text, err := os.ReadFile(filepath.Join(s.System.Folder, entry.Value.Folder.Value, command))
 		if err == nil && !utf8.Valid(text) {
 			built = append(built, command)
 		}
@@ -101,13 +101,13 @@ var ignored = map[string]bool{
 
 // Root is the innermost folder that contains the scenario, its system and all programs.
 func Root(s *scenario.Scenario) (string, error) {
-	root := absolute(s.Under.Folder)
+	root := absolute(s.System.Folder)
 	folders := []string{filepath.Dir(absolute(s.File))}
-	for _, entry := range s.Under.Programs.Entries {
+	for _, entry := range s.System.Programs.Entries {
 		program := &entry.Value
 		folders = append(folders, filepath.Join(root, program.Folder.Value))
 		if program.Build != nil {
-			module, err := scenario.ModuleRoot(s.Under.Folder)
+			module, err := scenario.ModuleRoot(s.System.Folder)
 			if err != nil {
 				return "", fmt.Errorf("gather the files: %w", err)
 			}

@@ -18,9 +18,9 @@ import (
 // it can't find.
 func Versions(ctx context.Context, s *scenario.Scenario, files []File) []string {
 	libraries, commands := map[string]string{}, map[string]bool{}
-	for _, entry := range s.Under.Programs.Entries {
+	for _, entry := range s.System.Programs.Entries {
 		program := &entry.Value
-		maps.Copy(libraries, s.Under.RequirementsOf(program, s.Variant.Value).Packages)
+		maps.Copy(libraries, s.System.RequirementsOf(program, s.Variant.Value).Packages)
 		commands[program.Command[0].Value] = true
 		if program.Build != nil {
 			commands["go"] = true

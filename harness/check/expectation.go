@@ -10,15 +10,15 @@ type Expectation struct {
 	Comparison Comparison
 	// Title is the name that the scenario gives the check; empty if the subject is the name.
 	Title string
-	// Of is a table that must have rows, or else the check is inconclusive: "no send without an order" proves nothing if
-	// there are no orders. Nil if the scenario names none.
-	Of *Existing
+	// Requires is a table that must have rows, or else the check is inconclusive: "no send without an order" proves
+	// nothing if there are no orders. Nil if the scenario names none.
+	Requires *RequiredRows
 	// Exposes is the damage that the check shows in a negative control; empty for any other check.
 	Exposes string
 }
 
-// Existing is a table that must not be empty.
-type Existing struct {
+// RequiredRows is a table that must not be empty.
+type RequiredRows struct {
 	Name  string
 	Table Table
 }
@@ -67,7 +67,7 @@ func compare(subject string, table Table, expectation Expectation) []Line {
 	}
 	if why := vacuousReason(table, expectation); why != "" {
 		for i := range lines {
-			if expectation.Of != nil || lines[i].Verdict == Pass { // without Of, a failure still counts
+			if expectation.Requires != nil || lines[i].Verdict == Pass { // without Requires, a failure still counts
 				lines[i].Verdict, lines[i].Why, lines[i].Difference = Inconclusive, why, nil
 			}
 		}
@@ -78,7 +78,7 @@ func compare(subject string, table Table, expectation Expectation) []Line {
 // vacuousReason says why a pass would prove nothing: the rows that the check is about do not exist, or a negative
 // control shows its damage by an empty table. It is empty if a pass proves something.
 func vacuousReason(table Table, expectation Expectation) string {
-	if required := expectation.Of; required != nil {
+	if required := expectation.Requires; required != nil {
 		if required.Table.empty() {
 			return fmt.Sprintf("%s is empty, so the check proves nothing", required.Name)
 		}

@@ -10,7 +10,7 @@ import (
 func TestOfRefusesVacuousCheck(t *testing.T) {
 	of := func(table check.Table) check.Expectation {
 		return check.Expectation{
-			Comparison: check.Size(exactly(0)), Of: &check.Existing{Name: "orders", Table: table},
+			Comparison: check.Size(exactly(0)), Requires: &check.RequiredRows{Name: "orders", Table: table},
 		}
 	}
 	orders := tableOf("id", []any{int64(1)})
@@ -37,12 +37,12 @@ INCONCLUSIVE lost
 
 // A negative control must show its own damage. Any other failure is not enough.
 func TestExposes(t *testing.T) {
-	exposing := func(comparison check.Comparison, of *check.Existing) check.Expectation {
-		return check.Expectation{Comparison: comparison, Exposes: "the resend went out twice", Of: of}
+	exposing := func(comparison check.Comparison, of *check.RequiredRows) check.Expectation {
+		return check.Expectation{Comparison: comparison, Exposes: "the resend went out twice", Requires: of}
 	}
 	twice := check.Totals{{Name: "effects", Number: exactly(2)}}
 	overwritten := check.Row{{Key: "state", Value: "UNKNOWN"}, {Key: "token", Value: nil}}
-	orders := &check.Existing{Name: "orders", Table: tableOf("id", []any{int64(1)})}
+	orders := &check.RequiredRows{Name: "orders", Table: tableOf("id", []any{int64(1)})}
 	runCases(t, []comparisonCase{
 		{"exposed", "sms", push(2, 2), exposing(twice, nil),
 			"ok   negative control exposes: the resend went out twice (expected=2, actual=2)\n"},

@@ -44,7 +44,7 @@ func (c *Coverage) Add(run Run, build string, intended bool) {
 	}
 	cell := run.Scenario.Cell
 	for _, line := range run.Result.Lines() {
-		key := Check{run.Scenario.Under.Name.Value, run.Scenario.ID.Value, line.Name, ""}
+		key := Check{run.Scenario.System.Name.Value, run.Scenario.ID.Value, line.Name, ""}
 		if line.Claim {
 			key.Text = line.Expected
 		}
@@ -85,7 +85,7 @@ func (c *Coverage) hasFailed(key Check) bool { return len(c.checks[key].neverFai
 func (c *Coverage) checksOf(s *scenario.Scenario) []string {
 	var names []string
 	for _, key := range c.sorted() {
-		if key.System == s.Under.Name.Value && key.Scenario == s.ID.Value {
+		if key.System == s.System.Name.Value && key.Scenario == s.ID.Value {
 			names = appendUnique(names, key.Name)
 		}
 	}

@@ -30,7 +30,7 @@ func (c *Coverage) apply(system string, excuse scenario.Excuse) Excused {
 // matchesScenario reports whether the excuse names one of these scenarios.
 func (e Excused) matchesScenario(scenarios []*scenario.Scenario) bool {
 	return slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool {
-		return s.Under.Name.Value == e.System && matchesAny(e.Excuse.Scenario, s.ID.Value)
+		return s.System.Name.Value == e.System && matchesAny(e.Excuse.Scenario, s.ID.Value)
 	})
 }
 

@@ -17,7 +17,7 @@ var mail = &scenario.System{Name: yaml.Text{Value: "mail"}}
 
 // ran returns a run of scenario A with these result entries.
 func ran(own bool, entries ...report.Entry) mutation.Run {
-	s := &scenario.Scenario{ID: yaml.Text{Value: "A"}, Under: mail}
+	s := &scenario.Scenario{ID: yaml.Text{Value: "A"}, System: mail}
 	return mutation.Run{Scenario: s, IsControl: own, Result: report.Result{Entries: entries}}
 }
 
@@ -67,7 +67,7 @@ func TestJudge(t *testing.T) {
 		{"it was not reached, and another fails", ran(false, line("kept", fail), trouble), nil,
 			mutation.Trouble, "breakpoint not reached"},
 		{"it does not build", mutation.Run{}, errors.New("no"), mutation.Trouble, "no"},
-		{"nothing ran", mutation.Run{Scenario: &scenario.Scenario{Under: mail}}, nil,
+		{"nothing ran", mutation.Run{Scenario: &scenario.Scenario{System: mail}}, nil,
 			mutation.Trouble, "A was not run"},
 		{"a witness sees the damage", ran(true, witness("sent", pass)), nil, mutation.Caught, ""},
 		{"a witness sees none", ran(true, witness("sent", fail)), nil, mutation.Survived, "passes"},

@@ -34,7 +34,7 @@ func (v Variant) isLinkedTo(s *scenario.Scenario) bool {
 func (v Variant) RestrictTo(scenarios []*scenario.Scenario) Variant {
 	v.Fails = slices.DeleteFunc(slices.Clone(v.Fails), func(f scenario.Failure) bool {
 		return !slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool {
-			return s.Under == v.System && isNamed(f.Scenario, s)
+			return s.System == v.System && isNamed(f.Scenario, s)
 		})
 	})
 	return v
@@ -49,7 +49,7 @@ func isNamed(name yaml.Text, s *scenario.Scenario) bool {
 func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	var valid []string
 	for _, s := range all {
-		if s.Under.File == v.System.File {
+		if s.System.File == v.System.File {
 			valid = append(valid, s.ID.Value, s.Name())
 		}
 	}
@@ -87,7 +87,7 @@ func (v Variant) Runs(all []*scenario.Scenario, full bool) []Run {
 	for _, s := range all {
 		isControl := s.Variant.Value == v.Name
 		wanted := v.isLinkedTo(s) || full && s.Variant.Value == ""
-		if s.Under != v.System || len(s.Failing) > 0 || !wanted {
+		if s.System != v.System || len(s.MustFail) > 0 || !wanted {
 			continue
 		}
 		copied := *s

@@ -21,8 +21,9 @@ type Again struct {
 	GoTest string
 }
 
-// Of is the command that runs only this scenario again. If the scenario has a matrix, it runs only the same cell.
-func (a Again) Of(r Result) string {
+// CommandFor is the command that runs only this scenario again. If the scenario has a matrix, it runs only the same
+// cell.
+func (a Again) CommandFor(r Result) string {
 	if a.GoTest != "" {
 		return "go test -run " + ShellWord(testPattern(a.GoTest))
 	}

@@ -22,7 +22,7 @@ func TestAgain(t *testing.T) {
 		{report.Again{Binaries: "/opt/p g"}, result,
 			"LOSTREPLY_POSTGRES_BIN='/opt/p g' lostreply s/a.yaml"},
 	} {
-		if got := each.again.Of(each.of); got != each.want {
+		if got := each.again.CommandFor(each.of); got != each.want {
 			t.Errorf("got  %s\nwant %s", got, each.want)
 		}
 	}

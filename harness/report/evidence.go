@@ -65,7 +65,7 @@ func namedEvents(r Result, worker Worker) string {
 	for _, e := range r.History {
 		switch {
 		case e.Worker != worker.Name, e.Incarnation != worker.Incarnation, len(e.Names) == 0:
-		case e.Kind == fault.Exit && worker.Quiet:
+		case e.Kind == fault.Exit && worker.StillRunning:
 		case e.Kind == fault.PeerCall && e.Server != "":
 		case e.Idle && e.Phase == fault.Request:
 			idleRequests[e.Label]++
@@ -77,11 +77,11 @@ func namedEvents(r Result, worker Worker) string {
 			kept = append(kept, e)
 		}
 	}
-	if worker.Quiet {
+	if worker.StillRunning {
 		kept = kept[:lastHeldIndex(r, kept)+1]
 	}
 	kept = withoutLastPoll(kept, polls)
-	if last := len(kept) - 1; worker.Quiet && last >= 0 && kept[last].Phase == fault.Request {
+	if last := len(kept) - 1; worker.StillRunning && last >= 0 && kept[last].Phase == fault.Request {
 		kept = kept[:last]
 	}
 	names := make([]string, 0, len(kept))

@@ -29,7 +29,7 @@ func lookAgain(nth int) []fault.Event {
 // job's COMMIT and was still running at the last check.
 func expectTaken(t *testing.T, quiet bool, history []fault.Event) {
 	t.Helper()
-	r := report.Result{History: history, Workers: []report.Worker{{Name: "w", Incarnation: 1, Quiet: quiet}}}
+	r := report.Result{History: history, Workers: []report.Worker{{Name: "w", Incarnation: 1, StillRunning: quiet}}}
 	if quiet {
 		r.Entries = []report.Entry{{Kind: report.Held, Text: "w.1 commit#1 reply"}}
 	}
@@ -75,7 +75,7 @@ func TestEvidenceOfUnfinishedWork(t *testing.T) {
 		{"w.1 take#1 reply", "events w.1: take#1 request, take#1 reply\nVERDICT"},
 		{"", "system \nVERDICT"},
 	} {
-		r := report.Result{Workers: []report.Worker{{Name: "w", Incarnation: 1, Quiet: true}}}
+		r := report.Result{Workers: []report.Worker{{Name: "w", Incarnation: 1, StillRunning: true}}}
 		if each.held != "" {
 			r.Entries = []report.Entry{{Kind: report.Held, Text: each.held}}
 		}

@@ -30,7 +30,7 @@ func explanation(r Result, entry Entry, again Again) []string {
 		}
 	}
 	lines = append(lines, details(r, entry)...)
-	return append(lines, "run it again: "+again.Of(r))
+	return append(lines, "run it again: "+again.CommandFor(r))
 }
 
 // details is the explanation without the step and the command. It leaves out what the previous failure has already
@@ -80,7 +80,7 @@ func previousFailure(r Result, entry Entry) *Entry {
 func eventsSince(r Result, after int) []string {
 	varies := map[string]bool{}
 	for _, worker := range r.Workers {
-		if worker.Quiet || worker.Competes {
+		if worker.StillRunning || worker.Competes {
 			varies[incarnationID(worker.Name, worker.Incarnation)] = true
 		}
 	}

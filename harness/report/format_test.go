@@ -48,7 +48,8 @@ func TestShortReportShowsTheDifference(t *testing.T) {
 		Verdict: check.Fail, Name: "orders status", Expected: "[" + long + "paid]", Actual: "[" + long + "new]",
 		Difference: []string{"- expected, + actual:", "  …", "  paid", "  paid", "  paid", "- paid", "+ new"},
 	}
-	text := strings.Join(report.InShort(report.Result{Entries: []report.Entry{{Kind: report.Check, Line: line}}}), "\n")
+	result := report.Result{Entries: []report.Entry{{Kind: report.Check, Line: line}}}
+	text := strings.Join(report.ShortReport(result), "\n")
 	if !strings.HasSuffix(text, "- paid\n     + new") {
 		t.Errorf("the short report does not show what differs:\n%s", text)
 	}

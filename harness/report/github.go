@@ -67,7 +67,7 @@ func (a *annotations) commands(r Result) []string {
 	var lines []string
 	for _, o := range notPassed(r) {
 		text := append(append([]string{o.describe()}, o.reasons()...), story.Text(r.Story())...)
-		text = append(text, "run it again: "+a.Again.Of(r))
+		text = append(text, "run it again: "+a.Again.CommandFor(r))
 		file, line := splitPosition(o.entry.At)
 		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, o.name)
 		lines = append(lines,
@@ -168,7 +168,7 @@ func (s *stepSummary) Close(end End) error {
 
 // explanation is the short report of one result, cut to a length that leaves room for the others.
 func (s *stepSummary) explanation(r Result) string {
-	lines := append(InShort(r), "run it again: "+s.options.Again.Of(r))
+	lines := append(ShortReport(r), "run it again: "+s.options.Again.CommandFor(r))
 	const maxBytes = 12_000
 	text := strings.Join(lines, "\n")
 	if len(text) > maxBytes {

@@ -86,7 +86,7 @@ func (h *htmlReport) Result(r Result) {
 		view.Printed = append(view.Printed, htmlOutput{name, strings.Join(worker.Lines, "\n")})
 	}
 	if r.Skipped == "" && r.Verdict != check.Pass {
-		view.Again = h.options.Again.Of(r)
+		view.Again = h.options.Again.CommandFor(r)
 	}
 	for _, entry := range r.Entries {
 		item := htmlEntryOf(r, entry)

@@ -50,7 +50,7 @@ func newJSON(out io.Writer, options Options) Reporter {
 // Result adds one scenario.
 func (j *jsonReport) Result(r Result) {
 	j.document.Summary = j.document.Summary.Plus(Count(r))
-	j.document.Results = append(j.document.Results, jsonResult{r, j.options.Again.Of(r)})
+	j.document.Results = append(j.document.Results, jsonResult{r, j.options.Again.CommandFor(r)})
 }
 
 // Close writes the document.

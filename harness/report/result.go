@@ -49,12 +49,12 @@ type Worker struct {
 	Program     string `json:"program"`
 	// Command is the program with its arguments.
 	Command []string `json:"command"`
-	// Ending is how it ended: "exit 0", "signal KILL". Empty if Quiet.
+	// Ending is how it ended: "exit 0", "signal KILL". Empty if StillRunning.
 	Ending string `json:"ending,omitempty"`
 	// Expected is the ending that a step waited for; empty if no step did.
 	Expected string `json:"expected,omitempty"`
-	// Quiet marks a worker that lostreply ended after the last check.
-	Quiet bool `json:"quiet,omitempty"`
+	// StillRunning marks a worker that lostreply ended after the last check.
+	StillRunning bool `json:"quiet,omitempty"`
 	// Competes marks a worker that ran beside another one without a breakpoint. The order of its events varies, so they
 	// are not part of evidence.
 	Competes bool `json:"competes,omitempty"`

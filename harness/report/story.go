@@ -17,7 +17,7 @@ func (r Result) Story() []story.Line {
 	for _, worker := range r.Workers {
 		if worker.Ending != "" && worker.Ending != "signal KILL" {
 			run.Ends = append(run.Ends, story.End{
-				Worker: worker.Name, Incarnation: worker.Incarnation, How: worker.Ending, Why: worker.Why(),
+				Worker: worker.Name, Incarnation: worker.Incarnation, How: worker.Ending, Why: worker.ExitReason(),
 			})
 		}
 	}
@@ -30,9 +30,9 @@ const noOutput = "(it printed nothing)"
 // errorLine matches a line that names an error.
 var errorLine = regexp.MustCompile(`(?i)error|exception|fatal|panic|already|failed|denied`)
 
-// Why is the line in which the worker says why it ended: the first that names an error, or else the last. It is empty
-// if the worker printed nothing.
-func (w Worker) Why() string {
+// ExitReason is the line in which the worker says why it ended: the first that names an error, or else the last. It is
+// empty if the worker printed nothing.
+func (w Worker) ExitReason() string {
 	if len(w.Lines) < 2 || strings.TrimSpace(w.Lines[1]) == noOutput {
 		return ""
 	}
@@ -52,9 +52,9 @@ func storyLines(r Result) []string {
 	return lines
 }
 
-// InShort is the short report of a result that did not pass: its story, each outcome that did not pass, and how many
-// did.
-func InShort(r Result) []string {
+// ShortReport is the short report of a result that did not pass: its story, each outcome that did not pass, and how
+// many did.
+func ShortReport(r Result) []string {
 	lines := storyLines(r)
 	var previous []string
 	for _, o := range notPassed(r) {
@@ -72,8 +72,8 @@ func InShort(r Result) []string {
 	return lines
 }
 
-// First is the first outcome that did not pass, in a few words; empty if all passed.
-func First(r Result) string {
+// FirstFailure is the first outcome that did not pass, in a few words; empty if all passed.
+func FirstFailure(r Result) string {
 	for _, o := range notPassed(r) {
 		return o.describe()
 	}

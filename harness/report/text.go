@@ -66,8 +66,8 @@ func (t *Text) Result(r Result) {
 		t.failed = append(t.failed, t.failureLine(r))
 	}
 	if r.Verdict != check.Pass && !t.Verbose {
-		t.printLines(InShort(r))
-		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.Again.Of(r))
+		t.printLines(ShortReport(r))
+		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.Again.CommandFor(r))
 		return
 	}
 	if r.Verdict != check.Pass {
@@ -114,7 +114,7 @@ func (t *Text) failureLine(r Result) string {
 		}
 	}
 	word := t.paint(r.Verdict, check.Line{Verdict: r.Verdict}.Word())
-	return fmt.Sprintf("%s %s/%s at %s, run it again: %s", word, r.System, r.Scenario, position, t.Again.Of(r))
+	return fmt.Sprintf("%s %s/%s at %s, run it again: %s", word, r.System, r.Scenario, position, t.Again.CommandFor(r))
 }
 
 func (t *Text) explain(r Result, entry Entry) {
@@ -171,7 +171,7 @@ func briefEvent(e fault.Event) string {
 func (t *Text) printHistory(r Result) {
 	for _, worker := range r.Workers {
 		ending := worker.Ending
-		if worker.Quiet {
+		if worker.StillRunning {
 			ending = "ended after the last check"
 		}
 		fmt.Fprintf(t.out, "  note worker %s.%d ran %s: %s\n", worker.Name, worker.Incarnation,

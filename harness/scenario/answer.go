@@ -35,7 +35,7 @@ func (a *Answer) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 // StrictSchema describes an answer.
 func (Answer) StrictSchema(g *yaml.Generator) map[string]any {
 	return map[string]any{"oneOf": []any{
-		map[string]any{"type": "string", "enum": []string{Hang, Reset}}, g.Of(answerMapping{}),
+		map[string]any{"type": "string", "enum": []string{Hang, Reset}}, g.SchemaOf(answerMapping{}),
 	}}
 }
 
@@ -54,11 +54,11 @@ func (k *Key) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 
 // StrictSchema describes a key.
 func (Key) StrictSchema(g *yaml.Generator) map[string]any {
-	return map[string]any{"oneOf": []any{map[string]any{"type": "string"}, g.Of(keyMapping{})}}
+	return map[string]any{"oneOf": []any{map[string]any{"type": "string"}, g.SchemaOf(keyMapping{})}}
 }
 
-// Repeats returns true if a repeated key gets the first answer again. It is false without a key.
-func (k *Key) Repeats() bool { return k != nil && (k.Replays == nil || *k.Replays) }
+// ReplaysAnswer returns true if a repeated key gets the first answer again. It is false without a key.
+func (k *Key) ReplaysAnswer() bool { return k != nil && (k.Replays == nil || *k.Replays) }
 
 // IsSuccess returns true for the HTTP statuses of success, 2xx (RFC 9110, section 15.3).
 func IsSuccess(status int) bool { return status >= 200 && status <= 299 }

@@ -40,7 +40,7 @@ func (a *Argument) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 // StrictSchema describes an argument.
 func (Argument) StrictSchema(g *yaml.Generator) map[string]any {
 	return map[string]any{"oneOf": []any{
-		map[string]any{"type": "string", "enum": argumentTypes()}, g.Of(argumentMapping{}),
+		map[string]any{"type": "string", "enum": argumentTypes()}, g.SchemaOf(argumentMapping{}),
 	}}
 }
 

@@ -62,8 +62,8 @@ func (c *Call) Method() (method string, paths []string) {
 	return "", nil
 }
 
-// Reads returns true if the call changes nothing, because it is a GET (RFC 9110, section 9.2.1).
-func (c *Call) Reads() bool { return len(c.Get) > 0 }
+// IsRead returns true if the call changes nothing, because it is a GET (RFC 9110, section 9.2.1).
+func (c *Call) IsRead() bool { return len(c.Get) > 0 }
 
 // quotedPathWildcard matches {NAME} and * in a path, after regexp.QuoteMeta.
 var quotedPathWildcard = regexp.MustCompile(`\\\{([A-Za-z][A-Za-z0-9_]*)\\\}|\\\*`)

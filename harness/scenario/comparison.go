@@ -124,11 +124,11 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		p.checkEnded(comparison.Ended)
 		for _, name := range subject.Worker {
 			if worker := p.Worker(name.Value); worker != nil {
-				worker.Judged = true
+				worker.ExitChecked = true
 			}
 		}
 	}
-	if comparison.Count != nil && comparison.Count.Of != nil && subject.Journal.Value == "" {
+	if comparison.Count != nil && comparison.Count.ByName != nil && subject.Journal.Value == "" {
 		p.Problemf(at, "count of %s is a number; only a journal has counts by name", subject.kind())
 	}
 	if comparison.Rows != nil {

@@ -44,13 +44,13 @@ func (a *Amount) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 
 // StrictSchema describes a number or bounds.
 func (Amount) StrictSchema(g *yaml.Generator) map[string]any {
-	return map[string]any{"oneOf": []any{g.Of(int64(0)), g.Of(amountBounds{})}}
+	return map[string]any{"oneOf": []any{g.SchemaOf(int64(0)), g.SchemaOf(amountBounds{})}}
 }
 
 // Count is how many rows there must be, or what each of a journal's counts must be.
 type Count struct {
 	Amount
-	Of *yaml.Map[Amount] // by the names of a journal's counts; nil for the number of rows
+	ByName *yaml.Map[Amount] // by the names of a journal's counts; nil for the number of rows
 }
 
 // DecodeStrict reads an amount, or a mapping such as {effects: 1}.
@@ -60,8 +60,8 @@ func (c *Count) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 		dec.Decode(node, &c.Amount)
 		return
 	}
-	c.Of = &yaml.Map[Amount]{}
-	dec.Decode(node, c.Of)
+	c.ByName = &yaml.Map[Amount]{}
+	dec.Decode(node, c.ByName)
 	for i := 0; i < len(node.Content); i += 2 {
 		if name := node.Content[i].Value; !slices.Contains(JournalCounts(), name) {
 			dec.Problem(node.Content[i], "%s", yaml.Unknown("count of a journal", name, JournalCounts()))
@@ -71,13 +71,13 @@ func (c *Count) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 
 // StrictSchema describes an amount, or a mapping of amounts.
 func (Count) StrictSchema(g *yaml.Generator) map[string]any {
-	return map[string]any{"anyOf": []any{g.Of(Amount{}), map[string]any{
+	return map[string]any{"anyOf": []any{g.SchemaOf(Amount{}), map[string]any{
 		"type": "object", "minProperties": 1, "propertyNames": map[string]any{"enum": JournalCounts()},
-		"additionalProperties": g.Of(Amount{}),
+		"additionalProperties": g.SchemaOf(Amount{}),
 	}}}
 }
 
-// AdmitsNone returns true if the comparison has a count that allows 0.
-func (c *Comparison) AdmitsNone() bool {
-	return c.Count != nil && c.Count.Of == nil && c.Count.Min == 0
+// AllowsZero returns true if the comparison has a count that allows 0.
+func (c *Comparison) AllowsZero() bool {
+	return c.Count != nil && c.Count.ByName == nil && c.Count.Min == 0
 }

@@ -35,12 +35,12 @@ func (p *Plan) ExpectOutput(workers Names) {
 
 // expectsOutput returns true if the comparison expects a line to be there.
 func (c *Comparison) expectsOutput() bool {
-	return c.Line != nil && !c.AdmitsNone()
+	return c.Line != nil && !c.AllowsZero()
 }
 
-// Unexplained returns the error status that steps expect of this incarnation of a worker. Found is false if they expect
-// none, or if a step says what the worker prints then.
-func (s *Scenario) Unexplained(id WorkerID) (expected ExpectedExit, found bool) {
+// UnexplainedExit returns the error status that steps expect of this incarnation of a worker. Found is false if they
+// expect none, or if a step says what the worker prints then.
+func (s *Scenario) UnexplainedExit(id WorkerID) (expected ExpectedExit, found bool) {
 	worker := s.needs.worker(id)
 	if worker.expectedExit == nil || worker.explained {
 		return ExpectedExit{}, false

@@ -36,7 +36,7 @@ func (s *System) RequirementsOf(program *Program, variant string) Requirements {
 			required.Python = append(required.Python, Names(needs.Python).Values()...)
 		}
 	}
-	required.Interpreter = len(required.Python) > 0 || program.Refers(PythonName)
+	required.Interpreter = len(required.Python) > 0 || program.UsesPlaceholder(PythonName)
 	build, _ := s.Variants.Get(variant)
 	for _, install := range []*Install{s.Install, program.Install, build.Install} {
 		if install == nil {

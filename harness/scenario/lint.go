@@ -8,7 +8,7 @@ import (
 
 // Lint returns warnings about what is valid, but probably not meant.
 func Lint(s *Scenario) yaml.Problems {
-	if len(s.Failing) > 0 {
+	if len(s.MustFail) > 0 {
 		return nil // the scenario that it copies has the same warnings
 	}
 	warnings := problemList{list: s.warnings}

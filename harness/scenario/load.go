@@ -264,19 +264,19 @@ func (l *loader) loadScenario(path string, cell cell, source []string) {
 	scenario.Source, scenario.Document = source, cell.document.Root()
 	problems := yaml.Decode(cell.document, scenario, l.steps...)
 	l.problems.add(problems)
-	scenario.Under = l.systemOf(path, scenario.System)
-	if scenario.Under == nil {
+	scenario.System = l.systemOf(path, scenario.SystemName)
+	if scenario.System == nil {
 		return
 	}
-	scenario.Version = versionOf(scenario.Document, scenario.Under.document)
-	key := scenario.Under.File + "\x00" + scenario.Name()
+	scenario.Version = versionOf(scenario.Document, scenario.System.document)
+	key := scenario.System.File + "\x00" + scenario.Name()
 	if first, taken := l.positions[key]; taken {
 		l.problems.addf(scenario.ID.At, "a second scenario is called %s: the first is at %s",
 			scenario.Name(), first)
 	} else {
 		l.positions[key] = scenario.ID.At
 	}
-	scenario.validate(&l.problems, len(problems) == 0 && scenario.Under.decoded)
+	scenario.validate(&l.problems, len(problems) == 0 && scenario.System.decoded)
 	l.suite.Scenarios = append(append(l.suite.Scenarios, scenario), scenario.twins()...)
 }
 

@@ -50,7 +50,7 @@ func (s *Scenario) Uses(event string) bool { return s.needs.events[event] }
 func (s *Scenario) Labels() []string {
 	var labels []string
 	for _, event := range slices.Sorted(maps.Keys(s.needs.events)) {
-		if s.Under.isLabel(event) {
+		if s.System.isLabel(event) {
 			labels = append(labels, event)
 		}
 	}
@@ -60,9 +60,9 @@ func (s *Scenario) Labels() []string {
 // IsScheduled returns true if schedule steps say when this incarnation of a worker goes on.
 func (s *Scenario) IsScheduled(id WorkerID) bool { return s.needs.worker(id).Scheduled }
 
-// IsContained returns true if this incarnation of a worker must be the first process of a container, because it gets a
-// signal.
-func (s *Scenario) IsContained(id WorkerID) bool { return s.needs.worker(id).inContainer }
+// RunsInContainer returns true if this incarnation of a worker must be the first process of a container, because it
+// gets a signal.
+func (s *Scenario) RunsInContainer(id WorkerID) bool { return s.needs.worker(id).inContainer }
 
 // NeedsContainer returns true if any worker must be the first process of a container.
 func (s *Scenario) NeedsContainer() bool {
@@ -80,14 +80,14 @@ func (s *Scenario) Competes(id WorkerID) bool {
 // after the last step, and something was done since a step last waited for it.
 func (s *Scenario) MustRest(id WorkerID) bool {
 	worker := s.needs.worker(id)
-	return s.GoesOn(id) && !s.needs.endsByFact && (!worker.Awaited || worker.Serves)
+	return s.KeepsRunning(id) && !s.needs.endsByFact && (!worker.Awaited || worker.Serves)
 }
 
 // EndsByFact returns true if the last step waited for a fact that shows the work is done, instead of for rest.
 func (s *Scenario) EndsByFact() bool { return s.needs.endsByFact }
 
-// GoesOn returns true if this incarnation of a worker can do more after the last step.
-func (s *Scenario) GoesOn(id WorkerID) bool {
+// KeepsRunning returns true if this incarnation of a worker can do more after the last step.
+func (s *Scenario) KeepsRunning(id WorkerID) bool {
 	worker := s.needs.worker(id)
 	return s.Ends == "" && worker.RunsFreely()
 }
@@ -110,7 +110,7 @@ func (s *Scenario) Serves(id WorkerID) bool {
 // worker is started again.
 func (s *Scenario) MayFail(id WorkerID) bool {
 	worker := s.needs.worker(id)
-	return !worker.Alive || worker.Over || worker.Judged || worker.Grace > 0 || worker.restarted
+	return !worker.Alive || worker.ExitReleased || worker.ExitChecked || worker.Grace > 0 || worker.restarted
 }
 
 // NeedsServerFor returns true if a step crashes or restarts the server of this database. No other scenario may
@@ -130,12 +130,12 @@ func (s *Scenario) HasStandby(database string) bool { return s.needs.servers[dat
 // set up databases.
 func (s *Scenario) ProgramsUsed() []string {
 	used := maps.Clone(s.needs.programs)
-	for _, program := range s.Under.Programs.Entries {
+	for _, program := range s.System.Programs.Entries {
 		if program.Value.Sidecar {
 			used[program.Name] = true
 		}
 	}
-	for _, database := range s.Under.Databases.Entries {
+	for _, database := range s.System.Databases.Entries {
 		for _, program := range database.Value.Setup {
 			used[program.Value] = true
 		}

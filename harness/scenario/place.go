@@ -104,8 +104,8 @@ func (p Places) MatchDatabase(host string, port uint16, name string) bool {
 	})
 }
 
-// Name returns true if one of the places names this database.
-func (p Places) Name(database string) bool {
+// HasDatabase returns true if one of the places names this database.
+func (p Places) HasDatabase(database string) bool {
 	return slices.ContainsFunc(p, func(place Place) bool { return place.Database == database })
 }
 

@@ -73,8 +73,8 @@ func (s *System) programPlaceholders(program *Program) []string {
 	return names
 }
 
-// Refers returns true if the program's command or environment uses the placeholder.
-func (p *Program) Refers(name string) bool {
+// UsesPlaceholder returns true if the program's command or environment uses the placeholder.
+func (p *Program) UsesPlaceholder(name string) bool {
 	texts := Names(p.Command).Values()
 	for _, variable := range p.Env.Entries {
 		texts = append(texts, variable.Value.Value)

@@ -14,8 +14,8 @@ type Plan struct {
 	System   *System
 	// Kind is the kind of the current step, such as "kill".
 	Kind string
-	// Whole is true if the whole file could be decoded. Otherwise, a missing value may only be misspelt.
-	Whole bool
+	// Decoded is true if the whole file could be decoded. Otherwise, a missing value may only be misspelt.
+	Decoded bool
 
 	// undecodedStart is true if the start of a worker could not be decoded. An unknown worker may then be that one.
 	undecodedStart bool
@@ -27,7 +27,7 @@ type Plan struct {
 	workers     map[string]*Worker // the latest incarnation of each
 	held        map[fault.Address]bool
 	checkNames  map[string]bool // names of checks (as)
-	kept        map[any]any     // see Kept
+	state       map[any]any     // see State
 	finalChecks []func()        // see AtEnd
 	checks      int
 	stateChecks int // checks of anything but a worker's output
@@ -35,9 +35,9 @@ type Plan struct {
 
 func newPlan(s *Scenario, decoded bool, firstPass *needs) *Plan {
 	return &Plan{
-		Scenario: s, System: s.Under, Whole: decoded, problems: &problemList{}, warnings: &problemList{},
+		Scenario: s, System: s.System, Decoded: decoded, problems: &problemList{}, warnings: &problemList{},
 		needs: newNeeds(), firstPass: firstPass, workers: map[string]*Worker{}, held: map[fault.Address]bool{},
-		checkNames: map[string]bool{}, kept: map[any]any{},
+		checkNames: map[string]bool{}, state: map[any]any{},
 	}
 }
 
@@ -45,9 +45,9 @@ func newPlan(s *Scenario, decoded bool, firstPass *needs) *Plan {
 // out mistakes that may only follow from that.
 func (s *Scenario) validate(problems *problemList, decoded bool) {
 	for _, script := range s.Services.Entries {
-		call, known := s.Under.Call(script.Name)
+		call, known := s.System.Call(script.Name)
 		if !known {
-			problems.addf(script.At, "%s", yaml.Unknown("call", script.Name, s.Under.CallNames()))
+			problems.addf(script.At, "%s", yaml.Unknown("call", script.Name, s.System.CallNames()))
 		} else if decoded {
 			problems.add(CheckScript(call, script.Value))
 		}
@@ -106,7 +106,7 @@ func (p *Plan) planStep(step Step) {
 
 // finish reports the mistakes that are only known after all steps.
 func (p *Plan) finish() {
-	for _, name := range p.Names() {
+	for _, name := range p.WorkerNames() {
 		for _, breakpoint := range p.workers[name].Held {
 			p.Problemf(breakpoint.At, "nothing acts on this breakpoint of worker %s at %s: follow it with "+
 				"release, kill or another fault", name, breakpoint.Address.Event)
@@ -124,7 +124,7 @@ func (p *Plan) finish() {
 			"add a check of a fact, a journal, a file or how a worker ended")
 	}
 	p.System.checkVariant(p.problems, s.Variant)
-	if s.Variant.Value != "" && len(s.Failing) == 0 && !p.needs.exposes && !p.needs.expectsError {
+	if s.Variant.Value != "" && len(s.MustFail) == 0 && !p.needs.exposes && !p.needs.expectsError {
 		p.Problemf(s.Variant.At, "variant %s, but nothing shows that it was in effect: "+
 			"add exposes: to the check that shows its damage, or let a step or an ended check "+
 			"expect the exit status that it causes", s.Variant.Value)
@@ -144,14 +144,14 @@ func (p *Plan) Warnf(at yaml.Position, format string, arguments ...any) {
 // AtEnd calls the check after all steps are planned, unless a part of the file could not be decoded.
 func (p *Plan) AtEnd(check func()) { p.finalChecks = append(p.finalChecks, check) }
 
-// Kept returns the plan's only value of type T. Steps use it to pass something to later steps. At first, it is T's
+// State returns the plan's only value of type T. Steps use it to pass something to later steps. At first, it is T's
 // zero value.
-func Kept[T any](p *Plan) *T {
+func State[T any](p *Plan) *T {
 	var key *T
-	if p.kept[key] == nil {
-		p.kept[key] = new(T)
+	if p.state[key] == nil {
+		p.state[key] = new(T)
 	}
-	return p.kept[key].(*T)
+	return p.state[key].(*T)
 }
 
 // CheckEvent reports a name that can't be an event of the system. An empty name is fine.
@@ -183,7 +183,7 @@ func (p *Plan) Database(at yaml.Position, name yaml.Text) string {
 func (p *Plan) MarkStarted(
 	at yaml.Position, program yaml.Text, as Names, args yaml.Map[yaml.Value], keepsRunning bool,
 ) {
-	if !p.Whole && (program.Value == "" || slices.Contains(as.Values(), "")) {
+	if !p.Decoded && (program.Value == "" || slices.Contains(as.Values(), "")) {
 		p.undecodedStart = true
 		return
 	}

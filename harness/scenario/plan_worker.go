@@ -24,12 +24,12 @@ type Worker struct {
 	Alive bool
 	// Stopped is true after SIGSTOP.
 	Stopped bool
-	// Over is true if its exit was held and released. It has ended, but a step can still wait for it.
-	Over bool
+	// ExitReleased is true if its exit was held and released. It has ended, but a step can still wait for it.
+	ExitReleased bool
 	// Scheduled is true if schedule steps say when it goes on.
 	Scheduled bool
-	// Judged is true if a step checks how it ends.
-	Judged bool
+	// ExitChecked is true if a step checks how it ends.
+	ExitChecked bool
 	// Serves is true if steps send it requests. It then does only what it is asked for.
 	Serves bool
 	// Awaited is true if a step has waited for it, and no later step has done anything.
@@ -64,14 +64,14 @@ type Breakpoint struct {
 
 // RunsFreely returns true if the worker runs, and is not held, stopped or scheduled.
 func (w *Worker) RunsFreely() bool {
-	return w.Alive && !w.Stopped && !w.Over && !w.Scheduled && len(w.Held) == 0
+	return w.Alive && !w.Stopped && !w.ExitReleased && !w.Scheduled && len(w.Held) == 0
 }
 
 // start adds the next incarnation of a worker.
 func (p *Plan) start(at yaml.Position, name yaml.Text, program string, keepsRunning bool) {
 	id := WorkerID{Worker: name.Value, Incarnation: 1}
 	if earlier := p.workers[name.Value]; earlier != nil {
-		if earlier.Alive && !earlier.Over && !earlier.Judged {
+		if earlier.Alive && !earlier.ExitReleased && !earlier.ExitChecked {
 			p.Problemf(name.At, "worker %s may still be running: wait for it or kill it before it "+
 				"starts again", name.Value)
 		}
@@ -108,8 +108,8 @@ func (p *Plan) markConcurrent(startedTogether []string) {
 // can then differ from run to run.
 func (p *Plan) MarkOverlapping(worker *Worker) { worker.concurrent = true }
 
-// Names returns the sorted names of the workers that earlier steps have started.
-func (p *Plan) Names() []string { return slices.Sorted(maps.Keys(p.workers)) }
+// WorkerNames returns the sorted names of the workers that earlier steps have started.
+func (p *Plan) WorkerNames() []string { return slices.Sorted(maps.Keys(p.workers)) }
 
 // Worker returns the latest incarnation of a worker, or nil if no earlier step has started it.
 func (p *Plan) Worker(name string) *Worker { return p.workers[name] }
@@ -118,7 +118,7 @@ func (p *Plan) Worker(name string) *Worker { return p.workers[name] }
 func (p *Plan) startedWorker(name yaml.Text) *Worker {
 	worker := p.workers[name.Value]
 	if worker == nil && !p.undecodedStart {
-		p.Problemf(name.At, "%s (started before this step)", yaml.Unknown("worker", name.Value, p.Names()))
+		p.Problemf(name.At, "%s (started before this step)", yaml.Unknown("worker", name.Value, p.WorkerNames()))
 	}
 	if worker != nil {
 		worker.actedOn = worker.actedOn || !passiveSteps[p.Kind]
@@ -126,8 +126,8 @@ func (p *Plan) startedWorker(name yaml.Text) *Worker {
 	return worker
 }
 
-// Living returns a worker that may still run. If there is none, it reports that and returns nil.
-func (p *Plan) Living(name yaml.Text) *Worker {
+// LiveWorker returns a worker that may still run. If there is none, it reports that and returns nil.
+func (p *Plan) LiveWorker(name yaml.Text) *Worker {
 	worker := p.startedWorker(name)
 	if worker != nil && !worker.Alive {
 		p.Problemf(name.At, "worker %s has already ended", name.Value)
@@ -136,9 +136,9 @@ func (p *Plan) Living(name yaml.Text) *Worker {
 	return worker
 }
 
-// MustBeAbleToRun reports a worker that has ended or is stopped. It returns nil if the worker has ended.
-func (p *Plan) MustBeAbleToRun(name yaml.Text) *Worker {
-	worker := p.Living(name)
+// RunnableWorker reports a worker that has ended or is stopped. It returns nil if the worker has ended.
+func (p *Plan) RunnableWorker(name yaml.Text) *Worker {
+	worker := p.LiveWorker(name)
 	if worker != nil && worker.Stopped {
 		p.Problemf(name.At, "worker %s is stopped: continue it first", name.Value)
 	}

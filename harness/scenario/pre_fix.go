@@ -9,8 +9,8 @@ import (
 // PreFix returns a copy of the scenario that runs against the bug it was written for (pre_fix in
 // system.yaml). It returns nil if the system file names none.
 func (s *Scenario) PreFix() *Scenario {
-	variant, ok := s.Under.PreFix.Get(s.ID.Value)
-	if !ok || len(s.Failing) > 0 {
+	variant, ok := s.System.PreFix.Get(s.ID.Value)
+	if !ok || len(s.MustFail) > 0 {
 		return nil
 	}
 	before := *s
@@ -32,7 +32,7 @@ func (s *System) validatePreFix(problems *problemList) {
 func (l *loader) checkPreFix(system *System) {
 	var names []string
 	for _, s := range l.suite.Scenarios {
-		if s.Under == system && s.Variant.Value == "" {
+		if s.System == system && s.Variant.Value == "" {
 			names = append(names, s.ID.Value)
 		}
 	}

@@ -15,20 +15,20 @@ const defaultDeadline = 30 * time.Second
 
 // Scenario is one scenario file. If the file has a matrix, each combination of its values is a Scenario.
 type Scenario struct {
-	At       yaml.Position          `key:"-"`
-	ID       yaml.Text              `key:"scenario,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The scenario's short name, unique in its system."`
-	Title    string                 `key:"title,required" doc:"One line: what happens, and what must be true then."`
-	System   yaml.Text              `key:"system,required" doc:"The system's name."`
-	Variant  yaml.Text              `key:"variant" doc:"The mutation or variant that a negative control runs against."`
-	Clock    string                 `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
-	Deadline time.Duration          `key:"deadline" doc:"Time limit for each step. Default: 30s."`
-	Tags     []yaml.Text            `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
-	Limits   []string               `key:"limits" doc:"What the scenario does not prove."`
-	Matrix   yaml.Map[[]yaml.Value] `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
-	Services yaml.Map[[]Entry]      `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
-	Ends     string                 `key:"ends" enum:"now" doc:"Check without waiting until the workers are at rest."`
-	Steps    []Step                 `key:"steps,required" doc:"The steps, in order."`
-	Expect   []Step                 `key:"expect" doc:"Checks at the end, read in one snapshot."`
+	At         yaml.Position          `key:"-"`
+	ID         yaml.Text              `key:"scenario,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The scenario's short name, unique in its system."`
+	Title      string                 `key:"title,required" doc:"One line: what happens, and what must be true then."`
+	SystemName yaml.Text              `key:"system,required" doc:"The system's name."`
+	Variant    yaml.Text              `key:"variant" doc:"The mutation or variant that a negative control runs against."`
+	Clock      string                 `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
+	Deadline   time.Duration          `key:"deadline" doc:"Time limit for each step. Default: 30s."`
+	Tags       []yaml.Text            `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
+	Limits     []string               `key:"limits" doc:"What the scenario does not prove."`
+	Matrix     yaml.Map[[]yaml.Value] `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
+	Services   yaml.Map[[]Entry]      `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
+	Ends       string                 `key:"ends" enum:"now" doc:"Check without waiting until the workers are at rest."`
+	Steps      []Step                 `key:"steps,required" doc:"The steps, in order."`
+	Expect     []Step                 `key:"expect" doc:"Checks at the end, read in one snapshot."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`
@@ -40,15 +40,15 @@ type Scenario struct {
 	Document *yaml.Node `key:"-"`
 	// Version is a hash of what the scenario does and checks. See versionOf.
 	Version string `key:"-"`
-	// Failing are the names of the checks that must fail. It is set if the scenario is a twin: a copy that runs against a
+	// MustFail are the names of the checks that must fail. It is set if the scenario is a twin: a copy that runs against a
 	// variant (see twins). All other checks must pass.
-	Failing []string `key:"-"`
-	// Learns is true if nothing is checked, and lostreply only learns where workers look for work.
-	Learns bool `key:"-"`
+	MustFail []string `key:"-"`
+	// DiscoveryOnly is true if nothing is checked, and lostreply only learns where workers look for work.
+	DiscoveryOnly bool `key:"-"`
 	// Heartbeats are the statements that programs send even without a job, by program and label.
 	Heartbeats map[string]bool `key:"-"`
-	// Under is the system that the scenario is for.
-	Under *System `key:"-"`
+	// System is the system that the scenario is for.
+	System *System `key:"-"`
 
 	needs    *needs
 	warnings yaml.Problems // for lint
@@ -75,10 +75,10 @@ func (s *Scenario) IsSlow() bool { return s.HasTag(SlowTag) }
 
 // ClockMode returns how the databases' clock runs: ClockFrozen, ClockMoving or ClockReal.
 func (s *Scenario) ClockMode() string {
-	return cmp.Or(s.Clock, s.Under.Clock, ClockMoving)
+	return cmp.Or(s.Clock, s.System.Clock, ClockMoving)
 }
 
-// Limit returns the longest that a step of the scenario may take.
-func (s *Scenario) Limit() time.Duration {
+// StepTimeout returns the longest that a step of the scenario may take.
+func (s *Scenario) StepTimeout() time.Duration {
 	return cmp.Or(s.Deadline, defaultDeadline)
 }

@@ -91,7 +91,7 @@ func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "c
 func (p *problemList) checkAnswer(answer *Answer, names []string) {
 	at := answer.At
 	status := int(answer.Status)
-	if status != 0 && !answer.Status.OfGRPC() && (status < 200 || status > 599) { // below, none is final (RFC 9110, 15.2)
+	if status != 0 && !answer.Status.IsGRPC() && (status < 200 || status > 599) { // below, none is final (RFC 9110, 15.2)
 		p.addf(at, "answer: status %d is not between 200 and 599", status)
 	}
 	p.checkHeaders(answer, names)

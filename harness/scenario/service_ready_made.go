@@ -117,7 +117,7 @@ func (s *Service) addCall(preset yaml.Entry[Call]) {
 // shareKey gives the service's key to each call that has none. Reads need no key.
 func (s *Service) shareKey() {
 	for i := range s.Calls.Entries {
-		if call := &s.Calls.Entries[i].Value; call.Key == nil && !call.Reads() {
+		if call := &s.Calls.Entries[i].Value; call.Key == nil && !call.IsRead() {
 			call.Key = s.Key
 		}
 	}

@@ -19,7 +19,7 @@ func CheckScript(call Call, script []Entry) yaml.Problems {
 			problems.addf(entry.At, "no call can reach this entry: the entry at line %d matches them all",
 				script[first].At.Line)
 		}
-		if !call.Reads() {
+		if !call.IsRead() {
 			problems.checkAcceptance(entry)
 		} else if entry.Accept != nil {
 			problems.addf(entry.At, "this call only reads: leave accept out")

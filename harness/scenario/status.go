@@ -44,12 +44,12 @@ func (Status) StrictSchema(*yaml.Generator) map[string]any {
 	}}
 }
 
-// OfGRPC returns true for a gRPC status, and false for an HTTP status.
-func (s Status) OfGRPC() bool { return s > 0 && int(s) < len(grpcStatuses) }
+// IsGRPC returns true for a gRPC status, and false for an HTTP status.
+func (s Status) IsGRPC() bool { return s > 0 && int(s) < len(grpcStatuses) }
 
 // Value returns the status as users write it: a name for gRPC, a number for HTTP.
 func (s Status) Value() any {
-	if s.OfGRPC() {
+	if s.IsGRPC() {
 		return grpcStatuses[s]
 	}
 	return int(s)
@@ -57,7 +57,7 @@ func (s Status) Value() any {
 
 // Refusal returns the status as users write it, or an empty string if the status does not refuse the call.
 func (s Status) Refusal() string {
-	if s.OfGRPC() || s >= http.StatusBadRequest {
+	if s.IsGRPC() || s >= http.StatusBadRequest {
 		return fmt.Sprint(s.Value())
 	}
 	return ""

@@ -9,8 +9,9 @@ import (
 // maxStepLines is how many lines of a step are shown.
 const maxStepLines = 8
 
-// Text returns the lines of the step at a position, as they are in the file. It returns nil if no step begins there.
-func (s *Scenario) Text(at yaml.Position) []string {
+// StepText returns the lines of the step at a position, as they are in the file. It returns nil if no step begins
+// there.
+func (s *Scenario) StepText(at yaml.Position) []string {
 	if at.File != s.File || at.Line < 1 || at.Line > len(s.Source) {
 		return nil
 	}

@@ -38,7 +38,7 @@ type System struct {
 	File   string `key:"-"`
 	Folder string `key:"-"`
 
-	decoded  bool // the whole file could be decoded; see Plan.Whole
+	decoded  bool // the whole file could be decoded; see Plan.Decoded
 	document *yaml.Node
 }
 

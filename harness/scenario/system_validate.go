@@ -15,9 +15,9 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// CallsOf returns the name of the events for calls from other programs to this one. That is the program's name. It
-// returns an empty string if a named event already has that name.
-func (s *System) CallsOf(program string) string {
+// PeerEventName returns the name of the events for calls from other programs to this one. That is the program's name.
+// It returns an empty string if a named event already has that name.
+func (s *System) PeerEventName(program string) string {
 	if slices.Contains(s.Events.Names(), program) {
 		return ""
 	}
@@ -119,7 +119,7 @@ func (s *System) checkSetup(problems *problemList, database string, name yaml.Te
 	for _, known := range s.programPlaceholders(program) {
 		source, _, dotted := strings.Cut(known, ".")
 		hasValue := source == database || source == "args" || !dotted && known != ScratchName
-		if !hasValue && program.Refers(known) {
+		if !hasValue && program.UsesPlaceholder(known) {
 			problems.addf(name.At, "program %s refers to ${%s}, which is not available while it sets up database %s: "+
 				"give the set-up a program of its own", name.Value, known, database)
 		}
@@ -158,7 +158,7 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 			problems.addf(program.Ready.At, "a sidecar has no events: give line or http")
 		}
 	}
-	if len(program.Host) > 0 && s.CallsOf(entry.Name) == "" {
+	if len(program.Host) > 0 && s.PeerEventName(entry.Name) == "" {
 		problems.addf(entry.At, "program %s is called by others, but an event already has its name: "+
 			"rename one of them", entry.Name)
 	}

@@ -19,8 +19,8 @@ type Variant struct {
 	Fails   []Failure           `key:"fails" doc:"Checks that must fail with this variant."`
 }
 
-// ProgramAs returns a program with the environment variables that a variant adds.
-func (s *System) ProgramAs(name, variant string) Program {
+// ProgramWithVariant returns a program with the environment variables that a variant adds.
+func (s *System) ProgramWithVariant(name, variant string) Program {
 	program, _ := s.Programs.Get(name)
 	changed, _ := s.Variants.Get(variant)
 	program.Env.Entries = slices.Concat(program.Env.Entries, changed.Env.Entries)
@@ -72,7 +72,7 @@ func (s *System) mutationNames() []string {
 // the variant, and the named checks must fail.
 func (s *Scenario) twins() []*Scenario {
 	var twins []*Scenario
-	for _, entry := range s.Under.Variants.Entries {
+	for _, entry := range s.System.Variants.Entries {
 		var failing []string
 		for _, failure := range entry.Value.Fails {
 			if failure.Scenario.Value == s.ID.Value || failure.Scenario.Value == s.Name() {
@@ -84,7 +84,7 @@ func (s *Scenario) twins() []*Scenario {
 		}
 		twin := *s
 		twin.Variant = yaml.Text{Value: entry.Name, At: entry.At}
-		twin.Failing = failing
+		twin.MustFail = failing
 		twin.Cell = strings.TrimPrefix(s.Cell+","+entry.Name, ",")
 		twins = append(twins, &twin)
 	}
@@ -104,7 +104,7 @@ func (l *loader) checkFailures() {
 		l.checkPreFix(system)
 		var names []string
 		for _, s := range l.suite.Scenarios {
-			if s.Under == system && len(s.Failing) == 0 {
+			if s.System == system && len(s.MustFail) == 0 {
 				names = append(names, s.ID.Value, s.Name())
 			}
 		}

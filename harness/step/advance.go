@@ -30,7 +30,7 @@ func (s *Advance) Plan(p *scenario.Plan) {
 	if !p.System.MeansRedis(s.Database) {
 		p.Database(s.At, s.Database)
 	}
-	if s.By <= 0 && p.Whole {
+	if s.By <= 0 && p.Decoded {
 		p.Problemf(s.At, "by must be more than 0: the clock only goes forward")
 	}
 	if p.Scenario.ClockMode() == scenario.ClockReal && !s.Rows {

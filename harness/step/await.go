@@ -42,7 +42,7 @@ func (s *Await) Patience() time.Duration { return s.Within }
 // Do compares repeatedly until the comparison holds.
 func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	step := &Check{
-		At: s.At, Within: on.Scenario().Limit(), Subject: s.Subject, Comparison: s.Comparison,
+		At: s.At, Within: on.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison,
 	}
 	if s.Within > 0 {
 		var cancel context.CancelFunc

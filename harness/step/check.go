@@ -140,7 +140,7 @@ func evaluate(ctx context.Context, on *fixture.Fixture, step *Check) ([]check.Li
 		if err != nil {
 			return nil, err
 		}
-		expectation.Of = &check.Existing{Name: step.Of.Value, Table: existing}
+		expectation.Requires = &check.RequiredRows{Name: step.Of.Value, Table: existing}
 	}
 	return check.Compare(subjectName(&step.Subject), table, expectation), nil
 }

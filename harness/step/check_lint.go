@@ -59,7 +59,7 @@ func expected(comparison *scenario.Comparison) []any {
 func expectsNothing(comparison *scenario.Comparison) bool {
 	switch {
 	case comparison.Count != nil:
-		return comparison.AdmitsNone()
+		return comparison.AllowsZero()
 	case comparison.Rows != nil:
 		list, _ := comparison.Rows.Data.([]yaml.Value)
 		return len(list) == 0

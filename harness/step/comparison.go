@@ -39,11 +39,11 @@ func comparisonOf(
 
 // count converts a number of rows, or the numbers of a journal by name.
 func count(expected *scenario.Count) check.Comparison {
-	if expected.Of == nil {
+	if expected.ByName == nil {
 		return check.Size(expected.Amount)
 	}
 	var totals check.Totals
-	for _, entry := range expected.Of.Entries {
+	for _, entry := range expected.ByName.Entries {
 		totals = append(totals, check.ExpectedTotal{Name: entry.Name, Number: check.Amount(entry.Value)})
 	}
 	return totals

@@ -16,7 +16,7 @@ func (*Continue) Doc() string { return "Resume a stopped worker (SIGCONT)." }
 
 // Plan marks the worker as no longer stopped.
 func (s *Continue) Plan(p *scenario.Plan) {
-	worker := p.Living(s.Worker)
+	worker := p.LiveWorker(s.Worker)
 	if worker == nil {
 		return
 	}

@@ -56,7 +56,7 @@ func (s *Database) Plan(p *scenario.Plan) {
 		return
 	}
 	p.NeedServer(name, s.Act == "promote")
-	earlier := scenario.Kept[standbys](p)
+	earlier := scenario.State[standbys](p)
 	if earlier.detached == nil {
 		earlier.detached, earlier.promoted = map[string]*Database{}, map[string]bool{}
 	}

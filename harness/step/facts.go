@@ -16,7 +16,7 @@ const maxRows = 5
 // snapshot, or the database as it is now (fresh). If a fact can't be read, its line says why.
 func allFacts(ctx context.Context, on *fixture.Fixture, fresh bool) []string {
 	var lines, empty []string
-	for _, entry := range on.Scenario().Under.Facts.Entries {
+	for _, entry := range on.Scenario().System.Facts.Entries {
 		table, err := on.FactInSavepoint(ctx, entry.Name, fresh)
 		if err != nil {
 			lines = append(lines, entry.Name+": "+check.Shorten(err.Error()))
@@ -51,7 +51,7 @@ func allFacts(ctx context.Context, on *fixture.Fixture, fresh bool) []string {
 // worker needs more than the default.
 func defaultAnswers(on *fixture.Fixture) []string {
 	var lines []string
-	for _, service := range on.Scenario().Under.Services.Entries {
+	for _, service := range on.Scenario().System.Services.Entries {
 		journal := on.Service(service.Name).Journal()
 		if len(journal) == 0 {
 			continue

@@ -36,7 +36,7 @@ func (s *Fail) Plan(p *scenario.Plan) {
 	if s.breakpoint.Address.Phase == fault.Reply {
 		p.Problemf(s.At, "fail works only on a request: use phase: request in the breakpoint")
 	}
-	if s.Status != 0 && !s.Status.OfGRPC() && (s.Status < 400 || s.Status > 599) {
+	if s.Status != 0 && !s.Status.IsGRPC() && (s.Status < 400 || s.Status > 599) {
 		p.Problemf(s.At, "status %d is not an error: expected one from 400 to 599", s.Status)
 	}
 	if s.isCall(p.System) != (s.Status != 0) || s.Code != "" && !hasOtherServer(p.System) {
@@ -56,7 +56,7 @@ func hasOtherServer(system *scenario.System) bool {
 func (s *Fail) isCall(system *scenario.System) bool {
 	held := s.breakpoint.Address.Event
 	return slices.Contains(system.CallNames(), held) ||
-		slices.Contains(system.Programs.Names(), held) && system.CallsOf(held) != ""
+		slices.Contains(system.Programs.Names(), held) && system.PeerEventName(held) != ""
 }
 
 // Do replies with the error.

@@ -57,7 +57,7 @@ func (c *Cut) Plan(p *scenario.Plan) {
 		return
 	}
 	p.CheckEvent(c.Event)
-	if p.Living(c.Worker) == nil {
+	if p.LiveWorker(c.Worker) == nil {
 		return
 	}
 	p.MustNotBeScheduled(c.Worker)

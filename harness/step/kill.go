@@ -21,7 +21,7 @@ func (*Kill) Doc() string {
 
 // Plan marks the worker as ended.
 func (s *Kill) Plan(p *scenario.Plan) {
-	if p.Living(s.Worker) != nil {
+	if p.LiveWorker(s.Worker) != nil {
 		p.MarkKilled(s.Worker.Value)
 	}
 }

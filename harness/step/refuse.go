@@ -46,7 +46,7 @@ func (s *Refuse) Plan(p *scenario.Plan) {
 	p.CheckEvent(s.Until.Event)
 	// Copy Alive now: later steps change it.
 	atRefusal, hadEnded := map[string]*scenario.Worker{}, map[string]bool{}
-	for _, name := range p.Names() {
+	for _, name := range p.WorkerNames() {
 		atRefusal[name] = p.Worker(name)
 		hadEnded[name] = !atRefusal[name].Alive
 	}
@@ -74,7 +74,7 @@ func (s *Refuse) Plan(p *scenario.Plan) {
 // reportUnreachable reports a worker that can't act after the refusal, and what follows from that.
 func reportUnreachable(p *scenario.Plan, name yaml.Text, consequence string) {
 	if p.Worker(name.Value) == nil {
-		p.Problemf(name.At, "%s", yaml.Unknown("worker", name.Value, p.Names()))
+		p.Problemf(name.At, "%s", yaml.Unknown("worker", name.Value, p.WorkerNames()))
 		return
 	}
 	p.Problemf(name.At, "worker %s has already ended and is not started again: %s", name.Value, consequence)
@@ -92,7 +92,7 @@ func needsDatabase(p *scenario.Plan, event, database string) bool {
 // Do begins to refuse connections.
 func (s *Refuse) Do(_ context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	on.Refuse(fixture.Refusal{
-		At: s.At, Worker: s.Worker.Value, Database: on.Scenario().Under.DatabaseOf(s.Database),
+		At: s.At, Worker: s.Worker.Value, Database: on.Scenario().System.DatabaseOf(s.Database),
 		Of: s.endingWorker().Value, Until: s.Until.Event.Value,
 	})
 	return nil, nil

@@ -19,7 +19,7 @@ func (*Release) Doc() string { return "Let a held event go on as if nothing had 
 func (s *Release) Plan(p *scenario.Plan) {
 	s.breakpoint = p.TakeBreakpoint(s.At, s.Worker, s.Event)
 	if s.breakpoint != nil && s.breakpoint.Address.Event == fault.ExitName {
-		p.Worker(s.Worker.Value).Over = true
+		p.Worker(s.Worker.Value).ExitReleased = true
 	}
 }
 

@@ -58,7 +58,7 @@ func (o *Order) DecodeStrict(d *yaml.Context, node *yaml.Node) {
 // StrictSchema describes an order.
 func (Order) StrictSchema(g *yaml.Generator) map[string]any {
 	return map[string]any{"type": "array", "minItems": 1, "items": map[string]any{
-		"oneOf": []any{map[string]any{"type": "string"}, g.Of(ScheduleEntry{})},
+		"oneOf": []any{map[string]any{"type": "string"}, g.SchemaOf(ScheduleEntry{})},
 	}}
 }
 
@@ -108,7 +108,7 @@ func (e ScheduleEntry) plan(p *scenario.Plan) {
 
 // planWorker checks that the worker can go on. It notes in ended whether this entry lets the worker end.
 func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[string]bool) {
-	worker := p.Living(name)
+	worker := p.LiveWorker(name)
 	if worker == nil {
 		return
 	}

@@ -119,12 +119,12 @@ type namedRequest struct {
 
 // register tells the plan that the worker is at work. A request with a name is kept for later wait steps.
 func (s *Send) register(p *scenario.Plan) {
-	worker := p.Living(s.To)
+	worker := p.LiveWorker(s.To)
 	if worker == nil {
 		return
 	}
 	worker.Serves = true
-	all := scenario.Kept[requests](p)
+	all := scenario.State[requests](p)
 	for _, other := range all.named {
 		if other.to == worker.WorkerID && !other.awaited {
 			p.MarkOverlapping(worker)
@@ -134,7 +134,7 @@ func (s *Send) register(p *scenario.Plan) {
 		}
 	}
 	if s.As.Value == "" {
-		p.MustBeAbleToRun(s.To)
+		p.RunnableWorker(s.To)
 		return
 	}
 	request := &namedRequest{Send: s, to: worker.WorkerID}
@@ -153,7 +153,7 @@ func (s *Send) register(p *scenario.Plan) {
 // awaitedRequest returns the step that sent the named request, and marks its reply as awaited.
 func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 	var names []string
-	for _, each := range scenario.Kept[requests](p).named {
+	for _, each := range scenario.State[requests](p).named {
 		if each.As.Value == name.Value {
 			if each.awaited {
 				p.Problemf(name.At, "an earlier step already waited for the reply to %s", name.Value)

@@ -24,7 +24,7 @@ func (*Signal) Doc() string { return "Send a signal to a worker, as its deployme
 // Plan checks that the worker can handle the signal.
 func (s *Signal) Plan(p *scenario.Plan) {
 	p.MustNotBeScheduled(s.Worker)
-	p.MustBeAbleToRun(s.Worker)
+	p.RunnableWorker(s.Worker)
 	p.CheckSignal(s.Name)
 	p.MarkSignalled(s.Worker)
 	if worker := p.Worker(s.Worker.Value); worker != nil {

@@ -79,7 +79,7 @@ type patient interface{ Patience() time.Duration }
 func Do(
 	ctx context.Context, on *fixture.Fixture, step scenario.Step,
 ) ([]report.Entry, error) {
-	limit := on.Scenario().Limit()
+	limit := on.Scenario().StepTimeout()
 	if action, ok := step.Action.(patient); ok {
 		limit += action.Patience()
 	}

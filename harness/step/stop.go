@@ -23,7 +23,7 @@ func (*Stop) Doc() string {
 // Plan marks the worker as stopped.
 func (s *Stop) Plan(p *scenario.Plan) {
 	p.MustNotBeScheduled(s.Worker)
-	worker := p.Living(s.Worker)
+	worker := p.LiveWorker(s.Worker)
 	if worker == nil {
 		return
 	}

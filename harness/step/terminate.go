@@ -30,7 +30,7 @@ func (*Terminate) Doc() string {
 // Plan finds the breakpoint, if there is one.
 func (s *Terminate) Plan(p *scenario.Plan) {
 	p.MustNotBeScheduled(s.Worker)
-	p.MustBeAbleToRun(s.Worker)
+	p.RunnableWorker(s.Worker)
 	p.MarkSignalled(s.Worker)
 	if s.Grace == 0 {
 		s.Grace = defaultGrace

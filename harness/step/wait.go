@@ -65,7 +65,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 	p.ExpectExit(s.At, s.Exit, s.Worker)
 	for _, name := range s.Worker {
 		p.MustNotBeScheduled(name)
-		worker := p.MustBeAbleToRun(name)
+		worker := p.RunnableWorker(name)
 		if worker == nil {
 			continue
 		}

@@ -76,7 +76,8 @@ func (t *trial) removeStaleScenarios() error {
 		} else if len(rewritten) > 0 { // an older version of lostreply wrote it, so keep it
 			continue
 		}
-		if s, err := scenario.LoadText(step.All(), file, text, t.current()); err == nil && s.System.Value == t.system.name {
+		s, err := scenario.LoadText(step.All(), file, text, t.current())
+		if err == nil && s.SystemName.Value == t.system.name {
 			continue
 		}
 		if err := os.Remove(file); err != nil {

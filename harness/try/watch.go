@@ -102,8 +102,8 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 // watch runs the programs without a fault until they have nothing more to do.
 func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 	s := &scenario.Scenario{
-		ID: yaml.Text{Value: "watch"}, Title: "without a fault", Under: t.current(), File: t.current().File,
-		Deadline: stepTimeout, Learns: true, Heartbeats: t.quiet.heartbeats(),
+		ID: yaml.Text{Value: "watch"}, Title: "without a fault", System: t.current(), File: t.current().File,
+		Deadline: stepTimeout, DiscoveryOnly: true, Heartbeats: t.quiet.heartbeats(),
 	}
 	for _, text := range work.sql {
 		s.Steps = append(s.Steps, scenario.Step{Kind: "sql", Action: &step.SQL{Run: text}})

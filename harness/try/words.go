@@ -37,7 +37,7 @@ func (o *outcome) findingKey() string {
 	reason := ""
 	for _, worker := range o.run.result.Workers {
 		if o.kind == wontStart && slices.Contains(o.broken, worker.Name) {
-			reason = numberOrID.ReplaceAllString(worker.Why(), "")
+			reason = numberOrID.ReplaceAllString(worker.ExitReason(), "")
 		}
 	}
 	return o.cause() + o.nameQualifier() + " " + reason

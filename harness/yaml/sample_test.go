@@ -69,7 +69,7 @@ func (r *reply) DecodeStrict(c *yaml.Context, node *yaml.Node) {
 
 func (*reply) StrictSchema(g *yaml.Generator) map[string]any {
 	word := map[string]any{"enum": silences}
-	return map[string]any{"oneOf": []any{word, g.Of(answer{})}}
+	return map[string]any{"oneOf": []any{word, g.SchemaOf(answer{})}}
 }
 
 // step is a mapping with one key of stepKinds.

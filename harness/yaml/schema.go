@@ -40,7 +40,7 @@ func Schema(root any, title, description, placeholder string, kinds ...Kind) []b
 	if description != "" {
 		schema["description"] = description
 	}
-	for key, value := range g.Of(root) {
+	for key, value := range g.SchemaOf(root) {
 		schema[key] = value
 	}
 	if len(g.defs) > 0 {
@@ -56,8 +56,8 @@ func Schema(root any, title, description, placeholder string, kinds ...Kind) []b
 	return out.Bytes()
 }
 
-// Of is the schema of a value's type. For a named type, it is a reference to a definition.
-func (g *Generator) Of(value any) map[string]any {
+// SchemaOf is the schema of a value's type. For a named type, it is a reference to a definition.
+func (g *Generator) SchemaOf(value any) map[string]any {
 	return g.ofType(reflect.TypeOf(value), rules{})
 }
 
@@ -67,7 +67,7 @@ func (g *Generator) OneKey(kinds []Kind) map[string]any {
 	for _, kind := range kinds {
 		form := map[string]any{
 			"type":                 "object",
-			"properties":           map[string]any{kind.Name: g.Of(kind.New())},
+			"properties":           map[string]any{kind.Name: g.SchemaOf(kind.New())},
 			"required":             []string{kind.Name},
 			"additionalProperties": false,
 		}
