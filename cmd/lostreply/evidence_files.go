@@ -66,7 +66,7 @@ func (e *evidenceRun) finish(reported int) error {
 		fmt.Printf("STALE %s: no scenario produces this evidence any more: delete it\n", path)
 	}
 	if e.command.Write {
-		fmt.Printf("wrote the evidence of %s\n", pluralise(reported-len(e.failing), "scenario"))
+		fmt.Printf("wrote the evidence of %s\n", pluralise(reported-e.skipped-len(e.failing), "scenario"))
 		if len(e.failing) > 0 {
 			fmt.Printf("NOT WRITTEN, because it fails: %s: fix that and write again; to keep a failure for "+
 				"comparison, write it elsewhere with --into DIR\n", strings.Join(e.failing, ", "))
