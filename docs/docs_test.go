@@ -53,7 +53,7 @@ func generated(t *testing.T, page string, want []byte) {
 		return
 	}
 	line, old, fresh := firstDifference(string(got), string(want))
-	t.Errorf("%s:%d is out of date; `go test ./docs -update` writes it anew\n"+
+	t.Errorf("%s:%d is out of date; `go test ./docs -update` updates it\n"+
 		"  it says:      %s\n  the code says: %s", page, line, old, fresh)
 }
 

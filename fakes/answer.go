@@ -107,7 +107,7 @@ func (s *Service) fieldsFor(call call, accepted acceptance) map[string]any {
 		fields["id"] = id
 	}
 	older, newer := s.objects[id], call.fields
-	if call.kind == QueryRecord { // its fields change nothing
+	if call.kind == ReadRecord { // its fields change nothing
 		older, newer = newer, older
 	}
 	maps.Copy(fields, older)

@@ -33,8 +33,8 @@ func TestPushReplaysAKnownKey(t *testing.T) {
 	want := fakes.Record{
 		Number: 3, Kind: fakes.RequestRecord, Nth: 3, Call: "send", Worker: "a", Incarnation: 1,
 		Method: "POST", Path: "/send", Key: "k1", Body: "{}", Fields: map[string]any{}, Accepted: true, Replayed: true,
-		ID: "push-msg-0001", Status: 200, Outcome: fakes.OutcomeAnswered,
-		Answer: `{"id":"push-msg-0001","replayed":true}`,
+		ID: "push-msg-0001", Status: 200, Outcome: fakes.OutcomeReplied,
+		Reply: `{"id":"push-msg-0001","replayed":true}`,
 	}
 	if !reflect.DeepEqual(record, want) {
 		t.Errorf("record\n got %+v\nwant %+v", record, want)
@@ -49,7 +49,7 @@ func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
 	expectAnswer(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0003"}`)
 	expectAnswer(t, s.query("task-1"), 200,
 		`{"ref":"task-1","count":2,"ids":["sms-msg-0001","sms-msg-0003"]}`)
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 3, Effects: 3, Queries: 2})
+	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 3, Effects: 3, Reads: 2})
 }
 
 func TestAServiceCanIgnoreKeys(t *testing.T) {

@@ -21,7 +21,7 @@ func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
 		s.resolve(policy.breakpoint, fault.Target.Release)
 		s.awaitDone(policy.breakpoint) // the call is now in the journal, even if the caller has no reply yet
 		record := s.onlyRecord()
-		if !record.Accepted || phase == fault.Reply && record.Outcome != fakes.OutcomeAnswered {
+		if !record.Accepted || phase == fault.Reply && record.Outcome != fakes.OutcomeReplied {
 			t.Errorf("released at %s: %+v", phase, record)
 		}
 		expectAnswer(t, call.result(), 200, `{"id":"push-msg-0001","replayed":false}`)
@@ -86,10 +86,10 @@ func TestABlackHoleIsSilentUntilTheCallerHangsUp(t *testing.T) {
 		s.awaitReached(policy.breakpoint)
 		s.resolve(policy.breakpoint, fault.Target.Blackhole)
 		s.awaitDone(policy.breakpoint)
-		s.expectStoppedAt(phase, fakes.OutcomeBlackHoled)
+		s.expectStoppedAt(phase, fakes.OutcomeBlackholed)
 		call.hangUp()
 		s.settle()
-		s.expectStoppedAt(phase, fakes.OutcomeBlackHoled)
+		s.expectStoppedAt(phase, fakes.OutcomeBlackholed)
 	}
 }
 
@@ -114,7 +114,7 @@ func TestAHeldRequestCountsEvenIfItsCallerHangsUp(t *testing.T) {
 	s.expectStoppedAt(fault.Request, "")
 	s.resolve(policy.breakpoint, fault.Target.Release)
 	s.settle()
-	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeAnswered {
+	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeReplied {
 		t.Errorf("after the release: %+v", record)
 	}
 }

@@ -96,7 +96,7 @@ func (s *Service) match(call *call) {
 		}
 		call.name, call.definition, call.kind = endpoint.name, endpoint.call, RequestRecord
 		if endpoint.call.IsRead() {
-			call.kind = QueryRecord
+			call.kind = ReadRecord
 		}
 		maps.Copy(call.fields, params)
 		return
@@ -133,7 +133,7 @@ func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 // answer. Any other call is rejected: the checks may be about this very call, and would not see it.
 func (s *Service) handleUnlisted(call *call, r *http.Request) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
-		call.kind = QueryRecord
+		call.kind = ReadRecord
 		if last := path.Base(call.path); call.fields["id"] == nil && last != "/" {
 			call.fields["id"] = last
 		}

@@ -37,7 +37,7 @@ func (x *exchange) run() connAction {
 		return hangUp
 	}
 	answer := x.process()
-	service.updateRecord(x.number, func(record *Record) { record.Answer = string(answer.body) })
+	service.updateRecord(x.number, func(record *Record) { record.Reply = string(answer.body) })
 	x.decision.ReportApplied()
 	e.Phase, e.Raw = fault.Reply, answer.raw()
 	if !x.askGate(&e) {

@@ -95,7 +95,7 @@ func (g *gatedCall) Blackhole() {
 	if g.decision.Abandoned {
 		g.noteOutcome(OutcomeAbandoned, 0)
 	} else {
-		g.noteOutcome(OutcomeBlackHoled, 0)
+		g.noteOutcome(OutcomeBlackholed, 0)
 	}
 	g.decision.ReportApplied()
 	select {
@@ -135,7 +135,7 @@ func (g *gatedCall) reply(a answer) connAction {
 		g.decision.ReportApplied()
 		<-g.callerCtx.Done()
 	default:
-		g.noteOutcome(OutcomeAnswered, a.status)
+		g.noteOutcome(OutcomeReplied, a.status)
 		if a.isGRPC() {
 			g.sendGRPC(a)
 		} else {

@@ -50,7 +50,7 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.settle()
-	if journal := s.Journal(); len(journal) != 2 || !journal[1].Accepted || journal[1].Outcome != fakes.OutcomeAnswered {
+	if journal := s.Journal(); len(journal) != 2 || !journal[1].Accepted || journal[1].Outcome != fakes.OutcomeReplied {
 		t.Errorf("want two accepted calls: %+v", journal)
 	}
 }

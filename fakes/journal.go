@@ -63,13 +63,12 @@ func (s *Service) record(caller workerID, call call) (int, *scenario.Entry) {
 	if call.incomplete {
 		record.Outcome = OutcomeIncomplete
 	}
-	entry, number := s.findEntry(call)
+	entry := s.findEntry(call)
 	if call.incomplete || call.violation != "" {
 		entry = nil
 	}
 	if entry != nil {
 		s.used[entry] = true
-		record.Entry = number
 	}
 	s.journal = append(s.journal, record)
 	s.notify()
@@ -90,7 +89,7 @@ func (s *Service) recordRefusal(caller workerID, line string, incomplete bool) {
 	if words := strings.Fields(line); len(words) > 1 {
 		status, _ = strconv.Atoi(words[1])
 	}
-	s.updateRecord(number, func(record *Record) { record.Outcome, record.Status = OutcomeAnswered, status })
+	s.updateRecord(number, func(record *Record) { record.Outcome, record.Status = OutcomeReplied, status })
 }
 
 // updateRecord changes a record of the journal.

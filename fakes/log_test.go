@@ -47,7 +47,7 @@ func TestReadingTheLogIsNotJournaled(t *testing.T) {
 		t.Fatalf("log: %+v", log)
 	}
 	first, second, third := log.Records[0], log.Records[1], log.Records[2]
-	if first.Key != "k1" || !first.Accepted || first.Outcome != fakes.OutcomeAnswered ||
+	if first.Key != "k1" || !first.Accepted || first.Outcome != fakes.OutcomeReplied ||
 		*first.Answer != `{"id":"push-msg-0001","replayed":false}` {
 		t.Errorf("first record: %+v", first)
 	}
@@ -65,7 +65,7 @@ func TestALostReplyIsInTheJournal(t *testing.T) {
 	s := newTestService(t, "push", push, "", breakpoint)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k1")
 	s.awaitReached(breakpoint.breakpoint)
-	if got := s.Journal()[0].Answer; got != `{"id":"push-msg-0001","replayed":false}` {
+	if got := s.Journal()[0].Reply; got != `{"id":"push-msg-0001","replayed":false}` {
 		t.Errorf("answer while held: %q", got)
 	}
 	s.resolve(breakpoint.breakpoint, fault.Target.Sever)
@@ -73,7 +73,7 @@ func TestALostReplyIsInTheJournal(t *testing.T) {
 		t.Errorf("the caller got %+v", got)
 	}
 	record := s.Journal()[0]
-	if record.Answer == "" || record.Outcome != fakes.OutcomeSevered || record.Status != 0 {
+	if record.Reply == "" || record.Outcome != fakes.OutcomeSevered || record.Status != 0 {
 		t.Errorf("record: %+v", record)
 	}
 }
@@ -83,5 +83,5 @@ func TestWithoutALogItsPathIsACall(t *testing.T) {
 	if got := s.call("GET", "/log", ""); got.body != `{"id":"log"}` {
 		t.Errorf("GET /log without a log: %+v", got)
 	}
-	expectTotals(t, s.Totals(), fakes.Totals{Queries: 1})
+	expectTotals(t, s.Totals(), fakes.Totals{Reads: 1})
 }

@@ -8,27 +8,27 @@ import (
 // RecordKind is the kind of a call.
 type RecordKind string
 
-// The kinds of calls. A request changes something. A query only reads, even if system.yaml does not list it. Everything
-// else is a stray: a call that system.yaml does not list, an incomplete call, or no HTTP at all.
+// The kinds of calls. A request changes something. A read changes nothing, and is fine even if system.yaml does not
+// list it. Everything else is a stray: a call that system.yaml does not list, an incomplete call, or no HTTP at all.
 const (
 	RequestRecord RecordKind = "request"
-	QueryRecord   RecordKind = "query"
+	ReadRecord    RecordKind = "read"
 	StrayRecord   RecordKind = "stray"
 )
 
 // The outcomes of calls: what the service did. It can't know what the worker got. Each outcome is recorded before it
 // happens.
 const (
-	OutcomePending    = "pending"     // the call arrived, and has no reply yet
-	OutcomeAnswered   = "answered"    // a whole reply was sent
-	OutcomeTruncated  = "truncated"   // part of a reply was sent, then the connection was closed
-	OutcomeStalled    = "stalled"     // part of a reply was sent, then nothing
-	OutcomeHung       = "hung"        // the script said to send no reply
-	OutcomeReset      = "reset"       // the script said to reset the connection
-	OutcomeSevered    = "severed"     // a fault closed the connection
-	OutcomeBlackHoled = "black-holed" // a fault left the call without a reply
-	OutcomeAbandoned  = "abandoned"   // the worker was killed before its reply was sent
-	OutcomeIncomplete = "incomplete"  // the connection ended in the middle of the call
+	OutcomePending    = "pending"    // the call arrived, and has no reply yet
+	OutcomeReplied    = "replied"    // a whole reply was sent
+	OutcomeTruncated  = "truncated"  // part of a reply was sent, then the connection was closed
+	OutcomeStalled    = "stalled"    // part of a reply was sent, then nothing
+	OutcomeHung       = "hung"       // the script said to send no reply
+	OutcomeReset      = "reset"      // the script said to reset the connection
+	OutcomeSevered    = "severed"    // a fault closed the connection
+	OutcomeBlackholed = "blackholed" // a fault left the call without a reply
+	OutcomeAbandoned  = "abandoned"  // the worker was killed before its reply was sent
+	OutcomeIncomplete = "incomplete" // the connection ended in the middle of the call
 )
 
 // Record is one call in a service's journal.
@@ -56,14 +56,13 @@ type Record struct {
 	ID string
 
 	Status int // of the reply, by HTTP or gRPC; 0 for no reply
-	// Answer is the body that the service answered. It is there even if a fault or the script kept it from the worker. It
-	// is empty if nothing was answered.
-	Answer  string
+	// Reply is the body of the reply. It is there even if a fault or the script kept it from the worker. It
+	// is empty if there was no reply.
+	Reply   string
 	Outcome string // one of the outcomes above
 	// Violation says what was wrong with the call, or with the answer that system.yaml or the script gives it. It is empty
 	// if nothing was wrong. A violation fails the scenario.
 	Violation string
-	Entry     int // the number of the script's entry for this call, from 1; 0 for none
 }
 
 // Totals has the counts of a journal.
@@ -71,7 +70,7 @@ type Totals struct {
 	Requests    int // refused ones too
 	Acceptances int // accepted requests
 	Effects     int // accepted requests that did something new, so no replays
-	Queries     int
+	Reads       int
 	Strays      int
 	Violations  int
 }
@@ -82,8 +81,8 @@ func totalsOf(records []Record) Totals {
 		switch record.Kind {
 		case RequestRecord:
 			totals.Requests++
-		case QueryRecord:
-			totals.Queries++
+		case ReadRecord:
+			totals.Reads++
 		case StrayRecord:
 			totals.Strays++
 		}
@@ -106,7 +105,7 @@ func (t Totals) list() []check.Total {
 		{Name: "requests", Number: int64(t.Requests)},
 		{Name: "acceptances", Number: int64(t.Acceptances)},
 		{Name: "effects", Number: int64(t.Effects)},
-		{Name: "queries", Number: int64(t.Queries)},
+		{Name: "reads", Number: int64(t.Reads)},
 		{Name: "strays", Number: int64(t.Strays)},
 		{Name: "violations", Number: int64(t.Violations)},
 	}
@@ -116,7 +115,7 @@ func (t Totals) list() []check.Total {
 func JournalColumns() []string {
 	return []string{
 		"number", "kind", "nth", "call", "worker", "incarnation", "method", "path", "key", "ref",
-		"accepted", "replayed", "message", "status", "outcome", "violation", "body", "answer",
+		"accepted", "replayed", "id", "status", "outcome", "violation", "body", "reply",
 	}
 }
 
@@ -131,7 +130,7 @@ func TableOf(records []Record) check.Table {
 		table.Rows = append(table.Rows, []any{
 			r.Number, string(r.Kind), r.Nth, textOrNil(r.Call), r.Worker, r.Incarnation, r.Method, r.Path,
 			textOrNil(r.Key), textOrNil(r.Ref), r.Accepted, r.Replayed, textOrNil(r.ID),
-			status, r.Outcome, textOrNil(r.Violation), r.Body, textOrNil(r.Answer),
+			status, r.Outcome, textOrNil(r.Violation), r.Body, textOrNil(r.Reply),
 		})
 	}
 	return table

@@ -25,9 +25,9 @@ func (c call) selections() []selection {
 	return all
 }
 
-// findEntry counts a call, and returns the first entry of the script that fits, with its number from 1. It returns nil
+// findEntry counts a call, and returns the first entry of the script that fits. It returns nil
 // if none fits. The caller holds the mutex.
-func (s *Service) findEntry(call call) (entry *scenario.Entry, number int) {
+func (s *Service) findEntry(call call) *scenario.Entry {
 	for _, selection := range call.selections() {
 		s.counts[selection]++
 	}
@@ -37,8 +37,8 @@ func (s *Service) findEntry(call call) (entry *scenario.Entry, number int) {
 		matches := (entry.Key == "" || entry.Key == call.key) && (entry.Ref == "" || entry.Ref == call.ref)
 		if matches && (entry.Request == 0 ||
 			s.counts[selection{name: call.name, key: entry.Key, ref: entry.Ref}] == entry.Request) {
-			return entry, i + 1
+			return entry
 		}
 	}
-	return nil, 0
+	return nil
 }

@@ -19,5 +19,5 @@ func causesFirst(entries, calls []report.Entry) []report.Entry {
 
 // didNotPass reports whether an entry keeps its scenario from passing.
 func didNotPass(e report.Entry) bool {
-	return e.Kind == report.Trouble || e.Kind == report.Check && e.Line.Verdict != check.Pass
+	return e.Kind == report.Inconclusive || e.Kind == report.Check && e.Line.Verdict != check.Pass
 }

@@ -30,9 +30,9 @@ func expectFailures(r *report.Result, s *scenario.Scenario) {
 		}
 	}
 	for _, name := range s.MustFail {
-		if !seen[name] && !hasTrouble(r) {
+		if !seen[name] && !isInconclusive(r) {
 			r.Entries = append(r.Entries, report.Entry{
-				Kind: report.Trouble, At: fileAndLine(s.Variant.At),
+				Kind: report.Inconclusive, At: fileAndLine(s.Variant.At),
 				Text: fmt.Sprintf("variant %s must fail at check %q, but the scenario has no such check",
 					s.Variant.Value, name),
 			})

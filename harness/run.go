@@ -49,12 +49,12 @@ func RunScenario(
 		fx, err = fixture.New(ctx, shared, s, hooks.Statement)
 	}
 	if err != nil {
-		r.Entries = append(r.Entries, troubleEntry(err, s.At))
+		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	} else {
 		executeWithSidecars(ctx, fx, s, &r, hooks)
 		r.Workers = describeWorkers(fx, s, shared.SavesResults())
 		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
-			r.Entries = append(r.Entries, troubleEntry(fmt.Errorf("tear down: %w", err), s.At))
+			r.Entries = append(r.Entries, inconclusiveEntry(fmt.Errorf("tear down: %w", err), s.At))
 		}
 		r.History, r.Calls = fault.FormatRaw(fx.History()), fx.StoryCalls()
 		r.Conceal(fx.Secrets().Conceal)
@@ -79,7 +79,7 @@ func executeWithSidecars(
 		err = fx.LostSidecar()
 	}
 	if err != nil {
-		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), troubleEntry(err, s.At))
+		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, s.At))
 	}
 }
 
@@ -94,7 +94,7 @@ func execute(
 	completed := runSteps(stepsCtx, fx, s.Steps[:checksStart], r)
 	if completed {
 		if err := fx.ComeToRest(stepsCtx); err != nil {
-			r.Entries = append(r.Entries, troubleEntry(err, s.At))
+			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 		}
 	}
 	if completed && runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
@@ -108,7 +108,7 @@ func execute(
 			return nil
 		})
 		if err != nil && !errors.Is(err, errStopped) {
-			r.Entries = append(r.Entries, troubleEntry(err, s.At))
+			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 		}
 	}
 	var calls, others []report.Entry
@@ -126,10 +126,10 @@ func execute(
 	for _, note := range fx.Notes() {
 		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(s.At)})
 	}
-	if !hasTrouble(r) {
+	if !isInconclusive(r) {
 		for _, doubt := range fx.Doubts() {
 			r.Entries = append(r.Entries, report.Entry{
-				Kind: report.Trouble, Text: doubt.Text, At: fileAndLine(positionOrStart(doubt.At, s)),
+				Kind: report.Inconclusive, Text: doubt.Text, At: fileAndLine(positionOrStart(doubt.At, s)),
 			})
 		}
 	}
@@ -173,7 +173,7 @@ func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r
 			if waitingSteps[s.Kind] {
 				causes = fx.UnusedScriptEntries()
 			}
-			stopped := troubleEntry(err, s.At, causes...)
+			stopped := inconclusiveEntry(err, s.At, causes...)
 			stopped.Step = fx.Scenario().StepText(s.At)
 			r.Entries = append(r.Entries, stopped)
 			return false
@@ -252,13 +252,14 @@ func addStepText(entry *report.Entry, step []string, r *report.Result) {
 	}
 }
 
-func hasTrouble(r *report.Result) bool {
-	return slices.ContainsFunc(r.Entries, func(e report.Entry) bool { return e.Kind == report.Trouble })
+func isInconclusive(r *report.Result) bool {
+	return slices.ContainsFunc(r.Entries, func(e report.Entry) bool { return e.Kind == report.Inconclusive })
 }
 
-// troubleEntry is the entry for an error: it makes the scenario inconclusive. Causes are lines that may explain it.
-func troubleEntry(err error, position yaml.Position, causes ...string) report.Entry {
-	entry := report.Entry{Kind: report.Trouble, At: fileAndLine(position), Text: err.Error(), Context: causes}
+// inconclusiveEntry is the entry for an error: it makes the scenario inconclusive. Causes are lines that may explain
+// it.
+func inconclusiveEntry(err error, position yaml.Position, causes ...string) report.Entry {
+	entry := report.Entry{Kind: report.Inconclusive, At: fileAndLine(position), Text: err.Error(), Context: causes}
 	var inconclusive fixture.Inconclusive
 	if errors.As(err, &inconclusive) {
 		entry.Context = append(causes, inconclusive.Seen...)

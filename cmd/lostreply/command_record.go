@@ -108,17 +108,17 @@ func printRecording(recording recording) error {
 			}
 		}
 	}
-	hasTrouble := false
+	inconclusive := false
 	for _, entry := range recording.Result.Entries {
-		if entry.Kind == report.Trouble {
-			hasTrouble = true
-			fmt.Fprintf(os.Stderr, "trouble: %s\n", entry.Text)
+		if entry.Kind == report.Inconclusive {
+			inconclusive = true
+			fmt.Fprintf(os.Stderr, "inconclusive: %s\n", entry.Text)
 			for _, line := range entry.Context {
 				fmt.Fprintln(os.Stderr, "  "+line)
 			}
 		}
 	}
-	if hasTrouble || len(recording.Result.History) == 0 {
+	if inconclusive || len(recording.Result.History) == 0 {
 		return status(exitInconclusive)
 	}
 	return nil

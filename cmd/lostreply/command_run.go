@@ -23,7 +23,7 @@ import (
 // runFlags are the flags of every command that runs scenarios.
 type runFlags struct {
 	Parallel    int    `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
-	Variant     string `help:"Run against this build of the system: a mutation, or a variant of its system.yaml." placeholder:"NAME"`
+	Variant     string `help:"Run against this variant of the system, from its folder mutations or its system.yaml." placeholder:"NAME"`
 	Keep        bool   `help:"Keep the databases at the end, say how to connect, and wait for Ctrl-C. It needs a terminal."`
 	saveResults bool   // the results are saved
 }
@@ -66,7 +66,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 	}
 	summary.NotRun = notRun
 	if err != nil {
-		end.Trouble = err.Error()
+		end.Error = err.Error()
 		fmt.Fprintln(os.Stderr, err)
 	}
 	if closeErr := reporters.close(end); closeErr != nil {

@@ -28,10 +28,10 @@ type tryCommand struct {
 	Until    string            `help:"SQL that is true once the work is done, for a worker that never comes to rest." placeholder:"SQL"`
 	Answer   map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'"`
 	Once     bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to honour keys, such as Stripe."`
-	Most     int               `help:"Try at most N crashes and lost replies, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
+	Most     int               `help:"Try at most N faults, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
 	Shard    string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
 	Out      string            `help:"The folder for the scenarios and the report." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose  bool              `short:"v" help:"List each crash and lost reply that is tried."`
+	Verbose  bool              `short:"v" help:"List each fault that is tried."`
 	JSON     bool              `name:"json" help:"Print the findings as JSON, for a program or a coding agent."`
 	watch    bool              // run without faults, for record --write
 }
@@ -100,7 +100,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 type narrator struct {
 	out      io.Writer
 	started  time.Time
-	quarters int // the last quarter of the tries for which a line was printed
+	quarters int // the last quarter of the faults for which a line was printed
 }
 
 func newNarrator(forProgram bool) *narrator {
@@ -116,8 +116,8 @@ func (n *narrator) say(text string) {
 	fmt.Fprintf(n.out, "%3.0f s  %s\n", clock.Since(n.started).Seconds(), text)
 }
 
-// progress shows how many tries are done. Without a terminal, it prints a line after each quarter of them, and for each
-// update after the last try.
+// progress shows how many faults have been tried. Without a terminal, it prints a line after each quarter of them, and
+// for each update after the last one.
 func (n *narrator) progress(done, planned int, now string) {
 	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, now)
 	if progress.width() > 0 {
@@ -155,7 +155,7 @@ func printSummary(r try.Report, interrupted bool) {
 	case interrupted:
 		fmt.Printf("INTERRUPTED: nothing was found in %d of %d crashes and lost replies\n", r.Tried-len(r.Doubts), r.Planned)
 	case len(r.Doubts) > 0:
-		fmt.Printf("NOTHING FOUND in %d of %d crashes and lost replies; the others had no clear result\n",
+		fmt.Printf("NOTHING FOUND in %d of %d crashes and lost replies; the others were inconclusive\n",
 			r.Tried-len(r.Doubts), r.Tried)
 	default:
 		fmt.Printf("NOTHING FOUND in %d crashes and lost replies\n", r.Tried)

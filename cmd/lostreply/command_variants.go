@@ -65,7 +65,7 @@ func (r *variantsRun) finish(folder string) error {
 	switch {
 	case r.tally[mutation.Survived] > 0, r.clean.Failed > 0, hasGaps:
 		return status(exitFailed)
-	case r.tally[mutation.Trouble] > 0, r.clean.Verdict() == check.Inconclusive && r.cleanRuns+r.skipped > 0:
+	case r.tally[mutation.Inconclusive] > 0, r.clean.Verdict() == check.Inconclusive && r.cleanRuns+r.skipped > 0:
 		return status(exitInconclusive)
 	}
 	return nil

@@ -33,7 +33,7 @@ type commands struct {
 	Record   recordCommand   `cmd:"" help:"Run a system once, print its events, and propose names for them."`
 	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare their evidence with the committed files, or write it."`
 	Diff     diffCommand     `cmd:"" help:"Show what changed between two sets of evidence, verdicts first."`
-	Variants variantsCommand `cmd:"" help:"Run each mutation, and each variant that says what it breaks, against the checks that must catch it."`
+	Variants variantsCommand `cmd:"" help:"Run each variant, such as a mutation, against the checks that must catch it."`
 
 	Version kong.VersionFlag `help:"Print the version."`
 }

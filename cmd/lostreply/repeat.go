@@ -131,7 +131,7 @@ func verdicts(result report.Result) string {
 		switch entry.Kind {
 		case report.Check:
 			fmt.Fprintln(&text, entry.Line.Word(), entry.Line.Name)
-		case report.Trouble:
+		case report.Inconclusive:
 			fmt.Fprintln(&text, check.Inconclusive)
 		}
 	}

@@ -85,8 +85,11 @@ func (b *Builder) Build(
 
 func onlyFile(folder string) (string, error) {
 	files, err := os.ReadDir(folder)
-	if err != nil || len(files) != 1 {
-		return "", fmt.Errorf("%s has %d files, not one: delete it (%w)", folder, len(files), err)
+	if err != nil {
+		return "", fmt.Errorf("find the built program: %w", err)
+	}
+	if len(files) != 1 {
+		return "", fmt.Errorf("%s has %d files, not one: delete it", folder, len(files))
 	}
 	return filepath.Join(folder, files[0].Name()), nil
 }

@@ -183,7 +183,7 @@ func TestInstallErrors(t *testing.T) {
 	newRegistry(t)
 	folder, err := installer.Install(context.Background(), map[string]string{"tiny": "1.0.0"})
 	if err != nil {
-		t.Fatalf("after the trouble: %v", err)
+		t.Fatalf("after the error: %v", err)
 	}
 	holds(t, folder, `"version": "1.0.0"`)
 }

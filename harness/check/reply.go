@@ -18,7 +18,7 @@ func CompareStatus(worker, request string, expected, actual int, body string) Li
 	passed := actual != 0 && actual == expected || expected == 0 && actual/100 == 2
 	line := newLine(checkName(worker, request), passed, expectedText, actualText)
 	if !passed && actual != 0 {
-		line.Difference = []string{"answered: " + Shorten(Text(body))}
+		line.Difference = []string{"replied: " + Shorten(Text(body))}
 	}
 	return line
 }

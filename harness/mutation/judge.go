@@ -17,14 +17,14 @@ type Verdict string
 
 // The verdicts.
 const (
-	Caught   Verdict = "caught"   // each check that the variant names has failed
-	Skipped  Verdict = "skipped"  // this machine lacks something that a scenario needs
-	Trouble  Verdict = "trouble"  // nothing is proved: for example, the variant can't be built
-	Survived Verdict = "survived" // a check that the variant names has passed
+	Caught       Verdict = "caught"       // each check that the variant names has failed
+	Skipped      Verdict = "skipped"      // this machine lacks something that a scenario needs
+	Inconclusive Verdict = "inconclusive" // nothing is proved: for example, the variant can't be built
+	Survived     Verdict = "survived"     // a check that the variant names has passed
 )
 
 // bySeverity has the worst verdict last.
-var bySeverity = []Verdict{Caught, Skipped, Trouble, Survived}
+var bySeverity = []Verdict{Caught, Skipped, Inconclusive, Survived}
 
 // Row is the result for one variant.
 type Row struct {
@@ -52,7 +52,7 @@ func Judge(v Variant, runs []Run, clean *Coverage, buildErr error) Row {
 		row.Took += run.Result.Duration
 	}
 	if buildErr != nil {
-		row.worsen(Trouble, buildErr.Error())
+		row.worsen(Inconclusive, buildErr.Error())
 		return row
 	}
 	for _, f := range v.Fails {
@@ -64,8 +64,8 @@ func Judge(v Variant, runs []Run, clean *Coverage, buildErr error) Row {
 			}
 		}
 		if !hasRun {
-			row.worsen(Trouble, fmt.Sprintf("%s: %s was not run against it, because it is the "+
-				"twin of another scenario", f.At, f.Scenario.Value))
+			row.worsen(Inconclusive, fmt.Sprintf("%s: %s was not run against it, because it already "+
+				"runs against another variant", f.At, f.Scenario.Value))
 		}
 	}
 	return row
@@ -86,7 +86,7 @@ func (r *Row) judge(f scenario.Failure, run Run, clean *Coverage) {
 		}
 		if caughtVariant(line, run.IsControl) {
 			if reason := brokenReason(run.Result); reason != "" {
-				r.worsen(Trouble, fmt.Sprintf("%s: it fails, as any check would: %s", label, reason))
+				r.worsen(Inconclusive, fmt.Sprintf("%s: it fails, as any check would: %s", label, reason))
 			}
 			return
 		}
@@ -97,12 +97,12 @@ func (r *Row) judge(f scenario.Failure, run Run, clean *Coverage) {
 	case len(comparisons) > 0 && !inconclusive:
 		r.worsen(Survived, fmt.Sprintf("%s: it passes (%s)", label, strings.Join(comparisons, "; ")))
 	case len(comparisons) == 0 && !slices.Contains(known, f.Check.Value) && len(known) > 0:
-		r.worsen(Trouble, fmt.Sprintf("%s: %s: %s", f.Check.At, run.Scenario.Name(),
+		r.worsen(Inconclusive, fmt.Sprintf("%s: %s: %s", f.Check.At, run.Scenario.Name(),
 			yaml.Unknown("check", f.Check.Value, known)))
 	case len(comparisons) > 0:
-		r.worsen(Trouble, fmt.Sprintf("%s: inconclusive (%s)", label, strings.Join(comparisons, "; ")))
+		r.worsen(Inconclusive, fmt.Sprintf("%s: inconclusive (%s)", label, strings.Join(comparisons, "; ")))
 	default:
-		r.worsen(Trouble, fmt.Sprintf("%s: it was not judged: %s", label, firstTrouble(run.Result)))
+		r.worsen(Inconclusive, fmt.Sprintf("%s: it was not judged: %s", label, whyInconclusive(run.Result)))
 	}
 }
 
@@ -115,9 +115,9 @@ func caughtVariant(line check.Line, isControl bool) bool {
 	return line.Verdict == check.Fail
 }
 
-func firstTrouble(r report.Result) string {
+func whyInconclusive(r report.Result) string {
 	for _, entry := range r.Entries {
-		if entry.Kind == report.Trouble {
+		if entry.Kind == report.Inconclusive {
 			return strings.Join(append([]string{entry.Text}, entry.Context...), "\n")
 		}
 	}

@@ -39,7 +39,7 @@ func brokenDown(printed, sqlState string) mutation.Run {
 	return run
 }
 
-var trouble = report.Entry{Kind: report.Trouble, Text: "breakpoint not reached"}
+var problem = report.Entry{Kind: report.Inconclusive, Text: "breakpoint not reached"}
 
 func TestJudge(t *testing.T) {
 	pass, fail, undecided := check.Pass, check.Fail, check.Inconclusive
@@ -51,24 +51,24 @@ func TestJudge(t *testing.T) {
 		says    string
 	}{
 		{"the check fails", ran(false, line("sent", fail)), nil, mutation.Caught, ""},
-		{"it fails before trouble", ran(false, line("sent", fail), trouble), nil, mutation.Caught, ""},
+		{"it fails before an error", ran(false, line("sent", fail), problem), nil, mutation.Caught, ""},
 		{"a worker works wrongly", brokenDown("  no panic: fine", "40001"), nil,
 			mutation.Caught, ""},
 		{"a worker panics", brokenDown("  panic: broken", ""), nil,
-			mutation.Trouble, "worker w crashes"},
+			mutation.Inconclusive, "worker w crashes"},
 		{"its SQL has a syntax error", brokenDown("  no", "42P18"), nil,
-			mutation.Trouble, "42P18"},
+			mutation.Inconclusive, "42P18"},
 		{"it holds", ran(false, line("sent", pass)), nil, mutation.Survived, "sent: it passes"},
 		{"another fails", ran(false, line("sent", pass), line("kept", fail)), nil,
 			mutation.Survived, "sent: it passes"},
 		{"nothing could be said", ran(false, line("sent", undecided)), nil,
-			mutation.Trouble, "inconclusive"},
-		{"it was not reached", ran(false, trouble), nil, mutation.Trouble, "breakpoint not reached"},
-		{"it was not reached, and another fails", ran(false, line("kept", fail), trouble), nil,
-			mutation.Trouble, "breakpoint not reached"},
-		{"it does not build", mutation.Run{}, errors.New("no"), mutation.Trouble, "no"},
+			mutation.Inconclusive, "inconclusive"},
+		{"it was not reached", ran(false, problem), nil, mutation.Inconclusive, "breakpoint not reached"},
+		{"it was not reached, and another fails", ran(false, line("kept", fail), problem), nil,
+			mutation.Inconclusive, "breakpoint not reached"},
+		{"it does not build", mutation.Run{}, errors.New("no"), mutation.Inconclusive, "no"},
 		{"nothing ran", mutation.Run{Scenario: &scenario.Scenario{System: mail}}, nil,
-			mutation.Trouble, "A was not run"},
+			mutation.Inconclusive, "A was not run"},
 		{"a witness sees the damage", ran(true, witness("sent", pass)), nil, mutation.Caught, ""},
 		{"a witness sees none", ran(true, witness("sent", fail)), nil, mutation.Survived, "passes"},
 		{"a witness without damage, of another", ran(false, witness("sent", fail)), nil,

@@ -24,7 +24,7 @@ func NewTable(out io.Writer, variants []Variant) *Table {
 
 // Row prints one row, and below it the reasons if the variant was not caught.
 func (t *Table) Row(row Row) error {
-	_, err := fmt.Fprintf(t.out, "%-8s  %-*s  %s  %s\n%s", row.word(), t.width, row.Variant.Label(),
+	_, err := fmt.Fprintf(t.out, "%-12s  %-*s  %s  %s\n%s", row.word(), t.width, row.Variant.Label(),
 		strings.Join(row.Variant.scenarios(), " "), seconds(row.Took), indented(row.Reasons))
 	if err != nil {
 		return fmt.Errorf("print the row of %s: %w", row.Variant.Label(), err)
@@ -66,8 +66,8 @@ type Tally map[Verdict]int
 
 // Summary is the last line of the report, with the numbers of variants and checks.
 func Summary(tally Tally, account Account) string {
-	text := fmt.Sprintf("VARIANTS caught=%d survived=%d trouble=%d", tally[Caught], tally[Survived],
-		tally[Trouble])
+	text := fmt.Sprintf("VARIANTS caught=%d survived=%d inconclusive=%d", tally[Caught], tally[Survived],
+		tally[Inconclusive])
 	if tally[Skipped] > 0 {
 		text += fmt.Sprintf(" skipped=%d", tally[Skipped])
 	}

@@ -34,11 +34,11 @@ func TestAnAcceptorGoesOnAfterAFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	connected := unix.Connect(early, &unix.SockaddrInet4{Port: at.Port, Addr: [4]byte{127, 0, 0, 1}})
-	trouble := acceptor.catchUp()
+	problem := acceptor.catchUp()
 	if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &limit); err != nil {
 		t.Fatal(err)
 	}
-	if connected != nil || trouble == nil {
+	if connected != nil || problem == nil {
 		t.Fatalf("connected with %v; catchUp found a free descriptor", connected)
 	}
 

@@ -52,6 +52,6 @@ func runContained(path string) {
 	}
 	var errno syscall.Errno
 	errors.As(err, &errno)
-	_ = binary.Write(os.NewFile(errorFD, "trouble"), binary.NativeEndian, uint32(errno))
+	_ = binary.Write(os.NewFile(errorFD, "errors"), binary.NativeEndian, uint32(errno))
 	os.Exit(1)
 }

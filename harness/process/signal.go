@@ -81,7 +81,7 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 		return slices.Equal(current, pids), err
 	})
 	if err != nil {
-		return fmt.Errorf("%s does not come to rest: %w; running: %s", g.spec.Name, err, describe(running))
+		return fmt.Errorf("%s is still busy: %w; running: %s", g.spec.Name, err, describe(running))
 	}
 	return nil
 }

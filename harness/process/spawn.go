@@ -102,7 +102,7 @@ func explain(spec Spec, program string, err error) error {
 	_, programErr := os.Stat(inDirectory(spec.Dir, program))
 	switch {
 	case spec.Dir != "" && dirErr != nil:
-		advice = fmt.Sprintf("its directory %s does not exist: create it, or correct `dir`", spec.Dir)
+		advice = fmt.Sprintf("its folder %s does not exist: create it, or correct `folder`", spec.Dir)
 	case programErr != nil:
 		advice = fmt.Sprintf("program %s not found: build it, or correct its path", program)
 	case errors.Is(err, fs.ErrNotExist):

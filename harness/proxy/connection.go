@@ -266,7 +266,7 @@ func (c *connection) arrive(s *network.Stream, e fault.Event) (fault.Numbers, fa
 
 // forwardRaw copies the rest of a stream that can't be parsed. It reports no events.
 func (c *connection) forwardRaw(s *network.Stream, cause error) error {
-	c.listener.addTrouble(cause)
+	c.listener.addError(cause)
 	s.Pass(len(s.Waiting()))
 	if err := s.Flush(); err != nil {
 		return err

@@ -37,7 +37,7 @@ type Listener struct {
 	serving  sync.WaitGroup
 	open     map[*connection]bool
 	sessions uint32
-	troubles []error
+	errs     []error
 }
 
 // ErrClosed is the cause of the context's end when Close is called.
@@ -126,17 +126,17 @@ func (l *Listener) Open() (label string, waitsForWork bool) {
 	return label, waitsForWork
 }
 
-// Troubles returns the errors of connections that could not be parsed. The oldest comes first.
-func (l *Listener) Troubles() []error {
+// Errors returns the errors of connections that could not be parsed. The oldest comes first.
+func (l *Listener) Errors() []error {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	return slices.Clone(l.troubles)
+	return slices.Clone(l.errs)
 }
 
-func (l *Listener) addTrouble(err error) {
+func (l *Listener) addError(err error) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	l.troubles = append(l.troubles, err)
+	l.errs = append(l.errs, err)
 }
 
 // namesOf returns the named events that a request matches.

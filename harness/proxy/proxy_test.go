@@ -272,9 +272,9 @@ func TestUnparsableBytesPassThrough(t *testing.T) {
 	}
 	w.hears("+*x done", "+hello there done")
 	w.got("*x,hello there")
-	if troubles := w.listener.Troubles(); len(troubles) != 1 ||
-		!strings.Contains(troubles[0].Error(), "is not a valid length") {
-		t.Errorf("its troubles are %v", troubles)
+	if errs := w.listener.Errors(); len(errs) != 1 ||
+		!strings.Contains(errs[0].Error(), "is not a valid length") {
+		t.Errorf("its errs are %v", errs)
 	}
 }
 

@@ -34,7 +34,7 @@ func Evidence(r Result) []byte {
 			line("  %s", entry.Line)
 		case Held, Sent:
 			line("  %s %s", entry.Kind, entry.Text)
-		case Trouble:
+		case Inconclusive:
 			line("  INCONCLUSIVE %s", entry.Text)
 		}
 	}

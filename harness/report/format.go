@@ -26,15 +26,15 @@ type End struct {
 	Notes []string
 	// NotRun is how many of the chosen scenarios gave no result.
 	NotRun int
-	// Trouble is an error of lostreply itself, outside all scenarios.
-	Trouble string
+	// Error is an error of lostreply itself, outside all scenarios.
+	Error string
 	// Took is how long the whole run took.
 	Took time.Duration
 }
 
-// verdict is the verdict of the whole run. With trouble, it is never a pass.
+// verdict is the verdict of the whole run. With an error, it is never a pass.
 func (e End) verdict(summary check.Summary) check.Verdict {
-	if verdict := summary.Verdict(); e.Trouble == "" || verdict != check.Pass {
+	if verdict := summary.Verdict(); e.Error == "" || verdict != check.Pass {
 		return verdict
 	}
 	return check.Inconclusive
@@ -100,7 +100,7 @@ func timingNote(r Result) string {
 	return fmt.Sprintf("took %s, attempts=%d", r.Duration.Round(time.Millisecond), r.Attempts)
 }
 
-// outcome is a check, or trouble that left a scenario inconclusive. Every format has a line for each.
+// outcome is a check, or the reason why a scenario is inconclusive. Every format has a line for each.
 type outcome struct {
 	entry   Entry
 	name    string
@@ -111,7 +111,7 @@ type outcome struct {
 func outcomes(r Result) []outcome {
 	var all []outcome
 	for _, entry := range r.Entries {
-		if entry.Kind == Check || entry.Kind == Trouble {
+		if entry.Kind == Check || entry.Kind == Inconclusive {
 			all = append(all, outcomeOf(entry))
 		}
 	}

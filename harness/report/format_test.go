@@ -65,11 +65,11 @@ func TestPictureSaysHowAVariantFails(t *testing.T) {
 	}
 }
 
-// No format may look like a pass if lostreply had trouble.
-func TestTroubleIsReported(t *testing.T) {
-	end := report.End{Trouble: "no PostgreSQL:\nnothing worked"}
+// No format may look like a pass if lostreply had an error.
+func TestAnErrorOfLostreplyIsReported(t *testing.T) {
+	end := report.End{Error: "no PostgreSQL:\nnothing worked"}
 	for format, want := range map[string]string{
-		"html":   "<h2>Trouble of lostreply</h2>",
+		"html":   "<h2>Error in lostreply</h2>",
 		"junit":  `errors="1"`,
 		"json":   `"verdict": "inconclusive"`,
 		"github": "## lostreply: inconclusive",
@@ -81,7 +81,7 @@ func TestTroubleIsReported(t *testing.T) {
 			t.Errorf("%s beside a pass does not say %q:\n%s", format, want, text)
 		}
 		if text := written(t, format, report.End{}, sample()[0]); strings.Contains(text, want) {
-			t.Errorf("%s says %q of a run without trouble:\n%s", format, want, text)
+			t.Errorf("%s says %q of a run without an error:\n%s", format, want, text)
 		}
 	}
 }
@@ -115,9 +115,9 @@ func TestJSONMatchesItsSchema(t *testing.T) {
 	if err := validate(t, schema, text); err != nil {
 		t.Errorf("the report does not keep its schema: %v\n%s", err, text)
 	}
-	trouble := written(t, "json", report.End{Trouble: "no PostgreSQL"})
-	if err := validate(t, schema, trouble); err != nil {
-		t.Errorf("the report of trouble does not keep its schema: %v\n%s", err, trouble)
+	problem := written(t, "json", report.End{Error: "no PostgreSQL"})
+	if err := validate(t, schema, problem); err != nil {
+		t.Errorf("the report of an error does not keep its schema: %v\n%s", err, problem)
 	}
 	for _, change := range [][2]string{
 		{`"verdict": "pass"`, `"verdict": "fine"`}, {`"attempts": 1,`, ``},

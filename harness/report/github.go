@@ -50,10 +50,10 @@ func (a *annotations) Result(r Result) {
 	}
 }
 
-// Close prints the trouble of the run, then the last line.
+// Close prints the error of the run, then the last line.
 func (a *annotations) Close(end End) error {
-	if end.Trouble != "" {
-		fmt.Fprintln(a.runner, workflowCommand("error", "", 0, "error in lostreply", end.Trouble))
+	if end.Error != "" {
+		fmt.Fprintln(a.runner, workflowCommand("error", "", 0, "error in lostreply", end.Error))
 	}
 	return a.Text.Close(end)
 }
@@ -145,8 +145,8 @@ func (s *stepSummary) Close(end End) error {
 	for _, note := range end.Notes {
 		fmt.Fprintf(&page, "%s\n\n", note)
 	}
-	if end.Trouble != "" {
-		fmt.Fprintf(&page, "### Trouble of lostreply\n\n%s\n\n", fenced(end.Trouble))
+	if end.Error != "" {
+		fmt.Fprintf(&page, "### Error in lostreply\n\n%s\n\n", fenced(end.Error))
 	}
 	s.explain(&page)
 	page.WriteString("| | system | scenario | title | checks | took | attempts |\n" +

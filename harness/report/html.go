@@ -31,10 +31,10 @@ type htmlReport struct {
 
 // htmlPage is the data of the template.
 type htmlPage struct {
-	Verdict, Summary, Took, Trouble string
-	Notes                           []string
-	Style                           template.CSS // of the pictures
-	Results                         []htmlResult
+	Verdict, Summary, Took, Error string
+	Notes                         []string
+	Style                         template.CSS // of the pictures
+	Results                       []htmlResult
 }
 
 type htmlResult struct {
@@ -105,7 +105,7 @@ func htmlEntryOf(r Result, entry Entry) htmlEntry {
 	case Check:
 		item.Word, item.Text = entry.Line.Word(), entry.Line.Statement()
 		item.Class, item.Open = entry.Line.Verdict.String(), entry.Line.Verdict != check.Pass
-	case Trouble:
+	case Inconclusive:
 		item.Word, item.Class, item.Open = "INCONCLUSIVE", check.Inconclusive.String(), true
 	}
 	if !item.Open {
@@ -155,7 +155,7 @@ func (h *htmlReport) Close(end End) error {
 	h.summary.NotRun = end.NotRun
 	page := htmlPage{
 		Verdict: end.verdict(h.summary).String(), Summary: h.summary.String(), Took: seconds(end.Took),
-		Trouble: end.Trouble, Notes: end.Notes, Style: template.CSS(picture.Style), Results: h.results,
+		Error: end.Error, Notes: end.Notes, Style: template.CSS(picture.Style), Results: h.results,
 	}
 	slices.SortStableFunc(page.Results, func(a, b htmlResult) int { return rankOf(a) - rankOf(b) })
 	tmpl, err := template.New("page").Parse(htmlTemplate)

@@ -10,7 +10,7 @@ import (
 )
 
 // jsonVersion is the version of the format. It changes if programs that read the document would break.
-const jsonVersion = "lostreply-report/3"
+const jsonVersion = "lostreply-report/4"
 
 //go:embed report.schema.json
 var jsonSchema []byte
@@ -25,7 +25,7 @@ type document struct {
 	Summary  check.Summary `json:"summary"`
 	Duration int64         `json:"duration_ns"`
 	Notes    []string      `json:"notes,omitempty"`
-	Trouble  string        `json:"trouble,omitempty"`
+	Error    string        `json:"error,omitempty"`
 	Results  []jsonResult  `json:"results"`
 }
 
@@ -58,7 +58,7 @@ func (j *jsonReport) Close(end End) error {
 	doc := &j.document
 	doc.Summary.NotRun = end.NotRun
 	doc.Verdict = end.verdict(doc.Summary)
-	doc.Notes, doc.Trouble = end.Notes, end.Trouble
+	doc.Notes, doc.Error = end.Notes, end.Error
 	doc.Duration = end.Took.Nanoseconds()
 	encoder := json.NewEncoder(j.out)
 	encoder.SetEscapeHTML(false)

@@ -79,14 +79,14 @@ func statements(r Result) []string {
 	return lines
 }
 
-// Close writes the XML. If lostreply had trouble, or did not run all scenarios, that is a failed test case of its own:
+// Close writes the XML. If lostreply had an error, or did not run all scenarios, that is a failed test case of its own:
 // many programs look only at test cases.
 func (j *junitXML) Close(end End) error {
 	var runError *junit.Result
 	switch {
-	case end.Trouble != "":
+	case end.Error != "":
 		runError = &junit.Result{
-			Type: "trouble", Message: "error in lostreply", Data: xmlText(end.Trouble),
+			Type: "error", Message: "error in lostreply", Data: xmlText(end.Error),
 		}
 	case end.NotRun > 0:
 		message := fmt.Sprintf("scenarios that were selected but did not run: %d", end.NotRun)

@@ -13,11 +13,11 @@ type Kind string
 
 // The kinds of entries.
 const (
-	Check   Kind = "check"   // the result of a check
-	Held    Kind = "held"    // the event that a step held
-	Sent    Kind = "sent"    // a request that a step sent to a worker
-	Note    Kind = "note"    // varies from run to run, and is not part of evidence
-	Trouble Kind = "trouble" // why the scenario is inconclusive
+	Check        Kind = "check"        // the result of a check
+	Held         Kind = "held"         // the event that a step held
+	Sent         Kind = "sent"         // a request that a step sent to a worker
+	Note         Kind = "note"         // varies from run to run, and is not part of evidence
+	Inconclusive Kind = "inconclusive" // why the scenario is inconclusive
 )
 
 // Entry is one line of a result.
@@ -90,8 +90,8 @@ type Result struct {
 	Duration time.Duration `json:"duration_ns"`
 }
 
-// Judge sets the verdict. A failed check fails the scenario. Without one, trouble makes it inconclusive, and so does
-// the lack of any check.
+// Judge sets the verdict. A failed check fails the scenario. Without one, it is inconclusive if an entry says so, or if
+// it has no check.
 func (r *Result) Judge() {
 	if r.Skipped != "" {
 		r.Verdict = check.Inconclusive

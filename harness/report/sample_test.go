@@ -132,7 +132,7 @@ func inconclusive() report.Result {
 		Scenario: "S3", Title: "a breakpoint that nobody reaches", System: "other",
 		File: "scenarios/other/S 3.yaml", Attempts: 1, Duration: time.Second,
 		Entries: []report.Entry{{
-			Kind: report.Trouble, Text: "w1.1 push#2 reply was not reached",
+			Kind: report.Inconclusive, Text: "w1.1 push#2 reply was not reached",
 			At: "scenarios/other/S 3.yaml:5", Context: []string{"it came to:", "  w1.1 push#1 reply"},
 		}},
 	}

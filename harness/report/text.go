@@ -135,7 +135,7 @@ func (t *Text) printEntry(r Result, entry Entry) {
 		t.explain(r, entry)
 	case Held, Sent, Note:
 		fmt.Fprintf(t.out, "  %s %s\n", entry.Kind, entry.Text)
-	case Trouble:
+	case Inconclusive:
 		word := t.paint(check.Inconclusive, "INCONCLUSIVE")
 		fmt.Fprintf(t.out, "  %s %s\n", word, entry.Text)
 		t.explain(r, entry)

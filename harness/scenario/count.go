@@ -9,7 +9,7 @@ import (
 // JournalCounts returns the names of a journal's counts, in the order in which reports show them.
 func JournalCounts() []string {
 	return []string{
-		"requests", "acceptances", "effects", "queries", "strays", "violations",
+		"requests", "acceptances", "effects", "reads", "strays", "violations",
 	}
 }
 

@@ -121,7 +121,7 @@ func (s *System) checkSetup(problems *problemList, database string, name yaml.Te
 		hasValue := source == database || source == "args" || !dotted && known != ScratchName
 		if !hasValue && program.UsesPlaceholder(known) {
 			problems.addf(name.At, "program %s refers to ${%s}, which is not available while it sets up database %s: "+
-				"give the set-up a program of its own", name.Value, known, database)
+				"give the setup a program of its own", name.Value, known, database)
 		}
 	}
 }

@@ -93,7 +93,7 @@ func TestASetUpThatFailsShowsNoSecret(t *testing.T) {
 	in, s := private(t, "secrets", "broken/setup.yaml")
 	err := in.Prepare(t.Context(), []*scenario.Scenario{s})
 	if err == nil || !strings.Contains(err.Error(), "no migration with $STRIPE_SECRET_KEY") {
-		t.Fatalf("the error does not have the set-up's last line: %v", err)
+		t.Fatalf("the error does not have the setup's last line: %v", err)
 	}
 	expectConcealed(t, "the error", err.Error())
 }

@@ -57,9 +57,9 @@ func defaultAnswers(on *fixture.Fixture) []string {
 			continue
 		}
 		last := journal[len(journal)-1]
-		if call, _ := service.Value.Calls.Get(last.Call); call.Answer == nil && last.Answer != "" {
-			lines = append(lines, fmt.Sprintf("%s answered %s; if a worker needs more, give the call an "+
-				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Answer)))
+		if call, _ := service.Value.Calls.Get(last.Call); call.Answer == nil && last.Reply != "" {
+			lines = append(lines, fmt.Sprintf("%s replied %s; if a worker needs more, give the call an "+
+				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Reply)))
 		}
 	}
 	return lines

@@ -16,10 +16,10 @@ import (
 // Schedule lets workers take turns in a given order. It is for programs that end by themselves. From a worker's start
 // on, each of its events waits until the order lets it go on. The worker's last schedule step must let it end.
 type Schedule struct {
-	At    yaml.Position  `key:"-"`
-	Order Order          `key:"order" doc:"The turns: a worker's name for one event, or a mapping for more."`
-	Rest  scenario.Names `key:"rest" doc:"Workers that then run until they exit."`
-	Exit  int            `key:"exit" min:"0" max:"255" doc:"The required exit status, except for workers under rest. Default: 0."`
+	At     yaml.Position  `key:"-"`
+	Order  Order          `key:"order" doc:"The turns: a worker's name for one query or call, or a mapping for more."`
+	Finish scenario.Names `key:"finish" doc:"Workers that then run until they exit."`
+	Exit   int            `key:"exit" min:"0" max:"255" doc:"The required exit status, except for workers under finish. Default: 0."`
 
 	mustEnd []string // the workers whose last schedule step this is
 }
@@ -28,8 +28,8 @@ type Schedule struct {
 type ScheduleEntry struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker,required" doc:"The worker to run, or several in turn."`
-	Before yaml.Text      `key:"before" most:"limit" doc:"Until it is about to send this event. Default: one event."`
-	After  yaml.Text      `key:"after" most:"limit" doc:"Until it has the reply to this event, or has ended (exit). Default: one event."`
+	Before yaml.Text      `key:"before" most:"limit" doc:"Until it is about to send this event. Default: one query or call."`
+	After  yaml.Text      `key:"after" most:"limit" doc:"Until it has the reply to this event, or has ended (exit). Default: one query or call."`
 }
 
 // Order is the order of a schedule.
@@ -67,8 +67,8 @@ func (*Schedule) Doc() string { return "Let workers take turns in a given order.
 
 // Plan checks the order, and marks the workers that must end in this step as ended.
 func (s *Schedule) Plan(p *scenario.Plan) {
-	if len(s.Order) == 0 && len(s.Rest) == 0 {
-		p.Problemf(s.At, "schedule: give order, rest or both")
+	if len(s.Order) == 0 && len(s.Finish) == 0 {
+		p.Problemf(s.At, "schedule: give order, finish or both")
 	}
 	var names []string
 	ended := map[string]bool{}
@@ -79,17 +79,17 @@ func (s *Schedule) Plan(p *scenario.Plan) {
 		}
 		names = append(names, entry.Worker.Values()...)
 	}
-	for _, worker := range s.Rest {
+	for _, worker := range s.Finish {
 		ScheduleEntry{After: yaml.Text{Value: fault.ExitName}}.planWorker(p, worker, ended)
 	}
 	s.mustEnd = nil
-	for _, name := range append(names, s.Rest.Values()...) {
+	for _, name := range append(names, s.Finish.Values()...) {
 		if p.EndsAt(name, s.At) && !slices.Contains(s.mustEnd, name) {
 			s.mustEnd = append(s.mustEnd, name)
 		}
 		p.MarkScheduled(name, s.At)
 	}
-	for _, name := range append(s.Rest.Values(), s.mustEnd...) {
+	for _, name := range append(s.Finish.Values(), s.mustEnd...) {
 		if worker := p.Worker(name); worker != nil {
 			worker.Alive = false
 		}
@@ -99,7 +99,7 @@ func (s *Schedule) Plan(p *scenario.Plan) {
 // plan checks the entry's events.
 func (e ScheduleEntry) plan(p *scenario.Plan) {
 	if e.Before.Value == fault.ExitName {
-		p.Problemf(e.Before.At, "before can't be exit. Leave before out to let the worker go on by one event, "+
+		p.Problemf(e.Before.At, "before can't be exit. Leave before out to let the worker go on by one query or call, "+
 			"or write after: exit")
 	}
 	p.CheckEvent(e.Before)
@@ -143,13 +143,13 @@ func (s *Schedule) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry,
 			}
 		}
 	}
-	if err := on.ProceedToEnds(ctx, s.Rest.Values()); err != nil {
+	if err := on.ProceedToEnds(ctx, s.Finish.Values()); err != nil {
 		return nil, err
 	}
 	return s.awaitEnds(ctx, on)
 }
 
-// awaitEnds waits for the end of each worker whose last schedule step this is. Workers under rest may end with any
+// awaitEnds waits for the end of each worker whose last schedule step this is. Workers under finish may end with any
 // status.
 func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	var entries []report.Entry
@@ -164,7 +164,7 @@ func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report
 		if err != nil {
 			return entries, err
 		}
-		if slices.Contains(s.Rest.Values(), name) {
+		if slices.Contains(s.Finish.Values(), name) {
 			if err := awaitEnd(ctx, worker); err != nil {
 				return entries, err
 			}

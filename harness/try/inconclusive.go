@@ -19,11 +19,11 @@ import (
 // whyUnfinished says why a run's final state proves nothing; empty if the programs came to rest.
 func (r *run) whyUnfinished() string {
 	for _, entry := range r.result.Entries {
-		if entry.Kind == report.Trouble && !strings.Contains(entry.Text, process.EndedByItself) {
+		if entry.Kind == report.Inconclusive && !strings.Contains(entry.Text, process.EndedByItself) {
 			return entry.Text
 		}
 	}
-	return r.trouble()
+	return r.problem()
 }
 
 // guessedReply describes a read that only the real service can answer: whether something is already done. The fake had
@@ -54,7 +54,7 @@ func (t *trial) guessedReply(r *run, subject string) string {
 
 // readLabel formats a read-only call, such as "GET /charges/{id}"; empty for any other call.
 func readLabel(record fakes.Record) string {
-	if record.Kind != fakes.QueryRecord {
+	if record.Kind != fakes.ReadRecord {
 		return ""
 	}
 	return record.Method + " " + idInPath.ReplaceAllString(record.Path, "/{id}$2")

@@ -26,7 +26,7 @@ func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 		"about the customer":         {"postmark", "/customers/cus_17", map[string]any{"id": "cus_17"}, false},
 		"a service that we know all": {"stripe", "/v1/cards", map[string]any{"customer": "cus_17"}, false},
 	} {
-		get := fakes.Record{Kind: fakes.QueryRecord, Method: "GET", Path: each.path, Fields: each.asked}
+		get := fakes.Record{Kind: fakes.ReadRecord, Method: "GET", Path: each.path, Fields: each.asked}
 		r := run{calls: map[string][]fakes.Record{each.service: {get, post, get, post}}}
 		shop := &trial{loaded: &scenario.System{}, busy: r}
 		doubt := shop.guessedReply(&r, each.service+".email")

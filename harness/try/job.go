@@ -17,7 +17,7 @@ type job struct {
 	command      bool     // the program jobProgram adds it
 	sendsRequest bool     // this program sends a request to a worker, so the workers must run before it
 
-	// seeded: the set-up has added the job. When the job is done, a second worker of each program starts.
+	// seeded: the setup has added the job. When the job is done, a second worker of each program starts.
 	seeded bool
 }
 

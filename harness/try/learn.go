@@ -76,8 +76,8 @@ func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
 		if ctx.Err() != nil {
 			return r, context.Cause(ctx)
 		}
-		if trouble := r.trouble(); trouble != "" {
-			return r, stuckf("%s%s", trouble, t.rowAdvice(trouble))
+		if problem := r.problem(); problem != "" {
+			return r, stuckf("%s%s", problem, t.rowAdvice(problem))
 		}
 		system := t.current()
 		if err := t.addNewServices(&r); err != nil {
@@ -99,8 +99,8 @@ var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*\))$`)
 
 // rowAdvice asks for a row if the database refused the one from insert: try can't guess what a constraint or a trigger
 // wants.
-func (t *trial) rowAdvice(trouble string) string {
-	if len(t.Jobs) > 0 || len(t.job.sql) == 0 || !strings.HasPrefix(trouble, "sql: ") {
+func (t *trial) rowAdvice(problem string) string {
+	if len(t.Jobs) > 0 || len(t.job.sql) == 0 || !strings.HasPrefix(problem, "sql: ") {
 		return ""
 	}
 	var statements []string

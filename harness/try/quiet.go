@@ -8,9 +8,10 @@ import (
 	"lostreply/harness/fault"
 )
 
-// findQuiet finds out what the workers do without work, such as a heartbeat. That is no place for a fault, and is not compared.
+// findQuiet finds out what the workers do without work, such as a heartbeat. That is no place for a fault, and is not
+// compared.
 //
-// Usually the first run shows it. But the set-up may have left jobs, and their calls must not count as heartbeats. Then
+// Usually the first run shows it. But the setup may have left jobs, and their calls must not count as heartbeats. Then
 // the history is built from two parts: the events before the first poll for these jobs, and the events after a second
 // worker starts, when the jobs are done.
 func (t *trial) findQuiet(ctx context.Context, first run) {
@@ -39,7 +40,7 @@ func (t *trial) findQuiet(ctx context.Context, first run) {
 	t.quiet.result.History = history
 }
 
-// seededTable is the table in which the set-up has left jobs that this run has worked on; empty if there is none.
+// seededTable is the table in which the setup has left jobs that this run has worked on; empty if there is none.
 func (r *run) seededTable(before *run) string {
 	if tables := r.polledTables(); len(tables) > 0 {
 		if len(before.tables[tables[0]].Rows) > 0 && len(r.callsWithEffect()) > 0 || r.changedRows(before, tables[0]) > 0 {
@@ -65,7 +66,7 @@ func (r *run) changedRows(before *run, table string) int {
 	return count
 }
 
-// checkSeededJobs rejects a cron job that does only some of the set-up's jobs in each run. After a crash and a restart,
+// checkSeededJobs rejects a cron job that does only some of the setup's jobs in each run. After a crash and a restart,
 // it would do the next ones, which looks like duplicate work.
 func (t *trial) checkSeededJobs(ctx context.Context, first *run) error {
 	table := first.seededTable(&t.beforeQuiet)

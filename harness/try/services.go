@@ -125,7 +125,7 @@ func (s *service) find(method, path string) *call {
 
 // findRefs finds the field that links reads to calls, so that the fake can count the matching effects for ${count}.
 func (s *service) findRefs(records []fakes.Record) {
-	isRead := func(r fakes.Record) bool { return r.Kind == fakes.QueryRecord }
+	isRead := func(r fakes.Record) bool { return r.Kind == fakes.ReadRecord }
 	others := slices.DeleteFunc(slices.Clone(records), isRead) // few, even if the worker polls
 	for _, read := range records {
 		for _, record := range others {

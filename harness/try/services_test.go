@@ -20,7 +20,7 @@ func TestAnAnswerIsForAPathWithOrWithoutItsID(t *testing.T) {
 func TestAQuestionAndItsCallHaveTheSameRef(t *testing.T) {
 	t.Parallel()
 	records := []fakes.Record{
-		{Kind: fakes.QueryRecord, Method: "GET", Path: "/messages", Fields: map[string]any{"tag": "receipt-1"}},
+		{Kind: fakes.ReadRecord, Method: "GET", Path: "/messages", Fields: map[string]any{"tag": "receipt-1"}},
 		{Kind: fakes.RequestRecord, Method: "POST", Path: "/email", Fields: map[string]any{"Tag": "receipt-1"}},
 	}
 	var mail service

@@ -264,7 +264,7 @@ func (t *trial) plan(ctx context.Context, points []point) ([]plannedFault, error
 	all = t.inShard(all)
 	if limit := cmp.Or(t.Most, len(all)); limit < len(all) {
 		t.say("trying %d of %d crashes and lost replies, the most harmful ones (--most 0 tries all)", limit, len(all))
-		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful crashes and lost replies (--most 0)", len(all)-limit))
+		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful faults (--most 0)", len(all)-limit))
 		all = all[:limit]
 	} else {
 		t.say("trying %d crashes and lost replies", len(all))

@@ -159,8 +159,8 @@ func (r *run) heartbeats() map[string]bool {
 	return found
 }
 
-// trouble says why a run did not finish; empty if it did.
-func (r *run) trouble() string {
+// problem says why a run did not finish; empty if it did.
+func (r *run) problem() string {
 	if why := cmp.Or(r.result.Skipped, r.whyNoFake); why != "" {
 		return why
 	}
@@ -168,7 +168,7 @@ func (r *run) trouble() string {
 		return ""
 	}
 	for _, entry := range r.result.Entries {
-		if entry.Kind == report.Trouble {
+		if entry.Kind == report.Inconclusive {
 			return strings.Join(append([]string{entry.Text}, entry.Context...), "\n")
 		}
 	}

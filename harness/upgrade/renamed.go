@@ -1,62 +1,120 @@
 package upgrade
 
 import (
-	"cmp"
+	"fmt"
+	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 )
 
-// nextRenaming returns an edit for the first key that has another name now, or nil.
-func nextRenaming(root *yaml.Node) *edit {
-	if found := renaming(root, "channels", "services"); found != nil {
-		return found
+// find returns the nodes at a path, such as "steps.*.wait". * is each item of a list or mapping, and a|b is both keys.
+func find(root *yaml.Node, path string) (found []*yaml.Node) {
+	if path == "" {
+		return []*yaml.Node{root}
 	}
-	if steps := valueOf(root, "steps"); steps != nil {
-		for _, step := range steps.Content {
-			if found := renaming(step, "hold", "breakpoint"); found != nil {
-				return found
-			}
+	first, rest, _ := strings.Cut(path, ".")
+	for key, value := range pairs(root) {
+		if first == "*" || slices.Contains(strings.Split(first, "|"), key.Value) {
+			found = append(found, find(value, rest)...)
 		}
 	}
-	return renaming(root, "defect", "mutation")
-}
-
-// nextReply returns an edit for the first place that calls a reply a response or an answer, or nil.
-func nextReply(root *yaml.Node) *edit {
-	steps := valueOf(root, "steps")
-	if steps == nil {
-		return nil
-	}
-	phases := &yaml.Node{}
-	for _, step := range steps.Content {
-		found := cmp.Or(renaming(valueOf(step, "wait"), "answer", "reply"),
-			renaming(valueOf(step, "send"), "answers", "replies"))
-		if found != nil {
-			return found
+	if first == "*" && root.Kind == yaml.SequenceNode {
+		for _, item := range root.Content {
+			found = append(found, find(item, rest)...)
 		}
-		if phase := valueOf(valueOf(step, "breakpoint"), "phase"); phase != nil {
-			phases.Content = append(phases.Content, phase)
-		}
-	}
-	for _, phase := range phases.Content {
-		values := []*yaml.Node{phase}
-		if uses(steps, phase.Value) == uses(phases, phase.Value) { // else another step needs the matrix's value as it is
-			values = append(values, parameter(root, phase)...)
-		}
-		for _, value := range values {
-			if value.Kind == yaml.ScalarNode && value.Value == "response" {
-				return &edit{key: value, name: "reply"}
-			}
-		}
-	}
-	return nil
-}
-
-// renaming returns an edit that renames a key, or nil if the mapping does not have it.
-func renaming(mapping *yaml.Node, old, name string) *edit {
-	found := editOf(mapping, old)
-	if found != nil {
-		found.name = name
 	}
 	return found
+}
+
+// checks is the path of all steps that compare something.
+const checks = "steps|expect.*.check|await"
+
+// rename changes a word wherever it is one of the nodes that candidates returns.
+func rename(old, name string, candidates func(root *yaml.Node) []*yaml.Node) rewriting {
+	next := editor(func(root *yaml.Node) *edit {
+		for _, node := range candidates(root) {
+			if node.Value == old {
+				return &edit{key: node, name: name}
+			}
+		}
+		return nil
+	})
+	return rewriting{fmt.Sprintf("`%s` is now `%s`", old, name), next.old, next.rewrite}
+}
+
+// keysAt finds the keys of the mappings at some paths.
+func keysAt(paths ...string) func(*yaml.Node) []*yaml.Node {
+	return func(root *yaml.Node) (keys []*yaml.Node) {
+		for _, path := range paths {
+			for _, mapping := range find(root, path) {
+				for key := range pairs(mapping) {
+					keys = append(keys, key)
+				}
+			}
+		}
+		return keys
+	}
+}
+
+// phases finds the phases of breakpoints, also in a matrix.
+func phases(root *yaml.Node) []*yaml.Node {
+	inSteps := &yaml.Node{Content: find(root, "steps.*.breakpoint.phase")}
+	found := slices.Clone(inSteps.Content)
+	for _, phase := range inSteps.Content {
+		if uses(valueOf(root, "steps"), phase.Value) == uses(inSteps, phase.Value) { // else another step needs the old value
+			found = append(found, parameter(root, phase)...)
+		}
+	}
+	return found
+}
+
+// journalChecks leaves out the checks of facts, whose columns and values are the user's own.
+func journalChecks(root *yaml.Node) []*yaml.Node {
+	return slices.DeleteFunc(find(root, checks), func(check *yaml.Node) bool { return valueOf(check, "journal") == nil })
+}
+
+// journalColumns finds the names of a journal's columns.
+func journalColumns(root *yaml.Node) (names []*yaml.Node) {
+	for _, check := range journalChecks(root) {
+		names = slices.Concat(names, find(check, "field"), keysAt("row", "rows.*")(check))
+	}
+	return names
+}
+
+// journalValues finds the values that checks expect in a column of a journal.
+func journalValues(column string) func(*yaml.Node) []*yaml.Node {
+	return func(root *yaml.Node) (values []*yaml.Node) {
+		for _, check := range journalChecks(root) {
+			values = slices.Concat(values, find(check, "row."+column), find(check, "rows.*."+column))
+			if field := valueOf(check, "field"); field != nil && field.Value == column {
+				values = append(values, find(check, "column|set.*")...)
+			}
+		}
+		return values
+	}
+}
+
+// renameCount renames a count of a journal. It also renames the check under `fails`, such as "stripe.pay effects". That
+// must begin with a service, or it may be a title that happens to end in the same word.
+func renameCount(old, name string) rewriting {
+	change := rename(old, name, keysAt(checks+".count"))
+	renameKeys := change.rewrite
+	change.rewrite = func(source string, root, system *yaml.Node) (string, error) {
+		failures := func(root *yaml.Node) *edit {
+			for _, check := range slices.Concat(find(root, "fails.*.check"), find(root, "variants.*.fails.*.check")) {
+				journal, count, _ := strings.Cut(check.Value, " ")
+				service, _, _ := strings.Cut(journal, ".")
+				if count == old && len(find(system, "services|channels."+service)) > 0 {
+					return &edit{key: check, name: journal + " " + name}
+				}
+			}
+			return nil
+		}
+		if failures(root) != nil { // a mutation or a system, so it has no steps
+			return editor(failures).rewrite(source, root, system)
+		}
+		return renameKeys(source, root, system)
+	}
+	return change
 }

@@ -1,5 +1,5 @@
 // Package upgrade rewrites scenarios and system files that are in an old form. Each change of the language has a
-// line in `all`, and its own files here. Delete them when nobody has such files any more.
+// line in `all`. Delete it when nobody has such files any more.
 package upgrade
 
 import (
@@ -22,18 +22,24 @@ var all = []rewriting{
 	{"channels have calls now", channelWithoutCalls, giveCalls},
 	{"`recover` is gone: `try` needs none", recoverOf, removeRecover},
 	{
-		"`static`, `idle`, `polls`, the `command` of an event and the `text` of an edit are gone, " +
-			"because other keys do the same; and the count `sends` is called `effects`",
+		"`static`, `idle`, `polls` and the `command` of an event are gone, because other keys do the same",
 		editor(nextEdit).old, editor(nextEdit).rewrite,
 	},
-	{
-		"`channels` is now `services`, `hold` is `breakpoint`, and `defect` is `mutation`",
-		editor(nextRenaming).old, editor(nextRenaming).rewrite,
-	},
-	{
-		"the phase `response` is now `reply`; `wait` takes `reply`, and `send` takes `replies`",
-		editor(nextReply).old, editor(nextReply).rewrite,
-	},
+	rename("channels", "services", keysAt("")),
+	rename("defect", "mutation", keysAt("")),
+	rename("text", "code", keysAt("edit", "edits.*")),
+	rename("hold", "breakpoint", keysAt("steps.*")),
+	rename("answer", "reply", keysAt("steps.*.wait")),
+	rename("answers", "replies", keysAt("steps.*.send")),
+	rename("rest", "finish", keysAt("steps.*.schedule")),
+	rename("response", "reply", phases),
+	renameCount("sends", "effects"),
+	renameCount("queries", "reads"),
+	rename("message", "id", journalColumns),
+	rename("answer", "reply", journalColumns),
+	rename("query", "read", journalValues("kind")),
+	rename("answered", "replied", journalValues("outcome")),
+	rename("black-holed", "blackholed", journalValues("outcome")),
 }
 
 // Needed returns the first node of a file that is in an old form, and what has changed. If the file is up to date,

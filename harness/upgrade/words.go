@@ -54,24 +54,6 @@ func nextEdit(root *yaml.Node) *edit {
 			return found
 		}
 	}
-	changes := []*yaml.Node{valueOf(root, "edit")} // of a mutation
-	if several := valueOf(root, "edits"); several != nil {
-		changes = several.Content
-	}
-	for _, change := range changes {
-		if found := renaming(change, "text", "code"); found != nil {
-			return found
-		}
-	}
-	failures := []*yaml.Node{valueOf(root, "fails")} // of a mutation
-	for _, variant := range pairs(valueOf(root, "variants")) {
-		failures = append(failures, valueOf(variant, "fails"))
-	}
-	for _, list := range failures {
-		if found := editOfFailures(list); found != nil {
-			return found
-		}
-	}
 	for _, section := range []string{"steps", "expect"} {
 		steps := valueOf(root, section)
 		if steps == nil {
@@ -86,33 +68,10 @@ func nextEdit(root *yaml.Node) *edit {
 	return nil
 }
 
-// editOfFailures returns the edit that a list of checks that must fail needs, or nil.
-func editOfFailures(list *yaml.Node) *edit {
-	if list == nil {
-		return nil
-	}
-	for _, failure := range list.Content {
-		found := editOf(failure, "check")
-		if found == nil {
-			continue
-		}
-		if channel, is := strings.CutSuffix(found.value.Value, " sends"); is && !strings.Contains(channel, " ") {
-			found.instead = []string{"check: " + channel + " effects"}
-			return found
-		}
-	}
-	return nil
-}
-
 // editOfStep returns the edit that a step needs, or nil. All old ways to wait until a worker finds no more work become
 // `wait: {rest: true}`. Expected is true under expect, where lostreply now waits by itself.
 func editOfStep(step *yaml.Node, expected bool) *edit {
 	wait, check := valueOf(step, "wait"), valueOf(step, "check")
-	for _, compares := range []*yaml.Node{check, valueOf(step, "await")} {
-		if found := renaming(valueOf(compares, "count"), "sends", "effects"); found != nil {
-			return found
-		}
-	}
 	if found := editOf(wait, "idle"); found != nil {
 		found.instead = []string{"rest: true"}
 		return found

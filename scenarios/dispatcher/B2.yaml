@@ -36,7 +36,7 @@ expect:
       row: {state: UNKNOWN, attempt_count: 1, outcome_uncertain: true, needs_review: true,
             scheduled: false}
   - check: {title: calls after the expiry, journal: sms, unchanged_since: before}
-  - check: {journal: sms, count: {requests: 1, queries: 0, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 0, effects: 1}}
   - check: {fact: for_review, rows: [[1, UNKNOWN]]}
   - check: {fact: still_scheduled, of: task, rows: []}
   - check: {fact: distinct_tokens, count: 2}

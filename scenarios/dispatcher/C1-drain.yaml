@@ -30,7 +30,7 @@ expect:
   - check: {fact: outcomes, rows: [[ACCEPTED, 20]]}
   - check: {fact: states, rows: [[SENT, 20]]}
   - check: {fact: not_called_once, of: tasks, rows: []}
-  - check: {journal: sms, count: {requests: 20, queries: 0, effects: 20}}
+  - check: {journal: sms, count: {requests: 20, reads: 0, effects: 20}}
   - check:
       journal: sms
       field: ref

@@ -10,7 +10,7 @@ steps:
   - check: {title: claims in progress, fact: open_transactions, count: 8}
   - schedule: {order: [{worker: [w1, w2, w3, w4, w5, w6, w7, w8], after: exit}]}
 expect:
-  - check: {journal: sms, count: {requests: 1, queries: 0, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 0, effects: 1}}
   - check: {fact: attempts, column: [ACCEPTED]}
   - check:
       fact: task

@@ -19,6 +19,6 @@ steps:
 expect:
   - check: {fact: attempts_of_each_task, rows: [[1, [ACCEPTED]], [2, [ACCEPTED]]]}
   - check: {fact: states, rows: [[SENT, 2]]}
-  - check: {journal: sms, count: {requests: 2, queries: 0, effects: 2}}
+  - check: {journal: sms, count: {requests: 2, reads: 0, effects: 2}}
   - check: {fact: attempts_without_outcome, of: attempts, rows: []}
   - check: {fact: leases_left, of: tasks, rows: []}

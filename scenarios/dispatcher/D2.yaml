@@ -13,7 +13,7 @@ steps:
       fact: task
       row: {state: SENDING, attempt_count: 1, lease_owner: w1}
   - run: {program: work, as: probe, prints: "W probe RESULT NOTHING"}
-  - check: {title: calls within the lease, journal: sms, count: {queries: 0}}
+  - check: {title: calls within the lease, journal: sms, count: {reads: 0}}
   - advance: {by: 60001ms}
   - run:
       program: work
@@ -29,7 +29,7 @@ expect:
       fact: task
       row: {state: SENT, attempt_count: 3, outcome_uncertain: false, needs_review: false,
             provider_msg_id: sms-msg-0001, scheduled: false}
-  - check: {journal: sms, count: {requests: 1, queries: 1, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 1, effects: 1}}
   - check: {fact: distinct_tokens, count: 3}
   - check: {fact: attempts_without_outcome, of: attempts, rows: []}
   - check: {fact: leases_left, of: task, rows: []}

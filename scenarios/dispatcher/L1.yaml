@@ -44,7 +44,7 @@ expect:
       fact: task
       row: {state: SENT, attempt_count: 2, outcome_uncertain: false, needs_review: false,
             provider_msg_id: sms-msg-0001, scheduled: false}
-  - check: {journal: sms, count: {requests: 1, queries: 1, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 1, effects: 1}}
   - check: {fact: distinct_tokens, count: 3}
   - check: {fact: logical_notifications, count: 1}
   - check: {fact: external_duplicates, of: attempts, rows: []}

@@ -32,7 +32,7 @@ expect:
         - {channel: sms, state: SENT, attempt_count: 1, outcome_uncertain: false,
            needs_review: false, scheduled: false, provider_msg_id: sms-msg-0001, last_error: null}
   - check: {journal: push, count: {requests: 1, effects: 1}}
-  - check: {journal: sms, count: {requests: 1, queries: 0, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 0, effects: 1}}
   - check: {journal: push, field: key, column: [ntf-task-1]}
   - check: {journal: sms, field: key, column: [ntf-task-2]}
   - check: {journal: push, field: body, matches: '"to": ?"device-1"'}

@@ -30,6 +30,6 @@ expect:
       row: {state: SENT, attempt_count: 2, needs_review: false}
   - check: {journal: sms, field: ref, column: [task-1, task-1]}
   - check: {journal: sms, field: worker, column: [w1, w2]}
-  - check: {journal: sms, field: message, column: [sms-msg-0001, sms-msg-0002]}
-  - check: {title: the second claim made no query, journal: sms, count: {queries: 0}}
+  - check: {journal: sms, field: id, column: [sms-msg-0001, sms-msg-0002]}
+  - check: {title: the second claim made no query, journal: sms, count: {reads: 0}}
   - check: {title: recorded external duplicates, fact: external_duplicates, row: {acceptances: 2}}

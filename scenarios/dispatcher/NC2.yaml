@@ -20,10 +20,10 @@ expect:
   - check: {fact: attempts, column: [TIMEOUT, ACCEPTED]}
   - check: {fact: logical_notifications, count: 1}
   - check: {fact: task, row: {state: SENT, attempt_count: 2, needs_review: false}}
-  - check: {title: no status query, journal: sms, count: {queries: 0}}
+  - check: {title: no status query, journal: sms, count: {reads: 0}}
   - check:
       title: both sends had the same key
       journal: sms
       field: key
       column: [ntf-task-1, ntf-task-1]
-  - check: {journal: sms, field: message, column: [sms-msg-0001, sms-msg-0002]}
+  - check: {journal: sms, field: id, column: [sms-msg-0001, sms-msg-0002]}

@@ -17,7 +17,7 @@ steps:
       fact: task
       row: {state: SENDING, attempt_count: 1, lease_owner: w-p1-a}
   - run: {program: work, as: probe, prints: "W probe RESULT NOTHING"}
-  - check: {title: queries within the lease, journal: sms, count: {queries: 0}}
+  - check: {title: calls within the lease, journal: sms, count: {reads: 0}}
   - advance: {by: 3001ms}
   - run:
       program: work
@@ -34,7 +34,7 @@ expect:
       fact: task
       row: {state: SENT, attempt_count: 2, outcome_uncertain: false, needs_review: false,
             provider_msg_id: sms-msg-0001, scheduled: false}
-  - check: {journal: sms, count: {requests: 1, queries: 1, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 1, effects: 1}}
   - check: {journal: sms, field: ref, column: [task-1, task-1]}
   - check: {title: the successor held another token, fact: token, changed_since: killed}
   - check: {fact: distinct_tokens, count: 2}

@@ -23,5 +23,5 @@ expect:
       row: {state: SUPPRESSED, attempt_count: 2, outcome_uncertain: false, needs_review: false,
             scheduled: false}
   - check: {fact: attempts, column: [TIMEOUT, QUERY_NOT_FOUND, PREF_DISABLED]}
-  - check: {journal: sms, count: {requests: 1, queries: 1, effects: 0}}
+  - check: {journal: sms, count: {requests: 1, reads: 1, effects: 0}}
   - check: {fact: for_review, of: task, rows: []}

@@ -39,9 +39,9 @@ expect:
   - check:
       title: known limit (one notification is sent twice)
       journal: sms
-      field: message
+      field: id
       column: [null, sms-msg-0001, sms-msg-0002]
-  - check: {journal: sms, count: {requests: 2, queries: 1, effects: 2}}
+  - check: {journal: sms, count: {requests: 2, reads: 1, effects: 2}}
   - check: {fact: logical_notifications, count: 1}
   - check: {title: task after the paused worker's send, fact: task, unchanged_since: settled}
   - check: {fact: attempts, column: [LEASE_EXPIRED, QUERY_NOT_FOUND, ACCEPTED]}

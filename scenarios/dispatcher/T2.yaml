@@ -29,7 +29,7 @@ expect:
       fact: task
       row: {state: SENT, attempt_count: 2, outcome_uncertain: false, needs_review: false,
             provider_msg_id: sms-msg-0001, scheduled: false}
-  - check: {journal: sms, count: {requests: 1, queries: 1, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 1, effects: 1}}
   - check: {journal: sms, field: ref, column: [task-1, task-1]}
   - check: {title: the second attempt held another token, fact: token, changed_since: first}
   - check: {fact: distinct_tokens, count: 2}

@@ -34,7 +34,7 @@ steps:
   - check: {fact: still_scheduled, of: task, rows: []}
   - advance: {by: 1h}
   - run: {program: work, as: w4, prints: "W w4 RESULT NOTHING"}
-  - check: {journal: sms, count: {requests: 1, queries: 2, effects: 1}}
+  - check: {journal: sms, count: {requests: 1, reads: 2, effects: 1}}
   - run:
       program: resolve
       as: operator

@@ -35,7 +35,7 @@ steps:
   - check:
       title: calls so far (no redirect was followed)
       journal: push
-      count: {requests: 6, effects: 6, queries: 0}
+      count: {requests: 6, effects: 6, reads: 0}
   - advance: {by: 5001ms}
   - run: {program: drain, as: w2}
 expect:
@@ -49,7 +49,7 @@ expect:
         - [5, [IO_ERROR, ACCEPTED_REPLAY]]
         - [6, [UNPROMISED, ACCEPTED_REPLAY]]
   - check: {fact: states, rows: [[SENT, 6]]}
-  - check: {journal: push, count: {requests: 12, effects: 6, queries: 0}}
+  - check: {journal: push, count: {requests: 12, effects: 6, reads: 0}}
   - check: {fact: distinct_tokens, count: 12}
   - check: {fact: external_duplicates, of: tasks, rows: []}
   - check: {fact: attempts_without_outcome, of: attempts, rows: []}

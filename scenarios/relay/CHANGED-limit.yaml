@@ -36,4 +36,4 @@ expect:
   - check: {fact: unacked, column: [t1-4, t1-5, t1-6, t1-9]}
   - check: {fact: acked, column: [t1-1, t1-2, t1-3]}
   - check: {fact: refused, rows: [[t1, tenant-overlimit, 1]]}
-  - check: {journal: sink, count: {requests: 6, queries: 6}}
+  - check: {journal: sink, count: {requests: 6, reads: 6}}

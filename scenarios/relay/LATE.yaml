@@ -15,4 +15,4 @@ steps:
   - run: {program: probe, prints: ["RESULT: OK", PROBE acked=1, PROBE unacked=0]}
 expect:
   - check: {fact: acked, column: [t1-1]}
-  - check: {journal: sink, count: {requests: 1, queries: 1, effects: 1}}
+  - check: {journal: sink, count: {requests: 1, reads: 1, effects: 1}}

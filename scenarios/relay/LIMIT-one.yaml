@@ -25,4 +25,4 @@ steps:
 expect:
   - check: {fact: unacked, column: [t1-1, t1-2, t1-3, t1-4, t1-5, t1-6, t1-7, t1-13]}
   - check: {fact: refused, rows: [[t1, tenant-overlimit, 5]]}
-  - check: {journal: sink, count: {requests: 9, queries: 8}}
+  - check: {journal: sink, count: {requests: 9, reads: 8}}

@@ -6,7 +6,7 @@ steps:
   - start: {program: deliver, as: [first, second]}
   # The second relay finds nothing due. It reads the figures before the first commits its ACK, and would write them
   # afterwards.
-  - schedule: {order: [{worker: first, after: tally}, {worker: second, after: read-unacked}], rest: [first, second]}
+  - schedule: {order: [{worker: first, after: tally}, {worker: second, after: read-unacked}], finish: [first, second]}
   - run: {program: probe, prints: ["RESULT: OK", PROBE acked=1]}
 expect:
   - check: {fact: counted, row: {acked: 1}}

@@ -20,4 +20,4 @@ expect:
       fact: acked
       count: 8
   - check: {fact: unacked, of: items, rows: []}
-  - check: {journal: sink, field: answer, set: ['{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}']}
+  - check: {journal: sink, field: reply, set: ['{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}', '{"acks":[]}']}

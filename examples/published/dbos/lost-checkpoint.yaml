@@ -1,6 +1,6 @@
 # https://github.com/dbos-inc/dbos-transact-ts/issues/1120: DBOS 4.4.9 fails, 4.25.14 passes.
 scenario: lost-checkpoint
-title: a step is saved, but the workflow does not hear so; it still completes
+title: a step is saved, but the workflow gets no reply; it still completes
 system: dbos
 tags: [lost-reply]
 ends: now

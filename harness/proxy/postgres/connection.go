@@ -32,7 +32,7 @@ type connection struct {
 	clientDone, serverDone chan struct{}
 
 	silent  atomic.Bool           // nothing more is sent to either side
-	trouble atomic.Pointer[error] // the error that the worker gets before its connection ends
+	problem atomic.Pointer[error] // the error that the worker gets before its connection ends
 
 	mutex      sync.Mutex // guards the fields below
 	roundTrips *roundTrips
@@ -68,7 +68,7 @@ func (c *connection) serve() {
 	err := c.open()
 	refusal, refused := errors.AsType[*pgconn.PgError](err)
 	if err != nil && err != io.EOF && !refused && c.ctx.Err() == nil {
-		c.listener.addTrouble(fmt.Errorf("a connection of worker %s to database %s: %w",
+		c.listener.addError(fmt.Errorf("a connection of worker %s to database %s: %w",
 			c.listener.config.Worker, c.listener.config.Database, err))
 		refusal = fatalError(connectionFailure, err.Error())
 	}
@@ -78,7 +78,7 @@ func (c *connection) serve() {
 	_ = c.client.Close()
 }
 
-// connectionFailure is the SQLSTATE for a connection that ends because of trouble.
+// connectionFailure is the SQLSTATE for a connection that ends because of an error.
 const connectionFailure = "08006"
 
 // sendFatal tells the client, if it is still there, why its connection ends.

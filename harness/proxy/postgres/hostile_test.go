@@ -43,8 +43,8 @@ func TestBytesThatAreNotTheProtocol(t *testing.T) {
 		if !strings.HasPrefix(string(reply), "E") {
 			t.Errorf("%s is answered %q, expected an ErrorResponse", what, reply)
 		}
-		if troubles := b.Troubles(); len(troubles) != 1 {
-			t.Errorf("%s: troubles %v, expected one", what, troubles)
+		if errs := b.Errors(); len(errs) != 1 {
+			t.Errorf("%s: errs %v, expected one", what, errs)
 		}
 	}
 }
@@ -62,8 +62,8 @@ func TestAMessageWithAnImpossibleLength(t *testing.T) {
 	if !strings.Contains(string(reply), "08006") {
 		t.Errorf("answered %q, expected 08006", reply)
 	}
-	if troubles := b.Troubles(); len(troubles) != 1 {
-		t.Errorf("troubles %v, expected one", troubles)
+	if errs := b.Errors(); len(errs) != 1 {
+		t.Errorf("errs %v, expected one", errs)
 	}
 }
 
@@ -140,7 +140,7 @@ func TestAServerThatCannotBeReached(t *testing.T) {
 		t.Fatal(err)
 	}
 	reply, _ := io.ReadAll(socket)
-	if !strings.Contains(string(reply), "no such server") || len(b.Troubles()) != 1 {
-		t.Errorf("answered %q with troubles %v", reply, b.Troubles())
+	if !strings.Contains(string(reply), "no such server") || len(b.Errors()) != 1 {
+		t.Errorf("answered %q with errs %v", reply, b.Errors())
 	}
 }

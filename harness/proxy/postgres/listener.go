@@ -80,7 +80,7 @@ type Listener struct {
 	strays      []string
 	closing     bool
 	connections map[*connection]bool
-	troubles    []error
+	errs        []error
 	undecided   []Undecided
 }
 
@@ -146,12 +146,12 @@ func (l *Listener) Traffic() (bytes uint64, busy bool) {
 	return l.traffic.Load(), false
 }
 
-// Troubles returns the errors that are not the worker's: the server could not be reached, or somebody broke the
+// Errors returns the errors that are not the worker's: the server could not be reached, or somebody broke the
 // protocol. The oldest comes first.
-func (l *Listener) Troubles() []error {
+func (l *Listener) Errors() []error {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	return slices.Clone(l.troubles)
+	return slices.Clone(l.errs)
 }
 
 // Undecided is a named event that may have happened: a statement's parameters could not be compared.
@@ -186,10 +186,10 @@ func (l *Listener) addUndecided(all []Undecided) {
 	}
 }
 
-func (l *Listener) addTrouble(err error) {
+func (l *Listener) addError(err error) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	l.troubles = append(l.troubles, err)
+	l.errs = append(l.errs, err)
 }
 
 // Serve starts to serve a connection of the worker, and returns at once.

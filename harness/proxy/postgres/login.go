@@ -124,7 +124,7 @@ func (p *prefixedConn) Read(buffer []byte) (int, error) {
 // CloseWrite tells the other side that nothing more will come.
 func (p *prefixedConn) CloseWrite() error { return network.CloseWrite(p.Conn) }
 
-// fatalError makes the error of a client that may not log in. It is not one of the listener's Troubles.
+// fatalError makes the error of a client that may not log in. It is not one of the listener's Errors.
 func fatalError(sqlState, reason string) *pgconn.PgError {
 	return &pgconn.PgError{Severity: "FATAL", Code: sqlState, Message: "lostreply: " + reason}
 }

@@ -54,8 +54,8 @@ func TestTLSIsRefusedPolitelyWithoutAnAuthority(t *testing.T) {
 	if b.Connections() != 1 {
 		t.Errorf("%d connections came through, expected 1", b.Connections())
 	}
-	if troubles := b.Troubles(); len(troubles) != 0 {
-		t.Errorf("troubles %v", troubles)
+	if errs := b.Errors(); len(errs) != 0 {
+		t.Errorf("errs %v", errs)
 	}
 }
 
@@ -84,8 +84,8 @@ func TestNobodyElseUsesAWorkersConnection(t *testing.T) {
 			t.Errorf("%s with password %q: %v, expected %q", each.user, each.password, err, each.state)
 		}
 	}
-	if troubles := b.Troubles(); len(troubles) > 0 {
-		t.Errorf("a refused login is among the troubles: %v", troubles)
+	if errs := b.Errors(); len(errs) > 0 {
+		t.Errorf("a refused login is among the errs: %v", errs)
 	}
 	if came := b.Connections(); came != 1 {
 		t.Errorf("%d connections came through, expected 1: a refused login does not count",

@@ -55,7 +55,7 @@ func TestAnOpenLoginLeadsToTheScenariosDatabase(t *testing.T) {
 	if !slices.Equal(names, []string{"shop", "billing"}) {
 		t.Errorf("the names are %q, expected shop and billing", names)
 	}
-	if strays, troubles := b.Strays(), b.Troubles(); len(strays)+len(troubles) > 0 {
-		t.Errorf("strays %q, troubles %v", strays, troubles)
+	if strays, errs := b.Strays(), b.Errors(); len(strays)+len(errs) > 0 {
+		t.Errorf("strays %q, errs %v", strays, errs)
 	}
 }

@@ -21,8 +21,8 @@ func (c *connection) pump() {
 	})()
 	go c.pumpRequests()
 	c.pumpReplies()
-	if trouble := c.trouble.Load(); trouble != nil {
-		c.sendFatal(fatalError(connectionFailure, (*trouble).Error()))
+	if problem := c.problem.Load(); problem != nil {
+		c.sendFatal(fatalError(connectionFailure, (*problem).Error()))
 	}
 	if !c.silent.Load() {
 		_ = c.client.Close()
@@ -50,7 +50,7 @@ var errSilent = errors.New("the connection has been silenced")
 func (c *connection) pumpRequests() {
 	defer close(c.clientDone)
 	requests := &messageStream{Stream: network.Stream{From: c.client, To: c.server}}
-	c.reportTrouble("from the worker", c.forwardRequests(requests))
+	c.reportError("from the worker", c.forwardRequests(requests))
 	c.replyAtGate.Lock()
 	silent := c.silent.Load()
 	c.replyAtGate.Unlock()
@@ -87,8 +87,8 @@ func (c *connection) pumpReplies() {
 		replies.pass() // let the worker read a dying server's last messages
 		_ = replies.Flush()
 		return
-	case isTrouble(err):
-		c.reportTrouble("from the server", err)
+	case isProtocolError(err):
+		c.reportError("from the server", err)
 		_ = c.server.CloseWrite()
 	default: // the worker has gone
 		_ = c.client.SetReadDeadline(expiredDeadline)
@@ -265,18 +265,18 @@ func isClosed(channel <-chan struct{}) bool {
 	}
 }
 
-// isTrouble reports whether an error is more than the end of a connection: somebody broke the protocol.
-func isTrouble(err error) bool {
+// isProtocolError reports whether an error is more than the end of a connection: somebody broke the protocol.
+func isProtocolError(err error) bool {
 	_, ok := errors.AsType[protocolError](err)
 	return ok
 }
 
-// reportTrouble keeps an error for the listener's Troubles, and for the worker, if isTrouble.
-func (c *connection) reportTrouble(direction string, err error) {
-	if !isTrouble(err) {
+// reportError keeps an error for the listener's Errors, and for the worker, if isProtocolError.
+func (c *connection) reportError(direction string, err error) {
+	if !isProtocolError(err) {
 		return
 	}
-	c.listener.addTrouble(fmt.Errorf("%s, worker %s, database %s: %w", direction,
+	c.listener.addError(fmt.Errorf("%s, worker %s, database %s: %w", direction,
 		c.listener.config.Worker, c.listener.config.Database, err))
-	c.trouble.Store(&err)
+	c.problem.Store(&err)
 }

@@ -43,8 +43,8 @@ func TestDisconnectDuringLoginIsHarmless(t *testing.T) {
 			}
 			_ = client.Close()
 			<-ended
-			if troubles := l.Troubles(); len(troubles) > 0 {
-				t.Errorf("after %q, resets %v: %v", said, resets, troubles)
+			if errs := l.Errors(); len(errs) > 0 {
+				t.Errorf("after %q, resets %v: %v", said, resets, errs)
 			}
 			if err := l.Close(t.Context()); err != nil {
 				t.Error(err)

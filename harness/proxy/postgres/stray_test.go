@@ -44,8 +44,8 @@ func TestOnlyTheGivenDatabaseIsReached(t *testing.T) {
 			t.Errorf("%s: strays %v, expected %q among them", each.parameters, b.Strays(), each.asked)
 		}
 	}
-	if troubles := b.Troubles(); len(troubles) > 0 {
-		t.Errorf("troubles %v: a worker's mistake is no trouble of the harness", troubles)
+	if errs := b.Errors(); len(errs) > 0 {
+		t.Errorf("errors %v: a worker's mistake is not lostreply's", errs)
 	}
 }
 

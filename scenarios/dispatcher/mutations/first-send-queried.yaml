@@ -13,6 +13,6 @@ edits:
       old: 'case mode == Queryable:'
       new: 'case mode == Queryable && (uncertain || !absent):'
 fails:
-  - {scenario: N2, check: sms queries}
-  - {scenario: C1, check: sms queries}
+  - {scenario: N2, check: sms reads}
+  - {scenario: C1, check: sms reads}
 also: [B2, C1-drain, C2]

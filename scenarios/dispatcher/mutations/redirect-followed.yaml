@@ -8,4 +8,4 @@ edit:
     old: return http.ErrUseLastResponse
     new: return nil
 fails:
-  - {scenario: U1, check: calls so far (no redirect was followed) queries}
+  - {scenario: U1, check: calls so far (no redirect was followed) reads}

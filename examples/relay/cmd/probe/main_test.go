@@ -54,7 +54,7 @@ func honest(t *testing.T) *stand {
 		t.Fatal(err)
 	}
 	s.log = `{"records":[{"kind":"request","key":"t1-1","accepted":true,"status":200,` +
-		`"outcome":"answered","answer":"{\"acks\":[\"t1-1\"]}"}]}`
+		`"outcome":"replied","reply":"{\"acks\":[\"t1-1\"]}"}]}`
 	sink := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/log" {
 			w.WriteHeader(http.StatusNotFound)
@@ -123,9 +123,9 @@ func TestEventsThatAreNowhere(t *testing.T) {
 func TestASinkThatSaysOtherwise(t *testing.T) {
 	for _, row := range []struct{ old, new, want string }{
 		{`{\"acks\":[\"t1-1\"]}`, `{\"acks\":[]}`, "BAD acked_without_ack=1"},
-		{`"answered"`, `"severed"`, "BAD acked_without_ack=1"},
+		{`"replied"`, `"severed"`, "BAD acked_without_ack=1"},
 		{`"status":200`, `"status":503`, "BAD acked_without_ack=1"},
-		{`"kind":"request"`, `"kind":"query"`, "BAD acked_without_delivery=1"},
+		{`"kind":"request"`, `"kind":"read"`, "BAD acked_without_delivery=1"},
 		{`[\"t1-1\"]`, `[\"t1-1\",\"t1-9\"]`, "BAD sink_acks_of_unknown_items=1"},
 		{`"key":"t1-1"`, `"key":"t1-9"`, "BAD deliveries_of_unknown_items=1"},
 	} {

@@ -189,7 +189,7 @@ func (s *seen) compareSink(records []record, log []entry) {
 		}
 		for _, id := range acksIn(call) {
 			said[id] = true
-			if call.Outcome == "answered" {
+			if call.Outcome == "replied" {
 				heard[id] = true
 			}
 		}

@@ -73,7 +73,7 @@ type entry struct {
 	Item     *string `json:"key"`
 	Accepted bool    `json:"accepted"`
 	Outcome  string  `json:"outcome"`
-	Answer   *string `json:"answer"`
+	Answer   *string `json:"reply"`
 	Status   *int    `json:"status"`
 }
 
