@@ -149,7 +149,7 @@ func quoted(words []string) string { return "`" + strings.Join(words, "`, `") + 
 
 func journalCounts() []string {
 	var names []string
-	for _, total := range fakes.TableOf(nil).Totals {
+	for _, total := range fakes.TableOf(nil).Counts {
 		names = append(names, total.Name)
 	}
 	return names

@@ -15,7 +15,7 @@ func expectAnswer(t *testing.T, got result, status int, body string) {
 	}
 }
 
-func expectTotals(t *testing.T, got, want fakes.Totals) {
+func expectCounts(t *testing.T, got, want fakes.Counts) {
 	t.Helper()
 	if got != want {
 		t.Errorf("totals\n got %+v\nwant %+v", got, want)
@@ -27,7 +27,7 @@ func TestPushReplaysAKnownKey(t *testing.T) {
 	expectAnswer(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":false}`)
 	expectAnswer(t, s.send("k2"), 200, `{"id":"push-msg-0002","replayed":false}`)
 	expectAnswer(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":true}`)
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 3, Effects: 2})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 2})
 
 	record := s.Journal()[2]
 	want := fakes.Record{
@@ -49,7 +49,7 @@ func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
 	expectAnswer(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0003"}`)
 	expectAnswer(t, s.query("task-1"), 200,
 		`{"ref":"task-1","count":2,"ids":["sms-msg-0001","sms-msg-0003"]}`)
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 3, Effects: 3, Reads: 2})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 3, Reads: 2})
 }
 
 func TestAServiceCanIgnoreKeys(t *testing.T) {
@@ -93,7 +93,7 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 		expectAnswer(t, charge(`{"sum":2,"to":"a"}`), status,
 			`{"error":{"message":"the key k1 was used before, for another request"}}`+"\n")
 		expectAnswer(t, charge(`{"to":"a", "sum":1}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`) // reordered fields
-		expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 2, Effects: 1})
+		expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 1})
 	}
 }
 
@@ -134,7 +134,7 @@ func TestStatusBeforeAndAfterAcceptance(t *testing.T) {
 	if journal[0].Accepted || !journal[1].Accepted || journal[1].Status != 503 {
 		t.Errorf("before acceptance: %+v\nafter: %+v", journal[0], journal[1])
 	}
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 2, Effects: 1})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 1})
 }
 
 func TestSystemYAMLCanDefineTheWholeAnswer(t *testing.T) {
@@ -164,7 +164,7 @@ func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
 		t.Errorf("headers of a refusal %v, of a changed answer %v", refused.header, changed.header)
 	}
 	expectAnswer(t, s.send("k"), 402, `{"error":{"code":"declined"}}`)
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3})
 }
 
 func TestScriptsChooseByKeyAndRef(t *testing.T) {
@@ -212,7 +212,7 @@ func TestScriptedBodies(t *testing.T) {
 		"Idempotency-Key", "k"))
 	expectAnswer(t, ownRedirect, 302, `{"error":{"message":"Found"}}`+"\n")
 	expectAnswer(t, s.send("k"), 200, "")
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 5, Acceptances: 4, Effects: 1})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 5, Acceptances: 4, Effects: 1})
 }
 
 func TestQueriesAreScriptedByNumberAndRef(t *testing.T) {

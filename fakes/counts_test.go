@@ -10,7 +10,7 @@ import (
 
 func TestTheLoaderKnowsEachTotal(t *testing.T) {
 	var counted []string
-	for _, total := range fakes.TableOf(nil).Totals {
+	for _, total := range fakes.TableOf(nil).Counts {
 		counted = append(counted, total.Name)
 	}
 	if known := scenario.JournalCounts(); !slices.Equal(counted, known) {

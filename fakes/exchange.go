@@ -39,7 +39,7 @@ func (x *exchange) run() connAction {
 	answer := x.process()
 	service.updateRecord(x.number, func(record *Record) { record.Reply = string(answer.body) })
 	x.decision.ReportApplied()
-	e.Phase, e.Raw = fault.Reply, answer.raw()
+	e.Phase, e.RequestNth, e.Raw = fault.Reply, e.Nth, answer.raw()
 	if !x.askGate(&e) {
 		return x.action
 	}

@@ -1,4 +1,4 @@
 package fakes
 
-// Totals counts the whole journal.
-func (c *Service) Totals() Totals { return totalsOf(c.Journal()) }
+// Counts counts the whole journal.
+func (c *Service) Counts() Counts { return countsOf(c.Journal()) }

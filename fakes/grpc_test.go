@@ -100,7 +100,7 @@ func TestSettleWaitsForGRPCCallsSentJustBeforeTheEnd(t *testing.T) {
 		_, _ = conn.Write(sent.Bytes())
 		_ = conn.Close()
 		s.settle()
-		if got := s.Totals(); got.Requests != i+1 || got.Effects != i+1 {
+		if got := s.Counts(); got.Requests != i+1 || got.Effects != i+1 {
 			t.Fatalf("after %d calls: %+v", i+1, got)
 		}
 	}

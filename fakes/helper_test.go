@@ -229,7 +229,7 @@ func (s *testService) awaitReached(breakpoint *fault.Breakpoint) {
 
 func (s *testService) resolve(breakpoint *fault.Breakpoint, does func(fault.Target)) {
 	s.t.Helper()
-	if err := s.gate.Resolve(breakpoint, fault.Fault{Name: "test", Do: does}); err != nil {
+	if err := s.gate.Resolve(breakpoint, fault.Action{Name: "test", Do: does}); err != nil {
 		s.t.Fatal(err)
 	}
 }

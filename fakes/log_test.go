@@ -57,7 +57,7 @@ func TestReadingTheLogIsNotJournaled(t *testing.T) {
 	if !third.Accepted || third.Answer != nil || third.Outcome != fakes.OutcomeReset {
 		t.Errorf("third record: %+v", third)
 	}
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 2, Effects: 2})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 2})
 }
 
 func TestALostReplyIsInTheJournal(t *testing.T) {
@@ -83,5 +83,5 @@ func TestWithoutALogItsPathIsACall(t *testing.T) {
 	if got := s.call("GET", "/log", ""); got.body != `{"id":"log"}` {
 		t.Errorf("GET /log without a log: %+v", got)
 	}
-	expectTotals(t, s.Totals(), fakes.Totals{Reads: 1})
+	expectCounts(t, s.Counts(), fakes.Counts{Reads: 1})
 }

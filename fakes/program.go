@@ -112,7 +112,7 @@ func (p *program) serve(gated gatedCall, r *http.Request) connAction {
 	if !isStreaming(reply) {
 		reply.Body, body, _ = readAhead(reply.Body)
 	}
-	e.Phase, e.Raw = fault.Reply, rawReply(reply.StatusCode, reply.Header, body)
+	e.Phase, e.RequestNth, e.Raw = fault.Reply, e.Nth, rawReply(reply.StatusCode, reply.Header, body)
 	if !gated.askGate(&e) {
 		return gated.action
 	}

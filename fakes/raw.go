@@ -39,11 +39,11 @@ func rawMessage(firstLine string, header http.Header, body []byte) fault.RawText
 			fmt.Fprintf(&text, "%s: %s\n", name, value)
 		}
 	}
-	shown := fault.Cut(body, fault.MaxShownBytes)
+	shown := fault.Truncate(body, fault.MaxShownBytes)
 	if !utf8.ValidString(shown) {
 		shown = fmt.Sprintf("(%d bytes of binary data)", len(body))
 	}
-	return fault.RawText(fault.Cut(text.String()+"\n"+shown, fault.MaxShownBytes))
+	return fault.RawText(fault.Truncate(text.String()+"\n"+shown, fault.MaxShownBytes))
 }
 
 // raw is the whole answer as the history shows it, even if the script sends only a part.

@@ -65,8 +65,8 @@ type Record struct {
 	Violation string
 }
 
-// Totals has the counts of a journal.
-type Totals struct {
+// Counts has the counts of a journal.
+type Counts struct {
 	Requests    int // refused ones too
 	Acceptances int // accepted requests
 	Effects     int // accepted requests that did something new, so no replays
@@ -75,33 +75,33 @@ type Totals struct {
 	Violations  int
 }
 
-func totalsOf(records []Record) Totals {
-	var totals Totals
+func countsOf(records []Record) Counts {
+	var counts Counts
 	for _, record := range records {
 		switch record.Kind {
 		case RequestRecord:
-			totals.Requests++
+			counts.Requests++
 		case ReadRecord:
-			totals.Reads++
+			counts.Reads++
 		case StrayRecord:
-			totals.Strays++
+			counts.Strays++
 		}
 		if record.Accepted {
-			totals.Acceptances++
+			counts.Acceptances++
 			if !record.Replayed {
-				totals.Effects++
+				counts.Effects++
 			}
 		}
 		if record.Violation != "" {
-			totals.Violations++
+			counts.Violations++
 		}
 	}
-	return totals
+	return counts
 }
 
 // list returns the counts with their names, for checks.
-func (t Totals) list() []check.Total {
-	return []check.Total{
+func (t Counts) list() []check.NamedCount {
+	return []check.NamedCount{
 		{Name: "requests", Number: int64(t.Requests)},
 		{Name: "acceptances", Number: int64(t.Acceptances)},
 		{Name: "effects", Number: int64(t.Effects)},
@@ -119,9 +119,9 @@ func JournalColumns() []string {
 	}
 }
 
-// TableOf makes a table of records, with their totals, for checks. A value that a call does not have is nil.
+// TableOf makes a table of records, with their counts, for checks. A value that a call does not have is nil.
 func TableOf(records []Record) check.Table {
-	table := check.Table{Columns: JournalColumns(), Totals: totalsOf(records).list()}
+	table := check.Table{Columns: JournalColumns(), Counts: countsOf(records).list()}
 	for _, r := range records {
 		var status any
 		if r.Status != 0 {

@@ -43,7 +43,7 @@ func TestFiftyCallersAtOnce(t *testing.T) {
 			}
 		}
 	})
-	expectTotals(t, s.Totals(), fakes.Totals{
+	expectCounts(t, s.Counts(), fakes.Counts{
 		Requests: callers * calls, Acceptances: callers * calls, Effects: callers * calls / 2,
 	})
 	perWorker := map[string]int{}
@@ -77,7 +77,7 @@ func TestEachCallOnAConnectionHasItsOwnAnswer(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 	expectAnswer(t, send("k3"), 200, `{"id":"push-msg-0003","replayed":false}`)
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 3, Acceptances: 3, Effects: 3})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 3})
 }
 
 func TestASlowCallerDoesNotDelayOthers(t *testing.T) {
@@ -95,7 +95,7 @@ func TestASlowCallerDoesNotDelayOthers(t *testing.T) {
 	if _, err := io.WriteString(slow, "}"); err != nil {
 		t.Fatal(err)
 	}
-	s.await("two", func(fakes.Record) bool { return s.Totals().Acceptances == 2 })
+	s.await("two", func(fakes.Record) bool { return s.Counts().Acceptances == 2 })
 }
 
 func TestSettleWaitsForCallsSentJustBeforeTheEnd(t *testing.T) {
@@ -115,7 +115,7 @@ func TestSettleWaitsForCallsSentJustBeforeTheEnd(t *testing.T) {
 			"Content-Length: 0\r\n\r\n", i)
 		conn.Close()
 		s.settle()
-		if got := s.Totals(); got.Requests != i+1 || got.Effects != i+1 {
+		if got := s.Counts(); got.Requests != i+1 || got.Effects != i+1 {
 			t.Fatalf("after %d calls: %+v", i+1, got)
 		}
 	}
@@ -156,7 +156,7 @@ func TestClosingAServerLeavesTheServiceOpen(t *testing.T) {
 	if _, err := s.NewServer("a", 3); !errors.Is(err, fakes.ErrClosed) {
 		t.Errorf("a server of a closed service: %v", err)
 	}
-	expectTotals(t, s.Totals(), fakes.Totals{Requests: 1, Acceptances: 1, Effects: 1})
+	expectCounts(t, s.Counts(), fakes.Counts{Requests: 1, Acceptances: 1, Effects: 1})
 }
 
 func TestCloseLeavesNothingRunning(t *testing.T) {

@@ -41,7 +41,7 @@ func TestAnInvalidCallIsRefusedAndRecorded(t *testing.T) {
 				!strings.Contains(record.Violation, wrong.problem) {
 				t.Errorf("record %+v", record)
 			}
-			if totals := s.Totals(); totals.Violations != 1 || totals.Acceptances != 0 {
+			if totals := s.Counts(); totals.Violations != 1 || totals.Acceptances != 0 {
 				t.Errorf("totals %+v", totals)
 			}
 		})
@@ -130,10 +130,10 @@ func TestIncompleteCallIsNotARequest(t *testing.T) {
 	s.raw(head)
 	s.raw("")
 	s.settle()
-	expectTotals(t, s.Totals(), fakes.Totals{Strays: 2})
+	expectCounts(t, s.Counts(), fakes.Counts{Strays: 2})
 	// Once complete, the same call counts as a request.
 	if got := s.raw(head + "Connection: close\r\nContent-Length: 5\r\n\r\n12345"); got == "" {
 		t.Error("no answer")
 	}
-	expectTotals(t, s.Totals(), fakes.Totals{Strays: 2, Requests: 1, Acceptances: 1, Effects: 1})
+	expectCounts(t, s.Counts(), fakes.Counts{Strays: 2, Requests: 1, Acceptances: 1, Effects: 1})
 }

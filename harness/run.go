@@ -39,7 +39,7 @@ func RunScenario(
 		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
 	}
 	var fx *fixture.Fixture
-	reason, err := shared.Unmet(ctx, s)
+	reason, err := shared.WhySkipped(ctx, s)
 	if reason != "" {
 		r.Skipped = reason
 		r.Judge()
@@ -84,16 +84,16 @@ func executeWithSidecars(
 }
 
 // execute runs the steps, waits until the workers are at rest, and judges the expectations. It also adds what is judged
-// in every scenario (see Aftermath), and reasons why the run may prove nothing (see Doubts).
+// in every scenario (see GeneralFailures), and reasons why the run may prove nothing (see Doubts).
 func execute(
 	ctx context.Context, fx *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
 ) {
-	stepsCtx, cancel := fx.Within(ctx)
+	stepsCtx, cancel := fx.UntilInconclusive(ctx)
 	defer cancel()
 	checksStart := finalChecksStart(s.Steps)
 	completed := runSteps(stepsCtx, fx, s.Steps[:checksStart], r)
 	if completed {
-		if err := fx.ComeToRest(stepsCtx); err != nil {
+		if err := fx.AwaitAllAtRest(stepsCtx); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 		}
 	}
@@ -112,7 +112,7 @@ func execute(
 		}
 	}
 	var calls, others []report.Entry
-	for _, result := range fx.Aftermath() {
+	for _, result := range fx.GeneralFailures() {
 		entry := report.Entry{
 			Kind: report.Check, Line: result.Line, At: fileAndLine(positionOrStart(result.At, s)), After: fx.Recorded(),
 		}

@@ -45,7 +45,7 @@ func (c *lintCommand) Run() error {
 	for _, s := range chosen.scenarios {
 		warnings = append(warnings, scenario.Lint(s)...)
 	}
-	warnings = warnings.Sorted() // without repeats: the cells of a matrix have the same warnings
+	warnings = warnings.Sorted() // without repeats: the cases of a matrix have the same warnings
 	for _, warning := range warnings {
 		fmt.Printf("%s: warning: %s\n", warning.At, warning.Message)
 	}

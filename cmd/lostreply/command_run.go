@@ -174,7 +174,7 @@ func (f *runFlags) runScenarios(
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.
 func waitForInterrupt(ctx context.Context, shared *fixture.Shared) {
-	kept := shared.Kept()
+	kept := shared.KeptDatabases()
 	switch {
 	case len(kept) == 0:
 		fmt.Fprintln(os.Stderr, "--keep: there is no database to keep")

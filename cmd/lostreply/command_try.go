@@ -68,8 +68,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		Say:   narrator.say, Found: narrator.found, Progress: narrator.progress,
 	})
 	progress.show("")
-	var stuck try.Stuck
-	if errors.As(err, &stuck) {
+	if errors.As(err, new(try.NeedsInput)) {
 		return usageError{err}
 	}
 	if err != nil {

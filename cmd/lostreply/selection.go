@@ -264,7 +264,7 @@ func distinct(scenarios []*scenario.Scenario) []*scenario.Scenario {
 	seen := map[string]bool{}
 	var kept []*scenario.Scenario
 	for _, s := range scenarios {
-		key := s.File + "\x00" + s.Cell
+		key := s.File + "\x00" + s.Case
 		if !seen[key] {
 			kept = append(kept, s)
 		}
@@ -334,20 +334,20 @@ func pluralise(n int, noun string) string {
 	return fmt.Sprintf("%d %s", n, noun)
 }
 
-// summariseNames lists the names of scenarios. For a matrix, it gives only the number of cells, because there may be
+// summariseNames lists the names of scenarios. For a matrix, it gives only the number of cases, because there may be
 // hundreds.
 func summariseNames(names []string) string {
 	var listed []string
-	cells := map[string]int{}
+	cases := map[string]int{}
 	for _, name := range names {
 		id, _, _ := strings.Cut(name, "[")
-		if cells[id]++; cells[id] == 1 {
+		if cases[id]++; cases[id] == 1 {
 			listed = append(listed, id)
 		}
 	}
 	for i, id := range listed {
-		if cells[id] > 1 {
-			listed[i] = fmt.Sprintf("%s (%s)", id, pluralise(cells[id], "cell"))
+		if cases[id] > 1 {
+			listed[i] = fmt.Sprintf("%s (%s)", id, pluralise(cases[id], "case"))
 		}
 	}
 	return strings.Join(listed, ", ")

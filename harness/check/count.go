@@ -41,19 +41,19 @@ func (s Size) judge(subject string, table Table) []Line {
 	return []Line{table.compareCount(subject, Amount(s), int64(len(table.Rows)))}
 }
 
-// Totals expects counts of a journal, such as {requests: 2, effects: 1}. Each count gives a line.
-type Totals []ExpectedTotal
+// JournalCounts expects counts of a journal, such as {requests: 2, effects: 1}. Each count gives a line.
+type JournalCounts []ExpectedCount
 
-// ExpectedTotal is what one of a journal's counts must be.
-type ExpectedTotal struct {
+// ExpectedCount is what one of a journal's counts must be.
+type ExpectedCount struct {
 	Name   string
 	Number Amount
 }
 
 // Keyword is the comparison's key in a scenario.
-func (Totals) Keyword() string { return "count" }
+func (JournalCounts) Keyword() string { return "count" }
 
-func (t Totals) judge(subject string, table Table) []Line {
+func (t JournalCounts) judge(subject string, table Table) []Line {
 	var lines []Line
 	for _, expected := range t {
 		lines = append(lines, judgeTotal(checkName(subject, expected.Name), expected, table))
@@ -61,9 +61,9 @@ func (t Totals) judge(subject string, table Table) []Line {
 	return lines
 }
 
-func judgeTotal(name string, expected ExpectedTotal, table Table) Line {
+func judgeTotal(name string, expected ExpectedCount, table Table) Line {
 	var known []string
-	for _, actual := range table.Totals {
+	for _, actual := range table.Counts {
 		if actual.Name == expected.Name {
 			return table.compareCount(name, expected.Number, actual.Number)
 		}

@@ -12,7 +12,7 @@ func push(requests, sends int64) check.Table {
 	for range requests {
 		table.Rows = append(table.Rows, []any{"ntf-task-1"})
 	}
-	table.Totals = []check.Total{{Name: "requests", Number: requests}, {Name: "effects", Number: sends}}
+	table.Counts = []check.NamedCount{{Name: "requests", Number: requests}, {Name: "effects", Number: sends}}
 	return table
 }
 
@@ -26,17 +26,17 @@ FAIL attempts (expected=1, actual=2)
      row 2: {outcome: B}
 `},
 		{"a journal's counts", "push", push(2, 1),
-			expecting(check.Totals{{Name: "requests", Number: exactly(2)}, {Name: "effects", Number: exactly(1)}}), `
+			expecting(check.JournalCounts{{Name: "requests", Number: exactly(2)}, {Name: "effects", Number: exactly(1)}}), `
 ok   push requests (expected=2, actual=2)
 ok   push effects (expected=1, actual=1)
 `},
 		{"one of a journal's counts fails", "push", push(1, 2),
-			expecting(check.Totals{{Name: "effects", Number: exactly(1)}}), `
+			expecting(check.JournalCounts{{Name: "effects", Number: exactly(1)}}), `
 FAIL push effects (expected=1, actual=2)
      row 1: {key: ntf-task-1}
 `},
 		{"a misspelt count", "push", push(1, 1),
-			expecting(check.Totals{{Name: "effect", Number: exactly(1)}}), `
+			expecting(check.JournalCounts{{Name: "effect", Number: exactly(1)}}), `
 INCONCLUSIVE push effect (expected=1, actual=no such count)
      unknown count "effect": did you mean "effects"? valid: effects, requests
 `},

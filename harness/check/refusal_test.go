@@ -17,7 +17,7 @@ func TestOfRefusesVacuousCheck(t *testing.T) {
 	runCases(t, []comparisonCase{
 		{"rows exist", "lost", tableOf("id"), of(orders), "ok   lost (expected=0, actual=0)\n"},
 		{"a journal that saw a query", "lost", tableOf("id"),
-			of(check.Table{Totals: []check.Total{{Name: "queries", Number: 1}}}),
+			of(check.Table{Counts: []check.NamedCount{{Name: "queries", Number: 1}}}),
 			"ok   lost (expected=0, actual=0)\n"},
 		{"no rows exist", "lost", tableOf("id"), of(tableOf("id")), `
 INCONCLUSIVE lost (expected=0, actual=0)
@@ -40,7 +40,7 @@ func TestExposes(t *testing.T) {
 	exposing := func(comparison check.Comparison, of *check.RequiredRows) check.Expectation {
 		return check.Expectation{Comparison: comparison, Exposes: "the resend went out twice", Requires: of}
 	}
-	twice := check.Totals{{Name: "effects", Number: exactly(2)}}
+	twice := check.JournalCounts{{Name: "effects", Number: exactly(2)}}
 	overwritten := check.Row{{Key: "state", Value: "UNKNOWN"}, {Key: "token", Value: nil}}
 	orders := &check.RequiredRows{Name: "orders", Table: tableOf("id", []any{int64(1)})}
 	runCases(t, []comparisonCase{
@@ -61,7 +61,7 @@ FAIL negative control did not expose: the resend went out twice ` +
 				`(expected={state: UNKNOWN, token: null}, actual={state: UNKNOWN, token: a1})
 `},
 		{"the worker could not start: nothing is no witness", "sms", push(0, 0),
-			exposing(check.Totals{{Name: "effects", Number: exactly(0)}}, nil), `
+			exposing(check.JournalCounts{{Name: "effects", Number: exactly(0)}}, nil), `
 INCONCLUSIVE negative control exposes: the resend went out twice (expected=0, actual=0)
      an empty result proves nothing: use ` + "`of`" + ` to name the rows that must exist
 `},
@@ -70,7 +70,7 @@ INCONCLUSIVE negative control exposes: the resend went out twice (expected=0, ac
 		{"a witness over no rows fails", "attempts", outcomes(), exposing(check.Size(exactly(2)), nil),
 			"FAIL negative control did not expose: the resend went out twice (expected=2, actual=0)\n"},
 		{"a misspelt witness", "sms", push(2, 2),
-			exposing(check.Totals{{Name: "effect", Number: exactly(2)}}, nil), `
+			exposing(check.JournalCounts{{Name: "effect", Number: exactly(2)}}, nil), `
 INCONCLUSIVE negative control exposes: the resend went out twice (expected=2, actual=no such count)
      unknown count "effect": did you mean "effects"? valid: effects, requests
 `},

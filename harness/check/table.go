@@ -14,12 +14,12 @@ type Table struct {
 	Columns []string
 	// Rows have one value for each column.
 	Rows [][]any
-	// Totals are the counts of a journal (requests, sends, …).
-	Totals []Total
+	// Counts are the counts of a journal (requests, sends, …).
+	Counts []NamedCount
 }
 
-// Total is one named count.
-type Total struct {
+// NamedCount is one named count.
+type NamedCount struct {
 	Name   string
 	Number int64
 }
@@ -63,7 +63,7 @@ func (t Table) values(field string) ([]any, string) {
 
 // empty reports whether there are no rows, and all counts are 0.
 func (t Table) empty() bool {
-	for _, total := range t.Totals {
+	for _, total := range t.Counts {
 		if total.Number != 0 {
 			return false
 		}
@@ -86,7 +86,7 @@ func (t Table) namedRows() []any {
 
 // compactListing lists the rows for a failed check. If the rows differ, it shows only the columns that vary.
 func (t Table) compactListing() []string {
-	if t.Totals != nil {
+	if t.Counts != nil {
 		t = t.selectColumns("worker", "call", "key", "ref", "outcome")
 	}
 	var varying []string

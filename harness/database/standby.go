@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/clock"
 )
 
-// Standby is a server that follows a primary by streaming replication, until CutOff or Promote. Only one
+// Standby is a server that follows a primary by streaming replication, until Detach or Promote. Only one
 // goroutine may call its methods at a time.
 type Standby struct {
 	*Server
@@ -67,7 +67,7 @@ func (s *Standby) configure() error {
 	return nil
 }
 
-// CatchUp waits until the standby has all data that the primary has committed. It does nothing after CutOff.
+// CatchUp waits until the standby has all data that the primary has committed. It does nothing after Detach.
 func (s *Standby) CatchUp(ctx context.Context) error {
 	if s.cutOff {
 		return nil
@@ -83,8 +83,8 @@ func (s *Standby) CatchUp(ctx context.Context) error {
 	return nil
 }
 
-// CutOff ends the replication. The standby has all data that the primary has committed so far, and gets no more.
-func (s *Standby) CutOff(ctx context.Context) error {
+// Detach ends the replication. The standby has all data that the primary has committed so far, and gets no more.
+func (s *Standby) Detach(ctx context.Context) error {
 	if err := s.CatchUp(ctx); err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (s *Standby) CutOff(ctx context.Context) error {
 }
 
 // Promote crashes the primary if it still runs, and returns when the standby accepts writes. The standby has
-// all data that the primary had committed, or had committed before CutOff.
+// all data that the primary had committed, or had committed before Detach.
 func (s *Standby) Promote(ctx context.Context) error {
 	if s.primary.Pid() != 0 {
 		if err := s.CatchUp(ctx); err != nil {

@@ -42,7 +42,7 @@ func TestAStandbyTakesOver(t *testing.T) {
 			insert("before")
 			do(test.restart, standby.CatchUp)
 			do(test.restart, primary.Restart)
-			do(test.cutOff, standby.CutOff)
+			do(test.cutOff, standby.Detach)
 			insert("after")
 			do(test.crash, standby.CatchUp)
 			do(test.crash, primary.Crash)

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// Breakpoint holds one event until a fault is applied to it.
+// Breakpoint holds one event until an Action is applied to it.
 type Breakpoint struct {
 	reached  chan struct{}
 	missed   chan struct{}
@@ -46,7 +46,7 @@ var (
 	ErrResolved   = errors.New("the breakpoint has already been acted on")
 )
 
-// GiveUp reports that no fault can be applied to the held event any more. It closes Done.
+// GiveUp reports that no action can be applied to the held event any more. It closes Done.
 func (b *Breakpoint) GiveUp(why error) { b.finish(fmt.Errorf("%w: %w", ErrTooLate, why)) }
 
 func (b *Breakpoint) finish(failure error) {
@@ -56,30 +56,31 @@ func (b *Breakpoint) finish(failure error) {
 	})
 }
 
-// Done is closed when the fault has taken effect, or can't any more.
+// Done is closed when the action has taken effect, or can't any more.
 func (b *Breakpoint) Done() <-chan struct{} { return b.done }
 
-// Failure is why the fault has not taken effect: an ErrTooLate, or the protocol's reason to refuse it. It is nil if the
-// fault has taken effect. It is valid once Done is closed.
+// Failure is why the action has not taken effect: an ErrTooLate, or the protocol's reason to refuse it. It is nil if
+// the fault has taken effect. It is valid once Done is closed.
 func (b *Breakpoint) Failure() error { return b.failure }
 
-// ErrTooLate means that the connection or the worker ended before the fault could be applied.
+// ErrTooLate means that the connection or the worker ended before the action could be applied.
 var ErrTooLate = errors.New("nothing was left to act on")
 
-// Breakpoints is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
-type Breakpoints struct {
+// BreakpointSet is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
+type BreakpointSet struct {
 	byAddress map[Address]*Breakpoint // those that are not reached yet
 	races     map[workerID]race       // the undecided race that a worker takes part in
 }
 
-// NewBreakpoints makes a policy without breakpoints.
-func NewBreakpoints() *Breakpoints {
-	return &Breakpoints{byAddress: map[Address]*Breakpoint{}, races: map[workerID]race{}}
+// NewBreakpointSet makes a policy without breakpoints.
+func NewBreakpointSet() *BreakpointSet {
+	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[workerID]race{}}
 }
 
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
-// has a breakpoint already. Rivals make it a race (see race.go): they name the same event in other workers.
-func (b *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, error) {
+// has a breakpoint already. For a race (see race.go), address is the event of the first worker in the step, and rivals
+// are the same event of the other workers.
+func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if b.byAddress[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
 	}
@@ -95,13 +96,13 @@ func (b *Breakpoints) Set(address Address, rivals ...Address) (*Breakpoint, erro
 
 // Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds
 // the event, and the other breakpoints have missed it.
-func (b *Breakpoints) Decide(e Event) *Breakpoint {
+func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	if !e.isAddressable() || len(b.byAddress) == 0 {
 		return nil
 	}
 	if undecided := b.races[e.id()]; undecided != nil {
 		if !undecided.isWonBy(e) {
-			return nil // this worker's other breakpoints apply only after the race: see race.go
+			return nil // until the race is decided, it is unknown which of the later breakpoints are this worker's
 		}
 		b.endRace(undecided, e.id())
 	}

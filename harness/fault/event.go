@@ -22,11 +22,12 @@ func Phases() []Phase { return []Phase{Request, Reply} }
 // Kind is the kind of an event.
 type Kind string
 
-// The kinds of events.
+// The kinds of events. The kind depends on who replies, not on the protocol. MySQL runs as a program in system.yaml, so
+// a MySQL statement is a PeerCall.
 const (
 	Query    Kind = "query"     // a round trip to PostgreSQL or Redis
 	Call     Kind = "call"      // a round trip to a service
-	PeerCall Kind = "peer call" // a round trip to another program in system.yaml, such as a MySQL server
+	PeerCall Kind = "peer call" // a round trip to another program in system.yaml
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
 
@@ -54,8 +55,8 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is "Redis" for a Query to Redis, and the program's name for a PeerCall that is not HTTP. Otherwise it is
-	// empty.
+	// Server names the other side, for display: "Redis", or a program in system.yaml, such as "mysql". It is empty for
+	// PostgreSQL, for services, and for HTTP calls to a program.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
@@ -66,6 +67,8 @@ type Event struct {
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
 	Nth Numbers `json:"nth,omitempty"`
+	// RequestNth is, for a reply, the Nth that the gate gave its request. The protocol sets it.
+	RequestNth Numbers `json:"-"`
 
 	// Access says whether a request reads or writes.
 	Access Access `json:"-"`

@@ -4,7 +4,7 @@
 // A held event goes through these calls:
 //
 //  1. A protocol calls Gate.Arrive. The gate's Policy has a Breakpoint for the event, so Arrive blocks.
-//  2. The `breakpoint` step sees Breakpoint.Reached. Then a step such as `sever` passes a Fault to Gate.Resolve.
+//  2. The `breakpoint` step sees Breakpoint.Reached. Then a step such as `sever` passes an Action to Gate.Resolve.
 //  3. Arrive returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
 //  4. That closes Breakpoint.Done, and the scenario goes on.
 package fault
@@ -16,8 +16,9 @@ import (
 	"sync"
 )
 
-// Policy chooses the events that are held. A run uses a Scheduler, which handles the workers of `schedule` steps and
-// passes the remaining events to the Policy named Breakpoints.
+// Policy chooses the events that are held. There are two: Scheduler for `schedule` steps, and BreakpointSet for
+// `breakpoint` steps. The gate asks the Scheduler. For a worker that is in no `schedule` step, the Scheduler asks the
+// BreakpointSet.
 type Policy interface {
 	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
 	// for one event after the other, in the order of their arrival, under its lock. So it must not block.
@@ -35,7 +36,7 @@ type Gate struct {
 	holding  []*Breakpoint // those that hold an event now, the oldest first
 	changed  chan struct{} // nil while nobody waits for the next event
 	watches  []watch
-	repeats  map[Address]repeat // by the address of the next event that gets the fault
+	repeats  map[Address]repeat // by the address of the next event that gets the action
 	closed   bool
 }
 
@@ -57,7 +58,7 @@ func New(policy Policy) *Gate {
 }
 
 // Arrive numbers an event, records it, waits while it is held, and returns what to do with it. The event that it
-// returns has its numbers in Nth. If e is a reply, set e.Nth to its request's numbers first.
+// returns has its numbers in Nth.
 //
 // If ctx ends first, Arrive returns a Decision with Abandoned set, and the context's cause. No fault can be applied to
 // the event any more.
@@ -75,7 +76,7 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 // It returns either a Decision or, if the event is held, a breakpoint. Pass that to Await, or call its GiveUp if the
 // connection has broken.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
-	if e.Incarnation == 0 { // a sidecar is not under test, so requests that it makes itself pass unseen
+	if e.Incarnation == 0 { // the sender is a sidecar, which is not under test
 		return e, nil, Decision{}
 	}
 	g.mutex.Lock()
@@ -86,7 +87,7 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	if e.Phase == Request {
 		e.Nth = g.counters.numberRequest(e)
 	} else {
-		e.Nth = g.counters.numberReply(e, e.Nth)
+		e.Nth = g.counters.numberReply(e)
 	}
 	var breakpoint *Breakpoint
 	if !g.closed {
@@ -96,7 +97,7 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 		g.record(&e)
 	}
 	if breakpoint == nil {
-		return e, nil, Decision{fault: g.repeatedFault(e)}
+		return e, nil, Decision{action: g.repeatedAction(e)}
 	}
 	breakpoint.event = e
 	g.holding = append(g.holding, breakpoint)
@@ -115,12 +116,13 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 	}
 }
 
-// isAddressable reports whether an Address can name the event: by its number, or with Address.Empty.
+// isAddressable reports whether a `breakpoint` step can hold the event. Of the idle events, it can hold only empty
+// writes: see Address.Empty.
 func (e Event) isAddressable() bool { return !e.Idle || e.EmptyWrite }
 
-// Resolve hands a fault to the protocol that waits at a breakpoint. Wait for breakpoint.Done to know that the
+// Resolve hands an action to the protocol that waits at a breakpoint. Wait for breakpoint.Done to know that the
 // protocol has applied it. The error is ErrNotReached or ErrResolved.
-func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
+func (g *Gate) Resolve(breakpoint *Breakpoint, action Action) error {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	if !slices.Contains(g.holding, breakpoint) {
@@ -131,10 +133,10 @@ func (g *Gate) Resolve(breakpoint *Breakpoint, fault Fault) error {
 			return ErrNotReached
 		}
 	}
-	if fault.Times > 1 {
-		g.repeats[breakpoint.address.next()] = repeat{fault: fault, breakpoint: breakpoint, left: fault.Times - 1}
+	if action.Times > 1 {
+		g.repeats[breakpoint.address.next()] = repeat{action: action, breakpoint: breakpoint, left: action.Times - 1}
 	}
-	g.resolve(breakpoint, Decision{fault: fault})
+	g.resolve(breakpoint, Decision{action: action})
 	return nil
 }
 
@@ -173,7 +175,7 @@ func (g *Gate) ReleaseAll(worker string, incarnation int) []*Breakpoint {
 	defer g.mutex.Unlock()
 	held := g.heldEventsOf(worker, incarnation)
 	for _, breakpoint := range held {
-		g.resolve(breakpoint, Decision{fault: Release()})
+		g.resolve(breakpoint, Decision{action: Release()})
 	}
 	return held
 }

@@ -17,7 +17,7 @@ var commit = fault.Event{
 // gateWithBreakpoint makes a gate that holds the first event of an address.
 func gateWithBreakpoint(t *testing.T, address fault.Address) (*fault.Gate, *fault.Breakpoint) {
 	t.Helper()
-	breakpoints := fault.NewBreakpoints()
+	breakpoints := fault.NewBreakpointSet()
 	breakpoint, err := breakpoints.Set(address)
 	if err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func isDone(breakpoint *fault.Breakpoint) bool {
 
 func TestABreakpointIsDoneWhenTheProtocolSaysSo(t *testing.T) {
 	g, breakpoint, arrivals := heldCommit(t, t.Context())
-	if err := g.Resolve(breakpoint, fault.Fault{Name: "sever", Do: fault.Target.Sever}); err != nil {
+	if err := g.Resolve(breakpoint, fault.Action{Name: "sever", Do: fault.Target.Sever}); err != nil {
 		t.Fatal(err)
 	}
 	got := <-arrivals
@@ -120,7 +120,7 @@ func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
 // Two tries get no reply. The third does.
 func TestAFaultIsRepeated(t *testing.T) {
 	g, breakpoint, arrivals := heldCommit(t, t.Context())
-	twice := fault.Fault{Name: "blackhole", Do: fault.Target.Blackhole, Times: 2}
+	twice := fault.Action{Name: "blackhole", Do: fault.Target.Blackhole, Times: 2}
 	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
 	}
@@ -153,7 +153,7 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	finish.EmptyWrite = true
 	go arrive(finish)
 	<-breakpoint.Reached()
-	twice := fault.Fault{Name: "sever", Do: fault.Target.Sever, Times: 2}
+	twice := fault.Action{Name: "sever", Do: fault.Target.Sever, Times: 2}
 	if err := g.Resolve(breakpoint, twice); err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +168,7 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 }
 
 func TestALongHistoryKeepsTheLatestRawTexts(t *testing.T) {
-	g := fault.New(fault.NewBreakpoints())
+	g := fault.New(fault.NewBreakpointSet())
 	const events = 20000
 	for range events {
 		e := fault.Event{Incarnation: 1, Phase: fault.Request, Raw: fault.RawText("select 1")}
@@ -194,7 +194,7 @@ func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
 	commitOf := func(worker string, nth int) fault.Address {
 		return fault.Address{Worker: worker, Incarnation: 1, Event: fault.CommitName, Nth: nth, Phase: fault.Request}
 	}
-	breakpoints := fault.NewBreakpoints()
+	breakpoints := fault.NewBreakpointSet()
 	ofWinner, _ := breakpoints.Set(commitOf("a", 1), commitOf("b", 1))
 	ofLoser, _ := breakpoints.Set(commitOf("b", 1))
 	g := fault.New(breakpoints)
@@ -211,7 +211,7 @@ func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
 		t.Errorf("the history calls the winner %s", first.Worker)
 	}
 
-	if err := g.Resolve(ofWinner, fault.Fault{Do: fault.Target.Sever, Times: 2}); err != nil {
+	if err := g.Resolve(ofWinner, fault.Action{Do: fault.Target.Sever, Times: 2}); err != nil {
 		t.Fatal(err)
 	}
 	if next, _ := g.PendingRepeat(ofWinner); next != commitOf("a", 2) {

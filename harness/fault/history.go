@@ -46,8 +46,8 @@ func (g *Gate) Changed() <-chan struct{} {
 
 // watch waits for an event.
 type watch struct {
-	match func(Event) bool
-	came  chan struct{}
+	match   func(Event) bool
+	matched chan struct{}
 }
 
 // Watch returns a channel that is closed when the next event that matches is recorded. Match is called under the gate's
@@ -56,9 +56,9 @@ type watch struct {
 func (g *Gate) Watch(match func(Event) bool) <-chan struct{} {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	came := make(chan struct{})
-	g.watches = append(g.watches, watch{match: match, came: came})
-	return came
+	matched := make(chan struct{})
+	g.watches = append(g.watches, watch{match: match, matched: matched})
+	return matched
 }
 
 // notify closes the channels of the watches that the event matches, and forgets these watches.
@@ -66,7 +66,7 @@ func (g *Gate) notify(e Event) {
 	waiting := g.watches[:0]
 	for _, each := range g.watches {
 		if each.match(e) {
-			close(each.came)
+			close(each.matched)
 		} else {
 			waiting = append(waiting, each)
 		}

@@ -49,20 +49,16 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// counters number the events. "Names and numbers" in docs/DESIGN.md explains the usual case, in which a worker sends
-// one request at a time, and a reply has the number of its request.
+// counters number the events. Each worker has two counters for each name:
 //
-// But a worker may poll on several connections at once, and reply #1 must still be the first reply with a row. So the
-// replies to queries have a counter of their own:
+//   - Requests. Each request adds one. If its reply turns out to be idle, one is subtracted again.
+//   - Replies to queries. Each reply that is not idle adds one.
 //
-//	poll A, request   #1
-//	poll B, request   #2
-//	poll A, reply     idle: the request counter drops to 1
-//	poll B, reply     #1
-//	poll C, request   #2 again; B has already used up any breakpoint at request #2
+// If a worker sends one query at a time, a request and its reply get the same number. The second counter matters when
+// it polls on two connections at once: if request #1 finds nothing and request #2 finds a row, that row is still reply
+// #1. So "reply #1" always means the first job that the worker found.
 //
-// The reply to a call or a COMMIT simply copies its request's number. A call is never idle, and an idle COMMIT gets no
-// number in the first place.
+// Calls and COMMITs are not polls, so their replies just copy the request's number.
 type counters map[counterKey]int
 
 type counterKey struct {
@@ -73,7 +69,7 @@ type counterKey struct {
 
 // numberRequest gives a request the next number for each of its names.
 func (c counters) numberRequest(e Event) (numbers Numbers) {
-	if e.Idle { // the end of a transaction that changed nothing
+	if e.Idle { // a COMMIT or ROLLBACK; other queries are known to be idle only at their reply
 		return nil
 	}
 	for _, name := range e.Names {
@@ -82,15 +78,15 @@ func (c counters) numberRequest(e Event) (numbers Numbers) {
 	return numbers
 }
 
-// numberReply returns the numbers of a reply, given those of its request.
-func (c counters) numberReply(e Event, request Numbers) (numbers Numbers) {
+// numberReply returns the numbers of a reply.
+func (c counters) numberReply(e Event) (numbers Numbers) {
 	if e.Idle {
-		c.add(e.id(), request, Request, -1) // its request no longer counts
+		c.add(e.id(), e.RequestNth, Request, -1) // its request no longer counts
 		return nil
 	}
 	for _, name := range e.Names {
 		if e.Kind == Call || e.Kind == PeerCall || name == CommitName {
-			numbers = append(numbers, Number{Name: name, Nth: request.Of(name)})
+			numbers = append(numbers, Number{Name: name, Nth: e.RequestNth.Of(name)})
 		} else {
 			numbers = append(numbers, c.next(e, name))
 		}
@@ -111,9 +107,9 @@ func (c counters) add(worker workerID, numbers Numbers, phase Phase, change int)
 	}
 }
 
-// CountMissingReply is for a query that has no reply event, because its connection broke or a fault dropped its
-// request. (The error that Target.Fail sends is not an event.) Such a query still counts: if it was request #1, there
-// is no reply #1, and the retry is #2 at both phases. Call it before the worker can retry.
+// CountMissingReply skips one reply number, to keep the two counters in step. A protocol calls it when the server's
+// reply to a query will never come: the connection broke, or a fault dropped the request. For example, if request #1
+// is lost, the worker's retry is request #2, and gets reply #2. Call it before the worker can retry.
 func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -2,17 +2,18 @@ package fault
 
 import "slices"
 
-// race is a breakpoint for several workers, such as `breakpoint: {worker: [w1, w2], …}`. It has one address for each
+// race is a breakpoint for several workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for each
 // worker, in the order of the step. The worker that reaches its address first wins, and is held.
 //
-// The rest of the scenario refers to the winner as w1. So if w2 wins, two things must change:
+// The author of the scenario can't know who will win, but wants to write "kill the winner". So in all later steps, `a`
+// means the winner. If b wins, lostreply makes this true in two stages:
 //
-//   - Their breakpoints: see endRace. This happens at once, because the loser keeps running.
-//   - Their names: see SwapNames. This waits until the scenario gets to the step, because their `start` step may still
-//     be waiting for them under the old names.
+//  1. When b's event arrives, endRace gives b the breakpoints that were written for `a`, and the other way round. This
+//     can't wait, because the loser keeps running and may reach its next breakpoint at any time.
+//  2. When the scenario gets to the `breakpoint` step, SwapNames renames the two workers. This can't be done sooner,
+//     because an earlier step, such as `start`, may still be running and using the old names.
 //
-// Until somebody wins, it is unknown which worker is w1. So scenario.Plan refuses a scenario in which an earlier step
-// holds, kills or signals one of them.
+// Before the race, a scenario may not hold, kill or signal these workers. scenario.Plan checks that.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {
@@ -20,7 +21,7 @@ func (r race) isWonBy(e Event) bool {
 }
 
 // endRace exchanges the breakpoints of the winner and of the worker that is listed first.
-func (b *Breakpoints) endRace(r race, winner workerID) {
+func (b *BreakpointSet) endRace(r race, winner workerID) {
 	for _, each := range r {
 		delete(b.races, each.id())
 	}
@@ -32,11 +33,10 @@ func (b *Breakpoints) endRace(r race, winner workerID) {
 	b.byAddress = moved
 }
 
-// SwapNames swaps the names of the worker that won a race and the worker that the step lists first. From then on,
-// History (earlier events too), Watch and PendingRepeat give the new names.
+// SwapNames swaps the names of the worker that won a race and the worker that the step lists first.
 //
-// Arrive, MarkDead and the other methods still take the name with which the worker started.
-// Protocols know only that name, and fixture.Worker remembers it.
+// The swap affects only what the gate reports to steps: History (earlier events too), Watch and PendingRepeat.
+// Everywhere else in this package, a worker keeps the name with which it started.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -1,10 +1,10 @@
 package fault
 
-// repeat is a fault that also hits the next events with the same name, without holding them.
+// repeat is an Action with Times above 1. It also hits the next events with the same name, without holding them.
 type repeat struct {
-	fault      Fault
-	breakpoint *Breakpoint // where the fault was applied first
-	left       int         // how many events are still to get the fault
+	action     Action
+	breakpoint *Breakpoint // where the action was applied first
+	left       int         // how many events are still to get the action
 }
 
 // next is the address of the next event of the same name.
@@ -15,7 +15,7 @@ func (a Address) next() Address {
 	return a
 }
 
-// PendingRepeat reports whether the fault at a breakpoint has hit fewer events than its Times. If so, next is the
+// PendingRepeat reports whether the action at a breakpoint has hit fewer events than its Times. If so, next is the
 // event that it still waits for.
 func (g *Gate) PendingRepeat(breakpoint *Breakpoint) (next Address, pending bool) {
 	g.mutex.Lock()
@@ -28,11 +28,11 @@ func (g *Gate) PendingRepeat(breakpoint *Breakpoint) (next Address, pending bool
 	return Address{}, false
 }
 
-// repeatedFault returns the repeated fault that an event gets. If there is none, it returns the zero Fault, which ApplyTo
-// treats as Release.
-func (g *Gate) repeatedFault(e Event) Fault {
+// repeatedAction returns the repeated action that an event gets. If there is none, it returns the zero Action, which
+// ApplyTo treats as Release.
+func (g *Gate) repeatedAction(e Event) Action {
 	if !e.isAddressable() || len(g.repeats) == 0 {
-		return Fault{}
+		return Action{}
 	}
 	for _, address := range e.Addresses() {
 		if again, found := g.repeats[address]; found {
@@ -40,8 +40,8 @@ func (g *Gate) repeatedFault(e Event) Fault {
 			if again.left--; again.left > 0 {
 				g.repeats[address.next()] = again
 			}
-			return again.fault
+			return again.action
 		}
 	}
-	return Fault{}
+	return Action{}
 }

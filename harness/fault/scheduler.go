@@ -15,12 +15,12 @@ import (
 type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
-	incarnations map[workerID]*progress
+	incarnations map[workerID]*scheduledWorker
 	changed      chan struct{}
 }
 
-// progress has a worker's held events, and the last one that was released.
-type progress struct {
+// scheduledWorker has a worker's held events, and the last one that was released.
+type scheduledWorker struct {
 	held   []heldEvent // in the order of their arrival
 	latest Event       // the last event that was released; its zero value before the first
 }
@@ -32,30 +32,30 @@ type heldEvent struct {
 
 // NewScheduler makes a scheduler without workers. Events of unscheduled workers go to fallback.
 func NewScheduler(fallback Policy) *Scheduler {
-	return &Scheduler{fallback: fallback, incarnations: map[workerID]*progress{}, changed: make(chan struct{})}
+	return &Scheduler{fallback: fallback, incarnations: map[workerID]*scheduledWorker{}, changed: make(chan struct{})}
 }
 
 // Schedule adds one incarnation of a worker. Call it before the worker starts.
 func (s *Scheduler) Schedule(worker string, incarnation int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.incarnations[workerID{worker, incarnation}] = &progress{}
+	s.incarnations[workerID{worker, incarnation}] = &scheduledWorker{}
 }
 
 // Decide holds every event of a scheduled worker.
 func (s *Scheduler) Decide(e Event) *Breakpoint {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	own := s.incarnations[e.id()]
-	if own == nil {
+	worker := s.incarnations[e.id()]
+	if worker == nil {
 		return s.fallback.Decide(e)
 	}
 	if e.Kind == Exit {
-		own.held = nil // the worker has ended: nothing can release these events any more
+		worker.held = nil // the worker has ended: nothing can release these events any more
 	}
 	breakpoint := NewBreakpoint()
 	breakpoint.recordOnResolve = true
-	own.held = append(own.held, heldEvent{e, breakpoint})
+	worker.held = append(worker.held, heldEvent{e, breakpoint})
 	close(s.changed)
 	s.changed = make(chan struct{})
 	return breakpoint
@@ -97,9 +97,9 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	all := make([]WorkerStatus, 0, len(s.incarnations))
-	for of, own := range s.incarnations {
-		status := own.status()
-		status.Worker, status.Incarnation = of.worker, of.incarnation
+	for id, worker := range s.incarnations {
+		status := worker.status()
+		status.Worker, status.Incarnation = id.worker, id.incarnation
 		all = append(all, status)
 	}
 	slices.SortFunc(all, func(a, b WorkerStatus) int {
@@ -110,19 +110,19 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 
 // status prefers a held reply to a held request, because the fixture releases all replies before the next turn. A
 // worker with several connections can have both.
-func (p *progress) status() WorkerStatus {
-	for _, each := range p.held {
+func (w *scheduledWorker) status() WorkerStatus {
+	for _, each := range w.held {
 		if each.event.Phase == Reply {
 			return WorkerStatus{State: ReplyHeld, Event: each.event, Breakpoint: each.breakpoint}
 		}
 	}
 	switch {
-	case len(p.held) > 0:
-		return WorkerStatus{State: RequestHeld, Event: p.held[0].event, Breakpoint: p.held[0].breakpoint}
-	case p.latest.Kind == Exit:
-		return WorkerStatus{State: Ended, Event: p.latest}
+	case len(w.held) > 0:
+		return WorkerStatus{State: RequestHeld, Event: w.held[0].event, Breakpoint: w.held[0].breakpoint}
+	case w.latest.Kind == Exit:
+		return WorkerStatus{State: Ended, Event: w.latest}
 	default:
-		return WorkerStatus{State: Running, Event: p.latest}
+		return WorkerStatus{State: Running, Event: w.latest}
 	}
 }
 
@@ -130,7 +130,7 @@ func (p *progress) status() WorkerStatus {
 func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	own := s.incarnations[workerID{status.Worker, status.Incarnation}]
-	own.latest = status.Event
-	own.held = slices.DeleteFunc(own.held, func(each heldEvent) bool { return each.breakpoint == status.Breakpoint })
+	worker := s.incarnations[workerID{status.Worker, status.Incarnation}]
+	worker.latest = status.Event
+	worker.held = slices.DeleteFunc(worker.held, func(each heldEvent) bool { return each.breakpoint == status.Breakpoint })
 }

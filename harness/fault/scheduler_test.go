@@ -38,7 +38,7 @@ func releaseAll(t *testing.T, g *fault.Gate, s *fault.Scheduler) {
 
 func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 	for _, order := range [][]string{{"a", "b"}, {"b", "a"}} {
-		s := fault.NewScheduler(fault.NewBreakpoints())
+		s := fault.NewScheduler(fault.NewBreakpointSet())
 		g := fault.New(s)
 		for _, worker := range order {
 			s.Schedule(worker, 1)
@@ -61,7 +61,7 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 }
 
 func TestAnAbandonedEventIsInTheHistory(t *testing.T) {
-	s := fault.NewScheduler(fault.NewBreakpoints())
+	s := fault.NewScheduler(fault.NewBreakpointSet())
 	g := fault.New(s)
 	s.Schedule("a", 1)
 	arrive(t, g, s, "a", fault.Request)

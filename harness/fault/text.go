@@ -4,7 +4,7 @@ import (
 	"strings"
 )
 
-// MaxShownBytes is the length to which protocols Cut an Event.Text.
+// MaxShownBytes is the length to which protocols Truncate an Event.Text.
 const MaxShownBytes = 4 << 10
 
 // RawText is an Event.Raw that is text already.
@@ -23,10 +23,10 @@ func FormatRaw(history []Event) []Event {
 	return history
 }
 
-// Cut shortens text to bound bytes and adds "…".
-func Cut[T string | []byte](text T, bound int) string {
-	if len(text) <= bound {
+// Truncate shortens text to limit bytes and adds "…".
+func Truncate[T string | []byte](text T, limit int) string {
+	if len(text) <= limit {
 		return string(text)
 	}
-	return strings.ToValidUTF8(string(text[:bound]), "") + "…"
+	return strings.ToValidUTF8(string(text[:limit]), "") + "…"
 }

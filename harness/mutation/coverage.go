@@ -24,11 +24,11 @@ func (c Check) String() string {
 // must fail in each of its combinations. The zero value is ready to use.
 type Coverage struct{ checks map[Check]*outcomes }
 
-// outcomes records how one check ended in the runs. A cell is a combination of the scenario's matrix. Without a matrix,
-// the only cell is "".
+// outcomes records how one check ended in the runs. A case is a combination of the scenario's matrix. Without a matrix,
+// the only case is "".
 type outcomes struct {
-	cells        []string // that have the check; none if only variants cause it
-	failed       []string // the cells in which it has failed
+	cases        []string // that have the check; none if only variants cause it
+	failed       []string // the cases in which it has failed
 	failedBuilds []string // the builds against which it has failed
 }
 
@@ -42,7 +42,7 @@ func (c *Coverage) Add(run Run, build string, intended bool) {
 	if c.checks == nil {
 		c.checks = map[Check]*outcomes{}
 	}
-	cell := run.Scenario.Cell
+	matrixCase := run.Scenario.Case
 	for _, line := range run.Result.Lines() {
 		key := Check{run.Scenario.System.Name.Value, run.Scenario.ID.Value, line.Name, ""}
 		if line.Claim {
@@ -53,12 +53,12 @@ func (c *Coverage) Add(run Run, build string, intended bool) {
 		}
 		seen := c.checks[key]
 		if intended {
-			seen.cells = appendUnique(seen.cells, cell)
+			seen.cases = appendUnique(seen.cases, matrixCase)
 		}
 		// A check with `exposes` should pass against its own variant, so a failure there does not count.
 		exposesOwnVariant := run.IsControl && line.Exposes != ""
 		if line.Verdict == check.Fail && !exposesOwnVariant {
-			seen.failed, seen.failedBuilds = appendUnique(seen.failed, cell), appendUnique(seen.failedBuilds, build)
+			seen.failed, seen.failedBuilds = appendUnique(seen.failed, matrixCase), appendUnique(seen.failedBuilds, build)
 		}
 	}
 }
@@ -71,14 +71,14 @@ func appendUnique(list []string, text string) []string {
 	return append(list, text)
 }
 
-// neverFailed returns the cells in which the check has not failed.
+// neverFailed returns the cases in which the check has not failed.
 func (o *outcomes) neverFailed() []string {
-	return slices.DeleteFunc(slices.Clone(o.cells), func(cell string) bool {
-		return slices.Contains(o.failed, cell)
+	return slices.DeleteFunc(slices.Clone(o.cases), func(matrixCase string) bool {
+		return slices.Contains(o.failed, matrixCase)
 	})
 }
 
-// hasFailed reports whether a check has failed in each of its cells.
+// hasFailed reports whether a check has failed in each of its cases.
 func (c *Coverage) hasFailed(key Check) bool { return len(c.checks[key].neverFailed()) == 0 }
 
 // checksOf returns the names of a scenario's checks, sorted.
@@ -101,18 +101,18 @@ type Failed struct {
 // Unfailed is a check with the combinations of its scenario's matrix in which it has not failed.
 type Unfailed struct {
 	Check Check
-	Cells []string
+	Cases []string
 }
 
 // Where names the first combination, and how many more there are. It is empty if the scenario has no matrix.
 func (u Unfailed) Where() string {
-	switch first := u.Cells[0]; {
+	switch first := u.Cases[0]; {
 	case first == "":
 		return ""
-	case len(u.Cells) == 1:
+	case len(u.Cases) == 1:
 		return " with " + first
 	default:
-		return fmt.Sprintf(" with %s, nor in %d more of its matrix", first, len(u.Cells)-1)
+		return fmt.Sprintf(" with %s, nor in %d more of its matrix", first, len(u.Cases)-1)
 	}
 }
 
@@ -177,7 +177,7 @@ func (c *Coverage) Account(
 func (c *Coverage) sorted() []Check {
 	var keys []Check
 	for key, seen := range c.checks {
-		if len(seen.cells) > 0 {
+		if len(seen.cases) > 0 {
 			keys = append(keys, key)
 		}
 	}

@@ -18,9 +18,9 @@ type Connection struct {
 	tls    *tls.Config
 }
 
-// Protocol reports whether it recognises a connection. If so, it serves the connection to its end. It may return
+// Handler reports whether it recognises a connection. If so, it serves the connection to its end. It may return
 // earlier, and must return when the worker has closed the connection.
-type Protocol func(*Connection) bool
+type Handler func(*Connection) bool
 
 // Peek returns the first bytes that the worker sends, without reading them. They are fewer than count if the worker
 // sends no more. Peek waits for them: forever, if the server must speak first.

@@ -96,7 +96,7 @@ type Guest struct {
 
 // Network makes a guest. lostreply listens on the ports, so no program can. Neighbours are the host names of the other
 // guests.
-func (c *Container) Network(ports []uint16, neighbours []string, protocols ...Protocol) (*Guest, error) {
+func (c *Container) Network(ports []uint16, neighbours []string, protocols ...Handler) (*Guest, error) {
 	c.acceptorsMutex.Lock()
 	defer c.acceptorsMutex.Unlock()
 	for _, port := range ports {

@@ -161,7 +161,7 @@ type Private struct {
 // Network makes a network. LocalPorts are localhost ports that lead to lostreply too, unless the program listens there
 // itself. A connection that is not to a service goes to the first protocol that takes it. The last protocol must take
 // every connection.
-func (m *Maker) Network(localPorts []uint16, protocols ...Protocol) (*Private, error) {
+func (m *Maker) Network(localPorts []uint16, protocols ...Handler) (*Private, error) {
 	ns, err := m.acquireNamespace(localPorts)
 	if err != nil {
 		return nil, err

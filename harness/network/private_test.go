@@ -58,7 +58,7 @@ func connectTo(targets []string) {
 	}
 }
 
-// tell is a Protocol that replies with the connection's original destination.
+// tell is a Handler that replies with the connection's original destination.
 func tell(c *Connection) bool {
 	fmt.Fprintf(c, "lostreply as %s:%d", c.Host, c.Port)
 	_ = c.Close()
@@ -80,7 +80,7 @@ func openMaker(t *testing.T) *Maker {
 }
 
 // privateNetwork makes a network in which one protocol serves every connection.
-func privateNetwork(t *testing.T, serve Protocol, localhost ...uint16) *Private {
+func privateNetwork(t *testing.T, serve Handler, localhost ...uint16) *Private {
 	t.Helper()
 	own, err := openMaker(t).Network(localhost, serve)
 	if err != nil {

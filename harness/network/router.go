@@ -13,7 +13,7 @@ import (
 type router struct {
 	names     *nameServer
 	tls       *tls.Config
-	protocols []Protocol
+	protocols []Handler
 	cancel    func()
 	ctx       context.Context // ends the connections that no protocol has taken yet
 
@@ -23,7 +23,7 @@ type router struct {
 	routing sync.WaitGroup
 }
 
-func newRouter(names *nameServer, tlsConfig *tls.Config, protocols []Protocol) *router {
+func newRouter(names *nameServer, tlsConfig *tls.Config, protocols []Handler) *router {
 	r := &router{names: names, tls: tlsConfig, protocols: protocols, services: map[netip.AddrPort]func(net.Conn){}}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	return r

@@ -36,16 +36,16 @@ func letterWidth(class string) float64 {
 }
 
 // textWidth estimates the width of texts that follow each other.
-func textWidth(pieces ...piece) int {
+func textWidth(spans ...span) int {
 	width := 0.0
-	for _, each := range pieces {
+	for _, each := range spans {
 		width += float64(utf8.RuneCountInString(each.text)) * letterWidth(each.class)
 	}
 	return int(width)
 }
 
-// cut shortens a text to a width.
-func cut(each piece, width int) piece {
+// truncate shortens a text to a width.
+func truncate(each span, width int) span {
 	if textWidth(each) <= width {
 		return each
 	}
@@ -59,7 +59,7 @@ func wrapped(text string, width int, class string) []string {
 	var lines []string
 	for _, word := range strings.Fields(text) {
 		last := len(lines) - 1
-		if last < 0 || textWidth(piece{class, lines[last] + " " + word}) > width {
+		if last < 0 || textWidth(span{class, lines[last] + " " + word}) > width {
 			lines = append(lines, word)
 		} else {
 			lines[last] += " " + word
@@ -75,7 +75,7 @@ type layout struct {
 	x             map[lane]int
 	width, height int
 	title         []string // its lines
-	footer        []piece  // the lines below the lanes
+	footer        []span   // the lines below the lanes
 	top           int      // the first row
 	lanesBottom   int      // the end of the lanes
 }
@@ -110,7 +110,7 @@ func layOut(p Picture) layout {
 }
 
 // halfName is half the width of a lane's name, which is centred above the lane.
-func halfName(of lane) int { return min(textWidth(piece{"name", of.name()}), maxName) / 2 }
+func halfName(column lane) int { return min(textWidth(span{"name", column.name()}), maxName) / 2 }
 
 // gaps are the distances from each lane to the next. If a text is wider than its arrow, the gap next to the worker is
 // widened. The last lane has the gap 0.
@@ -121,11 +121,11 @@ func (l *layout) gaps() []int {
 		gaps[i] = max(minLaneGap, halfName(l.lanes[i])+textGap+halfName(l.lanes[i+1]))
 	}
 	for _, row := range l.rows {
-		from, to := slices.Index(l.lanes, ofWorker(row.Line)), slices.Index(l.lanes, lane{otherSide: row.To})
+		from, to := slices.Index(l.lanes, workerLane(row.Line)), slices.Index(l.lanes, lane{otherSide: row.To})
 		if from < 0 || to < 0 {
 			continue
 		}
-		missing := textWidth(pieces(row.Line)...) + 2*textGap
+		missing := textWidth(arrowText(row.Line)...) + 2*textGap
 		for _, each := range gaps[min(from, to):max(from, to)] {
 			missing -= each
 		}

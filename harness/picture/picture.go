@@ -20,9 +20,9 @@ type Picture struct {
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
 	Starts []Start
-	// Other is the second run of `lostreply diff`, such as the one before a fix; otherwise nil. Lines of this run that are
-	// not in Other are highlighted.
-	Other []story.Line
+	// ComparedWith is nil, except for `lostreply diff`, which draws two runs. There, each picture has the lines of the
+	// other run here, and highlights its own lines that the other run lacks.
+	ComparedWith []story.Line
 	// Failed are the checks that failed, in words. They are drawn in red.
 	Failed []string
 	// Exposed is for a negative control, which passes if it detects a known bug. It lists the damage that was
@@ -32,16 +32,16 @@ type Picture struct {
 	Passed int
 }
 
-// IsLike reports whether two runs had the same lines and the same failed checks. The order of the lines doesn't matter:
-// it varies if several workers run at once.
-func (p Picture) IsLike(other Picture) bool {
-	return len(p.Lines) == len(other.Lines) && !slices.Contains(newLines(p.Lines, other.Lines), true) &&
+// Matches reports whether two runs had the same lines and the same failed checks. The order of the lines doesn't
+// matter: it varies if several workers run at once.
+func (p Picture) Matches(other Picture) bool {
+	return len(p.Lines) == len(other.Lines) && !slices.Contains(linesNotIn(p.Lines, other.Lines), true) &&
 		slices.Equal(p.Failed, other.Failed)
 }
 
-// newLines tells for each line whether the other run lacks it. If this run has a line twice and the other has it once,
-// the second is new. Without another run, no line is new.
-func newLines(lines, other []story.Line) []bool {
+// linesNotIn tells for each line whether the other run lacks it. If this run has a line twice and the other has it
+// once, the second is new. Without another run, no line is new.
+func linesNotIn(lines, other []story.Line) []bool {
 	unmatched := map[string]int{}
 	for _, line := range other {
 		unmatched[signature(line)]++
@@ -77,7 +77,9 @@ type lane struct {
 	otherSide   string // a server or a service; empty for a worker
 }
 
-func ofWorker(line story.Line) lane { return lane{worker: line.Worker, incarnation: line.Incarnation} }
+func workerLane(line story.Line) lane {
+	return lane{worker: line.Worker, incarnation: line.Incarnation}
+}
 
 func (l lane) name() string {
 	if l.otherSide != "" {
@@ -96,7 +98,7 @@ func lanes(p Picture) []lane {
 	}
 	for _, line := range p.Lines {
 		if line.Worker != "" {
-			add(&workers, ofWorker(line))
+			add(&workers, workerLane(line))
 		}
 		switch line.To {
 		case "":
@@ -113,7 +115,7 @@ func lanes(p Picture) []lane {
 
 const (
 	// contextLines is how many lines stay unfolded on each side of an important line: a fault, a move of the clock, a
-	// line that Picture.Other lacks, or the story's first or last line.
+	// line that Picture.ComparedWith lacks, or the story's first or last line.
 	contextLines = 3
 	// minFolded is the fewest consecutive lines that are folded.
 	minFolded = 20
@@ -122,8 +124,8 @@ const (
 // row is one line of a story, or several that are folded into one row.
 type row struct {
 	story.Line
-	folded []story.Line
-	isNew  bool // Picture.Other lacks the line
+	folded      []story.Line
+	highlighted bool // Picture.ComparedWith lacks the line
 }
 
 // shape is how a row is drawn.
@@ -157,17 +159,17 @@ func (r row) shape() shape {
 	return request
 }
 
-// has reports whether a worker did something in the row.
-func (r row) has(l lane) bool {
+// involves reports whether a worker did something in the row.
+func (r row) involves(l lane) bool {
 	if r.shape() == fold {
-		return slices.ContainsFunc(r.folded, func(line story.Line) bool { return ofWorker(line) == l })
+		return slices.ContainsFunc(r.folded, func(line story.Line) bool { return workerLane(line) == l })
 	}
-	return ofWorker(r.Line) == l
+	return workerLane(r.Line) == l
 }
 
 // rows folds long sequences of lines in which nothing went wrong.
 func rows(p Picture) []row {
-	lines, isNew := p.Lines, newLines(p.Lines, p.Other)
+	lines, isNew := p.Lines, linesNotIn(p.Lines, p.ComparedWith)
 	keep := make([]bool, len(lines))
 	for i, line := range lines {
 		if line.Fault || line.TimePasses || isNew[i] || i == 0 || i == len(lines)-1 {
@@ -187,7 +189,7 @@ func rows(p Picture) []row {
 			i = end - 1
 			continue
 		}
-		all = append(all, row{Line: lines[i], isNew: isNew[i]})
+		all = append(all, row{Line: lines[i], highlighted: isNew[i]})
 	}
 	return all
 }

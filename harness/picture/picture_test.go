@@ -79,11 +79,11 @@ func TestSameRunTwice(t *testing.T) {
 	again := charge
 	again.Key = "…62e6"
 	once := picture.Picture{Lines: []story.Line{charge, mail}}
-	if !once.IsLike(picture.Picture{Lines: []story.Line{mail, again}}) {
+	if !once.Matches(picture.Picture{Lines: []story.Line{mail, again}}) {
 		t.Error("two runs of the same code count as a change")
 	}
 	again.Key = "order-1"
-	if once.IsLike(picture.Picture{Lines: []story.Line{again, mail}}) {
+	if once.Matches(picture.Picture{Lines: []story.Line{again, mail}}) {
 		t.Error("a key that is no longer random is no change")
 	}
 }
@@ -91,7 +91,7 @@ func TestSameRunTwice(t *testing.T) {
 func TestAChangedLineIsNotFolded(t *testing.T) {
 	quiet := slices.Repeat([]story.Line{{Worker: "a", Incarnation: 1, To: story.Database, What: "saves orders"}}, 40)
 	charge := []story.Line{{Worker: "a", Incarnation: 1, To: "Stripe", What: "charges"}}
-	drawn := picture.Picture{Lines: slices.Concat(quiet, charge, quiet), Other: slices.Concat(quiet, quiet)}.SVG()
+	drawn := picture.Picture{Lines: slices.Concat(quiet, charge, quiet), ComparedWith: slices.Concat(quiet, quiet)}.SVG()
 	coloured := regexp.MustCompile(`class="row new".*`).FindAllString(drawn, -1)
 	if len(coloured) != 1 || !strings.Contains(coloured[0], "charges at Stripe") {
 		t.Errorf("only the charge is new, but these rows are coloured: %q", coloured)

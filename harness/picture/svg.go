@@ -29,7 +29,7 @@ func (p Picture) draw(style string) string {
 		html.EscapeString(strings.Join(story.Text(p.Lines), "\n")), style)
 	d.out.WriteString(`<rect class="paper" width="100%" height="100%"/>` + "\n")
 	for i, line := range d.title {
-		d.text(textMargin, 24+i*lineHeight, "start", piece{"title", line})
+		d.text(textMargin, 24+i*lineHeight, "start", span{"title", line})
 	}
 	for _, each := range d.lanes {
 		d.lane(each)
@@ -50,24 +50,24 @@ type drawing struct {
 	out strings.Builder
 }
 
-// piece is a text with its CSS class.
-type piece struct{ class, text string }
+// span is a text with its CSS class.
+type span struct{ class, text string }
 
-func (d *drawing) text(x, y int, anchor string, pieces ...piece) {
+func (d *drawing) text(x, y int, anchor string, spans ...span) {
 	fmt.Fprintf(&d.out, `<text x="%d" y="%d" text-anchor="%s">`, x, y, anchor)
-	for _, each := range pieces {
+	for _, each := range spans {
 		fmt.Fprintf(&d.out, `<tspan class="%s">%s</tspan>`, each.class, html.EscapeString(each.text))
 	}
 	d.out.WriteString("</text>\n")
 }
 
 // beside writes a text next to a lane, on the right if it fits there, and else on the side with more room.
-func (d *drawing) beside(x, y int, each piece) {
+func (d *drawing) beside(x, y int, each span) {
 	right, left := d.width-x-textGap-textMargin, x-textGap-textMargin
 	if textWidth(each) <= right || right >= left {
-		d.text(x+textGap, y, "start", cut(each, right))
+		d.text(x+textGap, y, "start", truncate(each, right))
 	} else {
-		d.text(x-textGap, y, "end", cut(each, left))
+		d.text(x-textGap, y, "end", truncate(each, left))
 	}
 }
 
@@ -77,16 +77,16 @@ func (d *drawing) line(class string, fromX, fromY, toX, toY int) {
 
 // lane draws a lane with its name. A worker has a bar from its first row to its last. The bar is hollow while the
 // worker is paused by a `stop` step.
-func (d *drawing) lane(of lane) {
-	x := d.x[of]
-	d.text(x, d.top-36, "middle", cut(piece{"name", of.name()}, maxName))
-	if of.incarnation > 1 {
-		d.text(x, d.top-21, "middle", piece{"note", story.Restarted})
+func (d *drawing) lane(column lane) {
+	x := d.x[column]
+	d.text(x, d.top-36, "middle", truncate(span{"name", column.name()}, maxName))
+	if column.incarnation > 1 {
+		d.text(x, d.top-21, "middle", span{"note", story.Restarted})
 	}
 	d.line("lane", x, d.top-14, x, d.lanesBottom)
 	first, last, stopped := -1, 0, -1
 	for i, row := range d.rows {
-		if of.otherSide != "" || !row.has(of) {
+		if column.otherSide != "" || !row.involves(column) {
 			continue
 		}
 		last = i
@@ -99,7 +99,7 @@ func (d *drawing) lane(of lane) {
 	}
 	for i, row := range d.rows {
 		switch {
-		case ofWorker(row.Line) != of:
+		case workerLane(row.Line) != column:
 		case row.Step == "stop":
 			stopped = i
 		case row.Step == "continue" && stopped >= 0:
@@ -120,8 +120,8 @@ func (d *drawing) bar(class string, x, first, last int) {
 
 // row draws one row.
 func (d *drawing) row(i int, each row) {
-	y, from, class := d.y(i), d.x[ofWorker(each.Line)], "row"
-	if each.isNew {
+	y, from, class := d.y(i), d.x[workerLane(each.Line)], "row"
+	if each.highlighted {
 		class = "row new"
 	}
 	fmt.Fprintf(&d.out, `<g class="%s" data-events="%s"`, class, strings.Trim(fmt.Sprint(each.Events), "[]"))
@@ -135,7 +135,7 @@ func (d *drawing) row(i int, each row) {
 	case timePasses:
 		d.across(y, each.What)
 	case generalNote:
-		d.text(textMargin, y+4, "start", cut(each.note(), d.width-2*textMargin))
+		d.text(textMargin, y+4, "start", truncate(each.note(), d.width-2*textMargin))
 	case workerNote:
 		d.beside(from, y+4, each.note())
 	default:
@@ -146,9 +146,9 @@ func (d *drawing) row(i int, each row) {
 
 // across writes a text on a dotted line that crosses all lanes.
 func (d *drawing) across(y int, text string) {
-	half := textWidth(piece{"note", text})/2 + textGap
+	half := textWidth(span{"note", text})/2 + textGap
 	d.line("time", textMargin, y, d.width/2-half, y)
-	d.text(d.width/2, y+4, "middle", piece{"note", text})
+	d.text(d.width/2, y+4, "middle", span{"note", text})
 	d.line("time", d.width/2+half, y, d.width-textMargin, y)
 }
 
@@ -158,7 +158,7 @@ func (d *drawing) arrow(from, to, y int, each row) {
 	if to < from {
 		direction, anchor = -1, "end"
 	}
-	d.text(from+textGap*direction, y, anchor, pieces(each.Line)...)
+	d.text(from+textGap*direction, y, anchor, arrowText(each.Line)...)
 	y += arrowBelow
 	switch each.shape() {
 	case lostReply:
@@ -179,48 +179,48 @@ func (d *drawing) cross(x, y int) {
 }
 
 // note is the text of a row without an arrow.
-func (r row) note() piece {
+func (r row) note() span {
 	switch {
 	case r.Fault:
-		return piece{"fault", story.Mark + r.What}
+		return span{"fault", story.Mark + r.What}
 	case r.shape() == workerNote:
-		return piece{"what", r.What}
+		return span{"what", r.What}
 	}
-	return piece{"note", r.What}
+	return span{"note", r.What}
 }
 
-// pieces are the text above an arrow.
-func pieces(line story.Line) []piece {
+// arrowText is the text above an arrow.
+func arrowText(line story.Line) []span {
 	if line.Fault {
-		return []piece{{"fault", story.Mark + line.What}}
+		return []span{{"fault", story.Mark + line.What}}
 	}
-	all := []piece{{"what", line.Request()}}
+	all := []span{{"what", line.Request()}}
 	if outcome := line.Outcome(); outcome != "" {
 		class := "ok"
 		if line.Again || line.Refused != "" { // red for a duplicate, such as a second charge, and for an error status
 			class, outcome = "fault", strings.TrimPrefix(outcome, "✓ ")
 		}
-		all = append(all, piece{class, " " + outcome})
+		all = append(all, span{class, " " + outcome})
 	}
 	return all
 }
 
 // footer returns the lines with the results of the checks.
-func footer(p Picture, width int) []piece {
-	var lines []piece
+func footer(p Picture, width int) []span {
+	var lines []span
 	for _, each := range slices.Concat(p.Failed, p.Exposed) {
 		for i, line := range wrapped(story.Mark+each, width, "fault") {
 			if i > 0 {
 				line = "   " + line
 			}
-			lines = append(lines, piece{"fault", line})
+			lines = append(lines, span{"fault", line})
 		}
 	}
 	switch {
 	case len(lines) > 0:
-		return append([]piece{{"note", "In the end:"}}, lines...)
+		return append([]span{{"note", "In the end:"}}, lines...)
 	case p.Passed > 0:
-		return []piece{{"ok", "✓ all checks passed"}}
+		return []span{{"ok", "✓ all checks passed"}}
 	}
 	return nil
 }

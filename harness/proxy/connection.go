@@ -243,7 +243,7 @@ func (c *connection) event(phase fault.Phase, req *pending) fault.Event {
 	return fault.Event{
 		Worker: config.Worker, Incarnation: config.Incarnation, Kind: kind, Phase: phase,
 		Server: c.protocol.Server(), Names: req.names,
-		Nth: req.numbers, Label: req.Label, Story: req.Story, Detail: req.Detail, Access: req.Access,
+		RequestNth: req.numbers, Label: req.Label, Story: req.Story, Detail: req.Detail, Access: req.Access,
 		Session: c.session, Blocking: req.Blocking,
 	}
 }

@@ -113,9 +113,9 @@ func (l *Listener) connections() []*connection {
 // Traffic is how many bytes all sides have sent so far.
 func (l *Listener) Traffic() uint64 { return l.traffic.Load() }
 
-// Open returns the label of an unanswered request, or "" if there is none. If waitsForWork is true, the worker waits
-// for a server to send it new work.
-func (l *Listener) Open() (label string, waitsForWork bool) {
+// PendingRequest returns the label of an unanswered request, or "" if there is none. If waitsForWork is true, the
+// worker waits for a server to send it new work.
+func (l *Listener) PendingRequest() (label string, waitsForWork bool) {
 	for _, c := range l.connections() {
 		unanswered, waiting := c.waitingFor()
 		label, waitsForWork = cmp.Or(label, unanswered), waitsForWork || waiting

@@ -94,7 +94,7 @@ func connect(t *testing.T, breakpoints ...string) *world {
 	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
 	t.Cleanup(cancel)
 	w := &world{T: t, ctx: ctx, breakpoints: map[string]*fault.Breakpoint{}}
-	armed := fault.NewBreakpoints()
+	armed := fault.NewBreakpointSet()
 	config := proxy.Config{Worker: "a", Incarnation: 1, Named: []string{"get", "set", "subscribe"}}
 	for _, each := range breakpoints {
 		address := fault.Address{Worker: "a", Incarnation: 1}
@@ -165,7 +165,7 @@ func (w *world) try(held string, do func(fault.Target)) error {
 	case <-w.ctx.Done():
 		w.Fatalf("%s never came; these did:\n%v", held, w.gate.History())
 	}
-	if err := w.gate.Resolve(breakpoint, fault.Fault{Do: do}); err != nil {
+	if err := w.gate.Resolve(breakpoint, fault.Action{Do: do}); err != nil {
 		w.Fatal(err)
 	}
 	select {
@@ -250,7 +250,7 @@ func TestFailedSubscriptionDoesNotCountAsWaiting(t *testing.T) {
 	w.says("subscribe jobs")
 	w.apply("subscribe#1 request", func(held fault.Target) { held.Fail("NOPERM") })
 	w.hears("-NOPERM lostreply")
-	if _, waits := w.listener.Open(); waits {
+	if _, waits := w.listener.PendingRequest(); waits {
 		t.Error("the worker seems to wait for messages, although its subscription failed")
 	}
 }

@@ -22,7 +22,7 @@ type Again struct {
 }
 
 // CommandFor is the command that runs only this scenario again. If the scenario has a matrix, it runs only the same
-// cell.
+// case.
 func (a Again) CommandFor(r Result) string {
 	if a.GoTest != "" {
 		return "go test -run " + ShellWord(testPattern(a.GoTest))

@@ -9,14 +9,14 @@ import (
 // The rerun command must include every flag that can change the result.
 func TestAgain(t *testing.T) {
 	result := report.Result{Scenario: "a", File: "s/a.yaml"}
-	cell := report.Result{Scenario: "a[n=1]", File: "s/a b.yaml"}
+	matrixCase := report.Result{Scenario: "a[n=1]", File: "s/a b.yaml"}
 	for _, each := range []struct {
 		again report.Again
 		of    report.Result
 		want  string
 	}{
 		{report.Again{}, result, "lostreply s/a.yaml"},
-		{report.Again{}, cell, `lostreply run --run '^a\[n=1\]$' 's/a b.yaml'`},
+		{report.Again{}, matrixCase, `lostreply run --run '^a\[n=1\]$' 's/a b.yaml'`},
 		{report.Again{Variant: "v", Repeat: 3}, result,
 			"lostreply run --variant v --repeat 3 s/a.yaml"},
 		{report.Again{Binaries: "/opt/p g"}, result,

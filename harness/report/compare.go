@@ -56,10 +56,10 @@ func Compare(out io.Writer, old, new string) (changed int, err error) {
 		common++
 		first, second := beforeByName[name].Picture(), r.Picture()
 		first.Title, second.Title = "", ""
-		if first.IsLike(second) {
+		if first.Matches(second) {
 			continue
 		}
-		first.Other, second.Other = second.Lines, first.Lines
+		first.ComparedWith, second.ComparedWith = second.Lines, first.Lines
 		pairs = append(pairs, pair{
 			Name: name, Title: r.Title,
 			Before: side{verdictWord(beforeByName[name]), template.HTML(first.Inline())},

@@ -194,7 +194,7 @@ func LoadText(
 	return loader.suite.Scenarios[0], nil
 }
 
-// loadText loads the scenarios in a file's text: one, or one for each cell of the matrix.
+// loadText loads the scenarios in a file's text: one, or one for each case of the matrix.
 func (l *loader) loadText(path string, source []byte) {
 	document, err := yaml.Parse(path, source)
 	if document != nil && !isScenario(document) {
@@ -227,8 +227,8 @@ func (l *loader) loadText(path string, source []byte) {
 	if l.problems.isOld(document) {
 		return
 	}
-	for _, cell := range cells(document, &l.problems) {
-		l.loadScenario(path, cell, strings.Split(string(source), "\n"))
+	for _, matrixCase := range cases(document, &l.problems) {
+		l.loadScenario(path, matrixCase, strings.Split(string(source), "\n"))
 	}
 }
 
@@ -258,11 +258,11 @@ func (l *loader) parseFailure(path string, err error) {
 	l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1}, "%v", err)
 }
 
-// loadScenario decodes and checks one scenario, which is one cell of the file's matrix.
-func (l *loader) loadScenario(path string, cell cell, source []string) {
-	scenario := &Scenario{File: path, Cell: cell.name}
-	scenario.Source, scenario.Document = source, cell.document.Root()
-	problems := yaml.Decode(cell.document, scenario, l.steps...)
+// loadScenario decodes and checks one scenario, which is one case of the file's matrix.
+func (l *loader) loadScenario(path string, one matrixCase, source []string) {
+	scenario := &Scenario{File: path, Case: one.name}
+	scenario.Source, scenario.Document = source, one.document.Root()
+	problems := yaml.Decode(one.document, scenario, l.steps...)
 	l.problems.add(problems)
 	scenario.System = l.systemOf(path, scenario.SystemName)
 	if scenario.System == nil {
@@ -277,7 +277,7 @@ func (l *loader) loadScenario(path string, cell cell, source []string) {
 		l.positions[key] = scenario.ID.At
 	}
 	scenario.validate(&l.problems, len(problems) == 0 && scenario.System.decoded)
-	l.suite.Scenarios = append(append(l.suite.Scenarios, scenario), scenario.twins()...)
+	l.suite.Scenarios = append(append(l.suite.Scenarios, scenario), scenario.variantCases()...)
 }
 
 // systemOf finds the system file of a scenario in its folder or in one above. The file may be a link to another

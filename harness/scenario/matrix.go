@@ -9,8 +9,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// cell is one combination of a scenario's matrix. Its document has the values in place of the placeholders.
-type cell struct {
+// matrixCase is one combination of a scenario's matrix. Its document has the values in place of the placeholders.
+type matrixCase struct {
 	name     string
 	document *yaml.Document
 }
@@ -18,15 +18,15 @@ type cell struct {
 // matrixPrefix begins the placeholders for parameters of the matrix: ${matrix.NAME}.
 const matrixPrefix = "matrix."
 
-// maxCells is the greatest number of combinations. More are probably a mistake.
-const maxCells = 256
+// maxCases is the greatest number of combinations. More are probably a mistake.
+const maxCases = 256
 
-// cells returns a cell for each combination of the matrix. A scenario without a matrix has one cell without a name.
-func cells(document *yaml.Document, problems *problemList) []cell {
+// cases returns a case for each combination of the matrix. A scenario without a matrix has one case without a name.
+func cases(document *yaml.Document, problems *problemList) []matrixCase {
 	matrix := child(document.Root(), "matrix")
 	if matrix == nil || matrix.Kind != yaml.MappingNode {
 		checkMatrixPlaceholders(document, document.Root(), nil, problems)
-		return []cell{{document: document}}
+		return []matrixCase{{document: document}}
 	}
 	combinations := []map[string]*yaml.Node{{}}
 	labels := map[*yaml.Node]string{}
@@ -45,17 +45,17 @@ func cells(document *yaml.Document, problems *problemList) []cell {
 		}
 		names = append(names, name)
 		combinations = product(combinations, name, values.Content)
-		if len(combinations) > maxCells {
-			problems.addf(at, "the matrix has more than %d combinations", maxCells)
+		if len(combinations) > maxCases {
+			problems.addf(at, "the matrix has more than %d combinations", maxCases)
 			return nil
 		}
 	}
-	result := make([]cell, 0, len(combinations))
+	result := make([]matrixCase, 0, len(combinations))
 	for _, combination := range combinations {
 		root := substitute(document.Root(), combination)
 		checkMatrixPlaceholders(document, root, names, problems)
-		result = append(result, cell{
-			name: cellName(names, combination, labels), document: document.WithRoot(root),
+		result = append(result, matrixCase{
+			name: caseName(names, combination, labels), document: document.WithRoot(root),
 		})
 	}
 	return result
@@ -76,9 +76,9 @@ func product(
 	return all
 }
 
-// labelValues notes how each value of a parameter appears in the names of cells. That is its text, or its number from 1
+// labelValues notes how each value of a parameter appears in the names of cases. That is its text, or its number from 1
 // if it is a list, a mapping or longer than a line. If two values have the same label, label returns the second
-// one, because their cells would have the same name.
+// one, because their cases would have the same name.
 func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 	taken := map[string]bool{}
 	for i, value := range values {
@@ -94,8 +94,8 @@ func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 	return nil
 }
 
-// cellName returns the name of a cell, such as "reply=hang,kind=http".
-func cellName(
+// caseName returns the name of a case, such as "reply=hang,kind=http".
+func caseName(
 	names []string, combination map[string]*yaml.Node, labels map[*yaml.Node]string,
 ) string {
 	parts := make([]string, 0, len(names))

@@ -37,7 +37,7 @@ type Replacement struct {
 type Failure struct {
 	At       yaml.Position `key:"-"`
 	Scenario yaml.Text     `key:"scenario,required" doc:"The scenario."`
-	Check    yaml.Text     `key:"check,required" doc:"The check's name, as it is printed."`
+	Check    yaml.Text     `key:"check,required" doc:"The check's title, as it is printed."`
 }
 
 // Changes returns the edits in the order in which they are made.

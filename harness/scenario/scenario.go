@@ -19,7 +19,7 @@ type Scenario struct {
 	ID         yaml.Text              `key:"scenario,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The scenario's short name, unique in its system."`
 	Title      string                 `key:"title,required" doc:"One line: what happens, and what must be true then."`
 	SystemName yaml.Text              `key:"system,required" doc:"The system's name."`
-	Variant    yaml.Text              `key:"variant" doc:"The mutation or variant that a negative control runs against."`
+	Variant    yaml.Text              `key:"variant" doc:"The variant that a negative control runs against."`
 	Clock      string                 `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
 	Deadline   time.Duration          `key:"deadline" doc:"Time limit for each step. Default: 30s."`
 	Tags       []yaml.Text            `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
@@ -32,16 +32,16 @@ type Scenario struct {
 
 	// File is the path of the scenario file.
 	File string `key:"-"`
-	// Cell names the combination of the matrix, such as "reply=hang". It is empty without a matrix.
-	Cell string `key:"-"`
+	// Case names the combination of the matrix, such as "reply=hang". It is empty without a matrix.
+	Case string `key:"-"`
 	// Source are the lines of the file.
 	Source []string `key:"-"`
 	// Document is the file's outermost mapping, with the parameters of the matrix put in.
 	Document *yaml.Node `key:"-"`
 	// Version is a hash of what the scenario does and checks. See versionOf.
 	Version string `key:"-"`
-	// MustFail are the names of the checks that must fail. It is set if the scenario is a twin: a copy that runs against a
-	// variant (see twins). All other checks must pass.
+	// MustFail are the names of the checks that must fail. It is set if the scenario is a copy that runs against a
+	// variant (see variantCases). All other checks must pass.
 	MustFail []string `key:"-"`
 	// DiscoveryOnly is true if nothing is checked, and lostreply only learns where workers look for work.
 	DiscoveryOnly bool `key:"-"`
@@ -56,10 +56,10 @@ type Scenario struct {
 
 // Name returns the scenario's short name, with its combination of the matrix.
 func (s *Scenario) Name() string {
-	if s.Cell == "" {
+	if s.Case == "" {
 		return s.ID.Value
 	}
-	return s.ID.Value + "[" + s.Cell + "]"
+	return s.ID.Value + "[" + s.Case + "]"
 }
 
 // HasTag returns true if the scenario has the tag.

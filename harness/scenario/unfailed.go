@@ -23,7 +23,7 @@ type Unfailed struct {
 type Excuse struct {
 	At       yaml.Position `key:"-"`
 	Scenario Names         `key:"scenario,required" doc:"The scenarios. * stands for any text."`
-	Check    Names         `key:"check,required" doc:"The checks' names. * stands for any text."`
+	Check    Names         `key:"check,required" doc:"The checks' titles. * stands for any text."`
 	Why      yaml.Text     `key:"why,required" min:"1" doc:"Why no mutation makes them fail."`
 }
 

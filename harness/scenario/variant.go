@@ -68,10 +68,10 @@ func (s *System) mutationNames() []string {
 	return names
 }
 
-// twins returns a copy of the scenario for each variant whose fails name it in system.yaml. The copy runs against
-// the variant, and the named checks must fail.
-func (s *Scenario) twins() []*Scenario {
-	var twins []*Scenario
+// variantCases returns a copy of the scenario for each variant whose fails name it in system.yaml. The copy runs
+// against the variant, and the named checks must fail.
+func (s *Scenario) variantCases() []*Scenario {
+	var variantCases []*Scenario
 	for _, entry := range s.System.Variants.Entries {
 		var failing []string
 		for _, failure := range entry.Value.Fails {
@@ -82,13 +82,13 @@ func (s *Scenario) twins() []*Scenario {
 		if len(failing) == 0 {
 			continue
 		}
-		twin := *s
-		twin.Variant = yaml.Text{Value: entry.Name, At: entry.At}
-		twin.MustFail = failing
-		twin.Cell = strings.TrimPrefix(s.Cell+","+entry.Name, ",")
-		twins = append(twins, &twin)
+		variantCase := *s
+		variantCase.Variant = yaml.Text{Value: entry.Name, At: entry.At}
+		variantCase.MustFail = failing
+		variantCase.Case = strings.TrimPrefix(s.Case+","+entry.Name, ",")
+		variantCases = append(variantCases, &variantCase)
 	}
-	return twins
+	return variantCases
 }
 
 // checkFailures reports unknown scenarios under pre_fix and under a variant's fails. It checks only systems whose

@@ -20,7 +20,7 @@ var definitionKeys = []string{"facts", "events", "services"}
 
 // versionOf returns a hash of what a scenario does and checks. Two results can be compared if their hashes are
 // equal. The hash includes the facts, events and services that the scenario uses, but no layout, comments or prose.
-// Each cell of a matrix has its own hash.
+// Each case of a matrix has its own hash.
 func versionOf(root, system *yaml.Node) string {
 	sum := sha256.New()
 	names := map[string]bool{}

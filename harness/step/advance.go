@@ -49,15 +49,15 @@ func (s *Advance) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, 
 	if on.System().MeansRedis(s.Database) {
 		return nil, nil
 	}
-	connection, err := on.Control(ctx, s.Database)
+	connection, err := on.OwnConnection(ctx, s.Database)
 	if err != nil {
 		return nil, err
 	}
 	if s.Rows {
-		on.Aged(s.Database)
+		on.NoteRowsMovedBack(s.Database)
 		return nil, clock.Age(ctx, connection, s.By)
 	}
-	on.Advanced(s.Database, s.At)
+	on.NoteClockAdvanced(s.Database, s.At)
 	if err := clock.Advance(ctx, connection, s.By); err != nil {
 		return nil, fmt.Errorf("advance by %s: %w", s.By, err)
 	}

@@ -20,7 +20,7 @@ import (
 // Check compares a value with an expectation. It gives one `ok` or `FAIL` line, or one for each named column.
 type Check struct {
 	At      yaml.Position `key:"-"`
-	Title   string        `key:"title" doc:"Its name in the output. Default: the subject's name."`
+	Title   string        `key:"title" doc:"What the output calls it. Default: the subject's name."`
 	As      string        `key:"as" doc:"A name for unchanged_since and changed_since."`
 	Within  time.Duration `key:"within" doc:"Retry for this long, until it passes."`
 	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise nothing was proved."`
@@ -168,7 +168,7 @@ func read(
 	case subject.Journal.Value != "":
 		return on.Journal(subject.Journal.Value), nil
 	default:
-		path, err := on.Written(subject.File.Value)
+		path, err := on.ScratchFile(subject.File.Value)
 		if err != nil {
 			return check.Table{}, err
 		}

@@ -42,9 +42,9 @@ func count(expected *scenario.Count) check.Comparison {
 	if expected.ByName == nil {
 		return check.Size(expected.Amount)
 	}
-	var totals check.Totals
+	var totals check.JournalCounts
 	for _, entry := range expected.ByName.Entries {
-		totals = append(totals, check.ExpectedTotal{Name: entry.Name, Number: check.Amount(entry.Value)})
+		totals = append(totals, check.ExpectedCount{Name: entry.Name, Number: check.Amount(entry.Value)})
 	}
 	return totals
 }

@@ -40,7 +40,7 @@ type Fault struct {
 func (f *Fault) act(
 	ctx context.Context, on *fixture.Fixture, apply func(fault.Target),
 ) ([]report.Entry, error) {
-	return nil, on.Act(ctx, f.breakpoint, fault.Fault{Name: f.kind, Do: apply, Times: f.Times})
+	return nil, on.Act(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: apply, Times: f.Times})
 }
 
 // Cut is embedded by Sever and Blackhole, which act on a connection. Without a breakpoint, they act on the idle

@@ -93,7 +93,7 @@ func needsDatabase(p *scenario.Plan, event, database string) bool {
 func (s *Refuse) Do(_ context.Context, on *fixture.Fixture) ([]report.Entry, error) {
 	on.Refuse(fixture.Refusal{
 		At: s.At, Worker: s.Worker.Value, Database: on.Scenario().System.DatabaseOf(s.Database),
-		Of: s.endingWorker().Value, Until: s.Until.Event.Value,
+		UntilWorker: s.endingWorker().Value, UntilEvent: s.Until.Event.Value,
 	})
 	return nil, nil
 }

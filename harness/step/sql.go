@@ -40,7 +40,7 @@ func (s *SQL) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, erro
 	var connection *pgx.Conn
 	var err error
 	if s.Session == "" {
-		connection, err = on.Control(ctx, s.Database)
+		connection, err = on.OwnConnection(ctx, s.Database)
 	} else {
 		connection, err = on.Session(ctx, s.Database, s.Session)
 	}

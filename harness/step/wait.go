@@ -132,7 +132,7 @@ func (s *Wait) rest(ctx context.Context, on *fixture.Fixture) ([]report.Entry, e
 	if s.Until != nil {
 		_, err = s.Until.Do(ctx, on)
 	} else {
-		err = on.Rest(ctx, workers)
+		err = on.AwaitRest(ctx, workers)
 	}
 	if s.Recording {
 		return nil, nil

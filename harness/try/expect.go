@@ -64,7 +64,7 @@ func (t *trial) learnBaseline(ctx context.Context) error {
 	t.system.services = slices.DeleteFunc(t.system.services, notCalled)
 	t.normal = t.newBaseline(&t.busy)
 	if len(t.normal.expected) == 0 {
-		return stuckf("two runs of your worker have no result in common, so there is nothing to compare")
+		return needsInputf("two runs of your worker have no result in common, so there is nothing to compare")
 	}
 	return t.saveSystem()
 }
@@ -139,7 +139,7 @@ func (t *trial) findBaseline(ctx context.Context, with extras) (baseline, error)
 		return baseline{}, err
 	}
 	if why := r.whyUnfinished(); why != "" {
-		return baseline{}, stuckf("your worker does not come to rest, even without a fault: %s", why)
+		return baseline{}, needsInputf("your worker does not come to rest, even without a fault: %s", why)
 	}
 	return t.newBaseline(&r), nil
 }

@@ -144,7 +144,7 @@ func (t *trial) attemptOnce(ctx context.Context, a plannedFault, then followUp) 
 	})
 	group.Go(func() (err error) { o.run, err = t.runFault(groupCtx, a, then); return err })
 	err := group.Wait()
-	if a.twoWorkers && errors.As(err, new(Stuck)) { // such as a standby that waits for the leader's lock
+	if a.twoWorkers && errors.As(err, new(NeedsInput)) { // such as a standby that waits for the leader's lock
 		o.verdict = verdict{kind: inconclusive, doubt: "a second worker never comes to rest, even without a fault"}
 		return o, nil
 	}
@@ -167,7 +167,7 @@ func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 		return nil, nil
 	}
 	withTwoWorkers, err := t.baseline(ctx, extras{twoWorkers: true}) // its second worker finds the work done
-	if err != nil && !errors.As(err, new(Stuck)) {
+	if err != nil && !errors.As(err, new(NeedsInput)) {
 		return nil, err
 	}
 	thirdStarts := o.twoWorkers && !slices.Contains(crashed, thirdWorker(o.worker)) // so a start can succeed

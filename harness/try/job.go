@@ -55,13 +55,13 @@ func (t *trial) findJob(quiet *run) error {
 	tables := tablesOf(quiet.columns)
 	for _, table := range quiet.polledTables() {
 		if job := quiet.jobFor(table); job != "" {
-			return stuckf("your worker looks for work in %s. Give it something to do:\n  --job %s", table, job)
+			return needsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s", table, job)
 		}
 		if !slices.Contains(tables, table) {
 			continue
 		}
 		if t.beforeQuiet.complete && t.beforeQuiet.tables[table].Columns == nil {
-			return stuckf("your worker creates table %s only when it starts, so no row can be added before that.\n"+
+			return needsInputf("your worker creates table %s only when it starts, so no row can be added before that.\n"+
 				"Say which command creates the table: --setup 'COMMAND'", table)
 		}
 		hasRows := func(table string) bool { return len(quiet.tables[table].Rows) > 0 }
@@ -71,13 +71,13 @@ func (t *trial) findJob(quiet *run) error {
 		return nil
 	}
 	if poll != "" {
-		return stuckf("your worker looks for work with %s at %s, but the fake has none. Give an answer with some work:\n"+
+		return needsInputf("your worker looks for work with %s at %s, but the fake has none. Give an answer with some work:\n"+
 			"  --answer '%s={\"…\": […]}'", poll, t.current().ServiceName(service), poll)
 	}
 	if t.system.redis {
-		return stuckf("your worker looks for work in Redis. Give a command that adds a job:  --job 'COMMAND'")
+		return needsInputf("your worker looks for work in Redis. Give a command that adds a job:  --job 'COMMAND'")
 	}
-	return stuckf("lostreply saw no query that looks for work. Say how to add a job:\n" +
+	return needsInputf("lostreply saw no query that looks for work. Say how to add a job:\n" +
 		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
 }
 
@@ -142,7 +142,7 @@ func (r *run) jobFor(table string) string {
 
 // wantedValues returns the values that a row must have for the worker to find it. They come from the statement that
 // found nothing most often in this table.
-func (r *run) wantedValues(table string) fixture.Wants {
+func (r *run) wantedValues(table string) fixture.Conditions {
 	most, label := 0, ""
 	counts := map[string]int{}
 	for _, e := range r.result.History {

@@ -12,10 +12,12 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Stuck is the error of Run when it can't find something out by itself. Its text says what the caller must add.
-type Stuck struct{ error }
+// NeedsInput is the error of Run when it can't find something out by itself. Its text says what the caller must add.
+type NeedsInput struct{ error }
 
-func stuckf(format string, arguments ...any) error { return Stuck{fmt.Errorf(format, arguments...)} }
+func needsInputf(format string, arguments ...any) error {
+	return NeedsInput{fmt.Errorf(format, arguments...)}
+}
 
 // learn finds out which services the workers call, what gives the workers something to do, and what they then do.
 func (t *trial) learn(ctx context.Context) error {
@@ -77,7 +79,7 @@ func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
 			return r, context.Cause(ctx)
 		}
 		if problem := r.problem(); problem != "" {
-			return r, stuckf("%s%s", problem, t.rowAdvice(problem))
+			return r, needsInputf("%s%s", problem, t.rowAdvice(problem))
 		}
 		system := t.current()
 		if err := t.addNewServices(&r); err != nil {
@@ -85,13 +87,13 @@ func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
 		}
 		if t.current() == system {
 			if name, lines := r.firstFailure(); name != "" {
-				return r, stuckf("%s ended with an error, although there was no fault:\n  %s%s", name, strings.Join(lines, "\n  "),
+				return r, needsInputf("%s ended with an error, although there was no fault:\n  %s%s", name, strings.Join(lines, "\n  "),
 					cmp.Or(t.setupAdvice(lines), t.answerAdvice(&r, name)))
 			}
 			return r, t.checkUntil(&r, work)
 		}
 	}
-	return run{}, stuckf("it called more than %d addresses", maxHosts)
+	return run{}, needsInputf("it called more than %d addresses", maxHosts)
 }
 
 // valuesClause matches the values in a statement that adds a row.

@@ -28,7 +28,7 @@ func (t *trial) canOvertake(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	threeJobs, err := t.baseline(ctx, extras{overtakes: true})
-	if stuck := (Stuck{}); errors.As(err, &stuck) {
+	if errors.As(err, new(NeedsInput)) {
 		return false, nil // for example, the second job would have the same name as the first
 	}
 	t.commits = threeJobs.commits

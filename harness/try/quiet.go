@@ -75,7 +75,7 @@ func (t *trial) checkSeededJobs(ctx context.Context, first *run) error {
 	}
 	again := t.watch(ctx, job{seeded: true}, t.workers()...)
 	if again.complete && again.changedRows(&t.beforeQuiet, table) > first.changedRows(&t.beforeQuiet, table) {
-		return stuckf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
+		return needsInputf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
 			"Give a --setup that adds no jobs: lostreply then adds one", table)
 	}
 	return nil

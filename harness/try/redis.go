@@ -21,8 +21,8 @@ func redisViews(before, after, repeat *run) []view {
 		if bookkeepingKey.MatchString(key.Name) || bookkeepingTable.MatchString(suffix) || !hasKey(repeat, key) {
 			continue
 		}
-		v := view{name: nameFrom(key.Name, "_"), table: key.Name, command: key.Counts}
-		if key.Counts == "" {
+		v := view{name: nameFrom(key.Name, "_"), table: key.Name, command: key.CountCommand}
+		if key.CountCommand == "" {
 			v.command, v.column = "GET", "get"
 		}
 		if !v.changes(before, after, repeat) {
@@ -39,7 +39,7 @@ func redisViews(before, after, repeat *run) []view {
 
 func hasKey(r *run, key fixture.Key) bool {
 	return slices.ContainsFunc(r.keys, func(other fixture.Key) bool {
-		return other.Name == key.Name && other.Counts == key.Counts
+		return other.Name == key.Name && other.CountCommand == key.CountCommand
 	})
 }
 
@@ -49,7 +49,7 @@ func hasKey(r *run, key fixture.Key) bool {
 func (t *trial) parkedJobKey(r *run) (name string, failed bool) {
 	for _, key := range r.keys {
 		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
-		if key.Counts != "ZCARD" || hasKey(&t.busy, key) || bookkeepingKey.MatchString(suffix) {
+		if key.CountCommand != "ZCARD" || hasKey(&t.busy, key) || bookkeepingKey.MatchString(suffix) {
 			continue
 		}
 		if !failedStatus.MatchString(key.Name) && suffix != "archived" { // asynq's word

@@ -32,9 +32,9 @@ func (t *trial) addNewServices(r *run) error {
 		case call.IsRedis():
 			t.system.redis = true
 		case call.Distrust != "":
-			return stuckf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s", address, call.Distrust)
+			return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s", address, call.Distrust)
 		case call.Installs() != "":
-			return stuckf("the worker tries to download packages from %s, which it can't reach here.\n"+
+			return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
 				"Run `%s` first, and try again", call.Host, call.Installs())
 		case !speaksHTTP || method == "database":
 			if !slices.Contains(t.system.ignored, address) { // it was refused, and will be again
@@ -69,7 +69,7 @@ var unsupported = map[string]string{
 }
 
 // warnUnsupported warns if a worker connects to an unsupported server. The worker may not need it, so try goes on.
-func (t *trial) warnUnsupported(call fixture.Call, address string) {
+func (t *trial) warnUnsupported(call fixture.RefusedConnection, address string) {
 	first, _, _ := strings.Cut(call.Host, ".")
 	name := cmp.Or(unsupported[strconv.Itoa(int(call.Port))], unsupported[first])
 	if name != "" && !slices.Contains(t.system.ignored, address) {
@@ -138,7 +138,7 @@ func (s *service) findRefs(records []fakes.Record) {
 	}
 }
 
-func hostOf(call fixture.Call) string {
+func hostOf(call fixture.RefusedConnection) string {
 	if call.Port == 80 || call.Port == 443 {
 		return call.Host
 	}
@@ -146,7 +146,7 @@ func hostOf(call fixture.Call) string {
 }
 
 // serviceNameOf is the name of a service in system.yaml: partner for api.partner.example.
-func serviceNameOf(call fixture.Call) string {
+func serviceNameOf(call fixture.RefusedConnection) string {
 	parts := strings.Split(call.Host, ".")
 	if net.ParseIP(call.Host) != nil || len(parts) == 1 {
 		return nameFrom(hostOf(call), "_")

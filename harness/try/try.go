@@ -154,7 +154,7 @@ func (t *trial) saveSystem() (err error) {
 
 func (t *trial) fileOf(name string) string { return filepath.Join(t.Folder, name+".yaml") }
 
-// Run tries a worker. Its error is Stuck if the caller must supply more options.
+// Run tries a worker. Its error is NeedsInput if the caller must supply more options.
 func Run(ctx context.Context, shared *fixture.Shared, options Options) (result Report, err error) {
 	t := &trial{
 		Options: options, started: time.Now(), shared: shared, heartbeatCalls: map[string]bool{},
@@ -162,7 +162,7 @@ func Run(ctx context.Context, shared *fixture.Shared, options Options) (result R
 		findings:  map[string]*Finding{}, written: map[string]bool{},
 	}
 	if err := checkFolder(t.Folder); err != nil {
-		return Report{}, Stuck{err}
+		return Report{}, NeedsInput{err}
 	}
 	if err := t.initSystem(); err != nil {
 		return Report{}, err
@@ -185,7 +185,7 @@ func Run(ctx context.Context, shared *fixture.Shared, options Options) (result R
 		if hosts := t.hosts(); hosts != "" {
 			hint = "\nA --job command can send requests to " + hosts
 		}
-		return Report{}, stuckf("your worker ignored the job. Add one that it handles: --job \"insert into …\"%s%s",
+		return Report{}, needsInputf("your worker ignored the job. Add one that it handles: --job \"insert into …\"%s%s",
 			hint, t.busy.jobOutput())
 	}
 	t.say("it %s", t.describeWork())

@@ -108,9 +108,9 @@ func whyNotTrue(rows [][]any) string {
 func (t *trial) checkUntil(r *run, work job) error {
 	switch {
 	case t.Until != "" && !work.isEmpty() && r.whyNotDone != "":
-		return stuckf("--until is not true when your worker has done its work: %s", r.whyNotDone)
+		return needsInputf("--until is not true when your worker has done its work: %s", r.whyNotDone)
 	case t.Until == "" && r.restless != "":
-		return stuckf("your worker never comes to rest: it repeats `%s`, each time with new data.\n"+
+		return needsInputf("your worker never comes to rest: it repeats `%s`, each time with new data.\n"+
 			"Give a query that is true once its work is done:\n  --until %s", r.restless, t.untilExample(r))
 	}
 	return nil

@@ -27,18 +27,18 @@ type run struct {
 	result   report.Result
 	complete bool // all steps ran, and all fields below were read
 
-	calls        map[string][]fakes.Record // by service
-	exactlyOnce  bool                      // a call that is repeated with the same key may count again
-	refusedCalls []fixture.Call            // calls to services that have no fake yet
-	whyNoFake    string                    // why one of them can't have a fake
+	calls        map[string][]fakes.Record   // by service
+	exactlyOnce  bool                        // a call that is repeated with the same key may count again
+	refusedCalls []fixture.RefusedConnection // calls to services that have no fake yet
+	whyNoFake    string                      // why one of them can't have a fake
 
 	columns []column
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
 	keys    []fixture.Key          // of Redis
 
-	commits int                      // how often the --job command committed in its last run
-	serving []string                 // workers that listen on a port
-	wants   map[string]fixture.Wants // what statements look for, by their labels
+	commits int                           // how often the --job command committed in its last run
+	serving []string                      // workers that listen on a port
+	wants   map[string]fixture.Conditions // what statements look for, by their labels
 
 	statements []string // the statements since the timestamps were moved back, or since the start
 	advancedAt int      // the length of the history at that moment
@@ -54,8 +54,8 @@ const maxRows = 1000
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 	r := run{exactlyOnce: t.ExactlyOnce}
 	hooks := harness.Hooks{End: func(ctx context.Context, on *fixture.Fixture) error {
-		r.calls, r.refusedCalls, r.wants = on.Calls(), on.RefusedCalls(), on.Wants()
-		r.statements, r.advancedAt = on.SentSince()
+		r.calls, r.refusedCalls, r.wants = on.Journals(), on.RefusedConnections(), on.PollConditions()
+		r.statements, r.advancedAt = on.RecentStatements()
 		for _, worker := range on.Workers() {
 			if len(worker.Ports()) > 0 {
 				r.serving = append(r.serving, worker.Name)
@@ -72,7 +72,7 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 				return err
 			}
 		}
-		if r.keys, err = on.Keys(ctx, maxRows); err != nil {
+		if r.keys, err = on.RedisKeys(ctx, maxRows); err != nil {
 			return err
 		}
 		for _, key := range r.keys {

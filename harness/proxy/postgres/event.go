@@ -23,7 +23,8 @@ func (t *roundTrips) requestEvent(wrote bool) fault.Event {
 func (t *roundTrips) replyEvent() fault.Event {
 	g := t.finished
 	e := fault.Event{
-		Phase: fault.Reply, Names: g.names, Label: g.labels.String(), Nth: g.numbers, Idle: g.idle, EmptyWrite: g.emptyWrite,
+		Phase: fault.Reply, Names: g.names, Label: g.labels.String(),
+		RequestNth: g.numbers, Idle: g.idle, EmptyWrite: g.emptyWrite,
 		ErrorCode: g.outcome.errorCode, InTransaction: g.after != 'I', AwaitsSync: g.outcome.awaitsSync,
 		Raw: (*replyText)(g.transcript),
 	}

@@ -17,7 +17,7 @@ import (
 func TestAFaultHasItsEffectWhenItIsDone(t *testing.T) {
 	const silence, end, failure, reply = "silence", "end", "an error", "a reply"
 	for _, c := range []struct {
-		does     fault.Fault
+		does     fault.Action
 		phase    fault.Phase
 		expected string
 	}{
@@ -71,7 +71,7 @@ func (b *bench) committing(t *testing.T) net.Conn {
 }
 
 // carry applies a fault to a held event, and waits until it is done.
-func (b *bench) carry(t testing.TB, breakpoint *fault.Breakpoint, does fault.Fault) {
+func (b *bench) carry(t testing.TB, breakpoint *fault.Breakpoint, does fault.Action) {
 	t.Helper()
 	b.resolve(t, breakpoint, does)
 	select {

@@ -167,15 +167,15 @@ func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) fault.Event 
 }
 
 var (
-	closing   = fault.Fault{Name: "sever", Do: fault.Target.Sever}
-	silencing = fault.Fault{Name: "blackhole", Do: fault.Target.Blackhole}
+	closing   = fault.Action{Name: "sever", Do: fault.Target.Sever}
+	silencing = fault.Action{Name: "blackhole", Do: fault.Target.Blackhole}
 )
 
-func failing(sqlState string) fault.Fault {
-	return fault.Fault{Name: "fail", Do: func(held fault.Target) { held.Fail(sqlState) }}
+func failing(sqlState string) fault.Action {
+	return fault.Action{Name: "fail", Do: func(held fault.Target) { held.Fail(sqlState) }}
 }
 
-func (b *bench) resolve(t testing.TB, breakpoint *fault.Breakpoint, does fault.Fault) {
+func (b *bench) resolve(t testing.TB, breakpoint *fault.Breakpoint, does fault.Action) {
 	t.Helper()
 	if err := b.gate.Resolve(breakpoint, does); err != nil {
 		t.Fatal(err)

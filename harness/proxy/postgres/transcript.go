@@ -47,7 +47,7 @@ func firstMessages(messages []byte) []byte {
 }
 
 // shorten cuts a statement's text.
-func shorten(text string) string { return fault.Cut(text, fault.MaxShownBytes) }
+func shorten(text string) string { return fault.Truncate(text, fault.MaxShownBytes) }
 
 // String is the round trip's SQL, with the parameters. A statement that is executed several times in a row is written
 // once.
@@ -62,7 +62,7 @@ func (r *requestText) String() string {
 			fmt.Fprintf(&text, "$%d = %s\n", n+1, param.display())
 		}
 	}
-	return fault.Cut(strings.TrimSpace(text.String()), fault.MaxShownBytes)
+	return fault.Truncate(strings.TrimSpace(text.String()), fault.MaxShownBytes)
 }
 
 // binds returns the Binds of what was executed. One that is not known is empty.
@@ -114,7 +114,7 @@ func (r *replyText) String() string {
 		}
 	}
 	_ = table.Flush()
-	return fault.Cut(text.String(), fault.MaxShownBytes) + string(r.outcome)
+	return fault.Truncate(text.String(), fault.MaxShownBytes) + string(r.outcome)
 }
 
 // columnsOf reads a RowDescription.
@@ -165,5 +165,5 @@ func (v value) display() string {
 	if !utf8.ValidString(text) || strings.ContainsFunc(text, unreadable) {
 		text = `\x` + hex.EncodeToString(v.bytes)
 	}
-	return fault.Cut(text, valueShown)
+	return fault.Truncate(text, valueShown)
 }

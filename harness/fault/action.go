@@ -2,7 +2,7 @@ package fault
 
 import "fmt"
 
-// Target is a protocol's handle on one request or reply. A step chooses a Fault, the gate hands it to the protocol in
+// Target is a protocol's handle on one request or reply. A step chooses an Action, the gate hands it to the protocol in
 // a Decision, and Decision.ApplyTo calls exactly one method of the Target.
 type Target interface {
 	// Release lets it go on as if nothing had happened.
@@ -21,20 +21,21 @@ type Connection interface {
 	Sever()
 }
 
-// Fault is what a step tells a protocol to do with a held event: release, fail, blackhole or sever. The steps `kill`
-// and `stop` act on the process instead: see package process.
-type Fault struct {
-	// Name is what messages call the fault, such as "sever".
+// Action is what a step tells a protocol to do with a held event: release it, or inject a fault. The step `kill`
+// needs no Action: it calls Gate.MarkDead.
+type Action struct {
+	// Name is what messages call the action, such as "sever".
 	Name string
-	// Do applies the fault. It calls one method of its target.
+	// Do calls one method of its target.
 	Do func(Target)
-	// Times is how many events in a row get the fault: the held event, and the next ones with the same name, worker and
-	// phase. It is the step's key `times`; 0 stands for 1. If fewer such events come, the scenario is inconclusive.
+	// Times is how many events in a row get the action: the held event, and the next ones with the same name, worker and
+	// phase. It is the step's key `times`; the default, 0, means once. If fewer such events come, the scenario is
+	// inconclusive.
 	Times int
 }
 
-// Release is no real fault: it lets the event go on.
-func Release() Fault { return Fault{Name: "release", Do: Target.Release} }
+// Release is the action that lets the event go on.
+func Release() Action { return Action{Name: "release", Do: Target.Release} }
 
 // Decision tells a protocol what to do with an event. The protocol calls ApplyTo, and then one of the Report methods.
 // The scenario waits for that report, so the fault has happened before the next step starts. An event that was not
@@ -42,7 +43,7 @@ func Release() Fault { return Fault{Name: "release", Do: Target.Release} }
 type Decision struct {
 	// Abandoned means that nothing may go through any more: the worker is dead, or the run is over.
 	Abandoned  bool
-	fault      Fault
+	action     Action
 	breakpoint *Breakpoint // nil for an event that was not held
 }
 
@@ -51,10 +52,10 @@ func (d Decision) ApplyTo(target Target) {
 	switch {
 	case d.Abandoned:
 		target.Blackhole()
-	case d.fault.Do == nil:
+	case d.action.Do == nil:
 		target.Release()
 	default:
-		d.fault.Do(target)
+		d.action.Do(target)
 	}
 }
 
