@@ -14,7 +14,7 @@ type logged struct {
 	Service string
 	Records []struct {
 		Key, Outcome string
-		Answer       *string
+		Reply        *string
 		Accepted     bool
 	}
 }
@@ -48,13 +48,13 @@ func TestReadingTheLogIsNotJournaled(t *testing.T) {
 	}
 	first, second, third := log.Records[0], log.Records[1], log.Records[2]
 	if first.Key != "k1" || !first.Accepted || first.Outcome != fakes.OutcomeReplied ||
-		*first.Answer != `{"id":"push-msg-0001","replayed":false}` {
+		*first.Reply != `{"id":"push-msg-0001","replayed":false}` {
 		t.Errorf("first record: %+v", first)
 	}
-	if second.Accepted || *second.Answer != "no" {
+	if second.Accepted || *second.Reply != "no" {
 		t.Errorf("second record: %+v", second)
 	}
-	if !third.Accepted || third.Answer != nil || third.Outcome != fakes.OutcomeReset {
+	if !third.Accepted || third.Reply != nil || third.Outcome != fakes.OutcomeReset {
 		t.Errorf("third record: %+v", third)
 	}
 	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 2})

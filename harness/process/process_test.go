@@ -179,7 +179,7 @@ func TestStartErrorsSayWhatToDo(t *testing.T) {
 		{plain, "", "plain is not executable: chmod +x it", fs.ErrPermission},
 		{orphan, "", "the interpreter that " + orphan + " names", fs.ErrNotExist},
 		{garbage, "", "garbage is not a program for this machine", unix.ENOEXEC},
-		{"/bin/sh", "/no/such/directory", "its directory /no/such/directory does not exist", fs.ErrNotExist},
+		{"/bin/sh", "/no/such/directory", "its folder /no/such/directory does not exist", fs.ErrNotExist},
 	} {
 		spec := specOf(example.path)
 		spec.Dir = example.dir
