@@ -225,6 +225,10 @@ func (l *loader) loadText(path string, source []byte) {
 		return
 	}
 	if l.problems.isOld(document) {
+		if system := child(document.Root(), "system"); system != nil { // lint --fix needs it, so report its mistakes
+			at := yaml.Position{File: path, Line: system.Line, Column: system.Column}
+			l.systemOf(path, yaml.Text{Value: system.Value, At: at})
+		}
 		return
 	}
 	for _, matrixCase := range cases(document, &l.problems) {

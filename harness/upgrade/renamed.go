@@ -33,7 +33,7 @@ const checks = "steps|expect.*.check|await"
 // rename changes a word wherever it is one of the nodes that candidates returns.
 func rename(old, name string, candidates func(root *yaml.Node) []*yaml.Node) rewriting {
 	next := editor(func(root *yaml.Node) *edit {
-		for _, node := range candidates(root) {
+		for _, node := range withMatrixValues(root, candidates(root)) {
 			if node.Value == old {
 				return &edit{key: node, name: name}
 			}
@@ -57,17 +57,19 @@ func keysAt(paths ...string) func(*yaml.Node) []*yaml.Node {
 	}
 }
 
-// phases finds the phases of breakpoints, also in a matrix.
-func phases(root *yaml.Node) []*yaml.Node {
-	inSteps := &yaml.Node{Content: find(root, "steps.*.breakpoint.phase")}
-	found := slices.Clone(inSteps.Content)
-	for _, phase := range inSteps.Content {
-		if uses(valueOf(root, "steps"), phase.Value) == uses(inSteps, phase.Value) { // else another step needs the old value
-			found = append(found, parameter(root, phase)...)
+// withMatrixValues adds the values for which placeholders such as ${matrix.phase} stand. It leaves out those that other
+// steps use, too: they may need the old word.
+func withMatrixValues(root *yaml.Node, nodes []*yaml.Node) []*yaml.Node {
+	given, steps := &yaml.Node{Content: nodes}, &yaml.Node{Content: find(root, "services|steps|expect")}
+	for _, node := range given.Content {
+		if values := parameter(root, node); values != nil && uses(steps, node.Value) == uses(given, node.Value) {
+			nodes = append(nodes, values...)
 		}
 	}
-	return found
+	return nodes
 }
+
+func phases(root *yaml.Node) []*yaml.Node { return find(root, "steps.*.breakpoint.phase") }
 
 // journalChecks leaves out the checks of facts, whose columns and values are the user's own.
 func journalChecks(root *yaml.Node) []*yaml.Node {

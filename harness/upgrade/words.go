@@ -28,7 +28,7 @@ func (next editor) rewrite(source string, root, _ *yaml.Node) (string, error) {
 		edit.do(lines)
 		edited := strings.Join(lines, "")
 		if edited == source {
-			return "", fmt.Errorf("line %d: write the key %s without quotes", edit.key.Line, edit.key.Value)
+			return "", fmt.Errorf("line %d: write %s on one line, without quotes", edit.key.Line, edit.key.Value)
 		}
 		source = edited
 		var err error
