@@ -146,7 +146,7 @@ func (n *narrator) found(f try.Finding) {
 func printSummary(r try.Report, interrupted bool) {
 	fmt.Println()
 	for _, each := range r.Findings {
-		fmt.Printf("%s after %d of %d faults.   Run it again: %s %s\n", each.Headline, each.Times, r.Tried, commandName(), each.File)
+		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Times, r.Tried, commandName(), each.File)
 	}
 	switch {
 	case len(r.Findings) > 0:

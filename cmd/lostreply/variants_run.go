@@ -87,7 +87,7 @@ func (r *variantsRun) collect(ctx context.Context, batches []*batch) error {
 			for _, run := range b.runs {
 				r.addCleanRun(run)
 			}
-			fmt.Printf("clean     scenarios=%d checks=%d failed=%d\n", r.cleanRuns,
+			fmt.Printf("clean         scenarios=%d checks=%d failed=%d\n", r.cleanRuns,
 				r.clean.Passed, r.clean.Failed)
 		case variant < len(r.plan.variants):
 			if err := r.addVariant(r.plan.variants[variant], b); err != nil {

@@ -14,7 +14,7 @@ type Table struct {
 	Columns []string
 	// Rows have one value for each column.
 	Rows [][]any
-	// Counts are the counts of a journal (requests, sends, …).
+	// Counts are the counts of a journal (requests, effects, …).
 	Counts []NamedCount
 }
 

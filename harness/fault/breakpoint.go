@@ -102,7 +102,7 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	}
 	if undecided := b.races[e.id()]; undecided != nil {
 		if !undecided.isWonBy(e) {
-			return nil // until the race is decided, it is unknown which of the later breakpoints are this worker's
+			return nil // its other breakpoints don't apply yet, because endRace may give them to another worker
 		}
 		b.endRace(undecided, e.id())
 	}

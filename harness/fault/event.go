@@ -36,8 +36,12 @@ const (
 	// ExitName is the name of a worker's exit. The processes have ended by then, so no fault applies to this event.
 	// Holding it only keeps steps such as `wait` from seeing the exit until it is released.
 	ExitName = "exit"
-	// CommitName is the name of an explicit COMMIT in PostgreSQL, unless its transaction only read. A write in autocommit
-	// mode sends no COMMIT, so it never has this name.
+	// CommitName is the name of an explicit COMMIT in PostgreSQL. A write in autocommit mode has no such event. What the
+	// transaction did decides how its COMMIT is counted:
+	//
+	//   - It changed rows: the COMMIT has this name and a number.
+	//   - It tried to write, but matched no row: the COMMIT has this name and no number (see Event.EmptyWrite).
+	//   - It only read: the COMMIT has neither.
 	CommitName = "commit"
 )
 
@@ -55,14 +59,16 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server names the other side, for display: "Redis", or a program in system.yaml, such as "mysql". It is empty for
-	// PostgreSQL, for services, and for HTTP calls to a program.
+	// Server is set only by package proxy, which handles Redis, MySQL and unknown protocols. It is the name of the
+	// server, such as "Redis". Events from the PostgreSQL proxy and from the HTTP and mail code leave it empty.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are the names under which the gate counts the event, and by which a breakpoint finds it. There may be none.
-	// See "Names and numbers" in docs/DESIGN.md.
+	// Names are the names under which the gate counts the event, and by which a breakpoint finds it: see "Names and
+	// numbers" in docs/DESIGN.md. To keep evidence files short, protocols leave out a name such as "update orders" or
+	// "rpush" unless the scenario uses it. So Names can be empty. The event is still recorded, and its Label has that
+	// text.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
@@ -115,10 +121,10 @@ type Access uint8
 
 // The kinds of access.
 const (
-	Unknown Access = iota // any request that fits none of the others: COMMIT, ALTER TABLE, SELECT add_job()
+	Unknown Access = iota // not classified, so it may do anything: COMMIT, ALTER TABLE, SELECT add_job()
 	Begins                // only begins a transaction
 	Reads                 // only reads: an HTTP GET, or a SELECT with only well-known functions, such as count
-	Changes               // changes or locks data, such as UPDATE or an HTTP POST
+	Changes               // changes or locks rows, such as UPDATE; or an HTTP POST
 )
 
 // JoinAccess returns the access of a request with several statements. The riskiest statement decides, and Unknown is

@@ -56,7 +56,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //
 // If a worker sends one query at a time, a request and its reply get the same number. The second counter matters when
 // it polls on two connections at once: if request #1 finds nothing and request #2 finds a row, that row is still reply
-// #1. So "reply #1" always means the first job that the worker found.
+// #1. So "reply #1" always means the first job that the worker found. (The next request is then #2 once more. That is
+// expected: request numbers can repeat, and a breakpoint holds only the first event with its number.)
 //
 // Calls and COMMITs are not polls, so their replies just copy the request's number.
 type counters map[counterKey]int

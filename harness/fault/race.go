@@ -10,7 +10,8 @@ import "slices"
 //
 //  1. When b's event arrives, endRace gives b the breakpoints that were written for `a`, and the other way round. This
 //     can't wait, because the loser keeps running and may reach its next breakpoint at any time.
-//  2. When the scenario gets to the `breakpoint` step, SwapNames renames the two workers. This can't be done sooner,
+//  2. When the scenario gets to the `breakpoint` step, SwapNames swaps the names that steps see. This can't be done
+//     sooner,
 //     because an earlier step, such as `start`, may still be running and using the old names.
 //
 // Before the race, a scenario may not hold, kill or signal these workers. scenario.Plan checks that.
@@ -36,7 +37,7 @@ func (b *BreakpointSet) endRace(r race, winner workerID) {
 // SwapNames swaps the names of the worker that won a race and the worker that the step lists first.
 //
 // The swap affects only what the gate reports to steps: History (earlier events too), Watch and PendingRepeat.
-// Everywhere else in this package, a worker keeps the name with which it started.
+// The other methods, such as Arrive and MarkDead, still take the name with which a worker started.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

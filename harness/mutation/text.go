@@ -46,7 +46,7 @@ func indented(reasons []string) string {
 	var text strings.Builder
 	for _, reason := range reasons {
 		for _, line := range strings.Split(strings.TrimSpace(reason), "\n") {
-			text.WriteString("          " + line + "\n")
+			text.WriteString("              " + line + "\n")
 		}
 	}
 	return text.String()

@@ -2,9 +2,9 @@
 // request.
 //
 // Each participant has a column, its lane. PostgreSQL is on the left, workers follow in the order of their starts,
-// and other servers and services are on the right. Each story.Line becomes a row: a call, a whole transaction, or a
-// fault. Line.Worker and Line.To are its two sides. A call to another program is not drawn as an arrow, because that
-// program's own rows show what it did.
+// and other servers and services are on the right. Each story.Line becomes a row, such as a call or a fault: see shape.
+// Line.Worker and Line.To are its two sides. A call to another program is not drawn as an arrow, because that program's
+// own rows show what it did.
 package picture
 
 import (
@@ -20,8 +20,8 @@ type Picture struct {
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
 	Starts []Start
-	// ComparedWith is nil, except for `lostreply diff`, which draws two runs. There, each picture has the lines of the
-	// other run here, and highlights its own lines that the other run lacks.
+	// ComparedWith is the story of another run, for `lostreply diff`. Lines that it lacks are highlighted. If it is nil,
+	// nothing is highlighted.
 	ComparedWith []story.Line
 	// Failed are the checks that failed, in words. They are drawn in red.
 	Failed []string
@@ -137,7 +137,7 @@ const (
 	generalNote              // a text that belongs to no worker, such as a crash of the database
 	workerNote               // a text beside a worker's lane, such as "killed"
 	request                  // an arrow from a worker to the other side
-	lostRequest              // that arrow, cut short; the next row names the fault
+	lostRequest              // that arrow, cut short; a workerNote follows, which names the fault
 	lostReply                // an arrow back to the worker, cut short; its own text names the fault
 )
 
@@ -151,7 +151,7 @@ func (r row) shape() shape {
 		return generalNote
 	case r.To == "":
 		return workerNote
-	case r.Fault: // a fault's own row has r.To set only if a reply was lost
+	case r.Fault: // all other faults have no To, and became notes above
 		return lostReply
 	case r.RequestLost:
 		return lostRequest

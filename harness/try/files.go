@@ -15,10 +15,10 @@ import (
 // The user may have written files in the folder, or changed files that try wrote. Those stay as they are.
 
 // generatedHeader is the first line of a system.yaml that try may replace.
-const generatedHeader = generatedMark + ", which replaces this file unless you delete this line."
+const generatedHeader = generatedMark + "replaces this file unless you delete this line."
 
 // generatedMark is the part of the header that older versions of lostreply wrote, too.
-const generatedMark = "# Written by `lostreply try`"
+const generatedMark = "# Written by `lostreply try`, which "
 
 // checkFolder returns an error if the system.yaml in a folder belongs to the user.
 func checkFolder(folder string) error {

@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/story"
 )
 
-// place is an event at which a fault can hurt: a call with an effect, or a write.
+// point is an event at which a fault can hurt: a call with an effect, or a write.
 type point struct {
 	worker        string
 	event         string // as a scenario names it: stripe.pay, commit, or what a statement does, such as "update orders"
@@ -150,8 +150,8 @@ func (a plannedFault) String() string {
 	return where + ": " + a.faultText()
 }
 
-// planFaults returns the faults to try at each point, the most harmful first. Within a transaction, only a second worker is tried: any
-// other fault just rolls it back.
+// planFaults returns the faults to try at each point, the most harmful first. Within a transaction, only a second
+// worker is tried: any other fault just rolls it back.
 func planFaults(points []point) []plannedFault {
 	var all []plannedFault
 	for _, each := range points {
