@@ -162,6 +162,9 @@ func printSummary(r try.Report, interrupted bool) {
 	if r.Tried < r.Planned && len(r.Findings) > 0 {
 		fmt.Printf("   It was interrupted: %d of %d were not tried.\n", r.Planned-r.Tried, r.Planned)
 	}
+	if len(r.Findings) > 0 {
+		r.Repeats = nil // below a finding, harmless repeats would seem to contradict it
+	}
 	mayIgnoreKeys := false
 	for _, service := range slices.Sorted(maps.Keys(r.Repeats)) {
 		mayIgnoreKeys = mayIgnoreKeys || !slices.Contains(scenario.ReadyMadeNames(), strings.ToLower(service))
@@ -171,7 +174,7 @@ func printSummary(r try.Report, interrupted bool) {
 		}
 		fmt.Printf("   %s %s got a repeat with the same key, and ignored it.\n", times, service)
 	}
-	if mayIgnoreKeys && len(r.Findings) == 0 {
+	if mayIgnoreKeys {
 		fmt.Println("   That is \"at least once\". If the real service doesn't honour keys, add --exactly-once")
 	}
 	if len(r.NotTested) > 0 {
@@ -180,7 +183,7 @@ func printSummary(r try.Report, interrupted bool) {
 	printDoubts(r.Doubts)
 }
 
-// printDoubts prints each reason once, with the first try that has it.
+// printDoubts prints each reason once, with the first fault that has it.
 func printDoubts(doubts []string) {
 	times := map[string]int{} // by reason
 	for _, doubt := range doubts {

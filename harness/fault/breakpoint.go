@@ -102,7 +102,7 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	}
 	if undecided := b.races[e.id()]; undecided != nil {
 		if !undecided.isWonBy(e) {
-			return nil // its other breakpoints don't apply yet, because endRace may give them to another worker
+			return nil // a worker in a race can't be held anywhere else until the race is over
 		}
 		b.endRace(undecided, e.id())
 	}

@@ -59,16 +59,15 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is set only by package proxy, which handles Redis, MySQL and unknown protocols. It is the name of the
-	// server, such as "Redis". Events from the PostgreSQL proxy and from the HTTP and mail code leave it empty.
+	// Server is the name under which pictures show the other side. For a Query, it is "Redis", or empty for the default,
+	// PostgreSQL. For a PeerCall, it is set if the program speaks something other than HTTP, as MySQL does.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
 	// Names are the names under which the gate counts the event, and by which a breakpoint finds it: see "Names and
 	// numbers" in docs/DESIGN.md. To keep evidence files short, protocols leave out a name such as "update orders" or
-	// "rpush" unless the scenario uses it. So Names can be empty. The event is still recorded, and its Label has that
-	// text.
+	// "rpush" unless the scenario uses it. So Names can be empty. The event is still recorded, with its Label.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
@@ -145,8 +144,8 @@ type Address struct {
 	Event       string // one of Event.Names
 	Nth         int
 	Phase       Phase
-	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0. A statement is known to be
-	// empty only at its reply; a COMMIT already at its request.
+	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0. For a statement, Phase
+	// must be Reply, because only the reply shows that no row matched. For a COMMIT, both phases work.
 	Empty bool `json:",omitempty"`
 }
 

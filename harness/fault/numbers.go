@@ -54,10 +54,17 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //   - Requests. Each request adds one. If its reply turns out to be idle, one is subtracted again.
 //   - Replies to queries. Each reply that is not idle adds one.
 //
-// If a worker sends one query at a time, a request and its reply get the same number. The second counter matters when
-// it polls on two connections at once: if request #1 finds nothing and request #2 finds a row, that row is still reply
-// #1. So "reply #1" always means the first job that the worker found. (The next request is then #2 once more. That is
-// expected: request numbers can repeat, and a breakpoint holds only the first event with its number.)
+// If a worker sends one query at a time, a request and its reply get the same number. The second counter is for a
+// worker that polls on two connections at once. It makes sure that a breakpoint at reply #1 is still reached:
+//
+//	event                    number   request counter   reply counter
+//	poll A, request          #1       1                 0
+//	poll B, request          #2       2                 0
+//	poll A, reply, no row    none     1                 0
+//	poll B, reply, one row   #1       1                 1
+//	poll C, request          #2       2                 1
+//
+// As B and C show, a request number can occur again. A breakpoint holds only the first event with its number.
 //
 // Calls and COMMITs are not polls, so their replies just copy the request's number.
 type counters map[counterKey]int

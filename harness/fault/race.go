@@ -6,7 +6,8 @@ import "slices"
 // worker, in the order of the step. The worker that reaches its address first wins, and is held.
 //
 // The author of the scenario can't know who will win, but wants to write "kill the winner". So in all later steps, `a`
-// means the winner. If b wins, lostreply makes this true in two stages:
+// means the winner. But a worker's events always arrive under the name with which it started. So if b wins, two things
+// must happen:
 //
 //  1. When b's event arrives, endRace gives b the breakpoints that were written for `a`, and the other way round. This
 //     can't wait, because the loser keeps running and may reach its next breakpoint at any time.

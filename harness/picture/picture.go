@@ -3,8 +3,7 @@
 //
 // Each participant has a column, its lane. PostgreSQL is on the left, workers follow in the order of their starts,
 // and other servers and services are on the right. Each story.Line becomes a row, such as a call or a fault: see shape.
-// Line.Worker and Line.To are its two sides. A call to another program is not drawn as an arrow, because that program's
-// own rows show what it did.
+// Line.Worker and Line.To are its two sides.  Package story decides which events get a line.
 package picture
 
 import (
@@ -151,9 +150,9 @@ func (r row) shape() shape {
 		return generalNote
 	case r.To == "":
 		return workerNote
-	case r.Fault: // all other faults have no To, and became notes above
+	case r.Fault: // of the lines that describe a fault, only that of a lost reply has a To
 		return lostReply
-	case r.RequestLost:
+	case r.RequestLost: // this line describes the request, not the fault
 		return lostRequest
 	}
 	return request

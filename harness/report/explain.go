@@ -92,7 +92,7 @@ func eventsSince(r Result, after int) []string {
 		}
 		byWorker[id] = append(byWorker[id], briefEvent(e))
 	}
-	return workerSection("events after it, by worker:", byWorker)
+	return workerSection("later events, by worker:", byWorker)
 }
 
 // incarnationID names an incarnation: "a.2" is worker a after its first restart.

@@ -39,7 +39,7 @@ func (t *trial) explore(ctx context.Context, all []plannedFault) ([]*outcome, er
 			mutex.Lock()
 			defer mutex.Unlock()
 			done++
-			t.Progress(done, len(all), "last: "+each.String())
+			t.Progress(done, len(all), "last tried: "+each.String())
 			outcomes[i] = o
 			for ; next < len(all) && outcomes[next] != nil; next++ { // in order, so that the output is the same each time
 				if outcomes[next].hasWorkLeft() {

@@ -30,7 +30,7 @@ func (t *trial) reportFinding(o *outcome) error {
 	t.findings[o.findingKey()] = finding
 	var err error
 	finding.File, err = t.writeScenario(o,
-		fmt.Sprintf("# %s: %s. It fails until that is fixed.\n", finding.Headline, finding.Sum))
+		fmt.Sprintf("# %s: %s. This test fails whenever the worker has this bug.\n", finding.Headline, finding.Sum))
 	t.Found(*finding)
 	result.Scenario, result.Title = t.scenarioName(o), finding.Headline+", "+finding.Sum
 	result.System, result.File, result.Verdict = t.system.name, finding.File, check.Fail

@@ -82,8 +82,9 @@ func (t *trial) scenarioText(name, title string, a plannedFault, then followUp, 
 	if then.advanceClock {
 		for i, by := range clockAdvances {
 			waitForRest()
-			write("  - advance: {by: %s, rows: true}", by) // workers may use their own clocks
-			for _, each := range t.cronWorkers {           // as cron would
+			// With rows, it also works for a worker that uses its own clock.
+			write("  - advance: {by: %s, rows: true} # leases and retry delays of up to %[1]s are over", by)
+			for _, each := range t.cronWorkers { // as cron would
 				start(each, fmt.Sprintf("%s-later-%d", each, i+1))
 			}
 		}
