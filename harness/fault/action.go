@@ -13,7 +13,8 @@ type Target interface {
 	Connection
 }
 
-// Connection is the part of Target that also works between two requests, when no event is held.
+// Connection has the faults that need no held event. A `sever` or `blackhole` step without a breakpoint uses it to
+// cut an unused connection. That step gets it straight from the protocol, not from the gate: see Fixture.Cut.
 type Connection interface {
 	// Blackhole keeps the connection open, but lets nothing more through.
 	Blackhole()

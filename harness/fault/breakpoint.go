@@ -78,8 +78,8 @@ func NewBreakpointSet() *BreakpointSet {
 }
 
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
-// has a breakpoint already. For a race (see race.go), address is the event of the first worker in the step, and rivals
-// are the same event of the other workers.
+// has a breakpoint already. For a race (see race.go), address is the event of the worker that the step lists first, and
+// rivals are the same event of the other workers.
 func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if b.byAddress[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)

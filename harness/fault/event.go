@@ -59,14 +59,17 @@ type Event struct {
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server is the name under which pictures show the other side. For a Query, it is "Redis", or empty for the default,
-	// PostgreSQL. For a PeerCall, it is set if the program speaks something other than HTTP, as MySQL does.
+	// Server says which server replies, where Kind is not enough:
+	//
+	//   - Query: "Redis", or empty for PostgreSQL.
+	//   - PeerCall: the program's name if it speaks a protocol such as MySQL's, or empty for HTTP.
+	//   - Call: always empty. The service is part of Names, as in "stripe.pay".
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
 	// Names are the names under which the gate counts the event, and by which a breakpoint finds it: see "Names and
-	// numbers" in docs/DESIGN.md. To keep evidence files short, protocols leave out a name such as "update orders" or
+	// numbers" in docs/DESIGN.md. To keep the output short, protocols leave out a name such as "update orders" or
 	// "rpush" unless the scenario uses it. So Names can be empty. The event is still recorded, with its Label.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
@@ -80,7 +83,7 @@ type Event struct {
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"-"`
 
-	// Idle means that a Query found no work. An idle event has no number. It is true only:
+	// Idle means that a Query found or changed nothing. An idle event has no number. It is true only:
 	//
 	//   - at a reply in which PostgreSQL reports 0 rows (a count(*) of 0 is one row, so it is not idle);
 	//   - at the reply to a Redis command that takes work, such as LPOP, and got none;

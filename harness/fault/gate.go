@@ -16,9 +16,8 @@ import (
 	"sync"
 )
 
-// Policy chooses the events that are held. There are two: Scheduler for `schedule` steps, and BreakpointSet for
-// `breakpoint` steps. The gate asks the Scheduler. For a worker that is in no `schedule` step, the Scheduler asks the
-// BreakpointSet.
+// Policy chooses the events that are held. The gate's policy is a Scheduler, which handles the workers of `schedule`
+// steps. It wraps a second policy, a BreakpointSet, which handles all other workers.
 type Policy interface {
 	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
 	// for one event after the other, in the order of their arrival, under its lock. So it must not block.

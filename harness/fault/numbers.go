@@ -55,7 +55,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //   - Replies to queries. Each reply that is not idle adds one.
 //
 // If a worker sends one query at a time, a request and its reply get the same number. The second counter is for a
-// worker that polls on two connections at once. It makes sure that a breakpoint at reply #1 is still reached:
+// worker that polls on two connections at once. Without it, the idle poll A would leave a gap, and there would be no
+// reply #1:
 //
 //	event                    number   request counter   reply counter
 //	poll A, request          #1       1                 0
@@ -66,7 +67,7 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //
 // As B and C show, a request number can occur again. A breakpoint holds only the first event with its number.
 //
-// Calls and COMMITs are not polls, so their replies just copy the request's number.
+// A call or a COMMIT never gives its number back, so its reply just copies that number.
 type counters map[counterKey]int
 
 type counterKey struct {
@@ -117,7 +118,8 @@ func (c counters) add(worker workerID, numbers Numbers, phase Phase, change int)
 
 // CountMissingReply skips one reply number, to keep the two counters in step. A protocol calls it when the server's
 // reply to a query will never come: the connection broke, or a fault dropped the request. For example, if request #1
-// is lost, the worker's retry is request #2, and gets reply #2. Call it before the worker can retry.
+// is lost, the worker's retry is request #2, and gets reply #2. This gap is intended: reply #1 is the one that was
+// lost. Call it before the worker can retry.
 func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -6,14 +6,13 @@ import "slices"
 // worker, in the order of the step. The worker that reaches its address first wins, and is held.
 //
 // The author of the scenario can't know who will win, but wants to write "kill the winner". So in all later steps, `a`
-// means the winner. But a worker's events always arrive under the name with which it started. So if b wins, two things
-// must happen:
+// means the winner. If b wins, the steps call it `a`, but its events still arrive as b's. So lostreply translates in
+// both directions:
 //
-//  1. When b's event arrives, endRace gives b the breakpoints that were written for `a`, and the other way round. This
-//     can't wait, because the loser keeps running and may reach its next breakpoint at any time.
-//  2. When the scenario gets to the `breakpoint` step, SwapNames swaps the names that steps see. This can't be done
-//     sooner,
-//     because an earlier step, such as `start`, may still be running and using the old names.
+//   - From steps to events: endRace moves the breakpoints that were written for `a` to b, and the other way round. It
+//     runs as soon as b wins, because the loser may reach its next breakpoint at any time.
+//   - From events to steps: after SwapNames, the history shows b's events as those of `a`. It runs only when the
+//     scenario gets to the `breakpoint` step, because earlier steps still use the old names.
 //
 // Before the race, a scenario may not hold, kill or signal these workers. scenario.Plan checks that.
 type race []Address

@@ -2,7 +2,7 @@
 // request.
 //
 // Each participant has a column, its lane. PostgreSQL is on the left, workers follow in the order of their starts,
-// and other servers and services are on the right. Each story.Line becomes a row, such as a call or a fault: see shape.
+// and other servers and services are on the right. Each story.Line becomes a row, such as a call or a fault.
 // Line.Worker and Line.To are its two sides.  Package story decides which events get a line.
 package picture
 
@@ -140,6 +140,8 @@ const (
 	lostReply                // an arrow back to the worker, cut short; its own text names the fault
 )
 
+// shape chooses the shape. A story tells a lost reply as a line with Fault and To. It tells a lost request in two
+// lines: the request, with RequestLost, and then the fault, without To.
 func (r row) shape() shape {
 	switch {
 	case len(r.folded) > 0:
@@ -150,9 +152,9 @@ func (r row) shape() shape {
 		return generalNote
 	case r.To == "":
 		return workerNote
-	case r.Fault: // of the lines that describe a fault, only that of a lost reply has a To
+	case r.Fault:
 		return lostReply
-	case r.RequestLost: // this line describes the request, not the fault
+	case r.RequestLost:
 		return lostRequest
 	}
 	return request
