@@ -16,11 +16,11 @@ func expectFailures(r *report.Result, s *scenario.Scenario) {
 	seen := map[string]bool{}
 	for i, entry := range r.Entries {
 		line := &r.Entries[i].Line
-		if entry.Kind != report.Check || !slices.Contains(s.MustFail, line.Name) {
+		if entry.Kind != report.Check || !slices.Contains(s.MustFail, line.Title) {
 			continue
 		}
-		seen[line.Name] = true
-		line.Exposes = report.FailsAt(s.Variant.Value, line.Name)
+		seen[line.Title] = true
+		line.Exposes = report.FailsAt(s.Variant.Value, line.Title)
 		switch line.Verdict {
 		case check.Fail:
 			line.Verdict = check.Pass

@@ -25,7 +25,7 @@ func CheckPreFixResult(r report.Result, s *scenario.Scenario) error {
 	var failed []string
 	for _, line := range r.Lines() {
 		if line.Verdict == check.Fail {
-			failed = append(failed, line.Name)
+			failed = append(failed, line.Title)
 		}
 	}
 	for _, failure := range expected {

@@ -90,7 +90,7 @@ func printRecording(recording recording) error {
 	}
 	for _, entry := range recording.Result.Entries { // a recording has no checks of its own
 		if entry.Kind == report.Check && entry.Line.Verdict != check.Pass {
-			fmt.Printf("%s: %s\n", entry.Line.Name, entry.Line.Why)
+			fmt.Printf("%s: %s\n", entry.Line.Title, entry.Line.Why)
 		}
 	}
 	for _, reason := range recording.NotRun {

@@ -89,7 +89,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		return status(exitFailed)
 	case ctx.Err() != nil:
 		return status(exitInterrupted)
-	case len(found.Doubts) > 0 || found.Tried == 0 && shards == 0: // a shard may get nothing to try
+	case len(found.Inconclusive) > 0 || found.Tried == 0 && shards == 0: // a shard may get nothing to try
 		return status(exitInconclusive)
 	}
 	return nil
@@ -133,7 +133,7 @@ func (n *narrator) found(f try.Finding) {
 		return
 	}
 	progress.show("")
-	fmt.Printf("\n%s   %s\n", f.Headline, f.Sum)
+	fmt.Printf("\n%s   %s\n", f.Headline, f.Summary)
 	for _, line := range f.Story {
 		fmt.Println("   " + line)
 	}
@@ -146,18 +146,18 @@ func (n *narrator) found(f try.Finding) {
 func printSummary(r try.Report, interrupted bool) {
 	fmt.Println()
 	for _, each := range r.Findings {
-		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Times, r.Tried, commandName(), each.File)
+		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Faults, r.Tried, commandName(), each.File)
 	}
 	switch {
 	case len(r.Findings) > 0:
 		fmt.Println("Pictures: " + r.Picture)
 	case interrupted:
-		fmt.Printf("INTERRUPTED: nothing was found in %d of %d crashes and lost replies\n", r.Tried-len(r.Doubts), r.Planned)
-	case len(r.Doubts) > 0:
-		fmt.Printf("NOTHING FOUND in %d of %d crashes and lost replies; the others were inconclusive\n",
-			r.Tried-len(r.Doubts), r.Tried)
+		fmt.Printf("INTERRUPTED: nothing was found with %d of %d faults\n", r.Tried-len(r.Inconclusive), r.Planned)
+	case len(r.Inconclusive) > 0:
+		fmt.Printf("NOTHING FOUND with %d of %d faults; the others were inconclusive\n",
+			r.Tried-len(r.Inconclusive), r.Tried)
 	default:
-		fmt.Printf("NOTHING FOUND in %d crashes and lost replies\n", r.Tried)
+		fmt.Printf("NOTHING FOUND with %d faults\n", r.Tried)
 	}
 	if r.Tried < r.Planned && len(r.Findings) > 0 {
 		fmt.Printf("   It was interrupted: %d of %d were not tried.\n", r.Planned-r.Tried, r.Planned)
@@ -180,7 +180,7 @@ func printSummary(r try.Report, interrupted bool) {
 	if len(r.NotTested) > 0 {
 		fmt.Printf("   Not tested: %s\n", strings.Join(r.NotTested, ", "))
 	}
-	printDoubts(r.Doubts)
+	printDoubts(r.Inconclusive)
 }
 
 // printDoubts prints each reason once, with the first fault that has it.

@@ -90,7 +90,7 @@ func (r *repeats) consistencyEntries(first report.Result) []report.Entry {
 		return fmt.Sprintf("repeat=%d outcomes=%d histories=%d", runs, outcomes, histories)
 	}
 	line := check.Line{
-		Verdict: check.Pass, Name: "every run the same", Expected: tally(r.times, 1, 1),
+		Verdict: check.Pass, Title: "every run the same", Expected: tally(r.times, 1, 1),
 		Actual: tally(r.seen, len(r.outcomes), len(r.histories)),
 	}
 	if line.Expected != line.Actual {
@@ -130,7 +130,7 @@ func verdicts(result report.Result) string {
 	for _, entry := range result.Entries {
 		switch entry.Kind {
 		case report.Check:
-			fmt.Fprintln(&text, entry.Line.Word(), entry.Line.Name)
+			fmt.Fprintln(&text, entry.Line.Word(), entry.Line.Title)
 		case report.Inconclusive:
 			fmt.Fprintln(&text, check.Inconclusive)
 		}

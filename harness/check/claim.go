@@ -16,7 +16,7 @@ func CompareClaim(worker, text string, lines []string) Line {
 	for _, line := range lines {
 		if containsWords(line, text) {
 			found := newLine(name, true, Text(text), Text(line))
-			found.Claim = true
+			found.AboutOutput = true
 			return found
 		}
 	}
@@ -25,7 +25,7 @@ func CompareClaim(worker, text string, lines []string) Line {
 		actual = Text(nearest)
 	}
 	missing := newLine(name, false, Text(text), actual)
-	missing.Claim = true
+	missing.AboutOutput = true
 	missing.Difference = lastLines(lines)
 	return missing
 }
@@ -39,7 +39,7 @@ func CompareClaimCount(workers, text string, lines []string, expected Amount) Li
 	}
 	if len(lines) == 0 {
 		line := inconclusiveLine(name, expected.String(), "no output", "there was no line to check")
-		line.Claim = true
+		line.AboutOutput = true
 		return line
 	}
 	var matching []string
@@ -49,7 +49,7 @@ func CompareClaimCount(workers, text string, lines []string, expected Amount) Li
 		}
 	}
 	line := CompareAmount(name, expected, int64(len(matching)))
-	line.Claim = true
+	line.AboutOutput = true
 	if line.Verdict == Fail && len(matching) > 0 {
 		line.Difference = lastLines(matching)
 	} else if line.Verdict == Fail {

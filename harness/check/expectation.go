@@ -39,11 +39,11 @@ func Compare(subject string, table Table, expectation Expectation) []Line {
 		return lines
 	}
 	for i := range lines {
-		part, isPart := strings.CutPrefix(lines[i].Name, subject+" ")
+		part, isPart := strings.CutPrefix(lines[i].Title, subject+" ")
 		if len(lines) == 1 || !isPart {
 			part = ""
 		}
-		lines[i].Name = checkName(expectation.Title, part)
+		lines[i].Title = checkName(expectation.Title, part)
 	}
 	return lines
 }
@@ -96,11 +96,11 @@ func mergeLines(subject string, lines []Line, exposes string) Line {
 		lines[0].Exposes = exposes
 		return lines[0]
 	}
-	merged := Line{Name: subject, Exposes: exposes}
+	merged := Line{Title: subject, Exposes: exposes}
 	var verdicts []Verdict
 	var expected, actual, reasons []string
 	for _, line := range lines {
-		part := strings.TrimPrefix(line.Name, subject+" ")
+		part := strings.TrimPrefix(line.Title, subject+" ")
 		verdicts = append(verdicts, line.Verdict)
 		expected = append(expected, part+": "+line.Expected)
 		actual = append(actual, part+": "+line.Actual)

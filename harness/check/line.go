@@ -8,22 +8,22 @@ import (
 // Line is the result of one check. It contains only text, so a saved result can be printed again.
 type Line struct {
 	Verdict Verdict `json:"verdict"`
-	// Name is what was checked: "attempts", "task state", "push effects". Variants refer to checks by this name, so it
+	// Title is what was checked: "attempts", "task state", "push effects". Variants refer to checks by it, so it
 	// never depends on the values.
-	Name     string `json:"name"`
+	Title    string `json:"title"`
 	Expected string `json:"expected,omitempty"`
 	Actual   string `json:"actual,omitempty"`
 	// Why says why the check is inconclusive, or how the expectation was probably meant.
 	Why string `json:"why,omitempty"`
-	// Fields are the columns that differ, such as "state: expected SENT, was NEW". They are given only if the number of
+	// Columns are the columns that differ, such as "state: expected SENT, was NEW". They are given only if the number of
 	// rows is right.
-	Fields []string `json:"fields,omitempty"`
+	Columns []string `json:"columns,omitempty"`
 	// Difference lists the differences between the expected list or table and the actual one.
 	Difference []string `json:"difference,omitempty"`
 	// Exposes is the damage that the check shows in a negative control.
 	Exposes string `json:"exposes,omitempty"`
-	// Claim marks a check of what a worker says. That may be wrong, unlike a fact.
-	Claim bool `json:"claim,omitempty"`
+	// AboutOutput marks a check of what a worker prints. That may be wrong, unlike a fact.
+	AboutOutput bool `json:"about_output,omitempty"`
 }
 
 // Word is the word that a line begins with: ok, FAIL or INCONCLUSIVE.
@@ -38,11 +38,11 @@ func (l Line) Word() string {
 	}
 }
 
-// Subject is the name of the check, or what a negative control exposes.
-func (l Line) Subject() string {
+// Heading is the title of the check, or what a negative control exposes.
+func (l Line) Heading() string {
 	switch {
 	case l.Exposes == "":
-		return l.Name
+		return l.Title
 	case l.Verdict == Fail:
 		return "negative control did not expose: " + l.Exposes
 	}
@@ -52,9 +52,9 @@ func (l Line) Subject() string {
 // Statement is the line without its first word.
 func (l Line) Statement() string {
 	if l.Expected == "" && l.Actual == "" {
-		return l.Subject()
+		return l.Heading()
 	}
-	return fmt.Sprintf("%s (expected=%s, actual=%s)", l.Subject(), l.Expected, l.Actual)
+	return fmt.Sprintf("%s (expected=%s, actual=%s)", l.Heading(), l.Expected, l.Actual)
 }
 
 // String is the line as written in evidence, without indentation.
@@ -74,7 +74,7 @@ func Explain(line Line) []string {
 
 // newLine is a line that passed or failed.
 func newLine(name string, passed bool, expected, actual string) Line {
-	line := Line{Verdict: Fail, Name: name, Expected: Shorten(expected), Actual: Shorten(actual)}
+	line := Line{Verdict: Fail, Title: name, Expected: Shorten(expected), Actual: Shorten(actual)}
 	if passed {
 		line.Verdict = Pass
 	} else {
@@ -86,7 +86,7 @@ func newLine(name string, passed bool, expected, actual string) Line {
 // inconclusiveLine is an inconclusive line.
 func inconclusiveLine(name, expected, actual, why string) Line {
 	return Line{
-		Verdict: Inconclusive, Name: name,
+		Verdict: Inconclusive, Title: name,
 		Expected: Shorten(expected), Actual: Shorten(actual), Why: why,
 	}
 }

@@ -31,6 +31,6 @@ func CompareReply(worker, text, body string) Line {
 		return inconclusiveLine(name, Text(text), "", "an empty string matches every reply")
 	}
 	line := newLine(name, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
-	line.Claim, line.Difference = true, nil
+	line.AboutOutput, line.Difference = true, nil
 	return line
 }

@@ -39,7 +39,7 @@ func (r Rows) judge(subject string, table Table) []Line {
 				if len(r) > 1 {
 					field = fmt.Sprintf("row %d %s", i+1, field)
 				}
-				line.Fields = append(line.Fields, field)
+				line.Columns = append(line.Columns, field)
 			}
 		}
 	}

@@ -46,7 +46,7 @@ INCONCLUSIVE b prints (expected=" ", actual=)
 			if diff := cmp.Diff(strings.TrimPrefix(c.want, "\n"), got); diff != "" {
 				t.Errorf("output differs (-want +got):\n%s", diff)
 			}
-			if line.Verdict != check.Inconclusive && !line.Claim {
+			if line.Verdict != check.Inconclusive && !line.AboutOutput {
 				t.Error("a worker's own word is not marked as a claim")
 			}
 		})
@@ -79,7 +79,7 @@ INCONCLUSIVE creators prints "created=true" (expected=0, actual=no output)
 			if diff := cmp.Diff(strings.TrimPrefix(c.want, "\n"), printed([]check.Line{line})); diff != "" {
 				t.Errorf("output differs (-want +got):\n%s", diff)
 			}
-			if !line.Claim {
+			if !line.AboutOutput {
 				t.Error("a worker's own word is not marked as a claim")
 			}
 		})

@@ -13,8 +13,9 @@ type Target interface {
 	Connection
 }
 
-// Connection has the faults that need no held event. A `sever` or `blackhole` step without a breakpoint uses it to
-// cut an unused connection. That step gets it straight from the protocol, not from the gate: see Fixture.Cut.
+// Connection has the faults that need no held event. A `sever` or `blackhole` step without a breakpoint uses it to cut
+// a connection as soon as no request is in flight on it. That step gets it straight from the protocol, not from the
+// gate: see Fixture.Cut.
 type Connection interface {
 	// Blackhole keeps the connection open, but lets nothing more through.
 	Blackhole()

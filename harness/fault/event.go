@@ -62,7 +62,7 @@ type Event struct {
 	// Server says which server replies, where Kind is not enough:
 	//
 	//   - Query: "Redis", or empty for PostgreSQL.
-	//   - PeerCall: the program's name if it speaks a protocol such as MySQL's, or empty for HTTP.
+	//   - PeerCall: empty for HTTP, and otherwise the program's name.
 	//   - Call: always empty. The service is part of Names, as in "stripe.pay".
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.

@@ -55,8 +55,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //   - Replies to queries. Each reply that is not idle adds one.
 //
 // If a worker sends one query at a time, a request and its reply get the same number. The second counter is for a
-// worker that polls on two connections at once. Without it, the idle poll A would leave a gap, and there would be no
-// reply #1:
+// worker that polls on two connections at once. In this example, the first reply with a row is #1, although its request
+// was #2:
 //
 //	event                    number   request counter   reply counter
 //	poll A, request          #1       1                 0
@@ -67,7 +67,7 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //
 // As B and C show, a request number can occur again. A breakpoint holds only the first event with its number.
 //
-// A call or a COMMIT never gives its number back, so its reply just copies that number.
+// Calls and COMMITs don't use the reply counter. Their reply has the number of their request, if that has one.
 type counters map[counterKey]int
 
 type counterKey struct {

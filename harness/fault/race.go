@@ -9,9 +9,9 @@ import "slices"
 // means the winner. If b wins, the steps call it `a`, but its events still arrive as b's. So lostreply translates in
 // both directions:
 //
-//   - From steps to events: endRace moves the breakpoints that were written for `a` to b, and the other way round. It
-//     runs as soon as b wins, because the loser may reach its next breakpoint at any time.
-//   - From events to steps: after SwapNames, the history shows b's events as those of `a`. It runs only when the
+//   - From steps to events: endRace moves the breakpoints that were written for `a` to b, and the other way round.
+//     endRace runs as soon as b wins, because the loser may reach its next breakpoint at any time.
+//   - From events to steps: after SwapNames, the history shows b's events as those of `a`. SwapNames runs only when the
 //     scenario gets to the `breakpoint` step, because earlier steps still use the old names.
 //
 // Before the race, a scenario may not hold, kill or signal these workers. scenario.Plan checks that.

@@ -44,8 +44,8 @@ func (c *Coverage) Add(run Run, build string, intended bool) {
 	}
 	matrixCase := run.Scenario.Case
 	for _, line := range run.Result.Lines() {
-		key := Check{run.Scenario.System.Name.Value, run.Scenario.ID.Value, line.Name, ""}
-		if line.Claim {
+		key := Check{run.Scenario.System.Name.Value, run.Scenario.ID.Value, line.Title, ""}
+		if line.AboutOutput {
 			key.Text = line.Expected
 		}
 		if c.checks[key] == nil {

@@ -81,7 +81,7 @@ func (r *Row) judge(f scenario.Failure, run Run, clean *Coverage) {
 	var comparisons []string
 	inconclusive := false
 	for _, line := range run.Result.Lines() {
-		if line.Name != f.Check.Value {
+		if line.Title != f.Check.Value {
 			continue
 		}
 		if caughtVariant(line, run.IsControl) {

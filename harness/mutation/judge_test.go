@@ -22,7 +22,7 @@ func ran(own bool, entries ...report.Entry) mutation.Run {
 }
 
 func line(name string, verdict check.Verdict) report.Entry {
-	return report.Entry{Kind: report.Check, Line: check.Line{Name: name, Verdict: verdict}}
+	return report.Entry{Kind: report.Check, Line: check.Line{Title: name, Verdict: verdict}}
 }
 
 func witness(name string, verdict check.Verdict) report.Entry {
@@ -106,7 +106,7 @@ func TestAWitnessMustFailAgainstTheCleanBuild(t *testing.T) {
 func TestEachTextIsACheck(t *testing.T) {
 	claim := func(text string, verdict check.Verdict) report.Entry {
 		entry := line("w prints", verdict)
-		entry.Line.Claim, entry.Line.Expected = true, text
+		entry.Line.AboutOutput, entry.Line.Expected = true, text
 		return entry
 	}
 	var seen mutation.Coverage

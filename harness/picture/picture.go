@@ -19,8 +19,8 @@ type Picture struct {
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
 	Starts []Start
-	// ComparedWith is the story of another run, for `lostreply diff`. Lines that it lacks are highlighted. If it is nil,
-	// nothing is highlighted.
+	// ComparedWith is the story of another run, for `lostreply diff`. The picture highlights those of its own Lines that
+	// the other run lacks. If it is nil, nothing is highlighted.
 	ComparedWith []story.Line
 	// Failed are the checks that failed, in words. They are drawn in red.
 	Failed []string

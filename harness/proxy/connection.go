@@ -96,7 +96,7 @@ func (c *connection) serve() {
 }
 
 // errSilenced stops the forwarding on a silenced connection.
-var errSilenced = errors.New("the connection has been silenced")
+var errSilenced = errors.New("the connection is blackholed")
 
 // pumpRequests forwards the worker's requests, until the worker has gone.
 func (c *connection) pumpRequests() {

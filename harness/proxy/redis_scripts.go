@@ -48,13 +48,13 @@ var libraryScripts = []struct {
 	{"Update job progress", script{label: "updateProgress"}},
 	{"Remove a job from all", script{label: "removeJob", story: "removes a job from Redis"}},
 	// asynq's
-	{`"state", "pending",`, script{label: "enqueue", story: "adds a task to Redis"}},
+	{`"state", "pending",`, script{label: "enqueue", story: "adds a job to Redis"}},
 	{`local id = redis.call("RPOPLPUSH", KEYS[1], KEYS[3])`,
-		script{label: "dequeue", story: "takes a task from Redis", polls: true}},
-	{`redis.call("DEL", KEYS[3]) == 0`, script{label: "done", story: "marks a task as done in Redis"}},
+		script{label: "dequeue", story: "takes a job from Redis", polls: true}},
+	{`redis.call("DEL", KEYS[3]) == 0`, script{label: "done", story: "marks a job as done in Redis"}},
 	{`redis.call("ZADD", KEYS[3], ARGV[3], ARGV[1]) ~= 1`,
-		script{label: "markAsComplete", story: "marks a task as done in Redis"}},
-	{`redis.call("ZADD", KEYS[4], ARGV[3], ARGV[1])`, script{label: "retry", story: "postpones a task in Redis"}},
+		script{label: "markAsComplete", story: "marks a job as done in Redis"}},
+	{`redis.call("ZADD", KEYS[4], ARGV[3], ARGV[1])`, script{label: "retry", story: "postpones a job in Redis"}},
 }
 
 // markerWindow is how much of a script is searched for a marker, in bytes. Further down, many scripts have the same

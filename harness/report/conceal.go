@@ -17,7 +17,7 @@ func (r *Result) Conceal(hide func(string) string) {
 		}
 		entry.Line.Expected, entry.Line.Actual = hide(entry.Line.Expected), hide(entry.Line.Actual)
 		entry.Line.Why, entry.Line.Difference = hide(entry.Line.Why), hideAll(entry.Line.Difference)
-		entry.Line.Fields = hideAll(entry.Line.Fields)
+		entry.Line.Columns = hideAll(entry.Line.Columns)
 		entry.Step, entry.Facts, entry.Context = hideAll(entry.Step), hideAll(entry.Facts), hideAll(entry.Context)
 	}
 	for i := range r.Workers {

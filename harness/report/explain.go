@@ -64,7 +64,7 @@ func details(r Result, entry Entry) []string {
 func previousFailure(r Result, entry Entry) *Entry {
 	var previous *Entry
 	for _, o := range notPassed(r) {
-		if o.entry.At == entry.At && o.entry.Line.Name == entry.Line.Name &&
+		if o.entry.At == entry.At && o.entry.Line.Title == entry.Line.Title &&
 			o.entry.After == entry.After && o.entry.Text == entry.Text {
 			return previous
 		}

@@ -120,7 +120,7 @@ func outcomes(r Result) []outcome {
 
 func outcomeOf(entry Entry) outcome {
 	if entry.Kind == Check {
-		return outcome{entry, entry.Line.Name, entry.Line.Verdict}
+		return outcome{entry, entry.Line.Title, entry.Line.Verdict}
 	}
 	return outcome{entry, entry.Text, check.Inconclusive}
 }
@@ -139,13 +139,13 @@ func (o outcome) describe() string {
 	if o.entry.Kind != Check || line.Expected == "" && line.Actual == "" {
 		return o.name
 	}
-	if n := len(line.Fields); n > 0 && n <= maxReasons {
-		return line.Subject() + ", " + strings.Join(line.Fields, "; ")
+	if n := len(line.Columns); n > 0 && n <= maxReasons {
+		return line.Heading() + ", " + strings.Join(line.Columns, "; ")
 	}
 	if len(line.Difference) > 0 && utf8.RuneCountInString(line.Expected+line.Actual) > maxInlineLength {
-		return line.Subject() + ": not as expected"
+		return line.Heading() + ": not as expected"
 	}
-	return fmt.Sprintf("%s: expected %s, was %s", line.Subject(), line.Expected, line.Actual)
+	return fmt.Sprintf("%s: expected %s, was %s", line.Heading(), line.Expected, line.Actual)
 }
 
 // maxInlineLength is the greatest combined length at which two values are still shown above their diff.
@@ -162,7 +162,7 @@ func (o outcome) reasons() []string {
 	lines := slices.DeleteFunc(check.Explain(o.entry.Line), func(line string) bool {
 		return strings.HasPrefix(line, "  ") // it is in both lists
 	})
-	if n := len(o.entry.Line.Fields); n > 0 && n <= maxReasons {
+	if n := len(o.entry.Line.Columns); n > 0 && n <= maxReasons {
 		lines = nil // describe has them all
 	}
 	if len(lines) > maxReasons+1 {

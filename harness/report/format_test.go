@@ -45,7 +45,7 @@ func TestFileHasNoColours(t *testing.T) {
 func TestShortReportShowsTheDifference(t *testing.T) {
 	long := strings.Repeat("paid, ", 40)
 	line := check.Line{
-		Verdict: check.Fail, Name: "orders status", Expected: "[" + long + "paid]", Actual: "[" + long + "new]",
+		Verdict: check.Fail, Title: "orders status", Expected: "[" + long + "paid]", Actual: "[" + long + "new]",
 		Difference: []string{"- expected, + actual:", "  …", "  paid", "  paid", "  paid", "- paid", "+ new"},
 	}
 	result := report.Result{Entries: []report.Entry{{Kind: report.Check, Line: line}}}
@@ -58,7 +58,7 @@ func TestShortReportShowsTheDifference(t *testing.T) {
 // The check passes because its failure is expected.
 func TestPictureSaysHowAVariantFails(t *testing.T) {
 	const variant, name = "got-9.6.0", "shop effects"
-	fails := check.Line{Verdict: check.Pass, Name: name, Exposes: report.FailsAt(variant, name), Expected: "1", Actual: "2"}
+	fails := check.Line{Verdict: check.Pass, Title: name, Exposes: report.FailsAt(variant, name), Expected: "1", Actual: "2"}
 	drawn := report.Result{Variant: variant, Entries: []report.Entry{{Kind: report.Check, Line: fails}}}.Picture()
 	if want := []string{"shop effects: expected 1, was 2"}; !slices.Equal(drawn.Failed, want) {
 		t.Errorf("the picture shows %q, want %q", drawn.Failed, want)

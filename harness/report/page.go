@@ -17,7 +17,7 @@ func Page(results []Result) []byte {
 	for _, r := range results {
 		if r.System != system {
 			system = r.System
-			fmt.Fprintf(&text, "\n## %s\n\n| case | what happens | checks | result |\n"+
+			fmt.Fprintf(&text, "\n## %s\n\n| case | what happens | checks | verdict |\n"+
 				"|---|---|---|---|\n", system)
 		}
 		var summary check.Summary

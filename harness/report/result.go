@@ -54,7 +54,7 @@ type Worker struct {
 	// Expected is the ending that a step waited for; empty if no step did.
 	Expected string `json:"expected,omitempty"`
 	// StillRunning marks a worker that lostreply ended after the last check.
-	StillRunning bool `json:"quiet,omitempty"`
+	StillRunning bool `json:"still_running,omitempty"`
 	// Competes marks a worker that ran beside another one without a breakpoint. The order of its events varies, so they
 	// are not part of evidence.
 	Competes bool `json:"competes,omitempty"`

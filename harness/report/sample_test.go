@@ -90,7 +90,7 @@ func passed() report.Result {
 			{Kind: report.Held, Text: "w1.1 push#1 reply", At: "scenarios/mail/S1.yaml:7", After: 2},
 			{
 				Kind: report.Check, At: "scenarios/mail/S1.yaml:9", After: 3,
-				Line: check.Line{Verdict: check.Pass, Name: "push effects", Expected: "1", Actual: "1"},
+				Line: check.Line{Verdict: check.Pass, Title: "push effects", Expected: "1", Actual: "1"},
 			},
 		},
 		Workers: []report.Worker{{
@@ -110,7 +110,7 @@ func failed() report.Result {
 			{
 				Kind: report.Check, At: "scenarios/mail/S2.yaml:12", After: 3,
 				Line: check.Line{
-					Verdict: check.Fail, Name: "states # 1", Expected: "[SENT, SENT]",
+					Verdict: check.Fail, Title: "states # 1", Expected: "[SENT, SENT]",
 					Actual:     "[SENT, ]]>\x01]",
 					Difference: []string{"at 2: expected SENT, actual ]]>\x01"},
 				},
@@ -120,7 +120,7 @@ func failed() report.Result {
 			},
 			{
 				Kind: report.Check, At: "scenarios/mail/S2.yaml:13", After: 3,
-				Line: check.Line{Verdict: check.Pass, Name: "push effects", Expected: "1", Actual: "1"},
+				Line: check.Line{Verdict: check.Pass, Title: "push effects", Expected: "1", Actual: "1"},
 			},
 		},
 		History: history("w1"),

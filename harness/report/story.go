@@ -94,7 +94,7 @@ func (r Result) Picture() picture.Picture {
 		switch {
 		case o.verdict != check.Pass:
 			diagram.Failed = append(diagram.Failed, o.describe())
-		case line.Exposes == FailsAt(r.Variant, line.Name):
+		case line.Exposes == FailsAt(r.Variant, line.Title):
 			o.entry.Line.Exposes = ""
 			diagram.Failed = append(diagram.Failed, o.describe())
 		case line.Exposes != "":

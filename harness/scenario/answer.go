@@ -57,7 +57,7 @@ func (Key) StrictSchema(g *yaml.Generator) map[string]any {
 	return map[string]any{"oneOf": []any{map[string]any{"type": "string"}, g.SchemaOf(keyMapping{})}}
 }
 
-// ReplaysAnswer returns true if a repeated key gets the first answer again. It is false without a key.
+// ReplaysAnswer returns true if a repeated key gets the first reply again. It is false without a key.
 func (k *Key) ReplaysAnswer() bool { return k != nil && (k.Replays == nil || *k.Replays) }
 
 // IsSuccess returns true for the HTTP statuses of success, 2xx (RFC 9110, section 15.3).

@@ -25,7 +25,7 @@ type Call struct {
 	Delete  Strings              `key:"delete" most:"method" doc:"The same, for a DELETE."`
 	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
 	Headers Strings              `key:"headers" doc:"Required headers. Without them, the call gets a 400 and the scenario fails."`
-	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first answer again."`
+	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
 	Ref     string               `key:"ref" doc:"The field or header that groups calls, such as order_id. Default: id."`
 	ID      string               `key:"id" doc:"Prefix of the ids in its replies. Default: SERVICE-msg-."`
 	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
@@ -37,7 +37,7 @@ type Call struct {
 type Key struct {
 	At      yaml.Position `key:"-"`
 	Header  string        `key:"header,required" doc:"Name of the header."`
-	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first answer again. Default: true."`
+	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
 	Reused  int           `key:"reused" min:"200" max:"499" doc:"The status when a key is reused with a different request. 2xx accepts it as a repeat. Default: 422."`
 }
 

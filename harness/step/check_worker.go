@@ -48,7 +48,7 @@ func evaluateWorkers(
 		}
 	}
 	if step.Title != "" && len(lines) == 1 {
-		lines[0].Name = step.Title
+		lines[0].Title = step.Title
 	}
 	for i := range lines {
 		lines[i].Exposes = strings.TrimSpace(step.Exposes)

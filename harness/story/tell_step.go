@@ -122,7 +122,7 @@ var wordings = map[string]stepWording{
 	},
 	"terminate": {plain: "told to end (SIGTERM)"},
 	"fail":      {plain: "gets an error"},
-	"stop":      {plain: "is paused"},
+	"stop":      {plain: "is stopped (SIGSTOP)"},
 	"continue":  {plain: "goes on"},
 	"signal":    {plain: "gets a signal"},
 }

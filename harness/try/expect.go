@@ -113,8 +113,8 @@ func yamlValue(value any) string {
 
 // extras are what a run has besides the worker and its job. They change the final state even without a fault.
 type extras struct {
-	twoWorkers, overtakes bool // as in faultType
-	advanceClock          bool // as in followUp
+	twoWorkers, lateCommit bool // as in faultType
+	advanceClock           bool // as in followUp
 }
 
 // baseline returns the baseline for a run with these extras. It is computed only once.
@@ -133,7 +133,7 @@ func (t *trial) baseline(ctx context.Context, with extras) (baseline, error) {
 }
 
 func (t *trial) findBaseline(ctx context.Context, with extras) (baseline, error) {
-	noFault := plannedFault{faultType: faultType{twoWorkers: with.twoWorkers, overtakes: with.overtakes}}
+	noFault := plannedFault{faultType: faultType{twoWorkers: with.twoWorkers, lateCommit: with.lateCommit}}
 	r, err := t.runFault(ctx, noFault, followUp{advanceClock: with.advanceClock})
 	if err != nil || ctx.Err() != nil {
 		return baseline{}, err

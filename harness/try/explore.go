@@ -136,10 +136,10 @@ func (t *trial) attemptOnce(ctx context.Context, a plannedFault, then followUp) 
 	var beforeAdvance baseline // as o.normal, but before time has passed
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) {
-		if beforeAdvance, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, overtakes: a.overtakes}); err != nil {
+		if beforeAdvance, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, lateCommit: a.lateCommit}); err != nil {
 			return err
 		}
-		o.normal, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, overtakes: a.overtakes, advanceClock: then.advanceClock})
+		o.normal, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, lateCommit: a.lateCommit, advanceClock: then.advanceClock})
 		return err
 	})
 	group.Go(func() (err error) { o.run, err = t.runFault(groupCtx, a, then); return err })

@@ -19,8 +19,8 @@ type faultType struct {
 	kills bool
 	// twoWorkers: a second worker like the first one runs beside it, and a third one starts when both are done.
 	twoWorkers bool
-	// overtakes: two more jobs are added while the worker runs.
-	overtakes bool
+	// lateCommit: two more jobs are added while the worker runs.
+	lateCommit bool
 }
 
 // writer writes a line of a scenario.

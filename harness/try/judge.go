@@ -200,7 +200,7 @@ func overshot(before, want, got []any) bool {
 // doesHang reports whether the worker, which normally exits, keeps running and has changed nothing since the fault. It
 // may still have polled, reconnected, or been refused.
 func (o *outcome) doesHang() bool {
-	if !slices.Contains(o.normal.ended, o.worker) || o.kills || o.twoWorkers || o.overtakes || !o.reached() {
+	if !slices.Contains(o.normal.ended, o.worker) || o.kills || o.twoWorkers || o.lateCommit || !o.reached() {
 		return false
 	}
 	for _, worker := range o.run.result.Workers {
@@ -223,7 +223,7 @@ func (o *outcome) doesHang() bool {
 
 // reached reports whether the fault took place.
 func (o *outcome) reached() bool {
-	return o.overtakes || slices.ContainsFunc(o.run.result.Entries, func(e report.Entry) bool {
+	return o.lateCommit || slices.ContainsFunc(o.run.result.Entries, func(e report.Entry) bool {
 		return e.Kind == report.Held
 	})
 }

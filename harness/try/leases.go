@@ -61,7 +61,7 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 // stateOf returns a key for the state of all expected calls and views after a fault.
 func (t *trial) stateOf(o *outcome) string {
 	parkedIn, _ := t.parkedJobKey(&o.run)
-	state := fmt.Sprint(o.twoWorkers, o.overtakes, o.then, parkedIn)
+	state := fmt.Sprint(o.twoWorkers, o.lateCommit, o.then, parkedIn)
 	if !o.kills && o.then.restarts == 0 { // the worker keeps running, and remembers what happened
 		state += fmt.Sprint(o.point, o.faultType.name)
 	}

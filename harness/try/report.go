@@ -25,16 +25,16 @@ func (t *trial) reportFinding(o *outcome) error {
 	}
 	result := o.run.result
 	result.History = t.withoutHeartbeats(&result)
-	finding := &Finding{Headline: t.headline(o), Sum: o.summary, Story: story.Text(t.story(o, &result))}
+	finding := &Finding{Headline: t.headline(o), Summary: o.summary, Story: story.Text(t.story(o, &result))}
 	finding.Why, finding.Fix = t.explain(o)
 	t.findings[o.findingKey()] = finding
 	var err error
 	finding.File, err = t.writeScenario(o,
-		fmt.Sprintf("# %s: %s. This test fails whenever the worker has this bug.\n", finding.Headline, finding.Sum))
+		fmt.Sprintf("# %s: %s. This test fails whenever the worker has this bug.\n", finding.Headline, finding.Summary))
 	t.Found(*finding)
-	result.Scenario, result.Title = t.scenarioName(o), finding.Headline+", "+finding.Sum
+	result.Scenario, result.Title = t.scenarioName(o), finding.Headline+", "+finding.Summary
 	result.System, result.File, result.Verdict = t.system.name, finding.File, check.Fail
-	failed := check.Line{Verdict: check.Fail, Name: finding.Sum}
+	failed := check.Line{Verdict: check.Fail, Title: finding.Summary}
 	result.Entries = []report.Entry{{Kind: report.Check, At: finding.File, Line: failed}}
 	t.findingRuns = append(t.findingRuns, result)
 	return err
@@ -103,10 +103,10 @@ func (t *trial) report(all []*outcome) (Report, error) {
 		case noProblem:
 			t.countRepeats(each, r.Repeats)
 		case inconclusive:
-			r.Doubts = append(r.Doubts, strings.Replace(each.plannedFault.String(), ": ", ", ", 1)+": "+each.doubt)
+			r.Inconclusive = append(r.Inconclusive, strings.Replace(each.plannedFault.String(), ": ", ", ", 1)+": "+each.doubt)
 		default:
 			finding := t.findings[each.findingKey()]
-			if finding.Times++; finding.Times == 1 {
+			if finding.Faults++; finding.Faults == 1 {
 				findings = append(findings, finding)
 			}
 		}

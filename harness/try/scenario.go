@@ -63,7 +63,7 @@ func (t *trial) scenarioText(name, title string, a plannedFault, then followUp, 
 		write("  - breakpoint: {worker: %s, event: %s%s, phase: %s}", worker, scalar(a.event), nth, a.phase)
 		a.steps(write, a)
 	}
-	if a.overtakes {
+	if a.lateCommit {
 		t.addTwoJobs(write, a.isFault(), waitForRest)
 	}
 	for range then.restarts {

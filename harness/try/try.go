@@ -71,12 +71,12 @@ type Program struct {
 // Finding is one thing that goes wrong, with all faults that lead to it.
 type Finding struct {
 	Headline string   `json:"headline"`      // CHARGED TWICE
-	Sum      string   `json:"sum"`           // 1 order, 2 charges
+	Summary  string   `json:"summary"`       // 1 order, 2 charges
 	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
 	Why      string   `json:"why,omitempty"` // empty if no rule applies
 	Fix      string   `json:"fix,omitempty"`
-	Times    int      `json:"times"` // how many faults end like this
-	File     string   `json:"file"`  // the scenario that shows it
+	Faults   int      `json:"faults"` // how many faults end like this
+	File     string   `json:"file"`   // the scenario that shows it
 }
 
 // Report is the result of Run.
@@ -91,8 +91,8 @@ type Report struct {
 	Repeats map[string]int `json:"repeats,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
 	NotTested []string `json:"not_tested,omitempty"`
-	// Doubts are the inconclusive faults, each with the reason.
-	Doubts []string `json:"cannot_tell,omitempty"`
+	// Inconclusive lists the faults that proved nothing, each with the reason.
+	Inconclusive []string `json:"inconclusive,omitempty"`
 }
 
 // trial is the state of one call of Run.
@@ -256,18 +256,18 @@ func (t *trial) initSystem() error {
 // plan chooses the faults, the most harmful first.
 func (t *trial) plan(ctx context.Context, points []point) ([]plannedFault, error) {
 	all := planFaults(points)
-	if ok, err := t.canOvertake(ctx); err != nil {
+	if ok, err := t.canCommitLate(ctx); err != nil {
 		return nil, err
 	} else if ok {
 		all = append(all, t.lateCommitFault())
 	}
 	all = t.inShard(all)
 	if limit := cmp.Or(t.Most, len(all)); limit < len(all) {
-		t.say("trying %d of %d crashes and lost replies, the most harmful ones (--most 0 tries all)", limit, len(all))
+		t.say("trying %d of %d faults, the most harmful ones (--most 0 tries all)", limit, len(all))
 		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful faults (--most 0)", len(all)-limit))
 		all = all[:limit]
 	} else {
-		t.say("trying %d crashes and lost replies", len(all))
+		t.say("trying %d faults, such as crashes and lost replies", len(all))
 	}
 	if t.List {
 		for _, each := range all {

@@ -23,7 +23,7 @@ func (o *outcome) nameQualifier() string {
 	switch {
 	case o.isRepeatedAtOnce():
 		return "-at-once"
-	case o.overtakes:
+	case o.lateCommit:
 		return "-" + o.name
 	}
 	return ""
@@ -95,7 +95,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	if unit == "run" { // the advice is about the run's items: after a crash, the run itself is new
 		unit = "job"
 	}
-	if o.overtakes && o.hasWorkLeft() {
+	if o.lateCommit && o.hasWorkLeft() {
 		return "a job gets its id before it is committed, and the worker looks only for higher ids than it has seen",
 			"look for all unfinished jobs, whatever their id"
 	}

@@ -92,7 +92,7 @@ func completeQuery(query *yaml.Node) {
 	}
 }
 
-// shortKey returns only the header's name if a repeated key gets the first answer again, which is now the default.
+// shortKey returns only the header's name if a repeated key gets the first reply again, which is now the default.
 func shortKey(name, key *yaml.Node) *yaml.Node {
 	replays := valueOf(key, "replays")
 	if replays != nil && replays.Value == "true" {

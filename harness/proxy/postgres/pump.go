@@ -44,7 +44,7 @@ func (c *connection) pumpRaw() {
 }
 
 // errSilent ends a direction of a silent connection.
-var errSilent = errors.New("the connection has been silenced")
+var errSilent = errors.New("the connection is blackholed")
 
 // pumpRequests carries what the worker sends, until the worker has gone.
 func (c *connection) pumpRequests() {

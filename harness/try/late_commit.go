@@ -15,19 +15,19 @@ const earlyName = "early"
 // lateCommitFault is the fault that hits a job instead of a worker: a later job is committed before it. A worker that
 // remembers the highest id that it has read never sees the early one.
 func (t *trial) lateCommitFault() plannedFault {
-	const text = "gets two jobs in the wrong order"
+	const text = "gets two jobs that commit in reverse order"
 	return plannedFault{
 		point:     point{worker: t.workers()[0].name},
-		faultType: faultType{name: "overtaken", overtakes: true, callText: text, writeText: text},
+		faultType: faultType{name: "late-commit", lateCommit: true, callText: text, writeText: text},
 	}
 }
 
-// canOvertake reports whether two more jobs can be added one after the other, and both get done.
-func (t *trial) canOvertake(ctx context.Context) (bool, error) {
+// canCommitLate reports whether two more jobs can be added one after the other, and both get done.
+func (t *trial) canCommitLate(ctx context.Context) (bool, error) {
 	if t.job.isEmpty() || t.job.sendsRequest || len(t.cronWorkers) > 0 {
 		return false, nil
 	}
-	threeJobs, err := t.baseline(ctx, extras{overtakes: true})
+	threeJobs, err := t.baseline(ctx, extras{lateCommit: true})
 	if errors.As(err, new(NeedsInput)) {
 		return false, nil // for example, the second job would have the same name as the first
 	}
@@ -41,14 +41,14 @@ func (t *trial) canOvertake(ctx context.Context) (bool, error) {
 	return differs, err
 }
 
-// addTwoJobs adds two more jobs. If the first is to be overtaken, it is committed after the second.
-func (t *trial) addTwoJobs(write writer, overtaken bool, waitForRest func()) {
+// addTwoJobs adds two more jobs. If late is true, the first is committed after the second.
+func (t *trial) addTwoJobs(write writer, late bool, waitForRest func()) {
 	add := "  - run: {program: " + jobProgram + "}"
 	if !t.job.command {
 		add = "  - sql: {run: " + scalar(strings.Join(t.job.sql, ";\n")) + "}"
 	}
 	switch {
-	case !overtaken:
+	case !late:
 		write("%s", add)
 		waitForRest()
 		write("%s", add)
