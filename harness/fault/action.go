@@ -13,9 +13,8 @@ type Target interface {
 	Connection
 }
 
-// Connection has the faults that need no held event. A `sever` or `blackhole` step without a breakpoint uses it to cut
-// a connection as soon as no request is in flight on it. That step gets it straight from the protocol, not from the
-// gate: see Fixture.Cut.
+// Connection has the faults that hit a whole connection. It is an interface of its own, because a step can also apply
+// these faults to an unused connection, where there is no event to hold (see Fixture.Cut).
 type Connection interface {
 	// Blackhole keeps the connection open, but lets nothing more through.
 	Blackhole()
@@ -30,9 +29,7 @@ type Action struct {
 	Name string
 	// Do calls one method of its target.
 	Do func(Target)
-	// Times is how many events in a row get the action: the held event, and the next ones with the same name, worker and
-	// phase. It is the step's key `times`; the default, 0, means once. If fewer such events come, the scenario is
-	// inconclusive.
+	// Times is how many events in a row get the action: see repeat.go. Both 0 and 1 mean only the held event.
 	Times int
 }
 
@@ -40,8 +37,8 @@ type Action struct {
 func Release() Action { return Action{Name: "release", Do: Target.Release} }
 
 // Decision tells a protocol what to do with an event. The protocol calls ApplyTo, and then one of the Report methods.
-// The scenario waits for that report, so the fault has happened before the next step starts. An event that was not
-// held needs no report.
+// If the event was held, the step waits for that report, so its fault has happened before the next step starts. If not,
+// the report does nothing.
 type Decision struct {
 	// Abandoned means that nothing may go through any more: the worker is dead, or the run is over.
 	Abandoned  bool
@@ -54,7 +51,7 @@ func (d Decision) ApplyTo(target Target) {
 	switch {
 	case d.Abandoned:
 		target.Blackhole()
-	case d.action.Do == nil:
+	case d.action.Do == nil: // no step has chosen an action, as for most events
 		target.Release()
 	default:
 		d.action.Do(target)

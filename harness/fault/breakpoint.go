@@ -15,10 +15,10 @@ type Breakpoint struct {
 	once     sync.Once // guards failure, and the closing of done
 	failure  error
 	event    Event
-	address  Address // where it held the event
+	address  Address // which of the event's addresses has matched
 	decision Decision
-	// recordOnResolve delays the entry in the history. A Scheduler sets it, so that the history has the order that the
-	// scenario chose, not the order of arrival.
+	// recordOnResolve adds the event to the history when it is resolved, not when it arrives. A Scheduler sets it, so
+	// that the history has the order that the scenario chose.
 	recordOnResolve bool
 }
 
@@ -33,8 +33,7 @@ func NewBreakpoint() *Breakpoint {
 // Reached is closed when the breakpoint has held an event.
 func (b *Breakpoint) Reached() <-chan struct{} { return b.reached }
 
-// Missed is closed if this breakpoint will never be reached: its event has several names, and a breakpoint at another
-// name took it.
+// Missed is closed if this breakpoint will never be reached, because another one holds the same event by another name.
 func (b *Breakpoint) Missed() <-chan struct{} { return b.missed }
 
 // Event is the event that was held. It is valid once Reached is closed.
@@ -69,17 +68,19 @@ var ErrTooLate = errors.New("nothing was left to act on")
 // BreakpointSet is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
 type BreakpointSet struct {
 	byAddress map[Address]*Breakpoint // those that are not reached yet
-	races     map[workerID]race       // the undecided race that a worker takes part in
+	races     map[workerID]race       // the race that a worker is in, until somebody wins it
+	swaps     swaps                   // see race.go
 }
 
 // NewBreakpointSet makes a policy without breakpoints.
 func NewBreakpointSet() *BreakpointSet {
-	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[workerID]race{}}
+	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[workerID]race{}, swaps: swaps{}}
 }
 
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
-// has a breakpoint already. For a race (see race.go), address is the event of the worker that the step lists first, and
-// rivals are the same event of the other workers.
+// has a breakpoint already.
+//
+// With rivals, the breakpoint is a race (see race.go). For `worker: [a, b]`, address is a's event, and rivals has b's.
 func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if b.byAddress[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
@@ -100,19 +101,20 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	if !e.isAddressable() || len(b.byAddress) == 0 {
 		return nil
 	}
-	if undecided := b.races[e.id()]; undecided != nil {
-		if !undecided.isWonBy(e) {
-			return nil // a worker in a race can't be held anywhere else until the race is over
+	if race := b.races[e.id()]; race != nil {
+		if !race.isWonBy(e) {
+			return nil // until the race is won, we don't know which breakpoints are meant for this worker
 		}
-		b.endRace(undecided, e.id())
+		b.endRace(race, e.id())
 	}
 	var first *Breakpoint
 	for _, address := range e.Addresses() {
-		breakpoint := b.byAddress[address]
+		key := b.swaps.applyToAddress(address)
+		breakpoint := b.byAddress[key]
 		if breakpoint == nil {
 			continue
 		}
-		delete(b.byAddress, address)
+		delete(b.byAddress, key)
 		if first == nil {
 			first, breakpoint.address = breakpoint, address
 		} else {

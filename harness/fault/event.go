@@ -22,26 +22,21 @@ func Phases() []Phase { return []Phase{Request, Reply} }
 // Kind is the kind of an event.
 type Kind string
 
-// The kinds of events. The kind depends on who replies, not on the protocol. MySQL runs as a program in system.yaml, so
-// a MySQL statement is a PeerCall.
+// The kinds of events. All but Exit belong to a round trip, and differ in who replies.
 const (
-	Query    Kind = "query"     // a round trip to PostgreSQL or Redis
-	Call     Kind = "call"      // a round trip to a service
-	PeerCall Kind = "peer call" // a round trip to another program in system.yaml
+	Query    Kind = "query"     // a server that lostreply provides: PostgreSQL or Redis
+	Call     Kind = "call"      // the fake of a service, such as Stripe
+	PeerCall Kind = "peer call" // another of the user's programs, such as their API or their own MySQL server
 	Exit     Kind = "exit"      // the end of a worker's process group
 )
 
 // The built-in names of events.
 const (
-	// ExitName is the name of a worker's exit. The processes have ended by then, so no fault applies to this event.
-	// Holding it only keeps steps such as `wait` from seeing the exit until it is released.
+	// ExitName is the name of a worker's exit. A breakpoint can hold it: the worker's processes are gone, but steps such
+	// as `wait` don't see its end until it is released.
 	ExitName = "exit"
-	// CommitName is the name of an explicit COMMIT in PostgreSQL. A write in autocommit mode has no such event. What the
-	// transaction did decides how its COMMIT is counted:
-	//
-	//   - It changed rows: the COMMIT has this name and a number.
-	//   - It tried to write, but matched no row: the COMMIT has this name and no number (see Event.EmptyWrite).
-	//   - It only read: the COMMIT has neither.
+	// CommitName is the name of a COMMIT statement in PostgreSQL. The COMMIT of a transaction that only read doesn't get
+	// this name: ORMs send many of those, and `commit#1` should be the first one that saves something.
 	CommitName = "commit"
 )
 
@@ -54,28 +49,26 @@ const RolledBack = "ROLLBACK"
 type Event struct {
 	// Sequence is the event's place in the run's history, from 1. The gate sets it.
 	Sequence int `json:"sequence"`
-	// Worker is the name of the worker. Incarnation counts its starts, from 1. It is 0 for a sidecar.
+	// Worker is the name of the worker. Incarnation counts its starts, from 1. It is 0 for a sidecar: a helper program
+	// that is not under test.
 	Worker      string `json:"worker"`
 	Incarnation int    `json:"incarnation"`
 	Kind        Kind   `json:"kind"`
 	Phase       Phase  `json:"phase"`
-	// Server says which server replies, where Kind is not enough:
-	//
-	//   - Query: "Redis", or empty for PostgreSQL.
-	//   - PeerCall: empty for HTTP, and otherwise the program's name.
-	//   - Call: always empty. The service is part of Names, as in "stripe.pay".
+	// Server names the other side, such as "Redis" or "mysql". It is empty for PostgreSQL, for the fake of a service,
+	// and for a peer call by HTTP.
 	Server string `json:"server,omitempty"`
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are the names under which the gate counts the event, and by which a breakpoint finds it: see "Names and
-	// numbers" in docs/DESIGN.md. To keep the output short, protocols leave out a name such as "update orders" or
-	// "rpush" unless the scenario uses it. So Names can be empty. The event is still recorded, with its Label.
+	// Names are the names by which steps can refer to the event: "stripe.pay", "update orders". A statement has several
+	// if system.yaml gives it names of its own. Names can also be empty, because a built-in name of a query, such as
+	// "update orders", is listed only if the scenario mentions it. That keeps the output short.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.
 	Nth Numbers `json:"nth,omitempty"`
-	// RequestNth is, for a reply, the Nth that the gate gave its request. The protocol sets it.
+	// RequestNth is set in a reply. The protocol copies it from the Nth of the request.
 	RequestNth Numbers `json:"-"`
 
 	// Access says whether a request reads or writes.
@@ -83,11 +76,12 @@ type Event struct {
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"-"`
 
-	// Idle means that a Query found or changed nothing. An idle event has no number. It is true only:
+	// Idle means that a Query found or changed nothing, like a poll that finds no job. An idle event has no number.
+	// These events are idle:
 	//
-	//   - at a reply in which PostgreSQL reports 0 rows (a count(*) of 0 is one row, so it is not idle);
-	//   - at the reply to a Redis command that takes work, such as LPOP, and got none;
-	//   - at both phases of a COMMIT or ROLLBACK whose transaction changed no row.
+	//   - a reply in which PostgreSQL reports 0 rows;
+	//   - the reply to a Redis command that takes a job, such as LPOP, if it got none;
+	//   - the request and the reply of a COMMIT or ROLLBACK whose transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
 	// EmptyWrite is true for an Idle event that tried to write: an UPDATE that matched no row, for example, or the COMMIT
 	// of a transaction with only such writes.
@@ -96,11 +90,11 @@ type Event struct {
 	InTransaction bool `json:"in_transaction,omitempty"`
 	// ErrorCode is set at the reply to a query that failed: "23505", for example, or RolledBack.
 	ErrorCode string `json:"error_code,omitempty"`
-	// AwaitsSync is true at the reply to an autocommit statement that is not committed yet. PostgreSQL commits when the
-	// driver sends the message Sync, and a few drivers ask for the reply before that.
+	// AwaitsSync is true at a reply that comes before its statement is committed. Outside a transaction, PostgreSQL
+	// commits when the driver sends the message Sync. A few drivers ask for the reply first, and send Sync later.
 	AwaitsSync bool `json:"awaits_sync,omitempty"`
 
-	// Label is a short description: "POST /send", "update delivery_task".
+	// Label describes the event to a reader, whether or not it has Names: "POST /send", "update orders".
 	Label string `json:"label,omitempty"`
 	// Story replaces the label in stories and pictures, if it is set: "adds a job to Redis".
 	Story string `json:"story,omitempty"`
@@ -113,71 +107,11 @@ type Event struct {
 	Raw  fmt.Stringer `json:"-"`
 }
 
-// FailedOrAwaitsSync is true if a reply must not be taken as proof of a commit, even if it answers a COMMIT or an
-// autocommit write.
+// FailedOrAwaitsSync reports whether the reply's query has saved nothing so far: it failed, or is not committed yet.
 func (e Event) FailedOrAwaitsSync() bool { return e.ErrorCode != "" || e.AwaitsSync }
-
-// Access is what a request may do, judged by its SQL, its command or its HTTP method, and not by its result. `try` uses
-// it to choose where a fault can do harm.
-type Access uint8
-
-// The kinds of access.
-const (
-	Unknown Access = iota // not classified, so it may do anything: COMMIT, ALTER TABLE, SELECT add_job()
-	Begins                // only begins a transaction
-	Reads                 // only reads: an HTTP GET, or a SELECT with only well-known functions, such as count
-	Changes               // changes or locks rows, such as UPDATE; or an HTTP POST
-)
-
-// JoinAccess returns the access of a request with several statements. The riskiest statement decides, and Unknown is
-// the riskiest.
-func JoinAccess(statements ...Access) Access {
-	for _, access := range []Access{Unknown, Changes, Reads, Begins} {
-		if slices.Contains(statements, access) {
-			return access
-		}
-	}
-	return Unknown
-}
-
-// Address describes the event that a breakpoint waits for. Its fields are the keys of the `breakpoint` step.
-type Address struct {
-	Worker      string
-	Incarnation int
-	Event       string // one of Event.Names
-	Nth         int
-	Phase       Phase
-	// Empty selects the first empty write with that name (see Event.EmptyWrite). Nth is then 0. For a statement, Phase
-	// must be Reply, because only the reply shows that no row matched. For a COMMIT, both phases work.
-	Empty bool `json:",omitempty"`
-}
-
-// String writes an address as it appears in output: "a.1 push#2 reply". An idle event has no number.
-func (a Address) String() string {
-	if a.Nth == 0 {
-		why := "idle: not counted"
-		if a.Empty {
-			why = "empty: it matched no row"
-		}
-		return fmt.Sprintf("%s.%d %s %s (%s)", a.Worker, a.Incarnation, a.Event, a.Phase, why)
-	}
-	return fmt.Sprintf("%s.%d %s#%d %s", a.Worker, a.Incarnation, a.Event, a.Nth, a.Phase)
-}
 
 // Has reports whether name is one of the event's names.
 func (e Event) Has(name string) bool { return slices.Contains(e.Names, name) }
-
-// Addresses returns the event's addresses, one for each of its names.
-func (e Event) Addresses() []Address {
-	addresses := make([]Address, 0, len(e.Names))
-	for _, name := range e.Names {
-		addresses = append(addresses, Address{
-			Worker: e.Worker, Incarnation: e.Incarnation, Event: name, Nth: e.Nth.Of(name), Phase: e.Phase,
-			Empty: e.EmptyWrite,
-		})
-	}
-	return addresses
-}
 
 // String writes the event as one line of text.
 func (e Event) String() string {

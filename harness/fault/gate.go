@@ -1,12 +1,3 @@
-// Package fault numbers the events of a run, holds them, and passes faults from steps to protocols. It touches no
-// socket and no process.
-//
-// A held event goes through these calls:
-//
-//  1. A protocol calls Gate.Arrive. The gate's Policy has a Breakpoint for the event, so Arrive blocks.
-//  2. The `breakpoint` step sees Breakpoint.Reached. Then a step such as `sever` passes an Action to Gate.Resolve.
-//  3. Arrive returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
-//  4. That closes Breakpoint.Done, and the scenario goes on.
 package fault
 
 import (
@@ -16,8 +7,8 @@ import (
 	"sync"
 )
 
-// Policy chooses the events that are held. The gate's policy is a Scheduler, which handles the workers of `schedule`
-// steps. It wraps a second policy, a BreakpointSet, which handles all other workers.
+// Policy chooses the events that are held. There are two: BreakpointSet for `breakpoint` steps, and Scheduler for
+// `schedule` steps.
 type Policy interface {
 	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
 	// for one event after the other, in the order of their arrival, under its lock. So it must not block.
@@ -33,13 +24,13 @@ type Gate struct {
 	counters counters
 	dead     map[workerID]bool
 	holding  []*Breakpoint // those that hold an event now, the oldest first
-	changed  chan struct{} // nil while nobody waits for the next event
+	changed  chan struct{} // see Changed; nil while nobody waits for it
 	watches  []watch
-	repeats  map[Address]repeat // by the address of the next event that gets the action
+	repeats  map[Address]repeat // see repeat.go; the key is the next event that gets the action
 	closed   bool
 }
 
-// workerID names one incarnation of a worker.
+// workerID names one incarnation of a worker. A worker that is restarted keeps its name, and gets a new workerID.
 type workerID struct {
 	worker      string
 	incarnation int
@@ -69,13 +60,13 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 	return g.Await(ctx, breakpoint)
 }
 
-// Admit is the first half of Arrive, and never waits. It is for a protocol that has buffered earlier messages, and
-// must forward them before it waits.
+// Admit is the first half of Arrive, and never waits. It is for a caller that has something to do before it waits, such
+// as forwarding earlier messages from its buffer.
 //
-// It returns either a Decision or, if the event is held, a breakpoint. Pass that to Await, or call its GiveUp if the
-// connection has broken.
+// If the event is held, Admit returns its breakpoint. The caller must then call Await, or Breakpoint.GiveUp if the
+// connection has broken. If the event is not held, the breakpoint is nil, and the Decision says what to do.
 func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
-	if e.Incarnation == 0 { // the sender is a sidecar, which is not under test
+	if e.Incarnation == 0 { // a sidecar is not under test, so its events are neither recorded nor held
 		return e, nil, Decision{}
 	}
 	g.mutex.Lock()
@@ -115,10 +106,6 @@ func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decisi
 	}
 }
 
-// isAddressable reports whether a `breakpoint` step can hold the event. Of the idle events, it can hold only empty
-// writes: see Address.Empty.
-func (e Event) isAddressable() bool { return !e.Idle || e.EmptyWrite }
-
 // Resolve hands an action to the protocol that waits at a breakpoint. Wait for breakpoint.Done to know that the
 // protocol has applied it. The error is ErrNotReached or ErrResolved.
 func (g *Gate) Resolve(breakpoint *Breakpoint, action Action) error {
@@ -133,7 +120,7 @@ func (g *Gate) Resolve(breakpoint *Breakpoint, action Action) error {
 		}
 	}
 	if action.Times > 1 {
-		g.repeats[breakpoint.address.next()] = repeat{action: action, breakpoint: breakpoint, left: action.Times - 1}
+		g.repeats[breakpoint.address.next()] = repeat{action: action, origin: breakpoint, left: action.Times - 1}
 	}
 	g.resolve(breakpoint, Decision{action: action})
 	return nil
@@ -160,15 +147,14 @@ func (g *Gate) MarkDead(worker string, incarnation int) {
 	}
 }
 
-// IsHolding reports whether the gate holds an event of one incarnation of a worker now. The worker's exit does not
-// count.
+// IsHolding reports whether the gate is holding a request or a reply of one incarnation of a worker.
 func (g *Gate) IsHolding(worker string, incarnation int) bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	return len(g.heldEventsOf(worker, incarnation)) > 0
 }
 
-// ReleaseAll lets every held event of one incarnation of a worker go on, except its exit. It returns their breakpoints.
+// ReleaseAll releases the held requests and replies of one incarnation of a worker, and returns their breakpoints.
 func (g *Gate) ReleaseAll(worker string, incarnation int) []*Breakpoint {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
@@ -179,6 +165,7 @@ func (g *Gate) ReleaseAll(worker string, incarnation int) []*Breakpoint {
 	return held
 }
 
+// heldEventsOf leaves out a held exit, which must stay held although its worker is dead.
 func (g *Gate) heldEventsOf(worker string, incarnation int) []*Breakpoint {
 	var held []*Breakpoint
 	for _, breakpoint := range g.holding {

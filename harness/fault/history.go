@@ -50,9 +50,8 @@ type watch struct {
 	matched chan struct{}
 }
 
-// Watch returns a channel that is closed when the next event that matches is recorded. Match is called under the gate's
-// lock, and must not block. The channel is closed before Arrive returns. So it is closed before anything that the event
-// causes.
+// Watch returns a channel that is closed when the next matching event is recorded. That is before the protocol lets the
+// event go on, so before the event has any effect. The gate calls match under its lock, so match must not block.
 func (g *Gate) Watch(match func(Event) bool) <-chan struct{} {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
@@ -84,7 +83,8 @@ type history struct {
 // pageSize is how many events fit on a page.
 const pageSize = 1024
 
-// pagesWithRaw is how many of the latest pages keep Event.Raw. Older pages drop it to save memory.
+// pagesWithRaw is how many of the latest pages keep Event.Raw. Older pages drop it to save memory, so reports show these
+// events without their Text.
 const pagesWithRaw = 16
 
 func (h *history) add(e Event) {

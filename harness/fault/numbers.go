@@ -49,25 +49,27 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// counters number the events. Each worker has two counters for each name:
+// counters number the events of each worker, for each name and phase, from 1.
 //
-//   - Requests. Each request adds one. If its reply turns out to be idle, one is subtracted again.
-//   - Replies to queries. Each reply that is not idle adds one.
+// A scenario must hold the same event in every run, but a worker may poll 3 or 300 times before it finds a job. So idle
+// queries must not count. At a request, we can't know yet whether the query will be idle. So each request takes the next
+// number, and an idle reply gives it back:
 //
-// If a worker sends one query at a time, a request and its reply get the same number. The second counter is for a
-// worker that polls on two connections at once. In this example, the first reply with a row is #1, although its request
-// was #2:
+//	1st poll   request #1   reply without rows: no number
+//	2nd poll   request #1   reply #1, with a row
+//	3rd poll   request #2   …
 //
-//	event                    number   request counter   reply counter
-//	poll A, request          #1       1                 0
-//	poll B, request          #2       2                 0
-//	poll A, reply, no row    none     1                 0
-//	poll B, reply, one row   #1       1                 1
-//	poll C, request          #2       2                 1
+// Two requests are #1 here. A breakpoint holds one event, so it holds the earlier one.
 //
-// As B and C show, a request number can occur again. A breakpoint holds only the first event with its number.
+// Replies to queries are counted by themselves, so that reply #1 is always the first reply that found something. That
+// matters if two polls overlap on two connections:
 //
-// Calls and COMMITs don't use the reply counter. Their reply has the number of their request, if that has one.
+//	poll A     request #1
+//	poll B     request #2
+//	poll A                  reply without rows: no number
+//	poll B                  reply #1, with a row
+//
+// Calls and COMMITs are not polls, so their reply simply has the number of its request.
 type counters map[counterKey]int
 
 type counterKey struct {
@@ -78,7 +80,7 @@ type counterKey struct {
 
 // numberRequest gives a request the next number for each of its names.
 func (c counters) numberRequest(e Event) (numbers Numbers) {
-	if e.Idle { // a COMMIT or ROLLBACK; other queries are known to be idle only at their reply
+	if e.Idle { // a COMMIT or ROLLBACK of a transaction that changed nothing
 		return nil
 	}
 	for _, name := range e.Names {
@@ -116,10 +118,9 @@ func (c counters) add(worker workerID, numbers Numbers, phase Phase, change int)
 	}
 }
 
-// CountMissingReply skips one reply number, to keep the two counters in step. A protocol calls it when the server's
-// reply to a query will never come: the connection broke, or a fault dropped the request. For example, if request #1
-// is lost, the worker's retry is request #2, and gets reply #2. This gap is intended: reply #1 is the one that was
-// lost. Call it before the worker can retry.
+// CountMissingReply counts the reply to a query as if it had come. A protocol calls it when no reply event will follow
+// a request: the connection broke, or a fault dropped the request. Otherwise the worker's retry would be request #2, but
+// reply #1. Call it before the worker can retry.
 func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -2,46 +2,39 @@ package fault
 
 import "slices"
 
-// race is a breakpoint for several workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for each
-// worker, in the order of the step. The worker that reaches its address first wins, and is held.
+// race is a breakpoint for several identical workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for
+// each worker, in the order of the step. The worker that reaches its address first wins, and is held.
 //
-// The author of the scenario can't know who will win, but wants to write "kill the winner". So in all later steps, `a`
-// means the winner. If b wins, the steps call it `a`, but its events still arrive as b's. So lostreply translates in
-// both directions:
+// The author of a scenario can't know who will win, but wants to write "kill the winner". So from this step on, `a`
+// means the winner. If b wins, the two workers swap names.
 //
-//   - From steps to events: endRace moves the breakpoints that were written for `a` to b, and the other way round.
-//     endRace runs as soon as b wins, because the loser may reach its next breakpoint at any time.
-//   - From events to steps: after SwapNames, the history shows b's events as those of `a`. SwapNames runs only when the
-//     scenario gets to the `breakpoint` step, because earlier steps still use the old names.
+// Protocols know nothing of this: an event always arrives with the name that its worker had at its start. The name is
+// translated in the two places where steps and events meet:
 //
-// Before the race, a scenario may not hold, kill or signal these workers. scenario.Plan checks that.
+//   - BreakpointSet.Decide translates it to look up a breakpoint. This begins the moment that b wins, because the loser
+//     may reach one of its own breakpoints right after.
+//   - The Gate translates it in the events that it shows to steps. This begins with SwapNames, when the scenario gets to
+//     the `breakpoint` step. Until then, an earlier step may still be waiting for a worker by its old name.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {
 	return slices.ContainsFunc(e.Addresses(), func(own Address) bool { return slices.Contains(r, own) })
 }
 
-// endRace exchanges the breakpoints of the winner and of the worker that is listed first.
 func (b *BreakpointSet) endRace(r race, winner workerID) {
 	for _, each := range r {
 		delete(b.races, each.id())
 	}
-	exchange := swaps{r[0].id(): winner, winner: r[0].id()}
-	moved := map[Address]*Breakpoint{}
-	for address, breakpoint := range b.byAddress {
-		moved[exchange.applyToAddress(address)] = breakpoint
-	}
-	b.byAddress = moved
+	b.swaps.add(winner, r[0].id())
 }
 
-// SwapNames swaps the names of the worker that won a race and the worker that the step lists first.
-//
-// The swap affects only what the gate reports to steps: History (earlier events too), Watch and PendingRepeat.
-// The other methods, such as Arrive and MarkDead, still take the name with which a worker started.
+// SwapNames gives the winner of a race the name that the step lists first, and the other way round. From now on,
+// History, Watch and PendingRepeat show the new names, also for earlier events. Methods that take a worker's name, such
+// as MarkDead, still want the name that it had at its start.
 func (g *Gate) SwapNames(winner Event, listedFirst Address) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.swaps[winner.id()], g.swaps[listedFirst.id()] = listedFirst.id(), winner.id()
+	g.swaps.add(winner.id(), listedFirst.id())
 }
 
 // WithCurrentName applies SwapNames to an event that did not come from History, such as Breakpoint.Event.
@@ -51,8 +44,10 @@ func (g *Gate) WithCurrentName(e Event) Event {
 	return g.swaps.apply(e)
 }
 
-// swaps maps a worker to the one with which it has changed places.
+// swaps maps the name that a worker had at its start to the name that steps use for it now.
 type swaps map[workerID]workerID
+
+func (s swaps) add(a, b workerID) { s[a], s[b] = b, a }
 
 func (s swaps) apply(e Event) Event {
 	if other, swapped := s[e.id()]; swapped {

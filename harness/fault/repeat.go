@@ -1,27 +1,28 @@
 package fault
 
-// repeat is an Action with Times above 1. It also hits the next events with the same name, without holding them.
+// repeat is what remains of a step such as `sever: {worker: a, times: 3}` after the held event. The worker's next two
+// events with the same name and phase get the same action, without being held.
 type repeat struct {
-	action     Action
-	breakpoint *Breakpoint // where the action was applied first
-	left       int         // how many events are still to get the action
+	action Action
+	origin *Breakpoint // where the action was applied first
+	left   int         // how many events are still to get the action
 }
 
 // next is the address of the next event of the same name.
 func (a Address) next() Address {
-	if !a.Empty { // empty events have no number, so they all share one address
+	if !a.Empty { // empty writes have no number, so they all share one address
 		a.Nth++
 	}
 	return a
 }
 
 // PendingRepeat reports whether the action at a breakpoint has hit fewer events than its Times. If so, next is the
-// event that it still waits for.
+// event that it still waits for. A scenario that ends like this is inconclusive.
 func (g *Gate) PendingRepeat(breakpoint *Breakpoint) (next Address, pending bool) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	for next, again := range g.repeats {
-		if again.breakpoint == breakpoint {
+		if again.origin == breakpoint {
 			return g.swaps.applyToAddress(next), true
 		}
 	}

@@ -8,10 +8,13 @@ import (
 
 // Scheduler is the Policy of a `schedule` step, which makes workers take turns in a given order.
 //
-// Scheduler holds every event of these workers, and reports their Statuses. The fixture runs the turns. In each turn,
-// it releases one request. Then it waits until each worker is held, is blocked by a lock (the fixture asks PostgreSQL),
-// or has exited. Then it releases the held replies and exits, sorted by worker name, so that each run has the same
-// history.
+// The Scheduler only holds every event of these workers, and reports their Statuses. harness/fixture/schedule.go runs
+// each turn like this:
+//
+//  1. Release the request of the worker whose turn it is.
+//  2. Wait until no worker can move: each is held, waits for a lock in PostgreSQL, or has exited.
+//  3. Release the held replies and exits. There can be several, as a COMMIT may free another worker's statement from a
+//     lock. They go in the order of the workers' names, so that each run has the same history.
 type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
@@ -22,7 +25,7 @@ type Scheduler struct {
 // scheduledWorker has a worker's held events, and the last one that was released.
 type scheduledWorker struct {
 	held   []heldEvent // in the order of their arrival
-	latest Event       // the last event that was released; its zero value before the first
+	latest Event       // the last event that was released, if any
 }
 
 type heldEvent struct {
@@ -30,7 +33,8 @@ type heldEvent struct {
 	breakpoint *Breakpoint
 }
 
-// NewScheduler makes a scheduler without workers. Events of unscheduled workers go to fallback.
+// NewScheduler makes a scheduler without workers. A gate has only one Policy, so the scheduler passes the events of all
+// other workers on to fallback.
 func NewScheduler(fallback Policy) *Scheduler {
 	return &Scheduler{fallback: fallback, incarnations: map[workerID]*scheduledWorker{}, changed: make(chan struct{})}
 }
@@ -74,8 +78,7 @@ type WorkerStatus struct {
 	Worker      string
 	Incarnation int
 	State       State
-	// Event is the event that is held. If none is, it is the last event that was released, or a zero value before the
-	// first.
+	// Event is the event that is held. If none is, it is the last event that was released, if any.
 	Event Event
 	// Breakpoint is the breakpoint of Event, if it is held.
 	Breakpoint *Breakpoint
