@@ -13,7 +13,7 @@ const (
 	laneMargin   = 70  // from the picture's border to the outermost lane; more if that lane's name is long
 	minLaneGap   = 105 // between two lanes
 	textGap      = 10  // between a lane and a text beside it
-	maxName      = 240 // the width of a lane's name
+	maxName      = 240 // a lane's name is cut off at this width
 	headHeight   = 92  // a one-line title plus the lanes' names
 	lineHeight   = 20  // one line of the title or of the footer
 	rowHeight    = 34
@@ -21,7 +21,7 @@ const (
 	bottomMargin = 8 // below the lanes
 )
 
-// minScalePercent is the smallest size, in percent, at which a web page shows a picture.
+// minScalePercent is how far a narrow web page may shrink a picture. Below that size, the page scrolls instead.
 const minScalePercent = 75
 
 // letterWidth estimates the width of a letter, by the CSS class of its text.
@@ -76,8 +76,8 @@ type layout struct {
 	width, height int
 	title         []string // its lines
 	footer        []span   // the lines below the lanes
-	top           int      // the first row
-	lanesBottom   int      // the end of the lanes
+	top           int      // the y of the first row
+	lanesBottom   int      // the y at which the lanes end
 }
 
 func (l *layout) y(row int) int { return l.top + row*rowHeight }
@@ -112,8 +112,8 @@ func layOut(p Picture) layout {
 // halfName is half the width of a lane's name, which is centred above the lane.
 func halfName(column lane) int { return min(textWidth(span{"name", column.name()}), maxName) / 2 }
 
-// gaps are the distances from each lane to the next. If a text is wider than its arrow, the gap next to the worker is
-// widened. The last lane has the gap 0.
+// gaps returns the distance from each lane to the next; for the last lane, that is 0. Each arrow must be as long as its
+// text. If it is too short, the gap at the worker's end of the arrow grows.
 func (l *layout) gaps() []int {
 	gaps := make([]int, len(l.lanes))
 	gapCount := max(len(gaps)-1, 0)
@@ -122,7 +122,7 @@ func (l *layout) gaps() []int {
 	}
 	for _, row := range l.rows {
 		from, to := slices.Index(l.lanes, workerLane(row.Line)), slices.Index(l.lanes, lane{otherSide: row.To})
-		if from < 0 || to < 0 {
+		if from < 0 || to < 0 { // the row has no arrow
 			continue
 		}
 		missing := textWidth(arrowText(row.Line)...) + 2*textGap

@@ -27,20 +27,22 @@ func (p Picture) Mermaid() string {
 	}
 	allLanes := names[all[0]] + "," + names[all[len(all)-1]]
 	for _, each := range rows(p) {
+		if each.isFold() {
+			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))
+			continue
+		}
 		from, to := names[workerLane(each.Line)], names[lane{otherSide: each.To}]
 		text := escape(strings.TrimSpace(each.Request() + " " + each.Outcome()))
-		switch each.shape() {
-		case fold:
-			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))
-		case timePasses, generalNote:
+		switch each.Shape() {
+		case story.TimeNote, story.GeneralNote:
 			fmt.Fprintf(&out, "  Note over %s: %s\n", allLanes, escape(each.note().text))
-		case workerNote:
+		case story.WorkerNote:
 			fmt.Fprintf(&out, "  Note over %s: %s\n", from, escape(each.note().text))
-		case request:
+		case story.Request:
 			fmt.Fprintf(&out, "  %s->>%s: %s\n", from, to, text)
-		case lostRequest:
+		case story.LostRequest:
 			fmt.Fprintf(&out, "  %s-x%s: %s\n", from, to, text)
-		case lostReply:
+		case story.LostReply:
 			fmt.Fprintf(&out, "  %s--x%s: %s%s\n", to, from, story.Mark, escape(each.What))
 		}
 	}

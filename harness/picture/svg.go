@@ -75,8 +75,7 @@ func (d *drawing) line(class string, fromX, fromY, toX, toY int) {
 	fmt.Fprintf(&d.out, `<line class="%s" x1="%d" y1="%d" x2="%d" y2="%d"/>`+"\n", class, fromX, fromY, toX, toY)
 }
 
-// lane draws a lane with its name. A worker has a bar from its first row to its last. The bar is hollow while the
-// worker is paused by a `stop` step.
+// lane draws a lane with its name.
 func (d *drawing) lane(column lane) {
 	x := d.x[column]
 	d.text(x, d.top-36, "middle", truncate(span{"name", column.name()}, maxName))
@@ -84,19 +83,26 @@ func (d *drawing) lane(column lane) {
 		d.text(x, d.top-21, "middle", span{"note", story.Restarted})
 	}
 	d.line("lane", x, d.top-14, x, d.lanesBottom)
-	first, last, stopped := -1, 0, -1
+	if column.otherSide == "" {
+		d.bars(column)
+	}
+}
+
+// bars draws a solid bar on a worker's lane, from its first row to its last. A hollow bar covers the rows in which the
+// worker is paused by a `stop` step.
+func (d *drawing) bars(column lane) {
+	x := d.x[column]
+	first, last := -1, -1
 	for i, row := range d.rows {
-		if column.otherSide != "" || !row.involves(column) {
-			continue
-		}
-		last = i
-		if first < 0 {
-			first = i
+		if row.involves(column) {
+			last = i
+			if first < 0 {
+				first = i
+			}
 		}
 	}
-	if first >= 0 {
-		d.bar("running", x, first, last)
-	}
+	d.bar("running", x, first, last)
+	stopped := -1 // the row of the `stop`, while the worker is paused
 	for i, row := range d.rows {
 		switch {
 		case workerLane(row.Line) != column:
@@ -118,25 +124,25 @@ func (d *drawing) bar(class string, x, first, last int) {
 		class, x-4, d.y(first)-10, (last-first)*rowHeight+24)
 }
 
-// row draws one row.
+// row draws one row. The HTML report uses data-events to show the row's events when somebody clicks on it.
 func (d *drawing) row(i int, each row) {
 	y, from, class := d.y(i), d.x[workerLane(each.Line)], "row"
 	if each.highlighted {
 		class = "row new"
 	}
 	fmt.Fprintf(&d.out, `<g class="%s" data-events="%s"`, class, strings.Trim(fmt.Sprint(each.Events), "[]"))
-	if each.Worker != "" { // who does it: a screen reader does not see the lanes
+	if each.Worker != "" { // a screen reader does not see the lanes, so the label names the worker
 		fmt.Fprintf(&d.out, ` aria-label="%s"`, html.EscapeString(each.String()))
 	}
 	d.out.WriteString(">\n")
-	switch each.shape() {
-	case fold:
+	switch shape := each.Shape(); {
+	case each.isFold():
 		d.across(y, fmt.Sprintf("%d more lines, in which nothing went wrong", len(each.folded)))
-	case timePasses:
+	case shape == story.TimeNote:
 		d.across(y, each.What)
-	case generalNote:
+	case shape == story.GeneralNote:
 		d.text(textMargin, y+4, "start", truncate(each.note(), d.width-2*textMargin))
-	case workerNote:
+	case shape == story.WorkerNote:
 		d.beside(from, y+4, each.note())
 	default:
 		d.arrow(from, d.x[lane{otherSide: each.To}], y, each)
@@ -152,7 +158,7 @@ func (d *drawing) across(y int, text string) {
 	d.line("time", d.width/2+half, y, d.width-textMargin, y)
 }
 
-// arrow draws one line of the story: a call, a lost reply, or a whole transaction, whose queries share one arrow.
+// arrow draws a row's arrow, with its text above. from is the x of the worker's lane, and to that of the other side.
 func (d *drawing) arrow(from, to, y int, each row) {
 	direction, anchor := 1, "start"
 	if to < from {
@@ -160,11 +166,11 @@ func (d *drawing) arrow(from, to, y int, each row) {
 	}
 	d.text(from+textGap*direction, y, anchor, arrowText(each.Line)...)
 	y += arrowBelow
-	switch each.shape() {
-	case lostReply:
+	switch each.Shape() {
+	case story.LostReply:
 		d.line("lost", to-2*direction, y, from+3*textGap*direction, y)
 		d.cross(from+3*textGap*direction, y)
-	case lostRequest:
+	case story.LostRequest:
 		d.line("lost", from+5*direction, y, to-3*textGap*direction, y)
 		d.cross(to-3*textGap*direction, y)
 	default:
@@ -183,7 +189,7 @@ func (r row) note() span {
 	switch {
 	case r.Fault:
 		return span{"fault", story.Mark + r.What}
-	case r.shape() == workerNote:
+	case r.Shape() == story.WorkerNote:
 		return span{"what", r.What}
 	}
 	return span{"note", r.What}
@@ -197,7 +203,7 @@ func arrowText(line story.Line) []span {
 	all := []span{{"what", line.Request()}}
 	if outcome := line.Outcome(); outcome != "" {
 		class := "ok"
-		if line.Again || line.Refused != "" { // red for a duplicate, such as a second charge, and for an error status
+		if line.Again || line.Refused != "" { // a duplicate or an error status is red, and gets no check mark
 			class, outcome = "fault", strings.TrimPrefix(outcome, "✓ ")
 		}
 		all = append(all, span{class, " " + outcome})

@@ -15,7 +15,7 @@ type Line struct {
 	Key string
 	// Done is the outcome, such as "charged". It is empty if the request was refused, or if nobody knows the outcome.
 	Done string
-	// Again marks something that was done before.
+	// Again marks a duplicate, such as a second charge for the same order.
 	Again bool
 	// Refused is the status with which a service refused a call: "503".
 	Refused string
@@ -25,12 +25,42 @@ type Line struct {
 	Fault bool
 	// TimePasses marks that a clock was moved.
 	TimePasses bool
-	// Main marks the key lines, such as the call that was made twice. Text leaves out other lines first.
+	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
 	Events []int
+}
+
+// Shape says how a line is drawn.
+type Shape int
+
+// The shapes of lines.
+const (
+	Request     Shape = iota // an arrow from a worker to the other side
+	LostRequest              // that arrow, cut short; the next line is a WorkerNote that names the fault
+	LostReply                // an arrow back to the worker, cut short; its text names the fault
+	WorkerNote               // a text about one worker, such as "killed"
+	GeneralNote              // a text about no worker, such as a crash of the database
+	TimeNote                 // a text that says how far the clock was moved
+)
+
+// Shape returns the line's shape.
+func (l Line) Shape() Shape {
+	switch {
+	case l.TimePasses:
+		return TimeNote
+	case l.Worker == "":
+		return GeneralNote
+	case l.To == "":
+		return WorkerNote
+	case l.Fault:
+		return LostReply
+	case l.RequestLost:
+		return LostRequest
+	}
+	return Request
 }
 
 // Database is the value of Line.To for PostgreSQL.
@@ -39,7 +69,7 @@ const Database = "PostgreSQL"
 // Mark comes before a fault, and before the status of a refused call.
 const Mark = "✗ "
 
-// Restarted is the name of each worker that was started again.
+// Restarted is what a story calls a worker from its second start on.
 const Restarted = "restarted"
 
 // Who is the name that a reader sees: the worker, or Restarted.
