@@ -6,14 +6,13 @@ import (
 	"net"
 	"os"
 	"sync"
-	"syscall"
 
 	"golang.org/x/sys/unix"
 )
 
 // acceptor accepts the connections to a socket. catchUp makes sure that it has accepted all that were opened before.
 type acceptor struct {
-	socket *os.File // it does not block
+	socket *os.File // in non-blocking mode
 	handle func(net.Conn)
 
 	mutex  sync.Mutex // locked from an accept until handle has returned
@@ -79,12 +78,7 @@ func (a *acceptor) acceptAll(fd int) bool {
 
 // accept accepts the next connection. If none waits, it fails with EAGAIN.
 func accept(fd int) (net.Conn, error) {
-	syscall.ForkLock.RLock() // a program that starts now must not inherit it
-	accepted, _, err := unix.Accept(fd)
-	if err == nil {
-		unix.CloseOnExec(accepted)
-	}
-	syscall.ForkLock.RUnlock()
+	accepted, _, err := unix.Accept4(fd, unix.SOCK_CLOEXEC)
 	if err != nil {
 		return nil, err
 	}

@@ -23,7 +23,7 @@ type Connection struct {
 type Handler func(*Connection) bool
 
 // Peek returns the first bytes that the worker sends, without reading them. They are fewer than count if the worker
-// sends no more. Peek waits for them: forever, if the server must speak first.
+// sends no more. Peek blocks until then, which is forever in a protocol in which the server sends first.
 func (c *Connection) Peek(count int) []byte {
 	first, _ := c.reader.Peek(count)
 	return first

@@ -68,8 +68,8 @@ func (c *Container) Close() error {
 	return errors.Join(c.dnsSocket.Close(), os.WriteFile(resolverFile, c.savedResolver, 0o644))
 }
 
-// serveDNS is the name server. It gives each guest its own addresses, which show later which guest has connected, even
-// if that has ended meanwhile.
+// serveDNS is the name server. It gives each guest its own addresses. So the address of a connection shows its guest,
+// even if the guest's process has ended meanwhile.
 func (c *Container) serveDNS() {
 	query := make([]byte, 4096)
 	for {
@@ -94,9 +94,9 @@ type Guest struct {
 	number    uint16 // the second and third byte of its addresses, 127.x.y.z
 }
 
-// Network makes a guest. lostreply listens on the ports, so no program can. Neighbours are the host names of the other
-// guests.
-func (c *Container) Network(ports []uint16, neighbours []string, protocols ...Handler) (*Guest, error) {
+// Network makes a guest. lostreply listens on the ports, so no program can. The host names in peerHosts, which are
+// the system's programs, resolve to localhost.
+func (c *Container) Network(ports []uint16, peerHosts []string, handlers ...Handler) (*Guest, error) {
 	c.acceptorsMutex.Lock()
 	defer c.acceptorsMutex.Unlock()
 	for _, port := range ports {
@@ -118,8 +118,8 @@ func (c *Container) Network(ports []uint16, neighbours []string, protocols ...Ha
 	defer c.mutex.Unlock()
 	c.lastGuest = max(c.lastGuest+1, 1<<8) // 127.0.0.1 is the container itself
 	base := [4]byte{127, byte(c.lastGuest >> 8), byte(c.lastGuest)}
-	guest := &Guest{router: newRouter(newNameServer(base), c.tls, protocols), container: c, number: c.lastGuest}
-	for _, name := range neighbours {
+	guest := &Guest{router: newRouter(newNameServer(base), c.tls, handlers), container: c, number: c.lastGuest}
+	for _, name := range peerHosts {
 		guest.names.byName[name] = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 	}
 	c.guests[guest.number] = guest
@@ -168,7 +168,7 @@ func (c *Container) guestOf(protocol string, from, to uint16) *Guest {
 	return nil
 }
 
-// inodeOf finds the number of a socket in the kernel's tables: see proc_net(5).
+// inodeOf finds the inode of a socket in the kernel's tables: see proc_net(5).
 func inodeOf(protocol string, from, to uint16) string {
 	for _, table := range []string{protocol, protocol + "6"} {
 		sockets, _ := os.ReadFile("/proc/net/" + table)
@@ -199,7 +199,7 @@ func (g *Guest) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return (&Shared{}).Dial(ctx, address)
 }
 
-// CatchUp waits until every connection that was opened before has been taken. Call it after the worker has ended.
+// CatchUp waits until every connection so far has reached its handler. Call it after the worker has ended.
 func (g *Guest) CatchUp() (err error) {
 	g.container.acceptorsMutex.Lock()
 	for _, acceptor := range g.container.acceptors {
@@ -210,7 +210,7 @@ func (g *Guest) CatchUp() (err error) {
 	return err
 }
 
-// Close ends the guest's network. Connections that a service or a protocol has taken go on.
+// Close ends the guest's network. Connections that have reached their handler stay open.
 func (g *Guest) Close() {
 	g.cancel()
 	c := g.container

@@ -4,6 +4,9 @@ import (
 	"crypto/tls"
 	"net"
 	"sync/atomic"
+	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // CountingConn is a connection that counts what is read from it. Its reader must handle everything that it has read
@@ -14,7 +17,7 @@ type CountingConn struct {
 	read, handled atomic.Uint64  // bytes of this one
 }
 
-// Read reads from the connection. It means that the reader has handled all that came before.
+// Read marks everything that was read before as handled, and reads more.
 func (c *CountingConn) Read(p []byte) (int, error) {
 	c.handled.Store(c.read.Load())
 	n, err := c.Conn.Read(p)
@@ -45,4 +48,28 @@ func (c *CountingConn) AllHandled() bool {
 		}
 		conn = layer.NetConn()
 	}
+}
+
+// hasUnread reports whether a socket has received more bytes than were read. For TCP, it asks the kernel how many bytes
+// ever arrived: the socket's buffer is already empty when a reader has just taken the last ones and not counted them
+// yet.
+func hasUnread(conn net.Conn, read uint64) (more bool) {
+	socket, ok := conn.(syscall.Conn)
+	if !ok {
+		return false
+	}
+	raw, err := socket.SyscallConn()
+	if err != nil {
+		return false
+	}
+	_ = raw.Control(func(fd uintptr) {
+		if _, ok := conn.(*net.TCPConn); ok {
+			info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
+			more = err == nil && info.Bytes_received != read
+			return
+		}
+		waiting, err := unix.IoctlGetInt(int(fd), unix.SIOCINQ)
+		more = err == nil && waiting > 0
+	})
+	return more
 }

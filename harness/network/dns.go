@@ -10,8 +10,8 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// nameServer gives each name an address of its own. So the address of a connection shows which name
-// the program looked up.
+// nameServer gives each name an address of its own. So the address of a connection shows which name the program
+// looked up.
 type nameServer struct {
 	base      [4]byte // the address of the program's own machine; the others follow it
 	mutex     sync.Mutex
@@ -55,7 +55,7 @@ func (n *nameServer) nameOf(address netip.Addr) string {
 	return address.String()
 }
 
-// serve answers the DNS queries that arrive at a socket, until the socket is closed.
+// serve replies to the DNS queries that arrive at a socket, until the socket is closed.
 func (n *nameServer) serve(conn *net.UDPConn) {
 	query, oob := make([]byte, 4096), make([]byte, 128) // oob has the address to which the query was sent
 	for {
@@ -69,7 +69,7 @@ func (n *nameServer) serve(conn *net.UDPConn) {
 	}
 }
 
-// reply answers a DNS query. Every name has an IPv4 address, and nothing else.
+// reply makes the reply to a DNS query. Every name has an IPv4 address, and nothing else.
 func (n *nameServer) reply(packet []byte) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(packet)

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// interceptListen makes each listen(2) of a program that this thread starts wait for an answer. It returns the file
+// interceptListen makes each listen(2) of a program that this thread starts wait for lostreply. It returns the file
 // from which serveListens reads the requests.
 func interceptListen() (*os.File, error) {
 	if _, err := unix.PidfdGetfd(-1, -1, 0); !errors.Is(err, unix.EBADF) {
@@ -25,9 +25,9 @@ func interceptListen() (*os.File, error) {
 	arches := map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}
 	filter := []unix.SockFilter{
 		{Code: load, K: arch},
-		{Code: equal, K: arches[runtime.GOARCH], Jf: 3},
+		{Code: equal, K: arches[runtime.GOARCH], Jf: 3}, // if not, skip to ALLOW
 		{Code: load, K: number},
-		{Code: equal, K: unix.SYS_LISTEN, Jf: 1},
+		{Code: equal, K: unix.SYS_LISTEN, Jf: 1}, // if not, skip to ALLOW
 		{Code: end, K: unix.SECCOMP_RET_USER_NOTIF},
 		{Code: end, K: unix.SECCOMP_RET_ALLOW},
 	}
@@ -42,7 +42,7 @@ func interceptListen() (*os.File, error) {
 }
 
 // listenRequest and listenResponse are the kernel's seccomp_notif and seccomp_notif_resp. A later kernel may write more
-// fields: the last one has room for them.
+// fields: the padding at the end has room for them.
 type listenRequest struct {
 	id        uint64
 	thread    uint32
@@ -108,7 +108,7 @@ func nextListen(raw syscall.RawConn) (request listenRequest, err error) {
 				request = listenRequest{}
 				callErr = seccompCall(fd, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&request))
 			}
-			if !errors.Is(callErr, unix.ENOENT) { // else the program was killed meanwhile
+			if !errors.Is(callErr, unix.ENOENT) { // ENOENT means that the program was killed meanwhile
 				err = callErr
 				return true
 			}
@@ -120,7 +120,7 @@ func nextListen(raw syscall.RawConn) (request listenRequest, err error) {
 // After these errors, the program must do its listen(2) itself.
 var (
 	errInaccessible = errors.New("the socket is not accessible")
-	errNotTCP       = errors.New("not a TCP socket")
+	errNoPort       = errors.New("not a TCP socket of a running program")
 )
 
 // listenFor does the listen(2) of a request on the program's own socket, and returns the port. If it fails with an
@@ -133,11 +133,11 @@ func listenFor(notifyFD uintptr, request *listenRequest) (port uint16, err error
 	defer unix.Close(socket)
 	// If the program has been killed, another one may have its process id by now.
 	if seccompCall(notifyFD, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, unsafe.Pointer(&request.id)) != nil {
-		return 0, errNotTCP
+		return 0, errNoPort
 	}
 	protocol, err := unix.GetsockoptInt(socket, unix.SOL_SOCKET, unix.SO_PROTOCOL)
 	if err != nil || protocol != unix.IPPROTO_TCP && protocol != unix.IPPROTO_MPTCP {
-		return 0, errNotTCP
+		return 0, errNoPort
 	}
 	if err := unix.Listen(socket, int(int32(request.arguments[1]))); err != nil {
 		return 0, err

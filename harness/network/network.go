@@ -1,4 +1,15 @@
-// Package network routes the connections of workers to lostreply's databases and fake services.
+// Package network routes the connections of workers to lostreply's proxies and fakes.
+//
+// A worker gets one of three kinds of Network:
+//   - Private (private.go) is the usual one: a network namespace of its own. Read this file first, and then router.go,
+//     which decides who serves each connection.
+//   - Guest (container.go) is for a container that allows no namespaces, and has no connection to the outside.
+//   - Shared (below) is the machine's own network, if neither is possible.
+//
+// The spawner makes the private networks. spawner.go sends it requests, and spawner_process.go carries them out, with
+// net_namespace.go, nftables.go, cover.go, pid_namespace.go and intercept_listen.go.
+//
+// stream.go, counting_conn.go and peer_connection.go have helpers for proxies.
 package network
 
 import (
@@ -14,14 +25,14 @@ type Network interface {
 	// connection. It must serve the connection in a goroutine of its own, and return at once. In a private network, the
 	// service has this name and port.
 	Serve(name string, port uint16, handle func(net.Conn)) (address string, err error)
-	// CatchUp waits until every connection that was opened before has been taken. It fails if one could not be accepted.
-	// Call it after the worker has ended.
+	// CatchUp waits until every connection so far has reached its handler. It fails if one could not be accepted. Call
+	// it after the worker has ended.
 	CatchUp() error
 	// Dial connects to a server of the worker, at the address that the worker itself would use.
 	Dial(ctx context.Context, address string) (net.Conn, error)
 	// ForkExec is syscall.ForkExec, for a program in this network.
 	ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error)
-	// Close refuses all further connections. Those that have been taken go on.
+	// Close refuses all further connections. Those that have reached their handler stay open.
 	Close()
 }
 
@@ -39,7 +50,7 @@ func (s *Shared) Serve(_ string, _ uint16, handle func(net.Conn)) (address strin
 	return address, nil
 }
 
-// CatchUp waits until every connection that was opened before has been taken.
+// CatchUp waits until every connection so far has reached its handler.
 func (s *Shared) CatchUp() (err error) {
 	for _, acceptor := range s.acceptors {
 		err = errors.Join(err, acceptor.catchUp())

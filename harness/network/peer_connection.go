@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 )
 
-// Side is the client's or the server's end of a proxied connection. Either side may speak first.
+// Side is the client's or the server's end of a connection between two programs. Either side may send first.
 type Side struct {
 	net.Conn
 	reader   *bufio.Reader

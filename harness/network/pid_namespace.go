@@ -12,13 +12,13 @@ import (
 
 // containedVariable is the environment variable that makes SpawnerMain call runContained. Its value is the program's
 // path.
-const containedVariable = "LOSTREPLY_FIRST"
+const containedVariable = "LOSTREPLY_CONTAINED"
 
 // errorFD is the descriptor on which runContained reports an error.
 const errorFD = 3
 
 // startContained is syscall.ForkExec, for the first process of a PID namespace. Only a process inside can mount the
-// namespace's own /proc. So it starts this program again, whose runContained mounts /proc and then becomes the program.
+// namespace's own /proc. So it starts lostreply again, which calls runContained.
 func startContained(path string, args []string, attributes *syscall.ProcAttr) (int, error) {
 	errorPipe, childEnd, err := os.Pipe()
 	if err != nil {
@@ -33,7 +33,7 @@ func startContained(path string, args []string, attributes *syscall.ProcAttr) (i
 	if err != nil {
 		return 0, err
 	}
-	var errno uint32
+	var errno uint32 // a successful exec closes the pipe, which gives EOF
 	if err := binary.Read(errorPipe, binary.NativeEndian, &errno); !errors.Is(err, io.EOF) {
 		return 0, errors.Join(err, syscall.Errno(errno))
 	}

@@ -24,16 +24,16 @@ type Maker struct {
 	covers  []Cover
 
 	mutex           sync.Mutex
-	mountNamespaces map[string]*os.File // mount namespaces, by their own covers
-	free            []*netNamespace
+	mountNamespaces map[string]*os.File // by their covers
+	free            []*netNamespace     // no worker uses them now
 }
 
-// OpenMaker starts a Maker. The covers and the servers' TLS configuration apply to all its networks. If
-// private networks are impossible here, the error says in one line why, and how to allow them.
+// OpenMaker starts a Maker. The covers and the TLS configuration apply to all its networks. If private networks are
+// impossible here, the error says in one line why, and how to allow them.
 func OpenMaker(covers []Cover, tlsConfig *tls.Config) (*Maker, error) {
 	spawner, err := startSpawner()
 	if err != nil {
-		return nil, explain(err)
+		return nil, explainForbidden(err)
 	}
 	m := &Maker{spawner: spawner, names: newNameServer(hostAddress), tls: tlsConfig, covers: covers,
 		mountNamespaces: map[string]*os.File{}}
@@ -43,7 +43,7 @@ func OpenMaker(covers []Cover, tlsConfig *tls.Config) (*Maker, error) {
 		probe.Close()
 	}
 	if err != nil {
-		return nil, explain(errors.Join(err, m.Close()))
+		return nil, explainForbidden(errors.Join(err, m.Close()))
 	}
 	return m, nil
 }
@@ -61,7 +61,7 @@ func (m *Maker) Close() error {
 	return m.spawner.close()
 }
 
-// mountNamespace is a mount namespace with these covers, and those of all networks. It is kept for the next program.
+// mountNamespace returns a mount namespace with these covers and the Maker's. Programs with the same covers share one.
 func (m *Maker) mountNamespace(covers []Cover) (*os.File, error) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
@@ -81,14 +81,14 @@ func (m *Maker) mountNamespace(covers []Cover) (*os.File, error) {
 type netNamespace struct {
 	file            *os.File
 	acceptor        *acceptor
-	dnsSocket       net.PacketConn // to the name server
+	dnsSocket       net.PacketConn // the name server's
 	redirectedPorts []uint16       // the localhost ports that lead to lostreply
 	singleUse       bool           // it can't be reused
 	owner           atomic.Pointer[Private]
 }
 
 // acquireNamespace takes a free namespace, or makes one.
-func (m *Maker) acquireNamespace(localPorts []uint16) (*netNamespace, error) {
+func (m *Maker) acquireNamespace(redirectedPorts []uint16) (*netNamespace, error) {
 	m.mutex.Lock()
 	var free *netNamespace
 	if last := len(m.free) - 1; last >= 0 {
@@ -97,29 +97,30 @@ func (m *Maker) acquireNamespace(localPorts []uint16) (*netNamespace, error) {
 	}
 	m.mutex.Unlock()
 	if free == nil {
-		return m.newNamespace(localPorts)
+		return m.newNamespace(redirectedPorts)
 	}
-	if err := m.redirectPorts(free, localPorts); err != nil {
+	if err := m.redirectPorts(free, redirectedPorts); err != nil {
 		free.close()
 		return nil, err
 	}
 	return free, nil
 }
 
-func (m *Maker) newNamespace(localPorts []uint16) (*netNamespace, error) {
-	response, files, err := m.spawner.call(spawnerRequest{Op: opNetwork, Ports: localPorts})
+func (m *Maker) newNamespace(redirectedPorts []uint16) (*netNamespace, error) {
+	response, files, err := m.spawner.call(spawnerRequest{Op: opNetwork, Ports: redirectedPorts})
 	if err != nil {
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
-	ns := &netNamespace{file: files[0], redirectedPorts: localPorts, singleUse: response.SingleUse}
-	ns.dnsSocket, err = net.FilePacketConn(files[2])
-	_ = files[2].Close()
+	namespace, tcpSocket, dnsSocket := files[0], files[1], files[2]
+	ns := &netNamespace{file: namespace, redirectedPorts: redirectedPorts, singleUse: response.SingleUse}
+	ns.dnsSocket, err = net.FilePacketConn(dnsSocket)
+	_ = dnsSocket.Close()
 	if err != nil {
 		closeAll(files[:2])
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
 	go m.names.serve(ns.dnsSocket.(*net.UDPConn))
-	ns.acceptor = newAcceptor(files[1], func(conn net.Conn) {
+	ns.acceptor = newAcceptor(tcpSocket, func(conn net.Conn) {
 		if owner := ns.owner.Load(); owner != nil {
 			owner.route(conn)
 		} else {
@@ -158,27 +159,26 @@ type Private struct {
 	contained bool // see Contain
 }
 
-// Network makes a network. LocalPorts are localhost ports that lead to lostreply too, unless the program listens there
-// itself. A connection that is not to a service goes to the first protocol that takes it. The last protocol must take
-// every connection.
-func (m *Maker) Network(localPorts []uint16, protocols ...Handler) (*Private, error) {
-	ns, err := m.acquireNamespace(localPorts)
+// Network makes a private network: see RedirectPorts for the ports. A connection to an address that is not from Serve
+// goes to the first handler that recognises it. The last handler must recognise every connection.
+func (m *Maker) Network(redirectedPorts []uint16, handlers ...Handler) (*Private, error) {
+	ns, err := m.acquireNamespace(redirectedPorts)
 	if err != nil {
 		return nil, err
 	}
-	p := &Private{router: newRouter(m.names, m.tls, protocols), maker: m, namespace: ns}
+	p := &Private{router: newRouter(m.names, m.tls, handlers), maker: m, namespace: ns}
 	ns.owner.Store(p)
 	return p, nil
 }
 
-// Cover adds covers for the programs that start from now on.
+// Cover sets the covers that later programs get in addition to the Maker's.
 func (p *Private) Cover(covers ...Cover) (err error) {
 	p.mounts, err = p.maker.mountNamespace(covers)
 	return err
 }
 
-// CatchUp waits until every connection that was opened before has been taken. Call it after the worker has ended: else
-// it would wait for the worker's first bytes on each connection.
+// CatchUp waits until every connection so far has reached its handler. Call it after the worker has ended: else it
+// would wait for the worker's first bytes on each connection.
 func (p *Private) CatchUp() error {
 	err := p.namespace.acceptor.catchUp()
 	if err != nil {
@@ -202,7 +202,7 @@ func (p *Private) Has(pid int) bool {
 	return err == nil && os.SameFile(processNS, workerNS)
 }
 
-// Close ends the network. Call it after all its programs have ended. Connections that have been taken go on.
+// Close ends the network. Call it after all its programs have ended. Connections that have a handler stay open.
 func (p *Private) Close() {
 	p.mutex.Lock()
 	p.collectRefused()
@@ -218,8 +218,8 @@ func (p *Private) Close() {
 	p.maker.free = append(p.maker.free, p.namespace)
 }
 
-// OnListen calls callback with each port on which a program listens, before the program goes on. The port is 0 if it
-// can't be known: see seccomp(2) and pidfd_getfd(2). It is for programs that start from now on.
+// OnListen calls callback with each port on which a later program listens, before that program goes on. The port is 0
+// if the kernel does not let lostreply find it out.
 func (p *Private) OnListen(callback func(port uint16)) { p.onListen = callback }
 
 // Contain makes later programs start as process 1 of a PID namespace. When the program ends, the
@@ -231,7 +231,7 @@ func (p *Private) RedirectPorts(ports []uint16) error {
 	return p.maker.redirectPorts(p.namespace, ports)
 }
 
-// Dial connects to a server of the worker. Every host name in the address means localhost.
+// Dial connects to a server of the worker. Every host in the address means localhost.
 func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err := cmp.Or(ctx.Err(), p.ctx.Err()); err != nil {
 		return nil, err
@@ -255,7 +255,7 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 		return nil, err
 	}
 	defer closeAll(files)
-	if p.ctx.Err() != nil { // the server may be the next worker's
+	if p.ctx.Err() != nil { // closed meanwhile, so the server may be the next worker's
 		return nil, p.ctx.Err()
 	}
 	return net.FileConn(files[0])
@@ -278,10 +278,10 @@ func (p *Private) ForkExec(path string, args []string, attributes *syscall.ProcA
 		defer stream.Close()
 		attached = append(attached, stream)
 	}
-	response, files, err := p.maker.spawner.call(spawnerRequest{Op: opStart, Start: program{
-		Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env, Listens: p.onListen != nil,
-		Contained: p.contained}}, attached...)
-	if p.onListen != nil && len(files) == 0 && err == nil {
+	start := program{Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env,
+		InterceptListen: p.onListen != nil, Contained: p.contained}
+	response, files, err := p.maker.spawner.call(spawnerRequest{Op: opStart, Start: start}, attached...)
+	if p.onListen != nil && len(files) == 0 && err == nil { // interceptListen has failed
 		p.onListen(0)
 	}
 	for _, requests := range files {

@@ -53,13 +53,13 @@ func connectTo(targets []string) {
 			fmt.Println(target, "->", "nobody")
 			continue
 		}
-		answer, _ := io.ReadAll(conn)
-		fmt.Printf("%s -> %s\n", target, answer)
+		reply, _ := io.ReadAll(conn)
+		fmt.Printf("%s -> %s\n", target, reply)
 	}
 }
 
-// tell is a Handler that replies with the connection's original destination.
-func tell(c *Connection) bool {
+// replyWithAddress is a Handler that replies with the connection's original destination.
+func replyWithAddress(c *Connection) bool {
 	fmt.Fprintf(c, "lostreply as %s:%d", c.Host, c.Port)
 	_ = c.Close()
 	return true
@@ -79,7 +79,7 @@ func openMaker(t *testing.T) *Maker {
 	return maker
 }
 
-// privateNetwork makes a network in which one protocol serves every connection.
+// privateNetwork makes a network in which one handler serves every connection.
 func privateNetwork(t *testing.T, serve Handler, localhost ...uint16) *Private {
 	t.Helper()
 	own, err := openMaker(t).Network(localhost, serve)
@@ -110,18 +110,18 @@ func run(t *testing.T, in *Private, environment []string, command ...string) str
 	if err != nil {
 		t.Fatal(err)
 	}
-	said, err := io.ReadAll(read)
+	output, err := io.ReadAll(read)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := syscall.Wait4(pid, nil, 0, nil); err != nil {
 		t.Error(err)
 	}
-	return string(said)
+	return string(output)
 }
 
 func TestEveryAddressIsIntercepted(t *testing.T) {
-	in := privateNetwork(t, tell, 5432)
+	in := privateNetwork(t, replyWithAddress, 5432)
 	for target, expected := range map[string]string{
 		"api.stripe.com:99":      "lostreply as api.stripe.com:99",
 		"db.prod.internal:6543":  "lostreply as db.prod.internal:6543",
@@ -135,8 +135,8 @@ func TestEveryAddressIsIntercepted(t *testing.T) {
 		"/run/postgresql/.s.77":  "nobody",
 		"/run/systemd/resolve/x": "nobody",
 	} {
-		if said := connect(t, in, target); said != target+" -> "+expected+"\n" {
-			t.Errorf("expected %s -> %s, got %s", target, expected, said)
+		if output := connect(t, in, target); output != target+" -> "+expected+"\n" {
+			t.Errorf("expected %s -> %s, got %s", target, expected, output)
 		}
 	}
 	if refused := in.Refused(); !slices.Equal(refused, []uint16{77}) {
@@ -166,8 +166,8 @@ func TestNothingGetsOut(t *testing.T) {
 		}()
 	}
 	for _, target := range targets {
-		if said := connect(t, privateNetwork(t, tell), target); said != target+" -> nobody\n" {
-			t.Errorf("%s", said)
+		if output := connect(t, privateNetwork(t, replyWithAddress), target); output != target+" -> nobody\n" {
+			t.Errorf("%s", output)
 		}
 	}
 }
@@ -186,15 +186,15 @@ func TestAServerOfAWorkerIsReachedFromOutside(t *testing.T) {
 		return true
 	})
 	networks <- in
-	if said := connect(t, in, "example.com:99"); said != "example.com:99 -> itself\n" {
-		t.Errorf("the worker's server was not reached: %s", said)
+	if output := connect(t, in, "example.com:99"); output != "example.com:99 -> itself\n" {
+		t.Errorf("the worker's server was not reached: %s", output)
 	}
 }
 
 // Like many programs, getent asks for IPv4 addresses only if a network card has one.
 func TestANameHasAnAddressForProgramsThatOnlyUseIPv4(t *testing.T) {
-	said := run(t, privateNetwork(t, tell), nil, "/usr/bin/getent", "ahostsv4", "api.example.com")
-	if !strings.Contains(said, "STREAM") {
-		t.Errorf("getent says %q, expected an address", said)
+	output := run(t, privateNetwork(t, replyWithAddress), nil, "/usr/bin/getent", "ahostsv4", "api.example.com")
+	if !strings.Contains(output, "STREAM") {
+		t.Errorf("getent says %q, expected an address", output)
 	}
 }

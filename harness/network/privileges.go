@@ -26,8 +26,8 @@ var usernsSettings = []struct{ name, forbids, allows string }{
 	{"user.max_user_namespaces", "0", "10000"},
 }
 
-// explain says in one line why private networks are impossible here, and how to allow them.
-func explain(err error) error {
+// explainForbidden says in one line why private networks are impossible here, and how to allow them.
+func explainForbidden(err error) error {
 	// Only a container's seccomp filter forbids unshare(0). And only its AppArmor or SELinux forbids mounts to an
 	// administrator.
 	if unix.Unshare(0) != nil || isAdministrator() && errors.Is(err, unix.EACCES) {

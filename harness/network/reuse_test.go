@@ -9,12 +9,12 @@ import (
 // worker.
 func TestTheNextWorkerIsNotInThePreviousNetwork(t *testing.T) {
 	maker := openMaker(t)
-	before, err := maker.Network(nil, tell)
+	before, err := maker.Network(nil, replyWithAddress)
 	if err != nil {
 		t.Fatal(err)
 	}
 	before.Close()
-	after, err := maker.Network(nil, tell)
+	after, err := maker.Network(nil, replyWithAddress)
 	if err != nil {
 		t.Fatal(err)
 	}

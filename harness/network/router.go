@@ -9,22 +9,22 @@ import (
 	"sync"
 )
 
-// router hands each connection of one incarnation of a worker to a service or a protocol, by its address.
+// router hands each connection of one incarnation of a worker to a service or a handler, by its address.
 type router struct {
-	names     *nameServer
-	tls       *tls.Config
-	protocols []Handler
-	cancel    func()
-	ctx       context.Context // ends the connections that no protocol has taken yet
+	names    *nameServer
+	tls      *tls.Config
+	handlers []Handler
+	cancel   func()
+	ctx      context.Context // its end closes the connections whose handler has not returned yet
 
 	mutex    sync.Mutex
 	services map[netip.AddrPort]func(net.Conn)
-	// routing waits until a protocol has taken each connection.
+	// routing counts the connections whose handler has not returned yet.
 	routing sync.WaitGroup
 }
 
-func newRouter(names *nameServer, tlsConfig *tls.Config, protocols []Handler) *router {
-	r := &router{names: names, tls: tlsConfig, protocols: protocols, services: map[netip.AddrPort]func(net.Conn){}}
+func newRouter(names *nameServer, tlsConfig *tls.Config, handlers []Handler) *router {
+	r := &router{names: names, tls: tlsConfig, handlers: handlers, services: map[netip.AddrPort]func(net.Conn){}}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	return r
 }
@@ -38,7 +38,7 @@ func (r *router) Serve(name string, port uint16, handle func(net.Conn)) (address
 	return endpoint.String(), nil
 }
 
-// route hands a connection to the service at its address, or else to the first protocol that takes it.
+// route hands a connection to the service at its address, or else to the first handler that recognises it.
 func (r *router) route(conn net.Conn) {
 	endpoint := conn.LocalAddr().(*net.TCPAddr).AddrPort()
 	endpoint = netip.AddrPortFrom(endpoint.Addr().Unmap(), endpoint.Port())
@@ -54,8 +54,8 @@ func (r *router) route(conn net.Conn) {
 			reader: bufio.NewReader(conn), tls: r.tls}
 		stop := context.AfterFunc(r.ctx, func() { _ = conn.Close() })
 		defer stop()
-		for _, protocol := range r.protocols {
-			if protocol(routed) {
+		for _, handler := range r.handlers {
+			if handler(routed) {
 				return
 			}
 		}

@@ -12,7 +12,7 @@ import (
 
 // spawnerConn carries messages and open files between lostreply and its spawner. Each request gets a response.
 type spawnerConn struct {
-	socket   int // it blocks
+	socket   int // in blocking mode
 	encoder  *gob.Encoder
 	decoder  *gob.Decoder
 	outgoing bytes.Buffer // the message that is being sent
@@ -20,17 +20,26 @@ type spawnerConn struct {
 }
 
 func newSpawnerConn(socket int) *spawnerConn {
-	l := &spawnerConn{socket: socket}
-	l.encoder, l.decoder = gob.NewEncoder(&l.outgoing), gob.NewDecoder(l)
-	return l
+	c := &spawnerConn{socket: socket}
+	c.encoder, c.decoder = gob.NewEncoder(&c.outgoing), gob.NewDecoder(c)
+	return c
 }
 
-func (l *spawnerConn) close() { _ = unix.Close(l.socket) }
+// newSpawnerConnPair returns lostreply's end of a new connection, and the end for the spawner.
+func newSpawnerConnPair() (*spawnerConn, *os.File, error) {
+	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	return newSpawnerConn(pair[0]), os.NewFile(uintptr(pair[1]), "spawner"), nil
+}
+
+func (c *spawnerConn) close() { _ = unix.Close(c.socket) }
 
 // send sends a message, with copies of files.
-func (l *spawnerConn) send(message any, files []*os.File) error {
-	l.outgoing.Reset()
-	if err := l.encoder.Encode(message); err != nil {
+func (c *spawnerConn) send(message any, files []*os.File) error {
+	c.outgoing.Reset()
+	if err := c.encoder.Encode(message); err != nil {
 		return err
 	}
 	var rights []byte
@@ -41,8 +50,8 @@ func (l *spawnerConn) send(message any, files []*os.File) error {
 		}
 		rights = unix.UnixRights(fds...)
 	}
-	for rest := l.outgoing.Bytes(); len(rest) > 0; rights = nil {
-		n, err := unix.SendmsgN(l.socket, rest, rights, nil, unix.MSG_NOSIGNAL)
+	for rest := c.outgoing.Bytes(); len(rest) > 0; rights = nil {
+		n, err := unix.SendmsgN(c.socket, rest, rights, nil, unix.MSG_NOSIGNAL)
 		if errors.Is(err, unix.EINTR) {
 			continue
 		}
@@ -55,10 +64,10 @@ func (l *spawnerConn) send(message any, files []*os.File) error {
 }
 
 // receive receives a message, and the files that came with it.
-func (l *spawnerConn) receive(message any) ([]*os.File, error) {
-	err := l.decoder.Decode(message)
-	files := l.received
-	l.received = nil
+func (c *spawnerConn) receive(message any) ([]*os.File, error) {
+	err := c.decoder.Decode(message)
+	files := c.received
+	c.received = nil
 	return files, err
 }
 
@@ -66,10 +75,10 @@ func (l *spawnerConn) receive(message any) ([]*os.File, error) {
 const maxFiles = 8
 
 // Read feeds the decoder. It also collects the files that arrive.
-func (l *spawnerConn) Read(p []byte) (int, error) {
+func (c *spawnerConn) Read(p []byte) (int, error) {
 	rights := make([]byte, unix.CmsgSpace(4*maxFiles))
 	for {
-		n, size, _, _, err := unix.Recvmsg(l.socket, p, rights, unix.MSG_CMSG_CLOEXEC)
+		n, size, _, _, err := unix.Recvmsg(c.socket, p, rights, unix.MSG_CMSG_CLOEXEC)
 		switch {
 		case errors.Is(err, unix.EINTR):
 			continue
@@ -78,17 +87,17 @@ func (l *spawnerConn) Read(p []byte) (int, error) {
 		case n == 0:
 			return 0, io.EOF
 		}
-		return n, l.collectFiles(rights[:size])
+		return n, c.collectFiles(rights[:size])
 	}
 }
 
-func (l *spawnerConn) collectFiles(rights []byte) error {
+func (c *spawnerConn) collectFiles(rights []byte) error {
 	messages, err := unix.ParseSocketControlMessage(rights)
 	for _, message := range messages {
 		fds, parseErr := unix.ParseUnixRights(&message)
 		err = errors.Join(err, parseErr)
 		for _, fd := range fds {
-			l.received = append(l.received, os.NewFile(uintptr(fd), "handed"))
+			c.received = append(c.received, os.NewFile(uintptr(fd), "received"))
 		}
 	}
 	return err

@@ -4,21 +4,21 @@ import "syscall"
 
 // spawnerRequest is a request to the spawner. The files that it needs are sent with it.
 type spawnerRequest struct {
-	Op     string   // one of the constants below
-	Covers []Cover  // opMounts
-	Ports  []uint16 // opNetwork, opPorts
-	Dial   string   // opDial
-	Start  program  // opStart
+	Op     string // one of the constants below
+	Covers []Cover
+	Ports  []uint16 // the localhost ports to redirect
+	Dial   string   // host:port
+	Start  program
 }
 
-// What the spawner can do, with the files that it gets -> the files that it returns.
+// What the spawner can do: the request's fields and files -> the response's fields and files.
 const (
-	opMounts  = "view"    // mounts -> a mount namespace
-	opNetwork = "network" // localhost ports -> a network namespace, a socket for TCP, one for DNS
-	opPorts   = "ports"   // a network namespace, ports -> nothing
-	opRefused = "refused" // a network namespace -> ports
-	opDial    = "dial"    // a network namespace, an address -> a connection
-	opStart   = "start"   // network, mounts, three streams -> a process, and a file that reports its listen(2) calls
+	opMounts  = "mounts"  // Covers -> a mount namespace
+	opNetwork = "network" // Ports -> SingleUse, a network namespace, a socket for TCP, a socket for DNS
+	opPorts   = "ports"   // Ports, a network namespace -> nothing
+	opRefused = "refused" // a network namespace -> Ports
+	opDial    = "dial"    // Dial, a network namespace -> a connection
+	opStart   = "start"   // Start, a network and a mount namespace, three streams -> PID, the file of interceptListen
 )
 
 // spawnerResponse is the spawner's reply to a request.
@@ -36,14 +36,8 @@ type program struct {
 	Args []string
 	Dir  string
 	Env  []string
-	// Listens asks for the ports on which the program listens: see interceptListen.
-	Listens bool
+	// InterceptListen asks for the ports on which the program listens: see interceptListen.
+	InterceptListen bool
 	// Contained makes the program the first process of a PID namespace: see pid_namespaces(7).
 	Contained bool
-}
-
-// Cover hides a file or folder from programs, or replaces it.
-type Cover struct {
-	Target string // the path that programs use
-	With   string // the file that they find there; nothing if it is empty
 }

@@ -13,7 +13,7 @@ type Stream struct {
 	passed int
 }
 
-// minReadSize is how much a Stream reads at once, at least.
+// minReadSize is how much room a Stream makes for one read, at least.
 const minReadSize = 16 << 10
 
 // Waiting returns the bytes that wait for a decision.

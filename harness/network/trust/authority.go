@@ -1,4 +1,4 @@
-// Package trust lets lostreply answer TLS connections to every host. It signs a certificate for each, and makes
+// Package trust lets lostreply accept TLS connections to every host. It signs a certificate for each, and makes
 // programs trust these certificates without any change to the programs.
 package trust
 
@@ -18,8 +18,7 @@ import (
 	"lostreply/harness/clock"
 )
 
-// A certificate is backdated, so that it is valid for a worker whose clock is a day behind. Apple's systems refuse more
-// than 825 days in all: see https://support.apple.com/en-us/103769.
+// A certificate is backdated, so that it is valid for a worker whose clock is a day behind.
 const (
 	backdate = 48 * time.Hour
 	validity = 365 * 24 * time.Hour

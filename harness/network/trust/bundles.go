@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// Bundle says that the file Source must replace Target, in which a program finds the authorities that it trusts.
+// Bundle is a CA bundle, a file with the authorities that a program trusts. Target is its path, and Source is the file
+// that must replace it.
 type Bundle struct{ Target, Source string }
 
 // Program is a program that will be started.
@@ -176,8 +177,7 @@ func findBundles(folder string) []string {
 	return found
 }
 
-// beginsWithAuthority reports whether a file's first certificate is an authority's. Otherwise the file is for a server:
-// its own certificate comes first, even if an authority's follows.
+// beginsWithAuthority tells a CA bundle from a server's certificate chain, which begins with the server's certificate.
 func beginsWithAuthority(file string) bool {
 	content, _ := os.ReadFile(file)
 	block, _ := pem.Decode(content)

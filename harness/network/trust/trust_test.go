@@ -21,17 +21,17 @@ import (
 	"lostreply/harness/network/trust"
 )
 
-// errand configures the test binary as a client that is unaware of lostreply.
-type errand struct {
+// clientConfig configures the test binary as a client that is unaware of lostreply.
+type clientConfig struct {
 	Mounts  []trust.Bundle
 	Address string // target of all connections
 	URLs    []string
 }
 
-const errandVariable = "LOSTREPLY_TEST_ERRAND"
+const clientVariable = "LOSTREPLY_TEST_CLIENT"
 
 func TestMain(m *testing.M) {
-	if text := os.Getenv(errandVariable); text != "" {
+	if text := os.Getenv(clientVariable); text != "" {
 		if err := run(text); err != nil {
 			fmt.Println(err)
 			os.Exit(1)
@@ -42,7 +42,7 @@ func TestMain(m *testing.M) {
 }
 
 func run(text string) error {
-	var e errand
+	var e clientConfig
 	if err := json.Unmarshal([]byte(text), &e); err != nil {
 		return err
 	}
@@ -57,12 +57,12 @@ func run(text string) error {
 		},
 	}}
 	for _, url := range e.URLs {
-		answer, err := client.Get(url)
+		reply, err := client.Get(url)
 		if err != nil {
 			return err
 		}
-		_ = answer.Body.Close()
-		if len(answer.TLS.PeerCertificates[0].AuthorityKeyId) == 0 {
+		_ = reply.Body.Close()
+		if len(reply.TLS.PeerCertificates[0].AuthorityKeyId) == 0 {
 			return fmt.Errorf("%s: the certificate does not name its authority's key: "+
 				"Python 3.13 refuses it", url)
 		}
@@ -101,13 +101,13 @@ func TestAnUnchangedProgramTrustsTheAuthority(t *testing.T) {
 		{how: "by variables alone", environment: variables},
 		{how: "by mounts alone", mounts: files.SystemBundles()},
 	} {
-		text, err := json.Marshal(errand{Mounts: each.mounts, Address: listener.Addr().String(),
+		text, err := json.Marshal(clientConfig{Mounts: each.mounts, Address: listener.Addr().String(),
 			URLs: []string{"https://api.example.com", "https://127.0.0.2", "https://localhost"}})
 		if err != nil {
 			t.Fatal(err)
 		}
 		program := exec.Command(os.Args[0])
-		program.Env = append(each.environment, errandVariable+"="+string(text))
+		program.Env = append(each.environment, clientVariable+"="+string(text))
 		program.SysProcAttr = &syscall.SysProcAttr{
 			Cloneflags: syscall.CLONE_NEWUSER, Unshareflags: syscall.CLONE_NEWNS,
 			UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}},

@@ -1,0 +1,144 @@
+package network
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"syscall"
+
+	"github.com/jsimonetti/rtnetlink/v2"
+	"golang.org/x/sys/unix"
+)
+
+// tproxyPort is the port on which all connections arrive. Programs can't listen there. No known program uses it, and
+// the kernel never assigns it (ip_local_port_range).
+const tproxyPort = 65535
+
+// makeNetwork moves the thread to a new network namespace. There, every address is the machine's own, and every
+// connection arrives at one socket, which still knows the address that the program wanted. It returns the namespace,
+// that socket, and the name server's socket. If singleUse is true, the network can't be reused for another program.
+func makeNetwork(redirectedPorts []uint16) (files []*os.File, singleUse bool, err error) {
+	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
+		return nil, false, os.NewSyscallError("unshare", err)
+	}
+	// The first setting turns off TIME-WAIT (RFC 9293, section 3.6.1), so that the next program in this network finds
+	// every port free. The second lets programs listen on low ports such as 80, as in Docker. In a container, these
+	// settings can be read-only.
+	for _, setting := range []string{"tcp_max_tw_buckets", "ip_unprivileged_port_start"} {
+		err := os.WriteFile("/proc/sys/net/ipv4/"+setting, []byte("0"), 0)
+		if singleUse = errors.Is(err, unix.EROFS); err != nil && !singleUse {
+			return nil, false, err
+		}
+	}
+	if err := makeAllLocal(); err != nil {
+		return nil, false, fmt.Errorf("make every address local: %w", err)
+	}
+	if err := makeRules(redirectedPorts); err != nil {
+		return nil, false, fmt.Errorf("set its rules, which needs `sudo modprobe -a nft_tproxy nft_socket`: %w", err)
+	}
+	network, err := os.Open("/proc/thread-self/ns/net")
+	if err != nil {
+		return nil, false, err
+	}
+	files = append(files, network)
+	for _, listen := range []func() (*os.File, error){listenForAll, listenForDNS} {
+		socket, err := listen()
+		if err != nil {
+			closeAll(files)
+			return nil, false, err
+		}
+		files = append(files, socket)
+	}
+	return files, singleUse, nil
+}
+
+// makeAllLocal starts the loopback interface, and makes every address local.
+func makeAllLocal() error {
+	conn, err := rtnetlink.Dial(nil)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	const loopback = 1 // its index, in every network
+	if err := conn.Link.Set(linkUp(loopback)); err != nil {
+		return err
+	}
+	for family, from := range map[uint8]net.IP{
+		unix.AF_INET: net.IPv4(127, 0, 0, 1).To4(), unix.AF_INET6: net.IPv6loopback,
+	} {
+		err := conn.Route.Add(&rtnetlink.RouteMessage{
+			Family: family, Table: unix.RT_TABLE_LOCAL, Type: unix.RTN_LOCAL,
+			Protocol: unix.RTPROT_BOOT, Scope: unix.RT_SCOPE_HOST,
+			Attributes: rtnetlink.RouteAttributes{OutIface: loopback, Src: from},
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return addInterface(conn)
+}
+
+func linkUp(link uint32) *rtnetlink.LinkMessage {
+	return &rtnetlink.LinkMessage{Index: link, Flags: unix.IFF_UP, Change: unix.IFF_UP}
+}
+
+// addInterface adds a network card that leads nowhere. Some programs believe that a machine without one is offline.
+func addInterface(conn *rtnetlink.Conn) error {
+	const name = "eth0"
+	err := conn.Link.New(&rtnetlink.LinkMessage{Attributes: &rtnetlink.LinkAttributes{
+		Name: name, Info: &rtnetlink.LinkInfo{Kind: "veth"}}}) // a pair, so that each end counts as connected
+	if errors.Is(err, unix.EOPNOTSUPP) {
+		return nil // this kernel has no such cards: most programs don't mind
+	}
+	if err != nil {
+		return err
+	}
+	links, err := net.Interfaces()
+	for _, link := range links {
+		if err == nil {
+			err = conn.Link.Set(linkUp(uint32(link.Index)))
+		}
+		if err == nil && link.Name == name {
+			err = conn.Address.New(&rtnetlink.AddressMessage{
+				Family: unix.AF_INET, PrefixLength: 32, Index: uint32(link.Index),
+				Attributes: &rtnetlink.AddressAttributes{Address: hostAddress[:], Local: hostAddress[:]}})
+		}
+	}
+	return err
+}
+
+// listenForAll opens the socket at which all connections arrive.
+func listenForAll() (*os.File, error) {
+	transparent := net.ListenConfig{Control: withOption(unix.SOL_IP, unix.IP_TRANSPARENT, 1)}
+	listener, err := transparent.Listen(context.Background(), "tcp", fmt.Sprintf(":%d", tproxyPort))
+	if err != nil {
+		return nil, err
+	}
+	defer listener.Close()
+	return listener.(*net.TCPListener).File()
+}
+
+// withOption sets an option of a socket before it is used.
+func withOption(level, name, value int) func(network, address string, raw syscall.RawConn) error {
+	return func(_, _ string, raw syscall.RawConn) error {
+		var optionErr error
+		err := raw.Control(func(fd uintptr) {
+			optionErr = unix.SetsockoptInt(int(fd), level, name, value)
+		})
+		return errors.Join(optionErr, err)
+	}
+}
+
+// listenForDNS opens the name server's socket. It gets every DNS query, whichever name server the program asks. Each
+// carries that server's address, from which the reply must be sent.
+func listenForDNS() (*os.File, error) {
+	config := net.ListenConfig{Control: withOption(unix.SOL_IPV6, unix.IPV6_RECVPKTINFO, 1)}
+	conn, err := config.ListenPacket(context.Background(), "udp", ":53")
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	return conn.(*net.UDPConn).File()
+}
