@@ -28,7 +28,6 @@ import (
 	"time"
 
 	"lostreply/harness/cache"
-	"lostreply/harness/process"
 	"lostreply/harness/scenario"
 )
 
@@ -178,7 +177,7 @@ func (b *Builder) goCommand(ctx context.Context, program Program, arguments ...s
 func runTool(command *exec.Cmd) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	command.SysProcAttr = process.DieWithParent(syscall.SysProcAttr{Setpgid: true}, syscall.SIGKILL)
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGKILL) }
 	command.WaitDelay = outputGrace
 	return command.Run()

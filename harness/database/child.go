@@ -7,8 +7,6 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
-
-	"lostreply/harness/process"
 )
 
 // child is a postmaster that this process has started.
@@ -29,7 +27,7 @@ func spawn(runAs identity, dir runDir, deathSignal syscall.Signal, path string, 
 	}
 	command := exec.Command(path, arguments...)
 	command.Dir, command.Env = dir.path, serverEnvironment()
-	command.SysProcAttr = process.DieWithParent(syscall.SysProcAttr{Setsid: true}, deathSignal)
+	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: deathSignal}
 	command.Stdout, command.Stderr = log, log
 	process := &child{exited: make(chan struct{}), log: dir.log()}
 	started := make(chan error)

@@ -9,8 +9,6 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
-
-	"lostreply/harness/process"
 )
 
 // condaSource installs PostgreSQL and its libraries from conda-forge.
@@ -43,7 +41,7 @@ func condaCreate(ctx context.Context, release, dir, final string) error {
 	defer cancel()
 	command := exec.CommandContext(ctx, client, "create", "--yes", "--quiet", "--override-channels",
 		"--channel", "conda-forge", "--prefix", dir, "--relocate-prefix", final, "postgresql="+release)
-	command.SysProcAttr = process.DieWithParent(syscall.SysProcAttr{}, syscall.SIGKILL)
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	runtime.LockOSThread() // the client is killed when this thread ends: see spawn
 	defer runtime.UnlockOSThread()
 	if output, err := command.CombinedOutput(); err != nil {

@@ -1,25 +1,29 @@
 // Package process starts workers, and kills, stops and signals them. A worker may have many processes, for
 // example if npm starts it. An operation on a worker reaches all its members, and returns when the kernel shows its
-// effect on each. All workers end with lostreply, even if that is killed. The package needs Linux 5.4 or later.
+// effect on each. All workers end with lostreply, even if that is killed.
 //
 // These processes are members of a worker:
 //   - The first one, the leader, and its process group. A signal to the group also reaches a process that is just being
 //     forked.
 //   - Processes that have left the group, such as daemons. In a private network, they are those in the worker's
 //     network. Elsewhere, they are those that have inherited the marker that Start puts into the environment.
+//
+// Read group.go first, and then start.go and kill_stop.go.
 package process
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 
 	"golang.org/x/sys/unix"
 )
+
+// EndedByItself is part of every message about a worker that ended too early. By these words, `try` tells such a
+// message from an error of lostreply.
+const EndedByItself = "ended by itself"
 
 // These errors are wrapped in a message that names the worker.
 var (
@@ -35,11 +39,10 @@ type Ending struct {
 	Exit int
 	// Signal is the name of the signal that ended the leader, without SIG: "KILL", "TERM".
 	Signal string
-	// Leftovers are the command lines of the members that Kill or KillIfAlive had to end, because they were alive
-	// when the leader had ended by itself.
+	// Leftovers are the command lines of the members that outlived the leader, and that Kill or KillIfAlive then ended.
 	Leftovers []string
-	// Wrapper means that the worker had other members besides the leader at the last Signal. They may have
-	// ended in another way than the leader.
+	// Wrapper means that the leader was not the only member at the last Signal. So it may be a wrapper such as npm, and
+	// the real program may have ended in another way.
 	Wrapper bool
 }
 
@@ -62,51 +65,13 @@ type Group struct {
 	reaped      bool       // the leader is reaped, so its pid may belong to another process
 	ending      Ending
 	outsiders   map[int]string // the members that were seen outside of the group, each with Info.started
-	parents     map[int]int    // the parent of each process of a container, before its last signal
+	parents     map[int]int    // each member's parent before the last Signal, if the worker is Contained
 	leaderEnded chan struct{}
 	ended       chan struct{}
 }
 
-// Start starts a worker in a process group of its own, with an empty standard input. The end of ctx does not
-// end the worker. An error names the program and says what to do. It wraps fs.ErrNotExist or fs.ErrPermission
-// if that is the cause.
-func Start(ctx context.Context, spec Spec) (*Group, error) {
-	if ctx.Err() != nil {
-		return nil, fmt.Errorf("start %s: %w", spec.Name, context.Cause(ctx))
-	}
-	g := &Group{
-		spec: spec, outsiders: map[int]string{}, leaderEnded: make(chan struct{}), ended: make(chan struct{}),
-	}
-	started := make(chan error)
-	go g.run(started)
-	if err := <-started; err != nil {
-		return nil, fmt.Errorf("start %s: %w", spec.Name, err)
-	}
-	return g, nil
-}
-
-// run starts the worker and waits for its end. It keeps its thread while the leader runs, because the kernel
-// kills the leader when the thread that started it ends.
-func (g *Group) run(started chan<- error) {
-	runtime.LockOSThread()
-	err := g.fork()
-	started <- err
-	if err == nil {
-		g.awaitLeader()
-	}
-	runtime.UnlockOSThread()
-	if err == nil {
-		<-g.output.drained
-		g.awaitMembers()
-		g.finish()
-	}
-}
-
 // Rename changes the worker's name in messages. Call it while no other method runs.
 func (g *Group) Rename(name string) { g.spec.Name = name }
-
-// ID is the id of the worker's process group, and the pid of its leader.
-func (g *Group) ID() int { return g.leader }
 
 // LeaderEnded is closed when the leader has ended. Other members may still be alive: Leftovers lists them.
 func (g *Group) LeaderEnded() <-chan struct{} { return g.leaderEnded }
@@ -136,8 +101,8 @@ func (g *Group) isMember(pid int) bool {
 	return isMarked(pid, g.spec.Marker+"\x00")
 }
 
-// isKnownOutsider reports whether a process was seen as a member outside of the group. A dying process loses its
-// environment and its network before it can be reaped, so these no longer show whose it is.
+// isKnownOutsider reports whether a process was seen as a member outside of the group. That must be remembered: a dying
+// process loses its environment and its network before it can be reaped.
 func (g *Group) isKnownOutsider(pid int) bool {
 	g.mutex.Lock()
 	started, known := g.outsiders[pid]
@@ -149,7 +114,7 @@ func (g *Group) isKnownOutsider(pid int) bool {
 	return found && info.started == started
 }
 
-// members lists the worker's members that can still run, sorted.
+// members lists the worker's members that can still run, sorted. It remembers those outside of the group.
 func (g *Group) members() ([]int, error) {
 	pids, err := All()
 	pids = slices.DeleteFunc(pids, func(pid int) bool { return !g.isMember(pid) || !isAlive(pid) })
@@ -206,7 +171,3 @@ func isClosed(done <-chan struct{}) bool {
 		return false
 	}
 }
-
-// EndedByItself is part of every message about a worker that ended too early. By these words, `try` tells such a
-// message from an error of lostreply.
-const EndedByItself = "ended by itself"

@@ -67,8 +67,8 @@ func numbersIn(directory string) ([]int, error) {
 	return numbers, nil
 }
 
-// threadStates returns the states of all threads of a process. There are none if the process is gone. Inspect shows only
-// the state of the first thread, which may end or stop before the others.
+// threadStates returns the states of all threads of a process. There are none if the process is gone. Inspect shows
+// only the state of the first thread, which may end or stop before the others.
 func threadStates(pid int) []byte {
 	tasks := fmt.Sprintf("/proc/%d/task", pid)
 	threads, _ := numbersIn(tasks)
@@ -80,6 +80,8 @@ func threadStates(pid int) []byte {
 	}
 	return states
 }
+
+func anyThreadIn(state byte, pid int) bool { return slices.Contains(threadStates(pid), state) }
 
 // isAlive reports whether any thread of a process can still run.
 func isAlive(pid int) bool {
@@ -96,10 +98,7 @@ func hasStopped(pid int) bool {
 // sleeping reports whether all threads of a process sleep, and how many times they have gone to sleep so far.
 func sleeping(pid int) (asleep bool, sleeps int) {
 	asleep = !bytes.ContainsAny(threadStates(pid), "RD")
-	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))
-	if err != nil {
-		return false, 0
-	}
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid)) // the only error is a malformed pattern
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // empty if the thread has ended
 		_, count, _ := bytes.Cut(text, []byte("\nvoluntary_ctxt_switches:\t"))
@@ -114,7 +113,7 @@ func sleeping(pid int) (asleep bool, sleeps int) {
 // exactly, end it with a NUL.
 func isMarked(pid int, prefix string) bool {
 	environment, _ := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid))
-	return strings.Contains("\x00"+string(environment), "\x00"+MarkerName+"="+prefix)
+	return strings.Contains("\x00"+string(environment), "\x00"+markerVariable+"="+prefix)
 }
 
 // commandLines returns the command lines of those processes that still exist. Long ones are shortened.

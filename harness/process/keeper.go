@@ -22,12 +22,12 @@ import (
 // keeperVariable is an environment variable. A process that has it is a keeper, and its value is the name of the run.
 const keeperVariable = "LOSTREPLY_KEEPER"
 
-// sweepTimeout is how long a keeper tries to clean up.
-const sweepTimeout = 20 * time.Second
+// cleanupTimeout is how long a keeper tries to clean up.
+const cleanupTimeout = 20 * time.Second
 
-// Keeper controls another process, the keeper, which cleans up if this process is killed. The keeper reads from a pipe
-// which directories it has to remove. When this process ends in any way, the kernel closes the pipe. The keeper then
-// kills the run's processes until none is left, and removes the run's directories.
+// Keeper is lostreply's client for the keeper: the process that cleans up if lostreply is killed. The keeper reads from
+// a pipe which directories it has to remove. When lostreply ends in any way, the kernel closes the pipe. The keeper
+// then kills the run's processes until none is left, and removes the directories.
 //
 // The methods of a nil Keeper do nothing.
 type Keeper struct {
@@ -116,9 +116,9 @@ func KeeperMain() {
 			directories = slices.DeleteFunc(directories, func(watched string) bool { return watched == directory })
 		}
 	}
-	ctx, cancel := clock.WithDeadline(context.Background(), sweepTimeout)
+	ctx, cancel := clock.WithDeadline(context.Background(), cleanupTimeout)
 	defer cancel()
-	if err := sweep(ctx, run); err != nil {
+	if err := killRun(ctx, run); err != nil {
 		fmt.Printf("processes are left: %v\n", err)
 	}
 	for _, directory := range directories {
@@ -131,8 +131,8 @@ func KeeperMain() {
 	os.Exit(0)
 }
 
-// sweep kills the processes of a run until none is left. It prints a line for each.
-func sweep(ctx context.Context, run string) error {
+// killRun kills the processes of a run until none is left. It prints a line for each.
+func killRun(ctx context.Context, run string) error {
 	var killed []int
 	emptyScans := 0
 	return clock.Until(ctx, func(context.Context) (bool, error) {

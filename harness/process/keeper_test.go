@@ -107,7 +107,7 @@ func marked(t *testing.T, run string) (left []int) {
 	}
 	for _, file := range files {
 		text, _ := os.ReadFile(file)
-		if strings.Contains(string(text), process.MarkerName+"="+run+"/") {
+		if strings.Contains(string(text), "LOSTREPLY_WORKER="+run+"/") {
 			var pid int
 			fmt.Sscanf(file, "/proc/%d/", &pid)
 			left = append(left, pid)

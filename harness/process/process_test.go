@@ -19,8 +19,8 @@ import (
 	"lostreply/harness/process"
 )
 
-// spawnerRole makes a child test process run playSpawner.
-const spawnerRole = "TEST_SPAWNER"
+// forkerRole makes a child test process run playForker.
+const forkerRole = "TEST_FORKER"
 
 func TestMain(m *testing.M) {
 	process.KeeperMain()
@@ -32,14 +32,14 @@ func TestMain(m *testing.M) {
 		playHarness(directory)
 		return
 	}
-	if os.Getenv(spawnerRole) != "" {
-		playSpawner()
+	if os.Getenv(forkerRole) != "" {
+		playForker()
 	}
 	os.Exit(m.Run())
 }
 
-// playSpawner is a worker that keeps starting programs.
-func playSpawner() {
+// playForker is a worker that keeps starting programs.
+func playForker() {
 	fmt.Println("spawning")
 	for range 3 {
 		go func() {

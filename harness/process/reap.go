@@ -29,11 +29,11 @@ type siginfo struct {
 	_      [100]byte
 }
 
-// childExited is a value of child.code: see sigaction(2).
+// childExited is CLD_EXITED, a value of siginfo.code: see sigaction(2).
 const childExited = 1
 
-// waitFor waits until a child has ended. With WNOHANG, the pid is 0 if none has.
-func waitFor(kind, id, options int) (ended siginfo, err error) {
+// waitid waits until a child has ended. With WNOHANG, the pid is 0 if none has.
+func waitid(kind, id, options int) (ended siginfo, err error) {
 	for {
 		err = unix.Waitid(kind, id, (*unix.Siginfo)(unsafe.Pointer(&ended)), unix.WEXITED|options, nil)
 		if !errors.Is(err, unix.EINTR) {
@@ -43,7 +43,7 @@ func waitFor(kind, id, options int) (ended siginfo, err error) {
 }
 
 // reap reaps a child if it has ended.
-func reap(pid int) { _, _ = waitFor(unix.P_PID, pid, unix.WNOHANG) }
+func reap(pid int) { _, _ = waitid(unix.P_PID, pid, unix.WNOHANG) }
 
 // awaitLeader waits until the leader has ended. It does not reap the leader: as long as the leader is a zombie,
 // no other process group can get its id, and a signal to the group reaches only members. It reaps the group's
@@ -51,7 +51,7 @@ func reap(pid int) { _, _ = waitFor(unix.P_PID, pid, unix.WNOHANG) }
 func (g *Group) awaitLeader() {
 	kind := unix.P_PGID
 	for {
-		ended, err := waitFor(kind, g.leader, unix.WNOWAIT)
+		ended, err := waitid(kind, g.leader, unix.WNOWAIT)
 		switch {
 		case err != nil && kind == unix.P_PGID:
 			kind = unix.P_PID // the leader has moved itself into another group
@@ -94,7 +94,7 @@ func (g *Group) finish() {
 		reap(pid)
 	}
 	for {
-		if orphan, err := waitFor(unix.P_PGID, g.leader, unix.WNOHANG); err != nil || orphan.pid == 0 {
+		if orphan, err := waitid(unix.P_PGID, g.leader, unix.WNOHANG); err != nil || orphan.pid == 0 {
 			break
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Secrets are texts that no report may show, with their replacements. Nil has no secrets.
+// Secrets are texts that no report may show, with their replacements. A nil *Secrets has none.
 type Secrets struct {
 	forms []secretForm // the longest first, because one may be the beginning of another
 	all   string       // all texts in one, for a quick search
@@ -33,7 +33,7 @@ var ordinaryText = regexp.MustCompile(`^([A-Za-z]?[a-z]*([-_. ][a-z]+)*|[0-9.]+)
 // The minimum length of a secret in bytes. GitLab has the same limit for variables that it masks.
 const (
 	minSecretLength = 8
-	minWordLength   = 16 // if it matches ordinary
+	minWordLength   = 16 // if it matches ordinaryText
 )
 
 // SecretsOf finds the secrets in an environment. A report shows the variable instead: $STRIPE_KEY. If only the password
@@ -154,7 +154,7 @@ var basicAuth = regexp.MustCompile(`[Bb]asic [A-Za-z0-9+/]+=*`)
 // concealBasicAuth decodes a login if it has a secret, and replaces the secret.
 func (s *Secrets) concealBasicAuth(header string) string {
 	scheme, encoded, _ := strings.Cut(header, " ")
-	// If the login was cut, this returns an error, and the beginning.
+	// If the login was cut, this fails, but still returns the beginning.
 	plain, _ := base64.RawStdEncoding.DecodeString(strings.TrimRight(encoded, "="))
 	text := string(plain) + ellipsis
 	if replacement := s.Conceal(text); replacement != text {

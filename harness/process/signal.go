@@ -72,7 +72,7 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 			})
 			return sleeps
 		}
-		// If one thread has woken another during the first scan, one of them has gone to sleep again since.
+		// A scan is not atomic: one thread may wake another and go to sleep meanwhile. That changes the count of sleeps.
 		before := scan()
 		if scan() != before || len(running) > 0 || err != nil {
 			return false, err
@@ -88,9 +88,9 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 
 // AwaitSignal returns when the worker has handled its last signal. The worker must be waiting for a reply.
 //
-// In a container, the signal may end a process between the first one and its other descendants, as with npm.
-// The first process then ends half a second later, and the kernel kills the rest. Whether a job is done by then
-// would depend on its length. So AwaitSignal waits for the end of the first process, too.
+// In a container, the signal may end a process in the middle, such as the shell between npm and node. The leader then
+// ends half a second later, and the kernel kills the rest. Whether the job is done by then would depend on timing. So
+// in this case, AwaitSignal also waits for the leader's end.
 func (g *Group) AwaitSignal(ctx context.Context) error {
 	if err := g.AwaitSleep(ctx); err != nil || !g.hasOrphans() {
 		return err

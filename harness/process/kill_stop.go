@@ -59,7 +59,7 @@ func (g *Group) LeaderHasEnded() bool {
 	if g.reaped || isClosed(g.leaderEnded) {
 		return true
 	}
-	info, err := waitFor(unix.P_PID, g.leader, unix.WNOHANG|unix.WNOWAIT)
+	info, err := waitid(unix.P_PID, g.leader, unix.WNOHANG|unix.WNOWAIT)
 	return err != nil || info.pid != 0
 }
 
@@ -79,16 +79,7 @@ func (g *Group) Stop(ctx context.Context) error {
 			return true, nil
 		}
 		pids, err := g.members()
-		// Shells and runtimes start programs by vfork(2). The parent then waits in the kernel, and can't stop, until the
-		// child has called execve. So a child that was stopped before that must go on for a moment.
-		stuck := slices.DeleteFunc(slices.Clone(pids), func(pid int) bool {
-			info, _ := Inspect(pid)
-			return !slices.Contains(running, info.Parent) || !slices.Contains(threadStates(info.Parent), 'D') || !hasStopped(pid)
-		})
-		for _, pid := range stuck {
-			_ = unix.Kill(pid, unix.SIGCONT)
-		}
-		if len(stuck) == 0 {
+		if !continueVforked(pids, running) {
 			g.signal(pids, unix.SIGSTOP)
 		}
 		running = slices.DeleteFunc(slices.Clone(pids), hasStopped)
@@ -107,8 +98,19 @@ func (g *Group) Stop(ctx context.Context) error {
 	return nil
 }
 
-// isStopped reports whether any thread of a process is stopped.
-func isStopped(pid int) bool { return slices.Contains(threadStates(pid), 'T') }
+// continueVforked continues the stopped members that block a running parent, and reports whether there were any. Shells
+// and runtimes start programs by vfork(2). The parent then waits in the kernel (state D), and can't stop, until the
+// child has called execve.
+func continueVforked(members, running []int) (found bool) {
+	for _, pid := range members {
+		info, _ := Inspect(pid)
+		if slices.Contains(running, info.Parent) && anyThreadIn('D', info.Parent) && hasStopped(pid) {
+			_ = unix.Kill(pid, unix.SIGCONT)
+			found = true
+		}
+	}
+	return found
+}
 
 // Continue sends SIGCONT to the whole worker, and returns when every member has continued. It returns
 // ErrAlreadyEnded if the leader has ended. If ctx ends first, the error lists the members that are still stopped.
@@ -123,7 +125,7 @@ func (g *Group) Continue(ctx context.Context) error {
 		g.signal(stopped, unix.SIGCONT)
 		err = clock.Until(ctx, func(context.Context) (bool, error) {
 			// A member is checked only until it has continued once: it may stop itself again.
-			stopped = slices.DeleteFunc(stopped, func(pid int) bool { return !isStopped(pid) })
+			stopped = slices.DeleteFunc(stopped, func(pid int) bool { return !anyThreadIn('T', pid) })
 			return len(stopped) == 0, nil
 		})
 	}

@@ -172,7 +172,7 @@ func TestStopThatStoppedNothing(t *testing.T) {
 // Go starts programs by vfork(2). A child that is stopped before its execve keeps its parent from stopping.
 func TestStopOfAProgramThatStartsProgramsByVfork(t *testing.T) {
 	spec := specOf("/proc/self/exe")
-	spec.Env = append(spec.Env, spawnerRole+"=1")
+	spec.Env = append(spec.Env, forkerRole+"=1")
 	g := start(t, spec)
 	waitLine(t, g, "spawning")
 	for range 10 {

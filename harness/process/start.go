@@ -1,0 +1,175 @@
+package process
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// markerVariable is the environment variable that marks a worker's processes, so that they are found after they
+// have left its process group.
+const markerVariable = "LOSTREPLY_WORKER"
+
+// Spec describes a worker to start.
+type Spec struct {
+	// Name names the worker in messages: "worker a", "program create".
+	Name string
+	// Path is the program: a path, or a name that is looked up in the PATH of Env.
+	Path string
+	// Args are the arguments after the program's name.
+	Args []string
+	// Dir is the working directory. Default: that of this process.
+	Dir string
+	// Env is the whole environment: see Environment and InheritedEnvironment. Start adds the marker.
+	Env []string
+	// Marker is the value of markerVariable: see the function Marker.
+	Marker string
+	// Fork starts the program. Default: syscall.ForkExec.
+	Fork func(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error)
+	// Contained means that Fork makes the program process 1 of a PID namespace, as in a container. Group.Signal then
+	// signals only this process.
+	Contained bool
+	// Owns reports whether a process outside of the group is a member. Default: it has the marker.
+	Owns func(pid int) bool
+}
+
+// Marker returns the marker for one incarnation of a worker. It must be unique on this machine.
+func Marker(run, worker string, incarnation int) string {
+	return fmt.Sprintf("%s/%s/%d", run, worker, incarnation)
+}
+
+// Start starts a worker in a process group of its own, with an empty standard input. The end of ctx does not
+// end the worker. An error names the program and says what to do. It wraps fs.ErrNotExist or fs.ErrPermission
+// if that is the cause.
+func Start(ctx context.Context, spec Spec) (*Group, error) {
+	if ctx.Err() != nil {
+		return nil, fmt.Errorf("start %s: %w", spec.Name, context.Cause(ctx))
+	}
+	g := &Group{
+		spec: spec, outsiders: map[int]string{}, leaderEnded: make(chan struct{}), ended: make(chan struct{}),
+	}
+	started := make(chan error)
+	go g.run(started)
+	if err := <-started; err != nil {
+		return nil, fmt.Errorf("start %s: %w", spec.Name, err)
+	}
+	return g, nil
+}
+
+// run starts the worker and waits for its end. It keeps its thread, because the kernel kills the leader when the
+// *thread* that started it ends (Pdeathsig).
+func (g *Group) run(started chan<- error) {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	err := g.fork()
+	started <- err
+	if err != nil {
+		return
+	}
+	g.awaitLeader()
+	<-g.output.drained
+	g.awaitMembers()
+	g.finish()
+}
+
+// fork starts the program as the leader of a new process group, and begins to read its output.
+func (g *Group) fork() error {
+	program, err := findProgram(g.spec)
+	if err != nil {
+		return err
+	}
+	null, err := os.Open(os.DevNull)
+	if err != nil {
+		return err
+	}
+	defer null.Close()
+	files, sources := []uintptr{null.Fd()}, []*source{}
+	for _, stream := range []Stream{Stdout, Stderr} {
+		read, write, err := os.Pipe()
+		if err != nil {
+			return err
+		}
+		defer write.Close() // otherwise the read end would never get EOF
+		files = append(files, write.Fd())
+		if err := unix.SetNonblock(int(write.Fd()), false); err != nil { // programs expect that
+			return err
+		}
+		sources = append(sources, &source{stream: stream, file: read, buffer: make([]byte, readSize)})
+	}
+	forkExec := g.spec.Fork
+	if forkExec == nil {
+		forkExec = syscall.ForkExec
+	}
+	g.leader, err = forkExec(program, append([]string{g.spec.Path}, g.spec.Args...), &syscall.ProcAttr{
+		Dir: g.spec.Dir, Env: append([]string{markerVariable + "=" + g.spec.Marker}, g.spec.Env...), Files: files,
+		Sys: &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL},
+	})
+	if err != nil {
+		for _, src := range sources {
+			src.file.Close()
+		}
+		return explain(g.spec, program, err)
+	}
+	g.output = drain(sources)
+	return nil
+}
+
+// findProgram looks up a name in the worker's own PATH. It returns a path as it is.
+func findProgram(spec Spec) (string, error) {
+	if strings.Contains(spec.Path, "/") {
+		return spec.Path, nil
+	}
+	searchPath := ""
+	for _, entry := range spec.Env {
+		if value, found := strings.CutPrefix(entry, "PATH="); found {
+			searchPath = value
+		}
+	}
+	for _, directory := range filepath.SplitList(searchPath) {
+		candidate := filepath.Join(directory, spec.Path)
+		info, err := os.Stat(inDirectory(spec.Dir, candidate))
+		if err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o111 != 0 {
+			return candidate, nil
+		}
+	}
+	return "", fmt.Errorf("program %q not found in PATH (%s): install it, or give its path: %w",
+		spec.Path, searchPath, fs.ErrNotExist)
+}
+
+// inDirectory resolves a relative path against a working directory.
+func inDirectory(directory, path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(directory, path)
+}
+
+// explain adds advice to the error of a program that did not start.
+func explain(spec Spec, program string, err error) error {
+	advice := program
+	_, dirErr := os.Stat(spec.Dir)
+	_, programErr := os.Stat(inDirectory(spec.Dir, program))
+	switch {
+	case spec.Dir != "" && dirErr != nil:
+		advice = fmt.Sprintf("its folder %s does not exist: create it, or correct `folder`", spec.Dir)
+	case programErr != nil:
+		advice = fmt.Sprintf("program %s not found: build it, or correct its path", program)
+	case errors.Is(err, fs.ErrNotExist):
+		advice = fmt.Sprintf("the interpreter that %s names in its first line, or its loader, is missing: install it",
+			program)
+	case errors.Is(err, fs.ErrPermission):
+		advice = fmt.Sprintf("%s is not executable: chmod +x it", program)
+	case errors.Is(err, syscall.ENOEXEC):
+		advice = fmt.Sprintf("%s is not a program for this machine, and has no #! line: build it for this machine, or "+
+			"add one", program)
+	}
+	return fmt.Errorf("%s: %w", advice, err)
+}
