@@ -1,15 +1,12 @@
 package database
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strconv"
-	"strings"
 
 	"lostreply/harness/cache"
 )
@@ -54,8 +51,8 @@ func fromCache(ctx context.Context, options Options, sources []source) (Binaries
 		folder := cachedBinaries(options, candidate)
 		binaries, err := probe(ctx, filepath.Join(folder, "bin"))
 		if err == nil && cache.Touch(folder) {
-			binaries.Source = candidate.name + ", cached"
-			binaries.options, binaries.origin, binaries.entry = options, candidate, folder
+			binaries.source = candidate.name + ", cached"
+			binaries.options, binaries.entry = options, folder
 			options.Log("postgres: " + describe(binaries))
 			return binaries, true
 		}
@@ -66,8 +63,7 @@ func fromCache(ctx context.Context, options Options, sources []source) (Binaries
 // obtain gets binaries from one source, and puts them into the cache if the source has a key. The caller holds the
 // cache's lock. Only binaries that run get their final name.
 func obtain(ctx context.Context, options Options, src source) (Binaries, error) {
-	folder := cacheFolder(options.CacheDir)
-	partial, err := os.MkdirTemp(folder, partialPrefix)
+	partial, err := os.MkdirTemp(cacheFolder(options.CacheDir), partialPrefix)
 	if err != nil {
 		return Binaries{}, fmt.Errorf("make a folder in the cache: %w", err)
 	}
@@ -80,13 +76,10 @@ func obtain(ctx context.Context, options Options, src source) (Binaries, error) 
 	if err == nil && src.key != "" {
 		final := cachedBinaries(options, src)
 		err = replace(filepath.Dir(dir), final)
-		binaries.Dir, binaries.entry = filepath.Join(final, "bin"), final
+		binaries.dir, binaries.entry = filepath.Join(final, "bin"), final
 	}
-	if removeErr := os.RemoveAll(partial); err == nil && removeErr != nil {
-		err = removeErr
-	}
-	binaries.Source, binaries.options, binaries.origin = src.name, options, src
-	return binaries, err
+	binaries.source, binaries.options = src.name, options
+	return binaries, cmp.Or(err, os.RemoveAll(partial))
 }
 
 // replace moves a finished folder to its final name, and removes what was there.
@@ -98,31 +91,4 @@ func replace(finished, final string) error {
 		return err
 	}
 	return os.Rename(finished, final)
-}
-
-var versionLine = regexp.MustCompile(`^postgres \(PostgreSQL\) ((\d+)[^ \n]*)`)
-
-// probe checks that a folder has PostgreSQL's programs, and that postgres runs and is new enough. It must run
-// postgres itself: on some machines, initdb runs and postgres does not.
-func probe(ctx context.Context, dir string) (Binaries, error) {
-	for _, program := range []string{"postgres", "initdb"} {
-		if _, err := os.Stat(filepath.Join(dir, program)); err != nil {
-			return Binaries{}, err
-		}
-	}
-	path := filepath.Join(dir, "postgres")
-	out, err := exec.CommandContext(ctx, path, "--version").CombinedOutput()
-	if err != nil {
-		return Binaries{}, fmt.Errorf("%s --version: %w: %s", path, err, strings.TrimSpace(string(out)))
-	}
-	match := versionLine.FindStringSubmatch(string(out))
-	if match == nil {
-		return Binaries{}, fmt.Errorf("%s --version printed %q", path, out)
-	}
-	major, err := strconv.Atoi(match[2])
-	if err != nil || major < oldestMajor {
-		return Binaries{}, fmt.Errorf("%s is PostgreSQL %s; %d is the oldest that can be used",
-			path, match[1], oldestMajor)
-	}
-	return Binaries{Dir: dir, Version: match[1], Major: major}, nil
 }

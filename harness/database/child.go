@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// child is a postmaster that this process has started.
+// child is a postmaster or initdb that this process has started.
 type child struct {
 	pid    int
 	exited chan struct{} // closed when the process has ended and was reaped
@@ -17,19 +17,19 @@ type child struct {
 	log    string        // the path of its output
 }
 
-// spawn starts a program of PostgreSQL, which gets the signal when this process ends. The kernel sends it when the
+// spawn starts a program of PostgreSQL, which gets deathSignal when this process ends. The kernel sends it when the
 // *thread* that started the program ends. So a goroutine starts the program, keeps its thread, and waits for the
 // program's end. The program gets its own session, so that Ctrl-C in a terminal does not reach it.
-func spawn(runAs identity, dir runDir, deathSignal syscall.Signal, path string, arguments ...string) (*child, error) {
+func spawn(runAs identity, dir serverDir, deathSignal syscall.Signal, path string, args ...string) (*child, error) {
 	log, err := os.OpenFile(dir.log(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open the server's log: %w", err)
 	}
-	command := exec.Command(path, arguments...)
+	command := exec.Command(path, args...)
 	command.Dir, command.Env = dir.path, serverEnvironment()
 	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: deathSignal}
 	command.Stdout, command.Stderr = log, log
-	process := &child{exited: make(chan struct{}), log: dir.log()}
+	c := &child{exited: make(chan struct{}), log: dir.log()}
 	started := make(chan error)
 	go func() {
 		runtime.LockOSThread() // without an unlock: the thread ends with this goroutine
@@ -39,18 +39,18 @@ func spawn(runAs identity, dir runDir, deathSignal syscall.Signal, path string, 
 		}
 		_ = log.Close() // the program has a copy
 		if err == nil {
-			process.pid = command.Process.Pid
+			c.pid = command.Process.Pid
 		}
 		started <- err
 		if err == nil {
-			process.err = command.Wait()
-			close(process.exited)
+			c.err = command.Wait()
+			close(c.exited)
 		}
 	}()
 	if err := <-started; err != nil {
 		return nil, fmt.Errorf("start %s: %w", path, err)
 	}
-	return process, nil
+	return c, nil
 }
 
 func (c *child) hasExited() bool {
@@ -77,8 +77,16 @@ func (c *child) lastLines() string {
 		return fmt.Sprintf("(its log can't be read: %v)", err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(content)), "\n")
-	if len(lines) > maxLines {
-		lines = lines[len(lines)-maxLines:]
+	return "its last lines:\n  " + strings.Join(lines[max(0, len(lines)-maxLines):], "\n  ")
+}
+
+// serverEnvironment is the environment of PostgreSQL's programs, without the user's PG* variables and locale.
+func serverEnvironment() []string {
+	environment := []string{"LC_ALL=C", "TZ=UTC",
+		// A backend keeps freed memory for its next query: mallopt(3). That is faster.
+		"MALLOC_TRIM_THRESHOLD_=67108864", "MALLOC_MMAP_THRESHOLD_=33554432"}
+	if path, set := os.LookupEnv("PATH"); set {
+		environment = append(environment, "PATH="+path)
 	}
-	return "its last lines:\n  " + strings.Join(lines, "\n  ")
+	return environment
 }

@@ -99,11 +99,11 @@ func quoteIdentifier(name string) string { return pgx.Identifier{name}.Sanitize(
 
 // Create makes a database with the given clock, and calls load to fill it.
 func (s *Server) Create(ctx context.Context, name string, kind Clock, load Loader) error {
-	base := clockTemplate
+	template := clockTemplate
 	if kind == RealClock {
-		base = plainTemplate
+		template = plainTemplate
 	}
-	err := s.copy(ctx, name, base)
+	err := s.createFrom(ctx, template, name)
 	if err == nil {
 		if err = s.load(ctx, name, load); err != nil {
 			err = errors.Join(err, s.Drop(context.WithoutCancel(ctx), name))
@@ -135,7 +135,7 @@ func (s *Server) grantOwnerSQL() string {
 	statements := "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO " + owner +
 		"; ALTER DEFAULT PRIVILEGES GRANT ALL ON SEQUENCES TO " + owner +
 		"; ALTER DEFAULT PRIVILEGES GRANT ALL ON SCHEMAS TO " + owner
-	if s.binaries.Major < 15 {
+	if s.binaries.major < 15 {
 		statements += "; ALTER SCHEMA public OWNER TO " + owner
 	}
 	return statements
@@ -155,9 +155,9 @@ func AsRole(ctx context.Context, conn *pgx.Conn, role string, fn func() error) e
 	return err
 }
 
-func (s *Server) copy(ctx context.Context, name, template string) error {
+func (s *Server) createFrom(ctx context.Context, template, name string) error {
 	statement := "CREATE DATABASE " + quoteIdentifier(name) + " TEMPLATE " + quoteIdentifier(template) + " OWNER " + owner
-	if s.binaries.Major >= 15 { // older versions always copy files
+	if s.binaries.major >= 15 { // older versions always copy files
 		statement += " STRATEGY file_copy"
 	}
 	return s.execute(ctx, statement)
@@ -166,20 +166,20 @@ func (s *Server) copy(ctx context.Context, name, template string) error {
 // Clone makes a new database from another one, to which nobody may be connected. It returns the new one's name.
 func (s *Server) Clone(ctx context.Context, template string) (string, error) {
 	name := fmt.Sprintf("%s_%d", template, s.clones.Add(1))
-	if err := s.copy(ctx, name, template); err != nil {
+	if err := s.createFrom(ctx, template, name); err != nil {
 		return "", fmt.Errorf("clone database %s: %w", template, err)
 	}
 	return name, nil
 }
 
-// All databases share the settings of roles (ALTER ROLE … SET). Those that the last Create has left are kept in a table.
+// All databases share the settings of roles (ALTER ROLE … SET). Create saves them in a table, for ResetSettings.
 const (
 	saveSettingsSQL = `SELECT pg_advisory_xact_lock(1);
-		DROP TABLE IF EXISTS kept;
-		CREATE TABLE kept AS SELECT * FROM pg_db_role_setting WHERE setdatabase = 0`
+		DROP TABLE IF EXISTS saved_settings;
+		CREATE TABLE saved_settings AS SELECT * FROM pg_db_role_setting WHERE setdatabase = 0`
 	resetSettingsSQL = `SELECT pg_advisory_xact_lock(1);
 		DELETE FROM pg_db_role_setting WHERE setdatabase = 0;
-		INSERT INTO pg_db_role_setting SELECT * FROM kept`
+		INSERT INTO pg_db_role_setting SELECT * FROM saved_settings`
 )
 
 // ResetSettings gives all roles the settings that they had after the last Create.

@@ -80,8 +80,8 @@ func TestClonesAreFreshAndIsolated(t *testing.T) {
 				return
 			}
 			var notes string
-			err = conn.QueryRow(t.Context(), "INSERT INTO note VALUES ('mine') RETURNING (SELECT string_agg(text, ' ') FROM note)").
-				Scan(&notes)
+			err = conn.QueryRow(t.Context(),
+				"INSERT INTO note VALUES ('mine') RETURNING (SELECT string_agg(text, ' ') FROM note)").Scan(&notes)
 			if err != nil || notes != "as loaded" {
 				t.Errorf("%s holds %q (%v)", name, notes, err)
 			}

@@ -24,20 +24,19 @@ const (
 
 const createOwnerSQL = "CREATE ROLE " + owner + " LOGIN"
 
-// preparedPath is the place of the prepared data directory for these binaries. Another version of PostgreSQL, the
-// settings or the clock has another place.
+// preparedPath is the path of the prepared data directory for these binaries. It changes with everything that goes into
+// the directory: PostgreSQL's version, the settings and the clock's SQL.
 func preparedPath(binaries Binaries) string {
 	digest := sha256.Sum256([]byte(strings.Join(
-		[]string{binaries.Version, binaries.Dir, settings, clock.InstallSQL(), createOwnerSQL,
+		[]string{binaries.version, binaries.dir, settings, clock.InstallSQL(), createOwnerSQL,
 			strings.Join(initdbArguments("C.UTF-8"), " ")}, "\x00")))
 	return filepath.Join(cacheFolder(binaries.options.CacheDir),
-		fmt.Sprintf("cluster-%s-%x", binaries.Version, digest[:6]))
+		fmt.Sprintf("cluster-%s-%x", binaries.version, digest[:6]))
 }
 
-// preparedCluster returns the prepared data directory, and makes it if it is missing. A server starts on a copy
+// preparedDataDir returns the prepared data directory, and makes it if it is missing. A server starts on a copy
 // of it, because initdb takes seconds.
-func preparedCluster(ctx context.Context, binaries Binaries, runAs identity,
-	base string) (string, error) {
+func preparedDataDir(ctx context.Context, binaries Binaries, runAs identity, base string) (string, error) {
 	final := preparedPath(binaries)
 	if cache.Touch(final) {
 		return final, nil
@@ -53,7 +52,7 @@ func preparedCluster(ctx context.Context, binaries Binaries, runAs identity,
 	binaries.options.Log("postgres: preparing a data directory")
 	partial, err := os.MkdirTemp(cacheFolder(binaries.options.CacheDir), partialPrefix)
 	if err == nil {
-		err = makeCluster(ctx, binaries, runAs, base, partial)
+		err = makeDataDir(ctx, binaries, runAs, base, partial)
 	}
 	if err == nil {
 		err = replace(partial, final)
@@ -64,11 +63,10 @@ func preparedCluster(ctx context.Context, binaries Binaries, runAs identity,
 	return final, nil
 }
 
-// makeCluster makes a data directory and copies it to target. It works in base, because PostgreSQL may run
+// makeDataDir makes a data directory and copies it to target. It works in base, because PostgreSQL may run
 // as a user who can't reach the cache.
-func makeCluster(ctx context.Context, binaries Binaries, runAs identity,
-	base, target string) (err error) {
-	dir, err := newRunDir(ctx, base)
+func makeDataDir(ctx context.Context, binaries Binaries, runAs identity, base, target string) (err error) {
+	dir, err := newServerDir(ctx, base)
 	if err != nil {
 		return err
 	}
@@ -101,7 +99,7 @@ func initdbArguments(locale string) []string {
 
 // initdb makes a data directory in dir. Texts are sorted by code point, by the locale C.UTF-8, or by C on a machine
 // without C.UTF-8.
-func initdb(binaries Binaries, runAs identity, dir runDir) error {
+func initdb(binaries Binaries, runAs identity, dir serverDir) error {
 	var errs []error
 	for _, locale := range []string{"C.UTF-8", "C"} {
 		if err := os.Mkdir(dir.data(), 0o700); err != nil {
@@ -110,7 +108,7 @@ func initdb(binaries Binaries, runAs identity, dir runDir) error {
 		if err := runAs.chown(dir.data()); err != nil {
 			return fmt.Errorf("change the owner of %s: %w", dir.data(), err)
 		}
-		initdb, err := spawn(runAs, dir, syscall.SIGKILL, filepath.Join(binaries.Dir, "initdb"),
+		initdb, err := spawn(runAs, dir, syscall.SIGKILL, filepath.Join(binaries.dir, "initdb"),
 			append(initdbArguments(locale), "--pgdata="+dir.data())...)
 		if err != nil {
 			return err
@@ -119,8 +117,7 @@ func initdb(binaries Binaries, runAs identity, dir runDir) error {
 		if initdb.err == nil {
 			return appendTo(filepath.Join(dir.data(), "postgresql.conf"), settings)
 		}
-		errs = append(errs, fmt.Errorf("initdb with locale %s: %w; %s", locale, initdb.err,
-			initdb.lastLines()))
+		errs = append(errs, fmt.Errorf("initdb with locale %s: %w; %s", locale, initdb.err, initdb.lastLines()))
 		if err := os.RemoveAll(dir.data()); err != nil {
 			return err
 		}
@@ -135,15 +132,4 @@ func appendTo(path, text string) error {
 	}
 	_, err = file.WriteString(text)
 	return errors.Join(err, file.Close())
-}
-
-// serverEnvironment is the environment of PostgreSQL's programs, without the user's PG* variables and locale.
-func serverEnvironment() []string {
-	environment := []string{"LC_ALL=C", "TZ=UTC",
-		// A backend keeps freed memory for its next query: mallopt(3). That is faster.
-		"MALLOC_TRIM_THRESHOLD_=67108864", "MALLOC_MMAP_THRESHOLD_=33554432"}
-	if path, set := os.LookupEnv("PATH"); set {
-		environment = append(environment, "PATH="+path)
-	}
-	return environment
 }

@@ -51,7 +51,7 @@ func isReady(dataDir string, postmaster int) bool {
 // memory of the killed one.
 func removeReusedPid(dataDir string) error {
 	file, err := readPidFile(dataDir)
-	if err != nil || file.pid <= 0 || isMember(file.pid, dataDir) || syscall.Kill(file.pid, 0) != nil {
+	if err != nil || file.pid <= 0 || runsIn(file.pid, dataDir) || syscall.Kill(file.pid, 0) != nil {
 		return nil
 	}
 	if err := os.Remove(filepath.Join(dataDir, pidFileName)); err != nil && !errors.Is(err, os.ErrNotExist) {

@@ -1,5 +1,7 @@
-// Package database gives a run its PostgreSQL. It finds or downloads the binaries (Provision), starts servers
-// that end with this process (Start), makes databases from templates, and crashes and restarts servers.
+// Package database gives a run its PostgreSQL. Read these files first:
+//   - provision.go finds or downloads the binaries, from one of the source_*.go.
+//   - server.go starts a server, which ends with this process. stop.go stops, crashes and restarts it.
+//   - databases.go makes databases, and clones them.
 package database
 
 import (
@@ -12,7 +14,6 @@ import (
 	"time"
 
 	"lostreply/harness/cache"
-	"lostreply/harness/clock"
 )
 
 // DirectoryVariable is the environment variable for Options.Directory. The caller reads it.
@@ -23,8 +24,8 @@ const fetchTimeout = 5 * time.Minute
 
 // Options say which binaries Provision looks for, and where.
 type Options struct {
-	// Major is the major version, 14 to 18. 0 means DefaultMajor, or the newest installed version if
-	// DefaultMajor can't be downloaded.
+	// Major is the major version, 14 to 18. 0 means defaultMajor, or the newest installed version if
+	// defaultMajor can't be downloaded.
 	Major int
 	// Directory is the folder with PostgreSQL's programs, or its parent. If it is set, Provision uses these
 	// programs, whatever their version, and looks nowhere else.
@@ -41,25 +42,19 @@ type Options struct {
 
 // Binaries are the programs of one PostgreSQL.
 type Binaries struct {
-	// Dir is the folder with postgres and initdb.
-	Dir string
-	// Version is what `postgres --version` says, such as "16.14". Major is its first number.
-	Version string
-	Major   int
-	// Source describes to the user where the binaries come from.
-	Source string
-
-	options Options
-	origin  source
+	dir     string // the folder with postgres and initdb
+	version string // what `postgres --version` says, such as "16.14"
+	major   int
+	source  string // where they come from, for the user
 	entry   string // their folder in the cache; empty if they are not in the cache
+	options Options
 }
 
 // MarkUsed marks the binaries as used just now, so that the cache removes other things first. Call it at the
 // end of a run, which may have put many new things into the cache.
 func (b Binaries) MarkUsed() {
-	for _, entry := range []string{b.entry, preparedPath(b)} {
-		cache.Touch(entry)
-	}
+	cache.Touch(b.entry)
+	cache.Touch(preparedPath(b))
 }
 
 // source is one place that binaries may come from.
@@ -72,7 +67,7 @@ type source struct {
 	fix  string // what the user can do if the source fails
 }
 
-// useCache keeps the user's cache in use until this process ends.
+// useCache keeps the user's cache in use until this process ends. It is for callers without a CacheDir.
 var useCache = sync.OnceValues(func() (func() error, error) { return cache.Use(cache.Folder()) })
 
 // Provision finds PostgreSQL's binaries. It uses Options.Directory if that is set. Otherwise it looks in the
@@ -113,19 +108,19 @@ func Provision(ctx context.Context, options Options) (Binaries, error) {
 func fromFirstSource(ctx context.Context, options Options, sources []source) (Binaries, error) {
 	var tried []string
 	for _, candidate := range sources {
-		if ctx.Err() != nil { // then fromCache may have missed binaries that are there
-			return Binaries{}, fmt.Errorf("provision PostgreSQL: %w", context.Cause(ctx))
+		if ctx.Err() != nil { // don't download: fromCache may have missed binaries that are there
+			break
 		}
 		binaries, err := obtain(ctx, options, candidate)
 		if err == nil {
 			options.Log("postgres: " + describe(binaries))
 			return binaries, nil
 		}
-		if ctx.Err() != nil {
-			return Binaries{}, fmt.Errorf("provision PostgreSQL: %w", context.Cause(ctx))
-		}
 		reason := strings.ReplaceAll(err.Error(), "\n", "\n    ")
 		tried = append(tried, fmt.Sprintf("  %s: %s\n    fix: %s", candidate.name, reason, candidate.fix))
+	}
+	if ctx.Err() != nil {
+		return Binaries{}, fmt.Errorf("find PostgreSQL: %w", context.Cause(ctx))
 	}
 	return Binaries{}, fmt.Errorf("no PostgreSQL found; tried, in this order:\n"+
 		"  a directory of binaries: none was given\n"+
@@ -137,8 +132,8 @@ func fromFirstSource(ctx context.Context, options Options, sources []source) (Bi
 
 // describe names the version and the source, and says if the version is not the usual one.
 func describe(binaries Binaries) string {
-	line := fmt.Sprintf("PostgreSQL %s from %s", binaries.Version, binaries.Source)
-	if release := binaries.options.release(); binaries.Version != release {
+	line := fmt.Sprintf("PostgreSQL %s from %s", binaries.version, binaries.source)
+	if release := binaries.options.release(); binaries.version != release {
 		line += fmt.Sprintf(" (usually %s)", release)
 	}
 	return line
@@ -149,7 +144,7 @@ func fromDirectory(ctx context.Context, options Options) (Binaries, error) {
 	for _, dir := range []string{options.Directory, filepath.Join(options.Directory, "bin")} {
 		binaries, err := probe(ctx, dir)
 		if err == nil {
-			binaries.Source = "the directory " + dir
+			binaries.source = "the directory " + dir
 			binaries.options = options
 			options.Log("postgres: " + describe(binaries))
 			return binaries, nil
@@ -157,10 +152,6 @@ func fromDirectory(ctx context.Context, options Options) (Binaries, error) {
 		errs = append(errs, err)
 	}
 	return Binaries{}, fmt.Errorf("no usable PostgreSQL in the given directory %s: %w; "+
-		"name the directory that holds postgres and initdb, or give none",
-		options.Directory, errors.Join(errs...))
-}
-
-func withFetchTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	return clock.WithDeadline(ctx, fetchTimeout)
+		"set %s to the directory with postgres and initdb, or unset it",
+		options.Directory, errors.Join(errs...), DirectoryVariable)
 }

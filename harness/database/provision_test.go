@@ -35,7 +35,7 @@ func linkingSource(real Binaries, fetched *atomic.Int32) source {
 				return "", err
 			}
 			for _, program := range []string{"postgres", "initdb"} {
-				err := os.Symlink(filepath.Join(real.Dir, program), filepath.Join(bin, program))
+				err := os.Symlink(filepath.Join(real.dir, program), filepath.Join(bin, program))
 				if err != nil {
 					return "", err
 				}
@@ -84,14 +84,14 @@ func TestAHalfFilledCacheIsNotUsed(t *testing.T) {
 		}
 	}
 	binaries, err := Provision(t.Context(), Options{CacheDir: cache, sources: []source{from}})
-	if err != nil || binaries.Version == "" || fetched.Load() != 1 {
+	if err != nil || binaries.version == "" || fetched.Load() != 1 {
 		t.Errorf("got %+v, fetched %d times, error %v", binaries, fetched.Load(), err)
 	}
 	if _, err := os.Stat(abandoned); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("what an interrupted run left is still there: %v", err)
 	}
 	binaries, err = Provision(t.Context(), Options{CacheDir: cache, sources: []source{from}})
-	if err != nil || binaries.Source != "the test's source, cached" || fetched.Load() != 1 {
+	if err != nil || binaries.source != "the test's source, cached" || fetched.Load() != 1 {
 		t.Errorf("got %+v, fetched %d times, error %v", binaries, fetched.Load(), err)
 	}
 }
@@ -105,7 +105,7 @@ func TestBinariesAreMarkedAsUsedWhenARunEnds(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		folder := filepath.Dir(binaries.Dir)
+		folder := filepath.Dir(binaries.dir)
 		old := time.Unix(1e9, 0)
 		if err := os.Chtimes(folder, old, old); err != nil {
 			t.Fatal(err)
@@ -123,7 +123,7 @@ func TestTheNextSourceIsTried(t *testing.T) {
 	binaries, err := Provision(t.Context(), Options{CacheDir: t.TempDir(),
 		Log:     func(line string) { said = append(said, line) },
 		sources: []source{failingSource("first"), linkingSource(realBinaries(t), &fetched)}})
-	if err != nil || binaries.Source != "the test's source" {
+	if err != nil || binaries.source != "the test's source" {
 		t.Errorf("got %+v, error %v", binaries, err)
 	}
 	if got := strings.Join(said, "\n"); !strings.Contains(got, "from the test's source") {
@@ -172,9 +172,9 @@ func TestErrorQuotesCondaOutput(t *testing.T) {
 
 func TestAnExplicitDirectoryIsUsedOrReported(t *testing.T) {
 	real := realBinaries(t)
-	for _, dir := range []string{real.Dir, filepath.Dir(real.Dir)} {
+	for _, dir := range []string{real.dir, filepath.Dir(real.dir)} {
 		binaries, err := Provision(t.Context(), Options{Directory: dir, CacheDir: t.TempDir()})
-		if err != nil || binaries.Dir != real.Dir {
+		if err != nil || binaries.dir != real.dir {
 			t.Errorf("from %s: %+v, error %v", dir, binaries, err)
 		}
 	}
@@ -213,8 +213,8 @@ func TestEverySupportedVersionHasARelease(t *testing.T) {
 }
 
 func TestDescribeMentionsANonDefaultVersion(t *testing.T) {
-	usual := describe(Binaries{Version: "16.14", Source: "here"})
-	other := describe(Binaries{Version: "15.8", Source: "here"})
+	usual := describe(Binaries{version: "16.14", source: "here"})
+	other := describe(Binaries{version: "15.8", source: "here"})
 	if usual != "PostgreSQL 16.14 from here" ||
 		other != "PostgreSQL 15.8 from here (usually 16.14)" {
 		t.Errorf("%s; %s", usual, other)

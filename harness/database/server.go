@@ -21,27 +21,21 @@ import (
 )
 
 const (
-	startTimeout = 60 * time.Second // for a start
+	startTimeout = 60 * time.Second
 	stopTimeout  = 10 * time.Second // for one step of a stop, or one change of a standby
 )
 
-// The roles of a server that is started here. They need no password, because only this user can reach the server's
-// socket.
+// The roles of a server. They need no password, because only this user can reach the server's socket.
 const (
 	superuser = "lostreply_admin" // of lostreply itself
-	owner     = "postgres"        // owns the databases, and programs log in as this role: dumps often name it
+	owner     = "postgres"        // owns the databases, and programs log in as it. Dumps often use this name
 )
 
-// serverPort is only a part of the socket's name. The server does not listen on TCP.
-const serverPort = 5432
-
-// StartOptions are the options of Start.
-type StartOptions struct {
-	// Base is the folder in which the server gets its directory. Default: RunBase.
-	Base string
-	// Connections is the value of max_connections. It is at least 200.
-	Connections int
-}
+// The server does not listen on TCP. Its port is only a part of its socket's name.
+const (
+	serverPort = 5432
+	socketName = ".s.PGSQL.5432"
+)
 
 const minConnections = 200
 
@@ -50,42 +44,43 @@ const minConnections = 200
 type Server struct {
 	binaries    Binaries
 	runAs       identity
-	dir         runDir
+	dir         serverDir
 	connections int          // max_connections
-	clones      atomic.Int64 // how many Clone has made
+	clones      atomic.Int64 // how many databases Clone has made
 
-	mutex   sync.Mutex // guards the fields below
-	process *child     // the last postmaster that was started, or nil
-	idle    []*pgx.Conn
+	mutex      sync.Mutex  // guards the fields below
+	postmaster *child      // the last one that was started, or nil
+	idle       []*pgx.Conn // unused connections to maintenanceDB
 }
 
-func newServer(binaries Binaries, runAs identity, dir runDir, connections int) *Server {
+func newServer(binaries Binaries, runAs identity, dir serverDir, connections int) *Server {
 	return &Server{binaries: binaries, runAs: runAs, dir: dir, connections: connections}
 }
 
-// Start starts a server on a fresh copy of the prepared data directory and returns when it accepts
-// connections. Close ends it and removes everything.
-func Start(ctx context.Context, binaries Binaries, options StartOptions) (*Server, error) {
-	base := options.Base
-	if base == "" {
-		var err error
-		if base, err = RunBase(); err != nil {
-			return nil, err
-		}
+// Start starts a server on a fresh copy of the prepared data directory, and returns when it accepts connections. It
+// allows this many connections, and at least 200. Close ends it and removes everything.
+func Start(ctx context.Context, binaries Binaries, connections int) (*Server, error) {
+	base, err := baseFolder()
+	if err != nil {
+		return nil, err
 	}
+	return startIn(ctx, base, binaries, connections)
+}
+
+func startIn(ctx context.Context, base string, binaries Binaries, connections int) (*Server, error) {
 	// If a postmaster is killed, its backends become this process's children, which awaitGone reaps. In most
 	// containers, process 1 would not reap them, and PostgreSQL treats a zombie as a user of its shared memory.
 	if err := process.BecomeSubreaper(); err != nil {
 		return nil, err
 	}
-	dir, err := newRunDir(ctx, base)
+	dir, err := newServerDir(ctx, base)
 	if err != nil {
 		return nil, err
 	}
 	runAs, err := chooseIdentity()
 	prepared := ""
 	if err == nil {
-		prepared, err = preparedCluster(ctx, binaries, runAs, base)
+		prepared, err = preparedDataDir(ctx, binaries, runAs, base)
 	}
 	if err == nil {
 		err = copyTree(prepared, dir.data())
@@ -93,14 +88,14 @@ func Start(ctx context.Context, binaries Binaries, options StartOptions) (*Serve
 	if err != nil {
 		return nil, errors.Join(err, dir.remove())
 	}
-	server := newServer(binaries, runAs, dir, max(options.Connections, minConnections))
+	server := newServer(binaries, runAs, dir, max(connections, minConnections))
 	if err := server.launch(ctx); err != nil {
 		return nil, fmt.Errorf("start PostgreSQL: %w", errors.Join(err, server.Close(ctx)))
 	}
 	return server, nil
 }
 
-// launch starts the postmaster on the data directory and waits until it accepts connections.
+// launch starts the postmaster, PostgreSQL's main process, and waits until it accepts connections.
 func (s *Server) launch(ctx context.Context) error {
 	ctx, cancel := clock.WithDeadline(ctx, startTimeout)
 	defer cancel()
@@ -113,18 +108,18 @@ func (s *Server) launch(ctx context.Context) error {
 		return err
 	}
 	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		// SIGQUIT makes the postmaster end at once, with all its backends.
-		process, err := spawn(s.runAs, s.dir, syscall.SIGQUIT, filepath.Join(s.binaries.Dir, "postgres"),
+		// If lostreply dies, SIGQUIT ends the postmaster at once, with all its backends.
+		postmaster, err := spawn(s.runAs, s.dir, syscall.SIGQUIT, filepath.Join(s.binaries.dir, "postgres"),
 			"-D", s.dir.data(), "-c", "unix_socket_directories="+s.dir.sockets(),
 			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", s.connections))
 		if err != nil {
 			return false, err
 		}
 		s.mutex.Lock()
-		s.process = process
+		s.postmaster = postmaster
 		s.mutex.Unlock()
-		err = s.awaitReady(ctx, process)
-		if err != nil && process.hasExited() && stillInUse(process.lastLines()) {
+		err = s.awaitReady(ctx, postmaster)
+		if err != nil && postmaster.hasExited() && stillInUse(postmaster.lastLines()) {
 			return false, nil // in use by a server that was just killed: retry
 		}
 		return err == nil, err
@@ -132,13 +127,13 @@ func (s *Server) launch(ctx context.Context) error {
 }
 
 // awaitReady waits until the server accepts a connection, or has exited.
-func (s *Server) awaitReady(ctx context.Context, process *child) error {
+func (s *Server) awaitReady(ctx context.Context, postmaster *child) error {
 	lastErr := errors.New("it is not ready yet")
 	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		if process.hasExited() {
-			return false, fmt.Errorf("postgres exited (%w); %s", process.err, process.lastLines())
+		if postmaster.hasExited() {
+			return false, fmt.Errorf("postgres exited (%w); %s", postmaster.err, postmaster.lastLines())
 		}
-		if !isReady(s.dir.data(), process.pid) {
+		if !isReady(s.dir.data(), postmaster.pid) {
 			return false, nil
 		}
 		var conn *pgx.Conn
@@ -149,7 +144,7 @@ func (s *Server) awaitReady(ctx context.Context, process *child) error {
 		return true, nil
 	})
 	if errors.Is(err, clock.ErrDeadline) {
-		return fmt.Errorf("postgres accepts no connection: %w (%w); %s", err, lastErr, process.lastLines())
+		return fmt.Errorf("postgres accepts no connection: %w (%w); %s", err, lastErr, postmaster.lastLines())
 	}
 	return err
 }
@@ -164,26 +159,15 @@ func (s *Server) connect(ctx context.Context, database string) (*pgx.Conn, error
 	return pgx.Connect(ctx, s.ConnString(database))
 }
 
-// Pid is the postmaster's process id, or 0 if the server does not run.
-func (s *Server) Pid() int {
-	if process := s.running(); process != nil {
-		return process.pid
-	}
-	return 0
-}
-
 // running is the postmaster, or nil if the server does not run.
 func (s *Server) running() *child {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.process == nil || s.process.hasExited() {
+	if s.postmaster == nil || s.postmaster.hasExited() {
 		return nil
 	}
-	return s.process
+	return s.postmaster
 }
-
-// SocketDir is the directory of the server's Unix socket, for a driver's host parameter.
-func (s *Server) SocketDir() string { return s.dir.sockets() }
 
 // ConnString is a URL for a database of this server, through its Unix socket.
 func (s *Server) ConnString(database string) string {

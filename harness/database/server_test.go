@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) { databasetest.Main(m) }
 
-func TestServerAnswersAndEnds(t *testing.T) {
+func TestServerRepliesAndEnds(t *testing.T) {
 	server := databasetest.StartDedicated(t)
 	conn := databasetest.Connect(t, server.ConnString("postgres"))
 	var answer int
@@ -33,15 +33,14 @@ func TestServerAnswersAndEnds(t *testing.T) {
 	if err := syscall.Kill(pid, 0); !errors.Is(err, syscall.ESRCH) {
 		t.Errorf("process %d is still there: %v", pid, err)
 	}
-	if _, err := os.Stat(server.SocketDir()); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the socket directory is still there: %v", err)
+	if _, err := os.Stat(filepath.Dir(server.DataDir())); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the server's directory is still there: %v", err)
 	}
 }
 
 func TestServerAllowsTheRequestedConnections(t *testing.T) {
 	for _, asked := range []int{0, 10, 300} {
-		options := database.StartOptions{Connections: asked}
-		server, err := database.Start(t.Context(), databasetest.Binaries(t), options)
+		server, err := database.Start(t.Context(), databasetest.Binaries(t), asked)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -133,8 +132,7 @@ func TestAServerThatCannotStartSaysWhy(t *testing.T) {
 	if err := server.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	data := filepath.Join(filepath.Dir(server.SocketDir()), "data")
-	settings := filepath.Join(data, "postgresql.conf")
+	settings := filepath.Join(server.DataDir(), "postgresql.conf")
 	if err := os.WriteFile(settings, []byte("fsync = maybe\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -149,7 +147,7 @@ func TestStalePidFileWithAReusedPidIsIgnored(t *testing.T) {
 	if err := server.Crash(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	pidFile := filepath.Join(filepath.Dir(server.SocketDir()), "data", "postmaster.pid")
+	pidFile := filepath.Join(server.DataDir(), "postmaster.pid")
 	if err := os.WriteFile(pidFile, fmt.Appendln(nil, os.Getpid()), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
 package database
 
-// settings are appended to the postgresql.conf of every server that is started here.
+// settings are appended to the postgresql.conf of every server.
 const settings = `
 # A run kills processes, never the machine. So data is safe once the operating system has it.
 fsync = off

@@ -17,11 +17,11 @@ import (
 // A killed server can't remove its shared memory, so Close must.
 func TestCloseAfterCrashLeavesNoSharedMemory(t *testing.T) {
 	ctx := context.Background()
-	server, err := database.Start(ctx, databasetest.Binaries(t), database.StartOptions{})
+	server, err := database.Start(ctx, databasetest.Binaries(t), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	id := segmentOf(t, filepath.Dir(server.SocketDir()))
+	id := segmentOf(t, server.DataDir())
 	if !exists(id) {
 		t.Fatalf("segment %d does not exist while the server runs", id)
 	}
@@ -41,7 +41,7 @@ func TestCloseAfterCrashLeavesNoSharedMemory(t *testing.T) {
 
 func segmentOf(t *testing.T, dir string) int {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join(dir, "data", "postmaster.pid"))
+	content, err := os.ReadFile(filepath.Join(dir, "postmaster.pid"))
 	if err != nil {
 		t.Fatal(err)
 	}

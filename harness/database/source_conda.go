@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+
+	"lostreply/harness/clock"
 )
 
 // condaSource installs PostgreSQL and its libraries from conda-forge.
@@ -37,12 +39,12 @@ func condaCreate(ctx context.Context, release, dir, final string) error {
 	if err != nil {
 		return errors.New("neither micromamba nor mamba is installed")
 	}
-	ctx, cancel := withFetchTimeout(ctx)
+	ctx, cancel := clock.WithDeadline(ctx, fetchTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, client, "create", "--yes", "--quiet", "--override-channels",
 		"--channel", "conda-forge", "--prefix", dir, "--relocate-prefix", final, "postgresql="+release)
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	runtime.LockOSThread() // the client is killed when this thread ends: see spawn
+	runtime.LockOSThread() // Pdeathsig kills the client when this thread ends
 	defer runtime.UnlockOSThread()
 	if output, err := command.CombinedOutput(); err != nil {
 		if ctx.Err() != nil {

@@ -33,10 +33,7 @@ func installedDirectories(ctx context.Context) []string {
 		dirs = append(dirs, strings.TrimSpace(string(out)))
 	}
 	for _, pattern := range []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin",
-		"/usr/libexec/postgresql*", "/usr/local/pgsql/bin",
-		// On macOS: Homebrew's, for both processors, and Postgres.app.
-		"/opt/homebrew/opt/postgresql*/bin", "/usr/local/opt/postgresql*/bin",
-		"/Applications/Postgres.app/Contents/Versions/*/bin"} {
+		"/usr/libexec/postgresql*", "/usr/local/pgsql/bin"} {
 		found, _ := filepath.Glob(pattern) // the only error is a malformed pattern
 		dirs = append(dirs, found...)
 	}
@@ -56,13 +53,13 @@ func newestInstalled(ctx context.Context, major int, dirs []string) (string, err
 	for _, dir := range dirs {
 		if binaries, err := probe(ctx, dir); err != nil {
 			errs = append(errs, err)
-		} else if major == 0 || binaries.Major == major {
+		} else if major == 0 || binaries.major == major {
 			usable = append(usable, binaries)
 		}
 	}
 	if len(usable) > 0 {
-		newest := slices.MaxFunc(usable, func(a, b Binaries) int { return cmp.Compare(a.Major, b.Major) })
-		return newest.Dir, nil
+		newest := slices.MaxFunc(usable, func(a, b Binaries) int { return cmp.Compare(a.major, b.major) })
+		return newest.dir, nil
 	}
 	if len(errs) > 0 {
 		return "", errors.Join(errs...)

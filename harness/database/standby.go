@@ -14,14 +14,14 @@ import (
 // goroutine may call its methods at a time.
 type Standby struct {
 	*Server
-	primary *Server
-	cutOff  bool
+	primary  *Server
+	detached bool
 }
 
 // AddStandby starts a standby of the server. It stops the server, copies its data and starts it again, so
 // nobody may use the server meanwhile. The caller must close both.
 func (s *Server) AddStandby(ctx context.Context) (*Standby, error) {
-	dir, err := newRunDir(ctx, filepath.Dir(s.dir.path))
+	dir, err := newServerDir(ctx, filepath.Dir(s.dir.path))
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (s *Standby) configure() error {
 		fmt.Sprintf("\nprimary_conninfo = 'host=''%s'' port=%d user=%s'\n"+
 			"wal_retrieve_retry_interval = 100ms\n", // by default 5 s, after a restart of the primary
 			s.primary.dir.sockets(), serverPort, superuser))
-	if err = errors.Join(err, s.runAs.chown(s.dir.data())); err != nil {
+	if err != nil {
 		return fmt.Errorf("configure the standby: %w", err)
 	}
 	return nil
@@ -69,7 +69,7 @@ func (s *Standby) configure() error {
 
 // CatchUp waits until the standby has all data that the primary has committed. It does nothing after Detach.
 func (s *Standby) CatchUp(ctx context.Context) error {
-	if s.cutOff {
+	if s.detached {
 		return nil
 	}
 	var written string
@@ -94,16 +94,16 @@ func (s *Standby) Detach(ctx context.Context) error {
 			AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)`)
 	}
 	if err != nil {
-		return fmt.Errorf("disconnect the standby: %w", err)
+		return fmt.Errorf("detach the standby: %w", err)
 	}
-	s.cutOff = true
+	s.detached = true
 	return nil
 }
 
 // Promote crashes the primary if it still runs, and returns when the standby accepts writes. The standby has
 // all data that the primary had committed, or had committed before Detach.
 func (s *Standby) Promote(ctx context.Context) error {
-	if s.primary.Pid() != 0 {
+	if s.primary.running() != nil {
 		if err := s.CatchUp(ctx); err != nil {
 			return err
 		}

@@ -9,17 +9,17 @@ import (
 	"lostreply/harness/database/databasetest"
 )
 
-// A promoted standby has all committed rows, but none that were committed after it was cut off.
+// A promoted standby has all committed rows, but none that were committed after it was detached.
 func TestAStandbyTakesOver(t *testing.T) {
 	for name, test := range map[string]struct {
-		cutOff, crash, restart bool
-		want                   []string
+		detached, crash, restart bool
+		want                     []string
 	}{
 		"of a running primary":   {want: []string{"after", "as loaded", "before"}},
 		"of a crashed primary":   {crash: true, want: []string{"after", "as loaded", "before"}},
 		"of a restarted primary": {restart: true, want: []string{"after", "as loaded", "before"}},
-		"cut off":                {cutOff: true, want: []string{"as loaded", "before"}},
-		"cut off, and crashed":   {cutOff: true, crash: true, want: []string{"as loaded", "before"}},
+		"detached":               {detached: true, want: []string{"as loaded", "before"}},
+		"detached, and crashed":  {detached: true, crash: true, want: []string{"as loaded", "before"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			primary := databasetest.StartDedicated(t)
@@ -42,7 +42,7 @@ func TestAStandbyTakesOver(t *testing.T) {
 			insert("before")
 			do(test.restart, standby.CatchUp)
 			do(test.restart, primary.Restart)
-			do(test.cutOff, standby.Detach)
+			do(test.detached, standby.Detach)
 			insert("after")
 			do(test.crash, standby.CatchUp)
 			do(test.crash, primary.Crash)

@@ -56,12 +56,12 @@ func (s *Server) crash(ctx context.Context) error {
 			return fmt.Errorf("wait for process %d to be stopped: %w", postmaster, err)
 		}
 	}
-	killed, err := killMembers(ctx, s.dir.data(), postmaster)
+	killed, err := killServer(ctx, s.dir.data(), postmaster)
 	if err != nil {
 		return err
 	}
 	if running != nil {
-		select { // spawn waits for it
+		select { // spawn reaps the postmaster, and awaitGone the backends
 		case <-running.exited:
 		case <-ctx.Done():
 			return fmt.Errorf("wait for process %d to exit: %w", postmaster, context.Cause(ctx))
@@ -74,17 +74,17 @@ func (s *Server) crash(ctx context.Context) error {
 // signalAndWait signals the postmaster, and waits until it has ended. It returns false if that takes longer than
 // stopTimeout.
 func (s *Server) signalAndWait(ctx context.Context, signal syscall.Signal) (bool, error) {
-	process := s.running()
-	if process == nil {
+	postmaster := s.running()
+	if postmaster == nil {
 		return true, nil
 	}
-	if err := process.signal(signal); err != nil && !errors.Is(err, syscall.ESRCH) {
-		return false, fmt.Errorf("send %s to process %d: %w", signal, process.pid, err)
+	if err := postmaster.signal(signal); err != nil && !errors.Is(err, syscall.ESRCH) {
+		return false, fmt.Errorf("send %s to process %d: %w", signal, postmaster.pid, err)
 	}
 	waitCtx, cancel := clock.WithDeadline(ctx, stopTimeout)
 	defer cancel()
 	select {
-	case <-process.exited:
+	case <-postmaster.exited:
 		return true, nil
 	case <-waitCtx.Done():
 		return false, ctx.Err()
@@ -94,10 +94,8 @@ func (s *Server) signalAndWait(ctx context.Context, signal syscall.Signal) (bool
 // Restart starts the server with the data that it had, and returns when it accepts connections. It first stops
 // a server that runs.
 func (s *Server) Restart(ctx context.Context) error {
-	if s.running() != nil {
-		if err := s.Stop(ctx); err != nil {
-			return err
-		}
+	if err := s.Stop(ctx); err != nil {
+		return err
 	}
 	if err := s.launch(ctx); err != nil {
 		return fmt.Errorf("restart PostgreSQL: %w", err)

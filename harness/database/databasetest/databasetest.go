@@ -51,7 +51,7 @@ func Binaries(t testing.TB) database.Binaries {
 // StartDedicated starts a server for this test alone, which may stop or crash it. The server ends with the test.
 func StartDedicated(t testing.TB) *database.Server {
 	t.Helper()
-	server, err := database.Start(t.Context(), Binaries(t), database.StartOptions{})
+	server, err := database.Start(t.Context(), Binaries(t), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,14 +70,10 @@ func Start(t testing.TB) *database.Server {
 	shared.mutex.Lock()
 	defer shared.mutex.Unlock()
 	if shared.server == nil {
-		base, err := database.RunBase()
-		if err == nil {
-			_, err = database.SweepStale(t.Context(), base)
-		}
-		if err != nil {
+		if err := database.SweepStale(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		server, err := database.Start(t.Context(), Binaries(t), database.StartOptions{})
+		server, err := database.Start(t.Context(), Binaries(t), 0)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -26,7 +26,7 @@ func TestServeUntilKilled(t *testing.T) {
 	if base == "" {
 		return // only runs as a child of TestServerDiesWithLostreply
 	}
-	server, err := Start(t.Context(), realBinaries(t), StartOptions{Base: base})
+	server, err := startIn(t.Context(), base, realBinaries(t), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,7 @@ func TestServerDiesWithLostreply(t *testing.T) {
 		t.Fatal(err)
 	}
 	backend := int(conn.PgConn().PID())
-	if swept, err := SweepStale(t.Context(), base); err != nil || len(swept) != 0 {
+	if swept, err := sweep(t.Context(), base); err != nil || len(swept) != 0 {
 		t.Errorf("swept %v of a living run, error %v", swept, err)
 	}
 	if err := harness.Process.Kill(); err != nil {
@@ -95,18 +95,18 @@ func TestServerDiesWithLostreply(t *testing.T) {
 	}
 	_ = harness.Wait() // "signal: killed"
 	mustEnd(t, postmaster, backend)
-	swept, err := SweepStale(t.Context(), base)
+	swept, err := sweep(t.Context(), base)
 	if err != nil || len(swept) != 1 {
 		t.Errorf("swept %v, error %v", swept, err)
 	}
-	if left, err := filepath.Glob(filepath.Join(base, runPrefix+"*")); err != nil || len(left) != 0 {
+	if left, err := filepath.Glob(filepath.Join(base, serverDirPrefix+"*")); err != nil || len(left) != 0 {
 		t.Errorf("left: %v, %v", left, err)
 	}
 }
 
 func TestSweepKillsAnOrphanedServer(t *testing.T) {
 	base := shortDir(t)
-	server, err := Start(t.Context(), realBinaries(t), StartOptions{Base: base})
+	server, err := startIn(t.Context(), base, realBinaries(t), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestSweepKillsAnOrphanedServer(t *testing.T) {
 	if err := server.dir.lock.Unlock(); err != nil { // as if lostreply had died
 		t.Fatal(err)
 	}
-	swept, err := SweepStale(t.Context(), base)
+	swept, err := sweep(t.Context(), base)
 	if err != nil || len(swept) != 1 {
 		t.Errorf("swept %v, error %v", swept, err)
 	}
@@ -131,16 +131,16 @@ func TestSweepKillsAnOrphanedServer(t *testing.T) {
 // Another run may sweep at any moment while this run removes its directory.
 func TestARunThatIsJustEndingIsNotSwept(t *testing.T) {
 	base := shortDir(t)
-	dir, err := newRunDir(t.Context(), base)
+	dir, err := newServerDir(t.Context(), base)
 	if err != nil {
 		t.Fatal(err)
 	}
-	sweep := func(when string) {
-		if swept, err := SweepStale(t.Context(), base); err != nil || len(swept) != 0 {
+	expectNone := func(when string) {
+		if swept, err := sweep(t.Context(), base); err != nil || len(swept) != 0 {
 			t.Errorf("%s: swept %v, error %v", when, swept, err)
 		}
 	}
-	sweep("before")
+	expectNone("before")
 	entries, err := os.ReadDir(dir.path)
 	if err != nil {
 		t.Fatal(err)
@@ -149,18 +149,18 @@ func TestARunThatIsJustEndingIsNotSwept(t *testing.T) {
 		if err := os.RemoveAll(filepath.Join(dir.path, entry.Name())); err != nil {
 			t.Fatal(err)
 		}
-		sweep(entry.Name() + " is gone")
+		expectNone(entry.Name() + " is gone")
 	}
 	if err := dir.remove(); err != nil {
 		t.Error(err)
 	}
-	sweep("after")
+	expectNone("after")
 }
 
 // Another run's directory may disappear after SweepStale has listed it.
 func TestSweepIgnoresAVanishedRun(t *testing.T) {
-	line, err := sweepRun(t.Context(), filepath.Join(t.TempDir(), runPrefix+"gone"))
-	if line != "" || err != nil {
-		t.Errorf("got %q and %v", line, err)
+	removed, err := sweepDir(t.Context(), filepath.Join(t.TempDir(), serverDirPrefix+"gone"))
+	if removed || err != nil {
+		t.Errorf("got %t and %v", removed, err)
 	}
 }

@@ -13,13 +13,12 @@ import (
 	"lostreply/harness/process"
 )
 
-// members returns the pids of the server on a data directory. A process belongs to the server if isMember finds it, or
-// if it is the postmaster or one of its children. The latter matters for dying backends, which have no working
-// directory any more, and for processes of another user. A postmaster of 0 means that it is unknown.
-func members(dataDir string, postmaster int) ([]int, error) {
+// serverProcesses returns the pids of the server on a data directory. They are those that runsIn finds, the postmaster
+// (0 if it is unknown), and its children. runsIn misses dying backends, and the processes of another user.
+func serverProcesses(dataDir string, postmaster int) ([]int, error) {
 	pids, err := process.All()
 	return slices.DeleteFunc(pids, func(pid int) bool {
-		if pid == postmaster || isMember(pid, dataDir) {
+		if pid == postmaster || runsIn(pid, dataDir) {
 			return false
 		}
 		info, _ := process.Inspect(pid)
@@ -27,17 +26,17 @@ func members(dataDir string, postmaster int) ([]int, error) {
 	}), err
 }
 
-// isMember reports whether a process runs postgres in this data directory, as the postmaster and all backends do.
-func isMember(pid int, dataDir string) bool {
+// runsIn reports whether a process runs postgres in this data directory, as the postmaster and all backends do.
+func runsIn(pid int, dataDir string) bool {
 	return process.Directory(pid) == dataDir && filepath.Base(process.Program(pid)) == "postgres"
 }
 
-// killMembers kills the server on a data directory, until no process of it is left, and returns the pids. The
-// caller must have stopped the postmaster, which would start more backends; it is 0 if unknown, as in members.
-func killMembers(ctx context.Context, dataDir string, postmaster int) ([]int, error) {
+// killServer kills serverProcesses until none is left, and returns their pids. If the caller knows the postmaster, it
+// must have stopped it, so that it starts no more backends.
+func killServer(ctx context.Context, dataDir string, postmaster int) ([]int, error) {
 	var killed []int
 	err := clock.Until(ctx, func(context.Context) (bool, error) {
-		pids, err := members(dataDir, postmaster)
+		pids, err := serverProcesses(dataDir, postmaster)
 		if err != nil {
 			return false, err
 		}
@@ -55,7 +54,7 @@ func killMembers(ctx context.Context, dataDir string, postmaster int) ([]int, er
 	return killed, err
 }
 
-// awaitGone waits until killed processes are gone, and reaps those that are children of this process (see Start). A
+// awaitGone waits until killed processes are gone, and reaps those that are children of this process (see startIn). A
 // zombie that is another process's child counts as gone.
 func awaitGone(ctx context.Context, pids []int) error {
 	return clock.Until(ctx, func(context.Context) (bool, error) {

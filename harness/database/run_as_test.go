@@ -12,7 +12,7 @@ func TestServerStartsInASingleUserContainer(t *testing.T) {
 	if isOnlyUser() {
 		who, err := chooseIdentity()
 		if err == nil {
-			err = makeCluster(t.Context(), realBinaries(t), who, shortDir(t), t.TempDir())
+			err = makeDataDir(t.Context(), realBinaries(t), who, shortDir(t), t.TempDir())
 		}
 		if err != nil {
 			t.Fatal(err)

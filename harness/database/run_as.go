@@ -13,12 +13,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// identity is the user that PostgreSQL's programs run as, normally the current one. They refuse to run as root, and
-// initdb refuses a user without an account, as in `docker run --user 1234`. Then the identity is an ordinary account.
+// identity is the user that PostgreSQL's programs run as, normally the current one. But they refuse to run as root, and
+// initdb refuses a user without an account, as in `docker run --user 1234`. Then they use an ordinary account instead.
 type identity struct {
-	account *syscall.Credential // nil for this user
-	// mapped means that the programs run as this user, in a user namespace that shows it as the account. Otherwise they
-	// really run as the account, which takes root. They may still open all files, as they can be in root's home folder.
+	account *syscall.Credential // nil for the current user
+	// mapped means that the programs run as the current user, in a user namespace that shows it as the account. Otherwise
+	// root switches to the account, and keeps the right to open all files: the binaries can be in root's home folder.
 	mapped bool
 }
 
@@ -28,14 +28,14 @@ func chooseIdentity() (identity, error) {
 	if _, err := user.LookupId(strconv.Itoa(os.Geteuid())); err == nil && !isRoot {
 		return identity{}, nil
 	}
-	// nobody comes last: other programs run as nobody too, and could reach the server.
+	// Common system accounts. "nobody" comes last: other programs run as nobody too, and could reach the server.
 	for _, uid := range []uint32{1, 2, 33, 99, 100, 1000, 65534} {
 		account, err := user.LookupId(strconv.Itoa(int(uid)))
 		if err != nil {
 			continue
 		}
 		if group, err := strconv.ParseUint(account.Gid, 10, 32); err == nil {
-			return identity{&syscall.Credential{Uid: uid, Gid: uint32(group)}, !isRoot || isOnlyUser()}, nil
+			return identity{account: &syscall.Credential{Uid: uid, Gid: uint32(group)}, mapped: !isRoot || isOnlyUser()}, nil
 		}
 	}
 	return identity{}, errors.New("PostgreSQL runs only as a non-root user, and this machine has none: add one (useradd)")
