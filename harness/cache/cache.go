@@ -20,8 +20,8 @@ import (
 	"lostreply/harness/clock"
 )
 
-// Limit is the most that the cache may hold after the last run has ended, in bytes.
-const Limit = 2 << 30
+// maxBytes is the most that the cache may hold after the last run has ended.
+const maxBytes = 2 << 30
 
 // Folder is the cache's path: in the user's cache directory or, if there is none (no HOME), among the temporary files.
 func Folder() string {
@@ -32,7 +32,7 @@ func Folder() string {
 }
 
 // Use creates the cache if it is missing. Nothing is removed from the cache until release is called, or this process
-// ends. When the last process releases the cache, it removes old entries down to Limit.
+// ends. When the last process releases the cache, it removes old entries down to 2 GiB.
 func Use(folder string) (release func() error, err error) {
 	err = os.MkdirAll(filepath.Dir(folder), 0o700)
 	if err == nil {
@@ -47,12 +47,11 @@ func Use(folder string) (release func() error, err error) {
 	}
 	return func() error {
 		err := lock.Unlock()
-		if locked, lockErr := lock.TryLock(); locked {
-			err = errors.Join(err, prune(folder, Limit), lock.Unlock())
-		} else {
-			err = errors.Join(err, lockErr)
+		isLast, lockErr := lock.TryLock()
+		if isLast {
+			err = errors.Join(err, prune(folder), lock.Unlock())
 		}
-		if err != nil {
+		if err = errors.Join(err, lockErr); err != nil {
 			return fmt.Errorf("prune the cache %s: %w", folder, err)
 		}
 		return nil
@@ -69,10 +68,9 @@ func PrivateFolder(path string, mode os.FileMode) error {
 	if err != nil {
 		return err
 	}
-	stat, ok := info.Sys().(*syscall.Stat_t)
-	if !info.IsDir() || !ok || int(stat.Uid) != os.Geteuid() || info.Mode().Perm()&0o022 != 0 {
-		return fmt.Errorf("%s exists, but is not a folder that only uid %d can write", path,
-			os.Geteuid())
+	owner := info.Sys().(*syscall.Stat_t).Uid
+	if !info.IsDir() || int(owner) != os.Geteuid() || info.Mode().Perm()&0o022 != 0 {
+		return fmt.Errorf("%s exists, but is not a folder that only uid %d can write", path, os.Geteuid())
 	}
 	return nil
 }
@@ -83,8 +81,8 @@ func Touch(entry string) bool {
 	return os.Chtimes(entry, now, now) == nil
 }
 
-// prune removes the least recently used entries, until the others fit into the limit.
-func prune(folder string, limit int64) error {
+// prune removes the least recently used entries, until the others fit into maxBytes.
+func prune(folder string) error {
 	// Each entry is moved here before it is deleted, so that no process sees a partial entry.
 	trash := filepath.Join(folder, "removed")
 	if err := os.RemoveAll(trash); err != nil {
@@ -111,7 +109,7 @@ func prune(folder string, limit int64) error {
 		if err != nil {
 			return err
 		}
-		if total += bytes; total <= limit {
+		if total += bytes; total <= maxBytes {
 			continue
 		}
 		if err := errors.Join(os.Rename(entry, trash), os.RemoveAll(trash)); err != nil {

@@ -24,7 +24,7 @@ func fill(t *testing.T, folder string) {
 		if err := os.WriteFile(file, nil, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.Truncate(file, Limit/2-1); err != nil { // a sparse file takes no space
+		if err := os.Truncate(file, maxBytes/2-1); err != nil { // a sparse file takes no space
 			t.Fatal(err)
 		}
 		when := clock.Now().Add(time.Duration(i-10) * time.Hour)

@@ -68,10 +68,9 @@ func pause(ctx context.Context, waited time.Duration) time.Duration {
 	return max(wait, shortestPause)
 }
 
-// NextPoll is the pause of a loop that checks its condition itself. It ends when the channel changed is closed, or
-// after 2 ms, because some changes close no channel. The result wasClosed tells whether the channel was closed. If the
-// context ends first, NextPoll returns the context's cause.
-func NextPoll(ctx context.Context, changed <-chan struct{}) (wasClosed bool, err error) {
+// AwaitChange is the pause for a loop that checks its condition itself. It returns when changed is closed, or after
+// 2 ms, because some changes close no channel. If the context ends first, it returns the context's cause.
+func AwaitChange(ctx context.Context, changed <-chan struct{}) (wasClosed bool, err error) {
 	select {
 	case <-ctx.Done():
 		return false, context.Cause(ctx)

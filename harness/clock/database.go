@@ -32,19 +32,16 @@ const (
 	Moving Mode = "moving"
 )
 
-// InstallSQL is the SQL that Install runs. If it has changed, databases that were kept from earlier runs are out of
-// date.
+// InstallSQL is the SQL that Install runs. If it changes, a cached data directory with the clock is out of date.
 func InstallSQL() string { return installSQL }
 
-// Install installs the movable clock in the database of conn, whose role must be a superuser. It renames now(),
-// transaction_timestamp(), statement_timestamp() and clock_timestamp(), and makes new functions with these names. For
-// all clients of this database, they show a time that Advance moves. Databases that are created from it as a template
-// have the clock too. At first, the clock is Moving and shows the real time. The table lostreply.clock
-// has a row for each Advance. The last row says how far the clock has moved, so the table must never be empty.
+// Install installs the movable clock in the database of conn, whose role must be a superuser. It replaces now(),
+// transaction_timestamp(), statement_timestamp() and clock_timestamp() with functions whose time Advance moves: see
+// install.sql. At first, the clock is Moving and shows the real time. Copies of the database have the clock too.
 //
 // Call Install before the schema is made: a default such as now() refers to the function that had this name when
 // the table was made. CURRENT_TIMESTAMP and similar keywords are not functions, and keep showing the real time. If a
-// worker's query for work uses such a keyword, lostreply reports it.
+// worker's poll uses such a keyword, lostreply reports it.
 func Install(ctx context.Context, conn *pgx.Conn) error {
 	err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, installSQL)
@@ -66,8 +63,7 @@ func Advance(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
 		err = errNoRow
 	}
 	if err != nil {
-		return fmt.Errorf("advance the clock of database %s by %s: %w",
-			conn.Config().Database, by, err)
+		return fmt.Errorf("advance the clock of database %s by %s: %w", conn.Config().Database, by, err)
 	}
 	return nil
 }
@@ -99,8 +95,7 @@ func Start(ctx context.Context, conn *pgx.Conn, mode Mode) error {
 		err = errNoRow
 	}
 	if err != nil {
-		return fmt.Errorf("start the clock of database %s as %s: %w",
-			conn.Config().Database, mode, err)
+		return fmt.Errorf("start the clock of database %s as %s: %w", conn.Config().Database, mode, err)
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func tableOf(command string, value any) check.Table {
 			if !ok {
 				row = []any{item}
 			}
-			for len(table.Columns) < len(row) { // a value may have parts, such as a member and its score
+			for len(table.Columns) < len(row) {
 				table.Columns = append(table.Columns, command+strconv.Itoa(len(table.Columns)+1))
 			}
 			table.Rows = append(table.Rows, row)

@@ -27,7 +27,8 @@ func TestServer(t *testing.T) {
 	}
 	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
 	defer cancel()
-	server, err := redis.Start(ctx, redis.Options{Marker: process.Marker(t.Name(), fmt.Sprint(os.Getpid()), 1), Durable: true})
+	marker := process.Marker(t.Name(), fmt.Sprint(os.Getpid()), 1)
+	server, err := redis.Start(ctx, redis.Options{Marker: marker, Durable: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 	"lostreply/harness/process"
 )
 
-// programs are servers with Redis's protocol and settings, the best known first.
+// programs are the servers that understand Redis's protocol and settings, in order of preference.
 var programs = []string{"redis-server", "valkey-server"}
 
 // Find returns the path of the Redis or Valkey program that is installed. If there is none, the error says how to
@@ -35,7 +35,7 @@ func Find() (string, error) {
 
 // Options say how a server is run.
 type Options struct {
-	// Marker is a value in the environment of the server's processes, by which lostreply finds and kills them.
+	// Marker lets the keeper find the server's processes: see process.Marker.
 	Marker string
 	// Keeper removes the server's folder if lostreply itself is killed.
 	Keeper *process.Keeper
@@ -62,7 +62,7 @@ func (discardLogger) Printf(context.Context, string, ...any) {}
 
 var disableLogging = sync.OnceFunc(func() { redis.SetLogger(discardLogger{}) })
 
-// Start starts an empty server, and waits until the server answers. Call Close afterwards.
+// Start starts an empty server, and waits until it replies. Call Close afterwards.
 func Start(ctx context.Context, options Options) (*Server, error) {
 	disableLogging()
 	program, err := Find()
@@ -97,7 +97,6 @@ func (s *Server) launch(ctx context.Context) error {
 	if s.options.Durable {
 		appendOnly = "yes"
 	}
-	// The server gets only a few of lostreply's own variables, such as PATH.
 	group, err := process.Start(ctx, process.Spec{
 		Name: "Redis", Path: s.program, Dir: s.folder, Env: process.Environment(nil),
 		Args: []string{"--port", "0", "--unixsocket", s.socket(), "--unixsocketperm", "700", "--save", "",
@@ -147,11 +146,9 @@ func (s *Server) Do(ctx context.Context, command ...any) (any, error) {
 // IsUp reports whether the server runs.
 func (s *Server) IsUp() bool { return !s.group.LeaderHasEnded() }
 
-// CatchUp waits until the server has answered all earlier commands, also those of other clients. Only then can
-// lostreply tell whether a worker still has something to do. One PING is not enough: Redis reads a batch of commands
-// from several clients, runs them, and then answers the clients in any order. So the PING may be answered before other
-// commands of its batch. The second PING comes in a later batch. Redis begins that only after it has answered every
-// command of the earlier one.
+// CatchUp waits until the server has replied to all earlier commands of all clients. One PING is not enough: Redis runs
+// a batch of commands from several clients, and then sends the replies in any order. The second PING is in a later
+// batch, which begins only after the last of these replies.
 func (s *Server) CatchUp(ctx context.Context) error {
 	for range 2 {
 		if _, err := s.Do(ctx, "PING"); err != nil {
