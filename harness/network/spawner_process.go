@@ -3,130 +3,18 @@ package network
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"os/signal"
 	"runtime"
 	"strings"
-	"sync"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 )
 
-// spawnerVariable is the environment variable that makes SpawnerMain run the spawner.
-const spawnerVariable = "LOSTREPLY_SPAWNER"
-
-// controlFD is the descriptor on which the spawner receives new connections.
-const controlFD = 3
-
-// spawner controls the spawner's process, which makes networks and mounts, and starts programs in them. An ordinary
-// user may do that only in a user namespace, so lostreply can't do it itself. The spawner keeps no state: the files
-// that a request needs are sent with it, and those that it makes are returned.
-type spawner struct {
-	command *exec.Cmd
-	control *spawnerConn // passes new connections to the spawner
-
-	mutex sync.Mutex
-	idle  []*spawnerConn // each request in progress needs its own connection
-}
-
-// startSpawner starts this program again as the spawner, in a user namespace if necessary.
-func startSpawner() (*spawner, error) {
-	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return nil, err
-	}
-	childEnd := os.NewFile(uintptr(pair[1]), "lines")
-	defer childEnd.Close()
-	command := exec.Command("/proc/self/exe")
-	command.Args = []string{"lostreply-spawner"}
-	command.Dir = "/"
-	command.Env = []string{spawnerVariable + "=1"}
-	command.ExtraFiles = []*os.File{childEnd}
-	command.Stderr = os.Stderr
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that Ctrl-C in the terminal does not end it
-	if !isAdministrator() {
-		user, group := os.Getuid(), os.Getgid()
-		command.SysProcAttr.Cloneflags = syscall.CLONE_NEWUSER
-		command.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{ContainerID: user, HostID: user, Size: 1}}
-		command.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{ContainerID: group, HostID: group, Size: 1}}
-		command.SysProcAttr.AmbientCaps = []uintptr{
-			unix.CAP_SYS_ADMIN, unix.CAP_NET_ADMIN, unix.CAP_NET_BIND_SERVICE, unix.CAP_SYS_CHROOT,
-		}
-	}
-	s := &spawner{command: command, control: newSpawnerConn(pair[0])}
-	if err := command.Start(); err != nil {
-		s.control.close()
-		return nil, err
-	}
-	return s, nil
-}
-
-// isSpawner reports whether a process is the spawner. Its threads enter the networks of programs, so it seems to be in
-// one.
-func (s *spawner) isSpawner(pid int) bool { return s.command.Process.Pid == pid }
-
-// close closes all connections, and waits until the spawner has ended.
-func (s *spawner) close() error {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	for _, conn := range s.idle {
-		conn.close()
-	}
-	s.idle = nil
-	s.control.close()
-	return s.command.Wait()
-}
-
-// call sends a request, and waits for its response. Several requests can run at once.
-func (s *spawner) call(request spawnerRequest, attached ...*os.File) (spawnerResponse, []*os.File, error) {
-	var response spawnerResponse
-	var files []*os.File
-	conn, err := s.acquireConn()
-	if err != nil {
-		return spawnerResponse{}, nil, err
-	}
-	if err = conn.send(request, attached); err == nil {
-		files, err = conn.receive(&response)
-	}
-	switch {
-	case err != nil:
-		conn.close()
-		return spawnerResponse{}, nil, fmt.Errorf("the spawner process does not reply: %w", err)
-	case response.Errno != 0:
-		err = &os.SyscallError{Syscall: response.Error, Err: response.Errno}
-	case response.Error != "":
-		err = errors.New(response.Error)
-	}
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.idle = append(s.idle, conn)
-	return response, files, err
-}
-
-// acquireConn takes an idle connection, or makes a new one.
-func (s *spawner) acquireConn() (*spawnerConn, error) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if last := len(s.idle) - 1; last >= 0 {
-		idle := s.idle[last]
-		s.idle = s.idle[:last]
-		return idle, nil
-	}
-	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return nil, err
-	}
-	childEnd := os.NewFile(uintptr(pair[1]), "line")
-	defer childEnd.Close()
-	return newSpawnerConn(pair[0]), s.control.send(spawnerRequest{}, []*os.File{childEnd})
-}
-
-// SpawnerMain must be called at the beginning of main and TestMain, as process.KeeperMain. If this process was started
-// as the spawner, or by it, SpawnerMain does that work and never returns. Otherwise it does nothing.
+// SpawnerMain must be called at the beginning of main and TestMain, like process.KeeperMain. In a process that was
+// started as the spawner, or by startContained, it never returns. In all others, it does nothing.
 func SpawnerMain() {
 	if path, ok := os.LookupEnv(containedVariable); ok {
 		runContained(path)
@@ -136,7 +24,8 @@ func SpawnerMain() {
 	}
 	// If the caller ignores these signals, as nohup does, workers would inherit that. They don't if they are caught here.
 	signal.Notify(make(chan os.Signal, 1), unix.SIGHUP, unix.SIGINT, unix.SIGQUIT, unix.SIGTERM)
-	for control := newSpawnerConn(controlFD); ; {
+	control := newSpawnerConn(controlFD)
+	for {
 		var empty spawnerRequest
 		files, err := control.receive(&empty)
 		if err != nil {
@@ -182,7 +71,7 @@ func handleOnNewThread(request spawnerRequest, attached []*os.File) (response sp
 		if err != nil {
 			closeAll(files)
 			files = nil
-			errors.As(err, &response.Errno)
+			errors.As(err, &response.Errno) // spawner.call joins the two parts again
 			response.Error = strings.TrimSuffix(err.Error(), ": "+response.Errno.Error())
 		}
 	}()
@@ -239,7 +128,7 @@ func start(p program, mounts *os.File, streams []*os.File) (pid int, files []*os
 	if err := enter(mounts, unix.CLONE_NEWNS); err != nil {
 		return 0, nil, err
 	}
-	if p.Listens {
+	if p.InterceptListen {
 		if requests, err := interceptListen(); err == nil {
 			files = []*os.File{requests}
 		}
