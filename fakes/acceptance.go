@@ -53,7 +53,6 @@ func (s *Service) accept(number int, call call) (accepted acceptance, refusalSta
 	}
 	record := &s.journal[number-1]
 	record.Accepted, record.Replayed, record.ID = true, accepted.replayed, accepted.id
-	s.notify()
 	return accepted, 0
 }
 

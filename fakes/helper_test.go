@@ -254,18 +254,15 @@ func (s *testService) await(what string, wanted func(fakes.Record) bool) fakes.R
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
 	defer cancel()
-	for {
-		changed := s.Changed()
-		journal := s.Journal()
-		if found := slices.IndexFunc(journal, wanted); found >= 0 {
-			return journal[found]
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			s.t.Fatalf("no record that is %s: %+v", what, journal)
-		}
+	var journal []fakes.Record
+	err := clock.Until(ctx, func(context.Context) (bool, error) {
+		journal = s.Journal()
+		return slices.ContainsFunc(journal, wanted), nil
+	})
+	if err != nil {
+		s.t.Fatalf("no record that is %s: %+v", what, journal)
 	}
+	return journal[slices.IndexFunc(journal, wanted)]
 }
 
 func (s *testService) awaitOutcome(outcome string) fakes.Record {

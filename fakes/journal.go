@@ -71,7 +71,6 @@ func (s *Service) record(caller workerID, call call) (int, *scenario.Entry) {
 		s.used[entry] = true
 	}
 	s.journal = append(s.journal, record)
-	s.notify()
 	return record.Number, entry
 }
 
@@ -97,5 +96,4 @@ func (s *Service) updateRecord(number int, change func(*Record)) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	change(&s.journal[number-1])
-	s.notify()
 }

@@ -39,7 +39,6 @@ type Service struct {
 	idsByRef    map[string][]string
 	objects     map[string]map[string]any // the fields that were answered last, by id
 	servers     map[workerID]*Server
-	changed     chan struct{}
 	closed      bool
 }
 
@@ -58,27 +57,13 @@ func New(name string, definition scenario.Service, script Script, gate *fault.Ga
 		name: name, logPath: definition.Log, procedures: definition.Proto.Methods, script: script, gate: gate,
 		kinds: map[RecordKind]int{}, counts: map[selection]int{}, used: map[*scenario.Entry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
-		objects: map[string]map[string]any{}, servers: map[workerID]*Server{}, changed: make(chan struct{}),
+		objects: map[string]map[string]any{}, servers: map[workerID]*Server{},
 	}
 	for _, entry := range definition.Calls.Entries {
 		method, _ := entry.Value.Method()
 		s.endpoints = append(s.endpoints, endpoint{entry.Name, entry.Value, method, entry.Value.Patterns()})
 	}
 	return s
-}
-
-// Changed returns a channel that is closed when the journal changes. Call it before Journal, or a change between the
-// two calls is missed.
-func (s *Service) Changed() <-chan struct{} {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	return s.changed
-}
-
-// notify wakes everything that waits for Changed. The caller holds the mutex.
-func (s *Service) notify() {
-	close(s.changed)
-	s.changed = make(chan struct{})
 }
 
 // Close closes the servers of all workers. The journal can still be read.
