@@ -2,8 +2,8 @@ package fakes
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
-	"strconv"
 
 	"lostreply/harness/scenario"
 )
@@ -11,18 +11,18 @@ import (
 // acceptance is what the service remembers of a call that it accepted. Its zero value stands for a call that it did not
 // accept.
 type acceptance struct {
-	id           string
-	key          string         // its key in Service.acceptances; empty for none
-	request      string         // the whole call, to compare it with later calls that have the same key
-	answerFields map[string]any // the fields of the default answer
-	replayed     bool           // a call with the same key was accepted before, so this call did nothing new
+	id          string
+	key         string         // its key in Service.acceptances; empty for none
+	request     string         // the whole call, to compare it with later calls that have the same key
+	replyFields map[string]any // the fields of the first reply, which a replay gets again
+	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 }
 
 // accept does what a call asks for. If its key is known, the call gets the first acceptance again, and nothing new is
 // done. If the key is known from a different call, accept returns the status of a refusal instead.
 //
-// With Web Push, a message with a known Topic replaces the previous one. That is `reused` below 300: the different call
-// is accepted, but it counts as a replay, because the user still sees one message.
+// If the key's setting `reused` is below 300, the different call replaces the first one, as a Web Push message with a
+// known Topic does. It counts as a replay, because the user still sees one message.
 func (s *Service) accept(number int, call call) (accepted acceptance, refusalStatus int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -58,20 +58,16 @@ func (s *Service) accept(number int, call call) (accepted acceptance, refusalSta
 
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
 func (s *Service) newID(call call) string {
-	prefix := call.definition.ID
+	prefix, format := call.definition.ID, "%s%d"
 	if prefix == "" {
-		prefix = s.name + "-msg-"
+		prefix, format = s.name+"-msg-", "%s%04d"
 	}
 	s.lastIDs[prefix]++
-	number := strconv.Itoa(s.lastIDs[prefix])
-	if call.definition.ID != "" {
-		return prefix + number
-	}
-	return prefix + "0000"[min(4, len(number)):] + number
+	return fmt.Sprintf(format, prefix, s.lastIDs[prefix])
 }
 
-// saveAnswer keeps the fields of a default answer, for later calls about the same id, and for replays of the same call.
-func (s *Service) saveAnswer(accepted acceptance, fields map[string]any) {
+// saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.
+func (s *Service) saveReply(accepted acceptance, fields map[string]any) {
 	if accepted.id == "" || accepted.replayed {
 		return
 	}
@@ -79,7 +75,7 @@ func (s *Service) saveAnswer(accepted acceptance, fields map[string]any) {
 	defer s.mutex.Unlock()
 	s.objects[accepted.id] = fields
 	if accepted.key != "" {
-		accepted.answerFields = fields
+		accepted.replyFields = fields
 		s.acceptances[accepted.key] = accepted
 	}
 }

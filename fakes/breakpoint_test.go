@@ -24,7 +24,7 @@ func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
 		if !record.Accepted || phase == fault.Reply && record.Outcome != fakes.OutcomeReplied {
 			t.Errorf("released at %s: %+v", phase, record)
 		}
-		expectAnswer(t, call.result(), 200, `{"id":"push-msg-0001","replayed":false}`)
+		expectReply(t, call.result(), 200, `{"id":"push-msg-0001","replayed":false}`)
 
 		if history := historyOf(s); history != "a.1 call request push.send#1 (POST /send) key=k\n"+
 			"a.1 call reply push.send#1 (POST /send) key=k" {
@@ -44,13 +44,13 @@ func historyOf(s *testService) string {
 func TestABreakpointStopsOnlyItsOwnCall(t *testing.T) {
 	policy := newHoldAt("sms.send", fault.Request)
 	s := newTestService(t, "sms", sms, "", policy)
-	expectAnswer(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
+	expectReply(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
 	call := s.begin("POST", "/send", `{"ref":"task-1"}`)
 	s.awaitReached(policy.breakpoint)
 	// Meanwhile, the same worker's other calls get through.
-	expectAnswer(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0001"}`)
+	expectReply(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0001"}`)
 	s.resolve(policy.breakpoint, fault.Target.Release)
-	expectAnswer(t, call.result(), 200, `{"id":"sms-msg-0002"}`)
+	expectReply(t, call.result(), 200, `{"id":"sms-msg-0002"}`)
 }
 
 func TestAHeldReplyHasTheStateBeforeTheBreakpoint(t *testing.T) {
@@ -60,7 +60,7 @@ func TestAHeldReplyHasTheStateBeforeTheBreakpoint(t *testing.T) {
 	s.awaitReached(policy.breakpoint)
 	s.sendRef("task-1")
 	s.resolve(policy.breakpoint, fault.Target.Release)
-	expectAnswer(t, call.result(), 200, `{"ref":"task-1","count":0,"ids":[]}`)
+	expectReply(t, call.result(), 200, `{"ref":"task-1","count":0,"ids":[]}`)
 }
 
 func TestSeverClosesTheConnectionWithoutAReply(t *testing.T) {
@@ -78,7 +78,7 @@ func TestSeverClosesTheConnectionWithoutAReply(t *testing.T) {
 	}
 }
 
-func TestABlackHoleIsSilentUntilTheCallerHangsUp(t *testing.T) {
+func TestABlackholeLastsUntilTheCallerHangsUp(t *testing.T) {
 	for _, phase := range fault.Phases() {
 		policy := newHoldAt("push.send", phase)
 		s := newTestService(t, "push", push, "", policy)
@@ -93,7 +93,7 @@ func TestABlackHoleIsSilentUntilTheCallerHangsUp(t *testing.T) {
 	}
 }
 
-func TestAFaultCanAnswerInPlaceOfTheService(t *testing.T) {
+func TestAFaultCanReplyInPlaceOfTheService(t *testing.T) {
 	policy := newHoldAt("push.send", fault.Request)
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
@@ -133,7 +133,7 @@ func TestADeadWorkersHeldRequestDoesNotArrive(t *testing.T) {
 	s.expectStoppedAt(fault.Request, "")
 	// The calls of its next incarnation arrive.
 	s.url, _ = s.connect("a", 2)
-	expectAnswer(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":false}`)
+	expectReply(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":false}`)
 	if record := s.onlyRecord(); record.Worker != "a" || record.Incarnation != 2 {
 		t.Errorf("record %+v", record)
 	}

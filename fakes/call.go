@@ -35,7 +35,7 @@ type call struct {
 	procedure  protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
 	fields     map[string]any                // from the URL and the body
 	violation  string                        // what is wrong with the call; empty if nothing is
-	status     int                           // of the answer to a violation
+	status     int                           // of the reply to a violation
 	// incomplete is true if the connection ended in the middle of the call. That is not a violation: the worker may have
 	// been killed while it was writing. The service ignores the call, but has a record of it.
 	incomplete bool
@@ -130,7 +130,7 @@ func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 }
 
 // handleUnlisted handles a call that system.yaml does not list. A GET or HEAD changes nothing, so it gets a default
-// answer. Any other call is rejected: the checks may be about this very call, and would not see it.
+// reply. Any other call is rejected: the checks may be about this very call, and would not see it.
 func (s *Service) handleUnlisted(call *call, r *http.Request) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		call.kind = ReadRecord
@@ -163,8 +163,7 @@ func CallNameFor(urlPath string) string {
 	return name
 }
 
-// readHeaders rejects the call if a required header is missing. It reads the key, and the ref, which can also be a
-// field.
+// readHeaders checks the required headers, and reads the key and the ref. The ref is a field, or else a header.
 func (c *call) readHeaders(r *http.Request) {
 	for _, header := range c.definition.Headers {
 		if len(r.Header.Values(header)) == 0 {

@@ -23,18 +23,18 @@ type connection struct {
 	started bool           // a read has begun
 	streams *streamCounter // nil for HTTP/1.1
 	server  *Server
-	program *program // at the other end; nil for a service
+	peer    *peer // nil unless the connection carries peer calls
 	// replying is true from the beginning of a call until net/http has flushed its reply.
-	replying atomic.Bool
-	ended    atomic.Bool // the worker's side has ended, or was reset
-	refused  atomic.Bool // the journal records that net/http refused a request
-	silent   atomic.Bool // a fault has silenced it: all input is discarded
+	replying   atomic.Bool
+	ended      atomic.Bool // the worker's side has ended, or was reset
+	refused    atomic.Bool // the journal records that net/http refused a request
+	blackholed atomic.Bool // all input is discarded
 }
 
 // connectionKey finds the connection in a request's context.
 type connectionKey struct{}
 
-// Serve answers the calls on a connection of the worker to the service. It returns at once.
+// Serve handles the calls on a worker's connection to the service. It returns at once.
 func (s *Server) Serve(raw net.Conn) {
 	if s.service.name == scenario.MailName {
 		s.serveMail(raw)
@@ -75,10 +75,10 @@ func (s *Server) serveHTTP(conn *connection) {
 	}()
 }
 
-// remove forgets a connection that has ended, and closes the one to its program.
+// remove forgets a connection that has ended, and closes its peer.
 func (s *Server) remove(conn *connection) {
-	if conn.program != nil {
-		_ = conn.program.Conn.Close()
+	if conn.peer != nil {
+		_ = conn.peer.Conn.Close()
 	}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -128,13 +128,13 @@ func (l listener) Close() error { return nil }
 // Addr returns an empty address, as there is no socket.
 func (l listener) Addr() net.Addr { return &net.TCPAddr{} }
 
-// connState is called by net/http. A connection is idle between two calls.
+// connState is called by net/http. StateIdle means that a reply is flushed, and the next call has not begun.
 func (s *Server) connState(conn net.Conn, state http.ConnState) {
 	c := conn.(*connection)
 	switch state {
 	case http.StateIdle:
 		c.replying.Store(false)
-		if c.program != nil && c.program.closed.Load() {
+		if c.peer != nil && c.peer.closed.Load() {
 			_ = c.Close()
 		}
 	case http.StateClosed:
@@ -151,7 +151,7 @@ func (c *connection) Read(data []byte) (int, error) {
 		}
 	}
 	n, err := c.reader.Read(data)
-	for err == nil && c.silent.Load() {
+	for err == nil && c.blackholed.Load() {
 		n, err = c.reader.Read(data)
 	}
 	if c.streams != nil {
@@ -167,10 +167,10 @@ func (c *connection) Read(data []byte) (int, error) {
 // server of net/http needs one.
 func (c *connection) RemoteAddr() net.Addr { return &net.TCPAddr{} }
 
-// Write sends what net/http writes. If no call is being answered, an HTTP/1 reply is net/http's own: it could not read
+// Write sends what net/http writes. If no call is in progress, an HTTP/1 reply is net/http's own: it could not read
 // what the worker sent.
 func (c *connection) Write(data []byte) (int, error) {
-	isRefusal := bytes.HasPrefix(data, []byte("HTTP/1.")) && !c.replying.Load() && c.program == nil
+	isRefusal := bytes.HasPrefix(data, []byte("HTTP/1.")) && !c.replying.Load() && c.peer == nil
 	if isRefusal && !c.refused.Swap(true) {
 		line, _, _ := bytes.Cut(data, []byte("\r\n"))
 		c.server.service.recordRefusal(c.server.id, string(line), c.ended.Load())

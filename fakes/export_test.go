@@ -1,4 +1,4 @@
 package fakes
 
 // Counts counts the whole journal.
-func (c *Service) Counts() Counts { return countsOf(c.Journal()) }
+func (s *Service) Counts() Counts { return countsOf(s.Journal()) }

@@ -21,7 +21,7 @@ const (
 	hangUp                     // the connection is closed, unless it is already
 )
 
-// gatedCall takes a call to a fake or to another program through the gate. It is the fault.Target of the call.
+// gatedCall takes a call to a fake, or a peer call, through the gate. It is the call's fault.Target.
 type gatedCall struct {
 	server    *Server
 	conn      *connection
@@ -41,8 +41,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	conn.replying.Store(true)
 	gated := gatedCall{server: s, conn: conn, writer: w, callerCtx: r.Context()}
 	var action connAction
-	if conn.program != nil {
-		action = conn.program.serve(gated, r)
+	if conn.peer != nil {
+		action = conn.peer.serve(gated, r)
 	} else {
 		action = s.service.serve(gated, r)
 	}
@@ -86,11 +86,11 @@ func (g *gatedCall) Fail(code string) {
 	if err != nil {
 		status = http.StatusInternalServerError
 	}
-	g.action = g.reply(refusal(status, "this call fails, as the scenario says"))
+	g.action = g.sendReply(refusal(status, "this call fails, as the scenario says"))
 }
 
 // Blackhole keeps the connection open until the caller goes away, or the server is closed. A worker that is about to be
-// killed gets silence too. If it saw its connection end, it could still react.
+// killed is blackholed too: if it saw its connection end, it could still react.
 func (g *gatedCall) Blackhole() {
 	if g.decision.Abandoned {
 		g.noteOutcome(OutcomeAbandoned, 0)
@@ -111,35 +111,35 @@ func (g *gatedCall) Sever() {
 	g.decision.ReportApplied()
 }
 
-// reply sends the reply, or as much of it as the script says. The gate's decision counts as applied when the last byte
-// is sent, even if reply then waits for the caller to go away.
-func (g *gatedCall) reply(a answer) connAction {
+// sendReply sends the reply, or as much of it as the script says. The gate's decision counts as applied when the last
+// byte is sent, even if sendReply then waits for the caller to go away.
+func (g *gatedCall) sendReply(r reply) connAction {
 	defer g.decision.ReportApplied()
-	if a.message != nil {
-		a.body = a.message
+	if r.message != nil {
+		r.body = r.message
 	}
 	switch {
-	case a.silence == scenario.Hang:
+	case r.noReply == scenario.Hang:
 		g.noteOutcome(OutcomeHung, 0)
 		g.decision.ReportApplied()
 		<-g.callerCtx.Done()
-	case a.silence == scenario.Reset:
+	case r.noReply == scenario.Reset:
 		g.noteOutcome(OutcomeReset, 0)
 		network.Reset(g.conn.Conn)
-	case a.truncate != nil:
-		g.noteOutcome(OutcomeTruncated, a.status)
-		g.sendPart(a, *a.truncate)
-	case a.stall != nil:
-		g.noteOutcome(OutcomeStalled, a.status)
-		g.sendPart(a, *a.stall)
+	case r.truncate != nil:
+		g.noteOutcome(OutcomeTruncated, r.status)
+		g.sendPart(r, *r.truncate)
+	case r.stall != nil:
+		g.noteOutcome(OutcomeStalled, r.status)
+		g.sendPart(r, *r.stall)
 		g.decision.ReportApplied()
 		<-g.callerCtx.Done()
 	default:
-		g.noteOutcome(OutcomeReplied, a.status)
-		if a.isGRPC() {
-			g.sendGRPC(a)
+		g.noteOutcome(OutcomeReplied, r.status)
+		if r.isGRPC() {
+			g.sendGRPC(r)
 		} else {
-			g.send(a, len(a.body))
+			g.send(r, len(r.body))
 		}
 		return keepOpen
 	}
@@ -147,39 +147,39 @@ func (g *gatedCall) reply(a answer) connAction {
 }
 
 // sendPart sends the first bytes of the body. The headers always announce more than that, so that the caller notices.
-func (g *gatedCall) sendPart(a answer, size int) {
-	contentLength := len(a.body)
+func (g *gatedCall) sendPart(r reply, size int) {
+	contentLength := len(r.body)
 	if size >= contentLength {
 		size, contentLength = contentLength, contentLength+1
 	}
-	a.body = a.body[:size]
-	g.send(a, contentLength)
+	r.body = r.body[:size]
+	g.send(r, contentLength)
 }
 
 // setHeaders sets the headers of a reply. There is no Date, so that a reply has the same bytes in each run.
-func (g *gatedCall) setHeaders(a answer) http.Header {
+func (g *gatedCall) setHeaders(r reply) http.Header {
 	header := g.writer.Header()
 	header["Date"] = nil
 	header.Set("Content-Type", "application/json")
-	if a.isGRPC() {
+	if r.isGRPC() {
 		header.Set("Content-Type", "application/grpc")
 	}
-	for _, name := range slices.Sorted(maps.Keys(a.headers)) {
-		header.Set(name, a.headers[name])
+	for _, name := range slices.Sorted(maps.Keys(r.headers)) {
+		header.Set(name, r.headers[name])
 	}
 	return header
 }
 
 // send writes a reply to the socket. It ignores errors: they mean that the caller has gone away, and its request
 // counts all the same.
-func (g *gatedCall) send(a answer, contentLength int) {
+func (g *gatedCall) send(r reply, contentLength int) {
 	defer func() { _ = http.NewResponseController(g.writer).Flush() }()
-	header := g.setHeaders(a)
-	if scenario.HasNoBody(a.status) {
-		g.writer.WriteHeader(a.status)
+	header := g.setHeaders(r)
+	if scenario.HasNoBody(r.status) {
+		g.writer.WriteHeader(r.status)
 		return
 	}
 	header.Set("Content-Length", strconv.Itoa(contentLength))
-	g.writer.WriteHeader(a.status)
-	_, _ = g.writer.Write(a.body)
+	g.writer.WriteHeader(r.status)
+	_, _ = g.writer.Write(r.body)
 }

@@ -75,7 +75,7 @@ func (c *call) unpack(body []byte, compression string) (string, error) {
 	return compact.String(), err
 }
 
-// dropUnknownFields deletes the fields that the answer's message does not have.
+// dropUnknownFields deletes the fields that the reply's message does not have.
 func (c *call) dropUnknownFields(fields map[string]any) {
 	maps.DeleteFunc(fields, func(name string, value any) bool {
 		return c.procedure == nil ||
@@ -83,18 +83,18 @@ func (c *call) dropUnknownFields(fields map[string]any) {
 	})
 }
 
-// pack makes the gRPC message from the answer's body, which is JSON. Without a .proto file, only an empty message is
+// pack makes the gRPC message from the reply's body, which is JSON. Without a .proto file, only an empty message is
 // possible, which is valid for every type.
-func (a *answer) pack(c *call) error {
+func (r *reply) pack(c *call) error {
 	var message []byte
 	switch {
 	case !c.grpc:
 		return errors.New("only a gRPC call can get a gRPC status")
-	case !scenario.IsSuccess(a.status):
+	case !scenario.IsSuccess(r.status):
 		return nil
 	case c.procedure != nil:
 		output := dynamicpb.NewMessage(c.procedure.Output())
-		err := protojson.Unmarshal(a.body, output)
+		err := protojson.Unmarshal(r.body, output)
 		if err == nil {
 			message, err = proto.MarshalOptions{Deterministic: true}.Marshal(output)
 		}
@@ -102,28 +102,28 @@ func (a *answer) pack(c *call) error {
 			_, reason, _ := strings.Cut(err.Error(), "): ") // skip the position and the random spaces
 			return fmt.Errorf("the answer is not a valid %s: %s", c.procedure.Output().FullName(), reason)
 		}
-	case string(a.body) != "{}":
+	case string(r.body) != "{}":
 		return errors.New("the answer's message type is unknown: name the .proto file in system.yaml, with `proto: FILE`")
 	}
-	a.message = binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
-	a.message = append(a.message, message...)
+	r.message = binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
+	r.message = append(r.message, message...)
 	return nil
 }
 
-// isGRPC reports whether an answer has a gRPC message or a gRPC status.
-func (a answer) isGRPC() bool { return a.message != nil || scenario.Status(a.status).IsGRPC() }
+// isGRPC reports whether a reply has a gRPC message or a gRPC status.
+func (r reply) isGRPC() bool { return r.message != nil || scenario.Status(r.status).IsGRPC() }
 
-// sendGRPC sends a whole answer. A success is a message, with the status at the end. A refusal is a status in the
+// sendGRPC sends a whole reply. A success is a message, with the status at the end. A refusal is a status in the
 // headers, and nothing else: then a client knows that it may try again.
-func (g *gatedCall) sendGRPC(a answer) {
-	header := g.setHeaders(a)
-	if a.message != nil {
-		_, _ = g.writer.Write(a.message)
+func (g *gatedCall) sendGRPC(r reply) {
+	header := g.setHeaders(r)
+	if r.message != nil {
+		_, _ = g.writer.Write(r.message)
 		header.Set(http.TrailerPrefix+"Grpc-Status", "0")
 		return
 	}
-	header.Set("Grpc-Status", strconv.Itoa(a.status))
-	header.Set("Grpc-Message", grpcMessage(a.body))
+	header.Set("Grpc-Status", strconv.Itoa(r.status))
+	header.Set("Grpc-Message", grpcMessage(r.body))
 	g.writer.WriteHeader(http.StatusOK)
 }
 

@@ -64,12 +64,12 @@ func TestGRPCErrorMessageIsMinimallyEscaped(t *testing.T) {
 	own.Protocols.SetUnencryptedHTTP2(true)
 	defer own.CloseIdleConnections()
 	client := http.Client{Transport: own}
-	answer, err := client.Post(s.url+"/shop.Payments/Charge", "application/grpc", bytes.NewReader(make([]byte, 5)))
+	reply, err := client.Post(s.url+"/shop.Payments/Charge", "application/grpc", bytes.NewReader(make([]byte, 5)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = answer.Body.Close()
-	if got, want := answer.Header.Get("Grpc-Message"), "100%25 b%C3%BCsy, sorry?"; got != want {
+	_ = reply.Body.Close()
+	if got, want := reply.Header.Get("Grpc-Message"), "100%25 b%C3%BCsy, sorry?"; got != want {
 		t.Errorf("the message is %s, want %s", got, want)
 	}
 }

@@ -1,7 +1,7 @@
 package fakes
 
 import (
-	"maps"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,19 +33,20 @@ func (s *Service) Table(call string) check.Table {
 	return TableOf(records)
 }
 
-// Unused returns the entries of the script that have matched no call so far.
-func (s *Service) Unused() []scenario.Entry {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	var unused []scenario.Entry
-	for _, call := range slices.Sorted(maps.Keys(s.script)) {
-		for i := range s.script[call] {
-			if entry := &s.script[call][i]; !s.used[entry] {
-				unused = append(unused, *entry)
-			}
+// writeJournal replies to a program that reads the journal at the path `log`. The JSON is {"service": NAME, "records":
+// [{COLUMN: VALUE, …}, …]}, with the columns of JournalColumns.
+func (s *Service) writeJournal(w http.ResponseWriter) {
+	table := s.Table("")
+	records := make([]map[string]any, len(table.Rows))
+	for i, row := range table.Rows {
+		records[i] = make(map[string]any, len(row))
+		for j, column := range table.Columns {
+			records[i][column] = row[j]
 		}
 	}
-	return unused
+	w.Header()["Date"] = nil
+	w.Header().Set("Content-Type", "application/json")
+	_, _ = w.Write(mustMarshal(map[string]any{"service": s.name, "records": records}))
 }
 
 // record writes a call into the journal. It returns the number of the new record, and the entry of the script that
@@ -53,9 +54,9 @@ func (s *Service) Unused() []scenario.Entry {
 func (s *Service) record(caller workerID, call call) (int, *scenario.Entry) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.kinds[call.kind]++
+	s.countsByKind[call.kind]++
 	record := Record{
-		Number: len(s.journal) + 1, Kind: call.kind, Nth: s.kinds[call.kind], Call: call.name,
+		Number: len(s.journal) + 1, Kind: call.kind, Nth: s.countsByKind[call.kind], Call: call.name,
 		Worker: caller.worker, Incarnation: caller.incarnation, Method: call.method, Path: call.path,
 		Key: call.key, Ref: call.ref, Body: call.body, Fields: call.fields,
 		Outcome: OutcomePending, Violation: call.violation,
@@ -63,20 +64,18 @@ func (s *Service) record(caller workerID, call call) (int, *scenario.Entry) {
 	if call.incomplete {
 		record.Outcome = OutcomeIncomplete
 	}
-	entry := s.findEntry(call)
-	if call.incomplete || call.violation != "" {
-		entry = nil
-	}
-	if entry != nil {
-		s.used[entry] = true
-	}
 	s.journal = append(s.journal, record)
+	s.countForScript(call)
+	entry := s.findEntry(call)
+	if entry == nil || call.incomplete || call.violation != "" {
+		return record.Number, nil
+	}
+	s.used[entry] = true
 	return record.Number, entry
 }
 
-// recordRefusal records that net/http could not read what the worker sent, and is about to answer with the given status
-// line. If the connection ended in the middle of the headers, the worker may have been killed, so that is not a
-// violation.
+// recordRefusal records that net/http could not read what the worker sent, and is about to reply with this status
+// line. Incomplete headers are not a violation: the worker may have been killed while it was writing.
 func (s *Service) recordRefusal(caller workerID, line string, incomplete bool) {
 	if incomplete {
 		s.record(caller, call{kind: StrayRecord, incomplete: true})
@@ -91,7 +90,6 @@ func (s *Service) recordRefusal(caller workerID, line string, incomplete bool) {
 	s.updateRecord(number, func(record *Record) { record.Outcome, record.Status = OutcomeReplied, status })
 }
 
-// updateRecord changes a record of the journal.
 func (s *Service) updateRecord(number int, change func(*Record)) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()

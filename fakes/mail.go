@@ -25,7 +25,7 @@ type mailSession struct {
 	to   []string
 }
 
-// serveMail answers a connection as a mail server does.
+// serveMail handles a connection as a mail server does.
 func (s *Server) serveMail(raw net.Conn) {
 	c := s.newConnection(raw)
 	if !s.add(c) {
@@ -92,7 +92,7 @@ func (s *mailSession) Auth(string) (sasl.Server, error) {
 // handleCommand handles one command like an HTTP call, from its request to its reply. The call's ref is the address in
 // the command. Only DATA has fields. The error is the SMTP server's reply.
 func (s *mailSession) handleCommand(command, ref string, fields map[string]any) error {
-	// The service's definition lists the commands as paths: see services/smtp.yaml.
+	// harness/scenario/services/smtp.yaml lists the commands as paths.
 	call := call{kind: StrayRecord, method: http.MethodGet, path: "/" + command, ref: ref, fields: fields}
 	if fields != nil {
 		call.method = http.MethodPost
@@ -103,13 +103,13 @@ func (s *mailSession) handleCommand(command, ref string, fields map[string]any) 
 	s.server.service.match(&call)
 	call.method, call.path = command, ref // as the journal shows them
 	writer := &statusWriter{conn: s.mail, statuses: make(chan int)}
-	x := &exchange{call: call, gatedCall: gatedCall{
+	pending := &serviceCall{call: call, gatedCall: gatedCall{
 		server: s.server, conn: s.connection, writer: writer, callerCtx: s.mail.ctx,
 	}}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		if x.run() != keepOpen {
+		if pending.run() != keepOpen {
 			_ = s.Conn.Close()
 		}
 	}()

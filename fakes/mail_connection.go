@@ -120,7 +120,7 @@ func (w *statusWriter) WriteHeader(status int) { w.status = status }
 // Write drops the body.
 func (w *statusWriter) Write(body []byte) (int, error) { return len(body), nil }
 
-// Flush passes the status on, and returns when the mail server has answered, or the worker has hung up.
+// Flush passes the status on, and returns when the mail server has replied, or the worker has hung up.
 func (w *statusWriter) Flush() {
 	written := w.conn.nextWrite()
 	w.statuses <- w.status

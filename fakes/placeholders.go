@@ -16,7 +16,7 @@ type placeholders struct {
 	fields map[string]any    // of the call, as ${call.NAME}
 }
 
-// placeholdersFor returns the values for the answer to a call.
+// placeholdersFor returns the values for the reply to a call.
 func (s *Service) placeholdersFor(call call, accepted acceptance) placeholders {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()

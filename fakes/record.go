@@ -8,12 +8,11 @@ import (
 // RecordKind is the kind of a call.
 type RecordKind string
 
-// The kinds of calls. A request changes something. A read changes nothing, and is fine even if system.yaml does not
-// list it. Everything else is a stray: a call that system.yaml does not list, an incomplete call, or no HTTP at all.
+// The kinds of calls.
 const (
-	RequestRecord RecordKind = "request"
-	ReadRecord    RecordKind = "read"
-	StrayRecord   RecordKind = "stray"
+	RequestRecord RecordKind = "request" // it changes something
+	ReadRecord    RecordKind = "read"    // it changes nothing; system.yaml need not list it
+	StrayRecord   RecordKind = "stray"   // a write that system.yaml does not list, an incomplete call, or no HTTP at all
 )
 
 // The outcomes of calls: what the service did. It can't know what the worker got. Each outcome is recorded before it
@@ -56,8 +55,7 @@ type Record struct {
 	ID string
 
 	Status int // of the reply, by HTTP or gRPC; 0 for no reply
-	// Reply is the body of the reply. It is there even if a fault or the script kept it from the worker. It
-	// is empty if there was no reply.
+	// Reply is the body of the reply, even if the worker never got it. It is empty if the fake made none.
 	Reply   string
 	Outcome string // one of the outcomes above
 	// Violation says what was wrong with the call, or with the answer that system.yaml or the script gives it. It is empty
@@ -100,14 +98,14 @@ func countsOf(records []Record) Counts {
 }
 
 // list returns the counts with their names, for checks.
-func (t Counts) list() []check.NamedCount {
+func (c Counts) list() []check.NamedCount {
 	return []check.NamedCount{
-		{Name: "requests", Number: int64(t.Requests)},
-		{Name: "acceptances", Number: int64(t.Acceptances)},
-		{Name: "effects", Number: int64(t.Effects)},
-		{Name: "reads", Number: int64(t.Reads)},
-		{Name: "strays", Number: int64(t.Strays)},
-		{Name: "violations", Number: int64(t.Violations)},
+		{Name: "requests", Number: int64(c.Requests)},
+		{Name: "acceptances", Number: int64(c.Acceptances)},
+		{Name: "effects", Number: int64(c.Effects)},
+		{Name: "reads", Number: int64(c.Reads)},
+		{Name: "strays", Number: int64(c.Strays)},
+		{Name: "violations", Number: int64(c.Violations)},
 	}
 }
 

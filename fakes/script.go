@@ -1,6 +1,15 @@
 package fakes
 
-import "lostreply/harness/scenario"
+import (
+	"maps"
+	"slices"
+
+	"lostreply/harness/scenario"
+)
+
+// Script says what happens to a service's calls in one scenario. Its keys are the names of the calls in system.yaml. A
+// call that matches no entry is accepted, and gets its usual answer.
+type Script map[string][]scenario.Entry
 
 // selection stands for the calls that an entry of a script counts: all calls with a name, or only those with a key, a
 // ref or both.
@@ -10,35 +19,39 @@ type selection struct {
 	ref  string // empty for any
 }
 
-// selections returns all selections that a call belongs to.
-func (c call) selections() []selection {
-	all := []selection{{name: c.name}}
-	if c.key != "" {
-		all = append(all, selection{name: c.name, key: c.key})
+// countForScript counts a call in each selection that it belongs to. The caller holds the mutex.
+func (s *Service) countForScript(call call) {
+	for _, key := range slices.Compact([]string{"", call.key}) {
+		for _, ref := range slices.Compact([]string{"", call.ref}) {
+			s.countsForScript[selection{call.name, key, ref}]++
+		}
 	}
-	if c.ref != "" {
-		all = append(all, selection{name: c.name, ref: c.ref})
-	}
-	if c.key != "" && c.ref != "" {
-		all = append(all, selection{name: c.name, key: c.key, ref: c.ref})
-	}
-	return all
 }
 
-// findEntry counts a call, and returns the first entry of the script that fits. It returns nil
-// if none fits. The caller holds the mutex.
+// findEntry returns the first entry of the script that fits a call, or nil. The caller holds the mutex.
 func (s *Service) findEntry(call call) *scenario.Entry {
-	for _, selection := range call.selections() {
-		s.counts[selection]++
-	}
 	script := s.script[call.name]
 	for i := range script {
 		entry := &script[i]
 		matches := (entry.Key == "" || entry.Key == call.key) && (entry.Ref == "" || entry.Ref == call.ref)
-		if matches && (entry.Request == 0 ||
-			s.counts[selection{name: call.name, key: entry.Key, ref: entry.Ref}] == entry.Request) {
+		if matches && (entry.Request == 0 || entry.Request == s.countsForScript[selection{call.name, entry.Key, entry.Ref}]) {
 			return entry
 		}
 	}
 	return nil
+}
+
+// Unused returns the entries of the script that have matched no call so far.
+func (s *Service) Unused() []scenario.Entry {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	var unused []scenario.Entry
+	for _, call := range slices.Sorted(maps.Keys(s.script)) {
+		for i := range s.script[call] {
+			if entry := &s.script[call][i]; !s.used[entry] {
+				unused = append(unused, *entry)
+			}
+		}
+	}
+	return unused
 }

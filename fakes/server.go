@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 
 	"lostreply/harness/fault"
@@ -23,10 +25,10 @@ type workerID struct {
 
 func (id workerID) String() string { return fmt.Sprintf("%s.%d", id.worker, id.incarnation) }
 
-// Server answers the calls of one incarnation of a worker to a service, or to the other programs of its system. It
-// listens nowhere: the caller passes it the worker's connections by Serve or ServeProgram.
+// Server handles the calls of one incarnation of a worker: those to one service, or its peer calls. It listens nowhere:
+// Serve or ServePeer gives it the worker's connections.
 type Server struct {
-	service     *Service // nil for the other programs
+	service     *Service // nil for peer calls
 	description string   // the service or the programs, for messages
 	gate        *fault.Gate
 	id          workerID
@@ -36,11 +38,11 @@ type Server struct {
 	ctx         context.Context  // ends when the server is closed
 	cancel      context.CancelCauseFunc
 
-	mutex    sync.Mutex // guards the fields below
-	closed   bool
-	open     map[*connection]bool
-	lastConn map[string]*connection // the connection of the last call, by name
-	calls    int                    // in progress. Over HTTP/2, they can outlive their connection.
+	mutex          sync.Mutex // guards the fields below
+	closed         bool
+	open           map[*connection]bool
+	lastConnection map[string]*connection // the connection of the last call, by name
+	calls          int                    // in progress. Over HTTP/2, they can outlive their connection.
 	// changed is closed, and replaced, when a connection or a call ends. Over HTTP/2, also when a call begins.
 	changed chan struct{}
 }
@@ -66,7 +68,7 @@ func newServer(description string, service *Service, gate *fault.Gate, id worker
 	s := &Server{
 		description: description, service: service, gate: gate, id: id, ctx: ctx, cancel: cancel,
 		incoming: make(chan *connection), stopped: make(chan struct{}),
-		open: map[*connection]bool{}, lastConn: map[string]*connection{}, changed: make(chan struct{}),
+		open: map[*connection]bool{}, lastConnection: map[string]*connection{}, changed: make(chan struct{}),
 	}
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
@@ -96,10 +98,7 @@ func newServer(description string, service *Service, gate *fault.Gate, id worker
 func (s *Server) Close() {
 	s.mutex.Lock()
 	s.closed = true
-	open := make([]*connection, 0, len(s.open))
-	for conn := range s.open {
-		open = append(open, conn)
-	}
+	open := slices.Collect(maps.Keys(s.open))
 	s.mutex.Unlock()
 	s.cancel(fmt.Errorf("calls of %s: %w", s.id, ErrClosed))
 	_ = s.http.Close()
@@ -111,8 +110,8 @@ func (s *Server) Close() {
 	_ = s.waitUntilEmpty(context.Background())
 }
 
-// Settle waits until every connection has been read to its end, and every call on it has been answered. Call it after
-// the worker has ended, and before you read the journal: a request that the worker sent just before its end could still
+// Settle waits until every connection has been read to its end, and every call on it has ended. Call it after the
+// worker has ended, and before you read the journal: a request that the worker sent just before its end could still
 // be missing there. Held calls must be released first, or Settle waits until ctx ends and returns an error.
 func (s *Server) Settle(ctx context.Context) error {
 	if err := s.waitUntilEmpty(ctx); err != nil {

@@ -60,7 +60,7 @@ func TestFiftyCallersAtOnce(t *testing.T) {
 	}
 }
 
-func TestEachCallOnAConnectionHasItsOwnAnswer(t *testing.T) {
+func TestEachCallOnAConnectionHasItsOwnReply(t *testing.T) {
 	script := "send: [{request: 2, answer: reset}]"
 	s := newTestService(t, "push", push, script, nil)
 	transport := &http.Transport{MaxConnsPerHost: 1}
@@ -72,11 +72,11 @@ func TestEachCallOnAConnectionHasItsOwnAnswer(t *testing.T) {
 		request.GetBody = nil
 		return do(t.Context(), client, request)
 	}
-	expectAnswer(t, send("k1"), 200, `{"id":"push-msg-0001","replayed":false}`)
+	expectReply(t, send("k1"), 200, `{"id":"push-msg-0001","replayed":false}`)
 	if got := send("k2"); got.err == nil {
 		t.Errorf("got %+v", got)
 	}
-	expectAnswer(t, send("k3"), 200, `{"id":"push-msg-0003","replayed":false}`)
+	expectReply(t, send("k3"), 200, `{"id":"push-msg-0003","replayed":false}`)
 	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 3})
 }
 
@@ -91,7 +91,7 @@ func TestASlowCallerDoesNotDelayOthers(t *testing.T) {
 	if _, err := io.WriteString(slow, head); err != nil {
 		t.Fatal(err)
 	}
-	expectAnswer(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":false}`)
+	expectReply(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":false}`)
 	if _, err := io.WriteString(slow, "}"); err != nil {
 		t.Fatal(err)
 	}
@@ -233,7 +233,7 @@ func TestTheCallOfAKilledProcessIsRecorded(t *testing.T) {
 	}
 	s.server.Close()
 	s.url, _ = s.connect("b", 1)
-	expectAnswer(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":true}`)
+	expectReply(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":true}`)
 	if unused := s.Unused(); unused != nil {
 		t.Errorf("unused entries %+v", unused)
 	}

@@ -16,10 +16,6 @@ import (
 // ErrClosed means that the service has been closed, so no worker can call it any more.
 var ErrClosed = errors.New("the service is closed")
 
-// Script says what happens to a service's calls in one scenario. Its keys are the names of the calls in system.yaml. A
-// call that matches no entry is accepted, and gets its usual answer.
-type Script map[string][]scenario.Entry
-
 // Service is the fake of one service in one run. All its methods are safe for concurrent use.
 type Service struct {
 	name       string
@@ -29,17 +25,17 @@ type Service struct {
 	script     Script
 	gate       *fault.Gate
 
-	mutex       sync.Mutex // guards the fields below
-	journal     []Record
-	kinds       map[RecordKind]int
-	counts      map[selection]int
-	used        map[*scenario.Entry]bool // entries of the script that matched a call
-	lastIDs     map[string]int           // the number in the last new id, by the text before it
-	acceptances map[string]acceptance    // by idempotency key
-	idsByRef    map[string][]string
-	objects     map[string]map[string]any // the fields that were answered last, by id
-	servers     map[workerID]*Server
-	closed      bool
+	mutex           sync.Mutex // guards the fields below
+	journal         []Record
+	countsByKind    map[RecordKind]int
+	countsForScript map[selection]int
+	used            map[*scenario.Entry]bool // entries of the script that matched a call
+	lastIDs         map[string]int           // the number in the last new id, by its prefix
+	acceptances     map[string]acceptance    // by idempotency key
+	idsByRef        map[string][]string
+	objects         map[string]map[string]any // the fields of the last reply, by id
+	servers         map[workerID]*Server
+	closed          bool
 }
 
 // endpoint is a call of system.yaml, prepared for matching.
@@ -50,12 +46,12 @@ type endpoint struct {
 	patterns []*regexp.Regexp
 }
 
-// New makes a service that answers as system.yaml and the script say, and whose calls pass the gate. The definition and
+// New makes a service that replies as system.yaml and the script say, and whose calls pass the gate. The definition and
 // the script must be valid: see scenario.CheckService and scenario.CheckScript. The service must be closed.
 func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
 	s := &Service{
 		name: name, logPath: definition.Log, procedures: definition.Proto.Methods, script: script, gate: gate,
-		kinds: map[RecordKind]int{}, counts: map[selection]int{}, used: map[*scenario.Entry]bool{},
+		countsByKind: map[RecordKind]int{}, countsForScript: map[selection]int{}, used: map[*scenario.Entry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
 		objects: map[string]map[string]any{}, servers: map[workerID]*Server{},
 	}

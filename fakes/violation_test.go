@@ -82,11 +82,11 @@ func (s *testService) raw(text string) string {
 	if err := conn.(*net.TCPConn).CloseWrite(); err != nil {
 		s.t.Fatal(err)
 	}
-	answer, err := io.ReadAll(conn)
+	reply, err := io.ReadAll(conn)
 	if err != nil && !errors.Is(err, net.ErrClosed) {
-		s.t.Logf("reading the answer: %v", err)
+		s.t.Logf("reading the reply: %v", err)
 	}
-	return string(answer)
+	return string(reply)
 }
 
 func TestBytesThatAreNotHTTPAreAViolation(t *testing.T) {
@@ -133,7 +133,7 @@ func TestIncompleteCallIsNotARequest(t *testing.T) {
 	expectCounts(t, s.Counts(), fakes.Counts{Strays: 2})
 	// Once complete, the same call counts as a request.
 	if got := s.raw(head + "Connection: close\r\nContent-Length: 5\r\n\r\n12345"); got == "" {
-		t.Error("no answer")
+		t.Error("no reply")
 	}
 	expectCounts(t, s.Counts(), fakes.Counts{Strays: 2, Requests: 1, Acceptances: 1, Effects: 1})
 }

@@ -46,14 +46,14 @@ func rawMessage(firstLine string, header http.Header, body []byte) fault.RawText
 	return fault.RawText(fault.Truncate(text.String()+"\n"+shown, fault.MaxShownBytes))
 }
 
-// raw is the whole answer as the history shows it, even if the script sends only a part.
-func (a answer) raw() fault.RawText {
-	if a.silence != "" {
-		return fault.RawText("(no reply: " + a.silence + ")")
+// raw is the whole reply as the history shows it, even if the script sends only a part.
+func (r reply) raw() fault.RawText {
+	if r.noReply != "" {
+		return fault.RawText("(no reply: " + r.noReply + ")")
 	}
 	header := http.Header{"Content-Type": {"application/json"}}
-	for name, value := range a.headers {
+	for name, value := range r.headers {
 		header.Set(name, value)
 	}
-	return rawReply(a.status, header, a.body)
+	return rawReply(r.status, header, r.body)
 }

@@ -8,7 +8,7 @@ import (
 	"lostreply/fakes"
 )
 
-func expectAnswer(t *testing.T, got result, status int, body string) {
+func expectReply(t *testing.T, got result, status int, body string) {
 	t.Helper()
 	if got.err != nil || got.status != status || got.body != body {
 		t.Errorf("got %d %q, error %v; want %d %q", got.status, got.body, got.err, status, body)
@@ -24,9 +24,9 @@ func expectCounts(t *testing.T, got, want fakes.Counts) {
 
 func TestPushReplaysAKnownKey(t *testing.T) {
 	s := newTestService(t, "push", push, "", nil)
-	expectAnswer(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":false}`)
-	expectAnswer(t, s.send("k2"), 200, `{"id":"push-msg-0002","replayed":false}`)
-	expectAnswer(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":true}`)
+	expectReply(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":false}`)
+	expectReply(t, s.send("k2"), 200, `{"id":"push-msg-0002","replayed":false}`)
+	expectReply(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":true}`)
 	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 2})
 
 	record := s.Journal()[2]
@@ -43,11 +43,11 @@ func TestPushReplaysAKnownKey(t *testing.T) {
 
 func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
 	s := newTestService(t, "sms", sms, "", nil)
-	expectAnswer(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
-	expectAnswer(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0001"}`)
-	expectAnswer(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0002"}`)
-	expectAnswer(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0003"}`)
-	expectAnswer(t, s.query("task-1"), 200,
+	expectReply(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
+	expectReply(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0001"}`)
+	expectReply(t, s.sendRef("task-2"), 200, `{"id":"sms-msg-0002"}`)
+	expectReply(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0003"}`)
+	expectReply(t, s.query("task-1"), 200,
 		`{"ref":"task-1","count":2,"ids":["sms-msg-0001","sms-msg-0003"]}`)
 	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 3, Reads: 2})
 }
@@ -55,10 +55,10 @@ func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
 func TestAServiceCanIgnoreKeys(t *testing.T) {
 	s := newTestService(t, "letter", "calls: {send: {post: /send, key: {header: Idempotency-Key, replays: false}}}", "", nil)
 	s.send("k1")
-	expectAnswer(t, s.send("k1"), 200, `{"id":"letter-msg-0002"}`)
+	expectReply(t, s.send("k1"), 200, `{"id":"letter-msg-0002"}`)
 }
 
-func TestTheDefaultAnswerRepeatsTheCallAndAddsAnID(t *testing.T) {
+func TestTheDefaultReplyRepeatsTheCallAndAddsAnID(t *testing.T) {
 	s := newTestService(t, "shop", `calls:
   order: {post: /orders, id: ord_, answer: {body: {state: new}}}
   pay: {post: "/orders/{id}/pay", answer: {body: {state: paid}}}
@@ -77,7 +77,7 @@ func TestTheDefaultAnswerRepeatsTheCallAndAddsAnID(t *testing.T) {
 				`"sum":4900,"tags":["x","y"],"zip":"007"}`},
 		{"POST", "/orders", "text/plain", "no fields", `{"id":"ord_3","state":"new"}`},
 	} {
-		expectAnswer(t, s.call(each.method, each.path, each.body, "Content-Type", each.kind), 200, each.want)
+		expectReply(t, s.call(each.method, each.path, each.body, "Content-Type", each.kind), 200, each.want)
 	}
 }
 
@@ -89,10 +89,10 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 		charge := func(body string) result {
 			return s.call("POST", "/charges", body, "Idempotency-Key", "k1", "Content-Type", "application/json")
 		}
-		expectAnswer(t, charge(`{"sum":1,"to":"a"}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`)
-		expectAnswer(t, charge(`{"sum":2,"to":"a"}`), status,
+		expectReply(t, charge(`{"sum":1,"to":"a"}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`)
+		expectReply(t, charge(`{"sum":2,"to":"a"}`), status,
 			`{"error":{"message":"the key k1 was used before, for another request"}}`+"\n")
-		expectAnswer(t, charge(`{"to":"a", "sum":1}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`) // reordered fields
+		expectReply(t, charge(`{"to":"a", "sum":1}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`) // reordered fields
 		expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 1})
 	}
 }
@@ -124,12 +124,12 @@ func TestStatusBeforeAndAfterAcceptance(t *testing.T) {
   - {request: 2, accept: true, answer: {status: 503, headers: {retry-after: "7"}}}`, nil)
 	for range 2 {
 		got := s.send("k1")
-		expectAnswer(t, got, 503, `{"error":{"message":"Service Unavailable"}}`+"\n")
+		expectReply(t, got, 503, `{"error":{"message":"Service Unavailable"}}`+"\n")
 		if after := got.header.Get("Retry-After"); after != "7" {
 			t.Errorf("Retry-After is %q", after)
 		}
 	}
-	expectAnswer(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":true}`)
+	expectReply(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":true}`)
 	journal := s.Journal()
 	if journal[0].Accepted || !journal[1].Accepted || journal[1].Status != 503 {
 		t.Errorf("before acceptance: %+v\nafter: %+v", journal[0], journal[1])
@@ -145,11 +145,11 @@ func TestSystemYAMLCanDefineTheWholeAnswer(t *testing.T) {
     answer: {status: 202, headers: {Content-Type: text/plain, X-Own: "${id}"}, body: "${id} ${ref} ${call.to.city}"}
   query: {get: /messages, ref: X-Ref, answer: {body: "${count} of ${ref}: ${ids}"}}`, "", nil)
 	got := s.call("POST", "/send", `{"ref":"task-1","to":{"city":"Bern"}}`)
-	expectAnswer(t, got, 202, "sms-msg-0001 task-1 Bern")
+	expectReply(t, got, 202, "sms-msg-0001 task-1 Bern")
 	if got.header.Get("Content-Type") != "text/plain" || got.header.Get("X-Own") != "sms-msg-0001" {
 		t.Errorf("headers %v", got.header)
 	}
-	expectAnswer(t, s.call("GET", "/messages", "", "X-Ref", "task-1"), 200, `1 of task-1: ["sms-msg-0001"]`)
+	expectReply(t, s.call("GET", "/messages", "", "X-Ref", "task-1"), 200, `1 of task-1: ["sms-msg-0001"]`)
 }
 
 func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
@@ -158,12 +158,12 @@ func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
   - {request: 2, accept: false, answer: {body: "accepted, trust me"}}
   - {request: 3, accept: false, answer: {status: 402, body: {error: {code: declined}}}}`, nil)
 	refused, changed := s.send("k"), s.send("k")
-	expectAnswer(t, refused, 500, `{"error":{"message":"Internal Server Error"}}`+"\n")
-	expectAnswer(t, changed, 202, "accepted, trust me")
+	expectReply(t, refused, 500, `{"error":{"message":"Internal Server Error"}}`+"\n")
+	expectReply(t, changed, 202, "accepted, trust me")
 	if refused.header.Get("X-Own") != "" || changed.header.Get("X-Own") != "yes" {
 		t.Errorf("headers of a refusal %v, of a changed answer %v", refused.header, changed.header)
 	}
-	expectAnswer(t, s.send("k"), 402, `{"error":{"code":"declined"}}`)
+	expectReply(t, s.send("k"), 402, `{"error":{"code":"declined"}}`)
 	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3})
 }
 
@@ -194,7 +194,7 @@ func TestAnswersAreFilledSafely(t *testing.T) {
 	s := newTestService(t, "sms", sms, "", nil)
 	// The quotes in the ref must not end the JSON string. The ${count} in the ref must stay as it is.
 	s.call("POST", "/send", `{"ref":"a\"b${count}\n"}`)
-	expectAnswer(t, s.call("GET", "/messages?ref=a%22b%24%7Bcount%7D%0A", ""), 200,
+	expectReply(t, s.call("GET", "/messages?ref=a%22b%24%7Bcount%7D%0A", ""), 200,
 		`{"ref":"a\"b${count}\n","count":1,"ids":["sms-msg-0001"]}`)
 }
 
@@ -205,13 +205,13 @@ func TestScriptedBodies(t *testing.T) {
   - {request: 3, answer: {status: 204}}
   - {request: 4, accept: false, answer: {status: 302, headers: {Location: /elsewhere}}}
   - {request: 5, answer: {body: ""}}`, nil)
-	expectAnswer(t, s.send("k"), 200, "<not json")
-	expectAnswer(t, s.send("k"), 201, "push-msg-0001")
-	expectAnswer(t, s.send("k"), 204, "")
+	expectReply(t, s.send("k"), 200, "<not json")
+	expectReply(t, s.send("k"), 201, "push-msg-0001")
+	expectReply(t, s.send("k"), 204, "")
 	ownRedirect := do(t.Context(), noRedirect(), newRequest(t, "POST", s.url+"/send", "{}",
 		"Idempotency-Key", "k"))
-	expectAnswer(t, ownRedirect, 302, `{"error":{"message":"Found"}}`+"\n")
-	expectAnswer(t, s.send("k"), 200, "")
+	expectReply(t, ownRedirect, 302, `{"error":{"message":"Found"}}`+"\n")
+	expectReply(t, s.send("k"), 200, "")
 	expectCounts(t, s.Counts(), fakes.Counts{Requests: 5, Acceptances: 4, Effects: 1})
 }
 
@@ -220,16 +220,16 @@ func TestQueriesAreScriptedByNumberAndRef(t *testing.T) {
   - {request: 1, answer: {status: 503}}
   - {request: 2, ref: task-1, answer: {body: '{"ref":"${ref}","count":0,"ids":[]}'}}`, nil)
 	s.sendRef("task-1")
-	expectAnswer(t, s.query("task-1"), 503, `{"error":{"message":"Service Unavailable"}}`+"\n")
-	expectAnswer(t, s.query("task-2"), 200, `{"ref":"task-2","count":0,"ids":[]}`)
-	expectAnswer(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
-	expectAnswer(t, s.query("task-1"), 200, `{"ref":"task-1","count":1,"ids":["sms-msg-0001"]}`)
+	expectReply(t, s.query("task-1"), 503, `{"error":{"message":"Service Unavailable"}}`+"\n")
+	expectReply(t, s.query("task-2"), 200, `{"ref":"task-2","count":0,"ids":[]}`)
+	expectReply(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
+	expectReply(t, s.query("task-1"), 200, `{"ref":"task-1","count":1,"ids":["sms-msg-0001"]}`)
 	if nth := s.Journal()[4].Nth; nth != 4 {
 		t.Errorf("the last query is the %dth", nth)
 	}
 }
 
-func TestAnAnswerHasNoDate(t *testing.T) {
+func TestAReplyHasNoDate(t *testing.T) {
 	s := newTestService(t, "push", push, "", nil)
 	want := "map[Content-Length:[39] Content-Type:[application/json]]"
 	if got := fmt.Sprint(s.send("k").header); got != want {

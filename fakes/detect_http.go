@@ -11,6 +11,22 @@ import (
 	"lostreply/harness/network"
 )
 
+// IsHTTP reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. Peek returns
+// the first count bytes, or fewer if the client sends no more. IsHTTP asks for as few bytes as it can, because a client
+// of another protocol may send a few bytes and then wait for a reply.
+func IsHTTP(peek func(count int) []byte) bool {
+	for count := 1; ; count++ {
+		first := peek(count)
+		if len(first) < count {
+			return false
+		}
+		if last := first[count-1]; last < 'A' || last > 'Z' {
+			first = peek(count + 1)
+			return last == ' ' && count > 1 && len(first) > count && first[count] == '/'
+		}
+	}
+}
+
 // ReadFirstCall reads the method, path and headers of the first call on a connection to an unknown host, which gets no
 // reply. It returns nil if the worker does not speak HTTP.
 func ReadFirstCall(conn *network.Connection) *http.Request {

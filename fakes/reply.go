@@ -11,27 +11,27 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// answer is what the worker gets for a call.
-type answer struct {
-	silence string // scenario.Hang or scenario.Reset; empty if something is sent
+// reply is what the worker gets for a call.
+type reply struct {
+	noReply string // scenario.Hang or scenario.Reset; empty if something is sent
 	status  int    // of HTTP or gRPC
 	headers map[string]string
 	body    []byte // JSON, or any text
 	message []byte // gRPC sends this form of the body
-	// truncate and stall are how many bytes of the body are sent before the connection closes, or falls silent. They are
-	// nil if the whole body is sent.
+	// truncate and stall are how many bytes of the body are sent before the connection closes, or stalls. They are nil
+	// if the whole body is sent.
 	truncate *int
 	stall    *int
 }
 
-// refusal makes the answer to a call that is refused: JSON with an explanation. The explanation is inside an object
+// refusal makes the reply to a call that is refused: JSON with an explanation. The explanation is inside an object
 // because some SDKs fail if `error` is a string.
-func refusal(status int, explanation string) answer {
+func refusal(status int, explanation string) reply {
 	if scenario.Status(status).IsGRPC() {
-		return answer{status: status, body: []byte(explanation)}
+		return reply{status: status, body: []byte(explanation)}
 	}
 	body := map[string]any{"error": map[string]any{"message": explanation}}
-	return answer{status: status, body: append(mustMarshal(body), '\n')}
+	return reply{status: status, body: append(mustMarshal(body), '\n')}
 }
 
 func mustMarshal(value any) []byte {
@@ -42,9 +42,9 @@ func mustMarshal(value any) []byte {
 	return text
 }
 
-// answer makes the answer to a call. The script's answer changes the usual answer of system.yaml. If the script refuses
-// the call, it replaces the usual answer, which may report things that were not done.
-func (s *Service) answer(call call, entry *scenario.Entry, accepted acceptance) answer {
+// makeReply starts with the default reply, applies the answer in system.yaml, and then the script's answer. If the
+// script refuses the call, the answer in system.yaml is left out: it may report things that were not done.
+func (s *Service) makeReply(call call, entry *scenario.Entry, accepted acceptance) reply {
 	base, scripted := &scenario.Answer{}, &scenario.Answer{}
 	if call.definition.Answer != nil {
 		base = call.definition.Answer
@@ -57,49 +57,49 @@ func (s *Service) answer(call call, entry *scenario.Entry, accepted acceptance) 
 		base = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
 	}
 	if scripted.Silence != "" || base.Silence != "" {
-		return answer{silence: cmp.Or(scripted.Silence, base.Silence)}
+		return reply{noReply: cmp.Or(scripted.Silence, base.Silence)}
 	}
 	values := s.placeholdersFor(call, accepted)
-	result := answer{status: http.StatusOK, headers: map[string]string{}}
-	fields := s.fieldsFor(call, accepted)
+	result := reply{status: http.StatusOK, headers: map[string]string{}}
+	fields := s.defaultFields(call, accepted)
 	if call.grpc {
 		call.dropUnknownFields(fields)
 	}
-	for _, layer := range []*scenario.Answer{base, scripted} {
-		if layer.Status != 0 {
-			result.status = int(layer.Status)
+	for _, answer := range []*scenario.Answer{base, scripted} {
+		if answer.Status != 0 {
+			result.status = int(answer.Status)
 		}
-		for _, header := range layer.Headers.Entries {
+		for _, header := range answer.Headers.Entries {
 			result.headers[http.CanonicalHeaderKey(header.Name)] = values.fill(header.Value, false)
 		}
-		switch body := layer.Body.Data.(type) {
+		switch body := answer.Body.Data.(type) {
 		case nil:
 		case string:
 			result.body, fields = []byte(values.fill(body, true)), map[string]any{}
 		case yaml.Map[yaml.Value]:
-			maps.Copy(fields, values.fillAll(layer.Body.Plain()).(map[string]any))
+			maps.Copy(fields, values.fillAll(answer.Body.Plain()).(map[string]any))
 			result.body = nil
 		default:
-			result.body = mustMarshal(values.fillAll(layer.Body.Plain()))
+			result.body = mustMarshal(values.fillAll(answer.Body.Plain()))
 		}
-		if layer.Truncate != nil || layer.Stall != nil {
-			result.truncate, result.stall = layer.Truncate, layer.Stall
+		if answer.Truncate != nil || answer.Stall != nil {
+			result.truncate, result.stall = answer.Truncate, answer.Stall
 		}
 	}
 	if result.body == nil {
 		result.body = mustMarshal(fields)
-		s.saveAnswer(accepted, fields)
+		s.saveReply(accepted, fields)
 	}
 	return result
 }
 
-// fieldsFor returns the fields of the default answer: those of the call, an id, and what was answered about that id
-// before. A replay gets the fields of the first answer.
-func (s *Service) fieldsFor(call call, accepted acceptance) map[string]any {
+// defaultFields returns the fields of the default reply: those of the call, an id, and those of the last reply about
+// that id. A replay gets the fields of the first reply.
+func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if accepted.replayed && accepted.answerFields != nil {
-		return maps.Clone(accepted.answerFields)
+	if accepted.replayed && accepted.replyFields != nil {
+		return maps.Clone(accepted.replyFields)
 	}
 	fields := map[string]any{}
 	id := cmp.Or(accepted.id, idOf(call))

@@ -20,18 +20,18 @@ import (
 // a reader for the replies.
 func connectToProgram(
 	t *testing.T, gate *fault.Gate, handler http.HandlerFunc,
-) (worker net.Conn, answers *bufio.Reader, program *httptest.Server) {
+) (worker net.Conn, replies *bufio.Reader, program *httptest.Server) {
 	t.Helper()
 	program = httptest.NewServer(handler)
 	t.Cleanup(program.Close)
-	server := fakes.NewProgramServer("a", 1, gate)
+	server := fakes.NewPeerServer("a", 1, gate)
 	var open network.Shared
 	address, err := open.Serve("", 0, func(near net.Conn) {
 		far, err := net.Dial("tcp", program.Listener.Addr().String())
 		if err != nil {
 			t.Error(err)
 		}
-		server.ServeProgram(near, far, "billing")
+		server.ServePeer(near, far, "billing")
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func connectToProgram(
 
 func TestACallReachesAProgramUnchanged(t *testing.T) {
 	var callers []string
-	worker, answers, _ := connectToProgram(t, fault.New(holdNothing{}), func(w http.ResponseWriter, r *http.Request) {
+	worker, replies, _ := connectToProgram(t, fault.New(holdNothing{}), func(w http.ResponseWriter, r *http.Request) {
 		callers = append(callers, r.RemoteAddr)
 		got, err := httputil.DumpRequest(r, true)
 		if err != nil {
@@ -71,11 +71,11 @@ func TestACallReachesAProgramUnchanged(t *testing.T) {
 		want := "HTTP/1.1 201 Created\r\n" + closing + fmt.Sprintf("Content-Length: %d\r\n", len(call)) +
 			"Set-Cookie: a=1\r\nSet-Cookie: b=2\r\n\r\n" + call
 		got := make([]byte, len(want))
-		if _, err := io.ReadFull(answers, got); err != nil || string(got) != want {
+		if _, err := io.ReadFull(replies, got); err != nil || string(got) != want {
 			t.Errorf("%v, got\n%s\nwant\n%s", err, got, want)
 		}
 	}
-	if _, err := answers.ReadByte(); err != io.EOF {
+	if _, err := replies.ReadByte(); err != io.EOF {
 		t.Errorf("the program closed its end, but the worker read: %v", err)
 	}
 	if len(callers) != 2 || callers[0] != callers[1] {
@@ -84,21 +84,21 @@ func TestACallReachesAProgramUnchanged(t *testing.T) {
 }
 
 func TestAProgramCanCloseTheConnectionBetweenTwoCalls(t *testing.T) {
-	worker, answers, program := connectToProgram(t, fault.New(holdNothing{}), func(http.ResponseWriter, *http.Request) {})
+	worker, replies, program := connectToProgram(t, fault.New(holdNothing{}), func(http.ResponseWriter, *http.Request) {})
 	fmt.Fprint(worker, "GET / HTTP/1.1\r\nHost: billing\r\n\r\n")
-	answer, err := http.ReadResponse(answers, nil)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		t.Fatalf("%+v, %v", answer, err)
+	reply, err := http.ReadResponse(replies, nil)
+	if err != nil || reply.StatusCode != http.StatusOK {
+		t.Fatalf("%+v, %v", reply, err)
 	}
 	program.CloseClientConnections()
-	if _, err := answers.ReadByte(); err != io.EOF {
+	if _, err := replies.ReadByte(); err != io.EOF {
 		t.Errorf("the connection did not end: %v", err)
 	}
 }
 
 func TestAStreamOfEventsReachesTheWorkerAtOnce(t *testing.T) {
 	headersRead, hungUp := make(chan struct{}), make(chan struct{})
-	worker, answers, _ := connectToProgram(t, fault.New(holdNothing{}), func(w http.ResponseWriter, r *http.Request) {
+	worker, replies, _ := connectToProgram(t, fault.New(holdNothing{}), func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
 		_ = http.NewResponseController(w).Flush()
 		<-headersRead
@@ -111,7 +111,7 @@ func TestAStreamOfEventsReachesTheWorkerAtOnce(t *testing.T) {
 	for _, end := range []string{"\r\n", "data: first\n"} { // end of the headers, then the first event
 		for line := ""; line != end; {
 			var err error
-			if line, err = answers.ReadString('\n'); err != nil {
+			if line, err = replies.ReadString('\n'); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -124,7 +124,7 @@ func TestAStreamOfEventsReachesTheWorkerAtOnce(t *testing.T) {
 }
 
 func TestAnotherProtocolCanFollowACall(t *testing.T) {
-	worker, answers, _ := connectToProgram(t, fault.New(holdNothing{}), func(w http.ResponseWriter, r *http.Request) {
+	worker, replies, _ := connectToProgram(t, fault.New(holdNothing{}), func(w http.ResponseWriter, r *http.Request) {
 		conn, buffered, err := http.NewResponseController(w).Hijack()
 		if err != nil {
 			t.Error(err)
@@ -135,12 +135,12 @@ func TestAnotherProtocolCanFollowACall(t *testing.T) {
 		_, _ = io.Copy(conn, buffered)
 	})
 	fmt.Fprint(worker, "GET / HTTP/1.1\r\nHost: billing\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n")
-	answer, err := http.ReadResponse(answers, nil)
-	if err != nil || answer.StatusCode != http.StatusSwitchingProtocols || answer.Header.Get("Upgrade") != "echo" {
-		t.Fatalf("%+v, %v", answer, err)
+	reply, err := http.ReadResponse(replies, nil)
+	if err != nil || reply.StatusCode != http.StatusSwitchingProtocols || reply.Header.Get("Upgrade") != "echo" {
+		t.Fatalf("%+v, %v", reply, err)
 	}
 	fmt.Fprintln(worker, "hello")
-	if echo, err := answers.ReadString('\n'); echo != "hello\n" {
+	if echo, err := replies.ReadString('\n'); echo != "hello\n" {
 		t.Errorf("got %q, %v", echo, err)
 	}
 }
@@ -159,13 +159,13 @@ func TestACallBeginsWithAMethodAndAPath(t *testing.T) {
 
 func TestTheHistoryHasWholeCallsToPrograms(t *testing.T) {
 	gate := fault.New(holdNothing{})
-	worker, answers, _ := connectToProgram(t, gate, func(w http.ResponseWriter, _ *http.Request) {
+	worker, replies, _ := connectToProgram(t, gate, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header()["Date"] = nil
 		w.Header().Set("Set-Cookie", "a=1")
 		_, _ = w.Write([]byte{0xff, 0xfe})
 	})
 	fmt.Fprint(worker, "POST /charges HTTP/1.1\r\nHost: billing\r\nContent-Length: 4\r\n\r\nbody")
-	if _, err := http.ReadResponse(answers, nil); err != nil {
+	if _, err := http.ReadResponse(replies, nil); err != nil {
 		t.Fatal(err)
 	}
 	history := fault.FormatRaw(gate.History())

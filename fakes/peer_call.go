@@ -15,46 +15,29 @@ import (
 	"lostreply/harness/fault"
 )
 
-// NewProgramServer makes the server for the calls of one incarnation of a worker to the other programs of its system.
-// It passes each call on to the program, past the gate. It must be closed.
-func NewProgramServer(worker string, incarnation int, gate *fault.Gate) *Server {
+// NewPeerServer makes the server for the peer calls of one incarnation of a worker. It reports each call to the gate,
+// and passes it on to the other program. It must be closed.
+func NewPeerServer(worker string, incarnation int, gate *fault.Gate) *Server {
 	return newServer("other programs", nil, gate, workerID{worker, incarnation})
 }
 
-// IsHTTP reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. Peek returns
-// the first count bytes, or fewer if the client sends no more. IsHTTP asks for as few bytes as it can, because a client
-// of another protocol may send a few bytes and then wait for a reply.
-func IsHTTP(peek func(count int) []byte) bool {
-	for count := 1; ; count++ {
-		first := peek(count)
-		if len(first) < count {
-			return false
-		}
-		if last := first[count-1]; last < 'A' || last > 'Z' {
-			first = peek(count + 1)
-			return last == ' ' && count > 1 && len(first) > count && first[count] == '/'
-		}
-	}
-}
-
-// program is the connection to a program that a worker calls. The worker's own connection is the caller. If one of the
-// two ends, so does the other.
-type program struct {
+// peer is the connection to a program that a worker calls. If it or the worker's own connection ends, both do.
+type peer struct {
 	net.Conn
-	name   string // the name of the calls' events; empty for none
-	caller *connection
+	name   string         // the name of the calls' events; empty for none
+	caller *connection    // the worker's own
 	client http.Transport // uses this connection only
-	closed atomic.Bool    // the connection is closed
+	closed atomic.Bool
 }
 
-// ServeProgram passes the HTTP calls on a connection of the worker on to another program. Client is the worker's end,
-// and upstream the program's. The events of the calls get the name, if there is one. ServeProgram returns at once.
-func (s *Server) ServeProgram(client, upstream net.Conn, name string) {
+// ServePeer passes the HTTP calls on a connection of the worker on to another program. Client is the worker's end,
+// and upstream the program's. The events of the calls get the name, if there is one. ServePeer returns at once.
+func (s *Server) ServePeer(client, upstream net.Conn, name string) {
 	conn := s.newConnection(client)
-	conn.program = &program{Conn: upstream, name: name, caller: conn}
+	conn.peer = &peer{Conn: upstream, name: name, caller: conn}
 	conns := make(chan net.Conn, 1)
-	conns <- conn.program
-	conn.program.client = http.Transport{
+	conns <- conn.peer
+	conn.peer.client = http.Transport{
 		DisableCompression: true, MaxConnsPerHost: 1,
 		DialContext: func(context.Context, string, string) (net.Conn, error) {
 			select {
@@ -70,16 +53,16 @@ func (s *Server) ServeProgram(client, upstream net.Conn, name string) {
 
 // Close closes the connection to the program. net/http calls it, also when the program has closed its end. The worker's
 // connection is closed too, but only after the worker has its reply: see connState.
-func (p *program) Close() error {
+func (p *peer) Close() error {
 	p.closed.Store(true)
-	if !p.caller.replying.Load() && !p.caller.silent.Load() {
+	if !p.caller.replying.Load() && !p.caller.blackholed.Load() {
 		_ = p.caller.Conn.Close()
 	}
 	return p.Conn.Close()
 }
 
 // serve handles one call, from its request to its reply.
-func (p *program) serve(gated gatedCall, r *http.Request) connAction {
+func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 	var body []byte
 	var err error
 	if r.ContentLength != 0 {
@@ -121,7 +104,7 @@ func (p *program) serve(gated gatedCall, r *http.Request) connAction {
 
 // forward sends the request to the program unchanged, and returns when the headers of the reply have arrived. It calls
 // onSent when the whole request is sent.
-func (p *program) forward(ctx context.Context, r *http.Request, onSent func()) (*http.Response, error) {
+func (p *peer) forward(ctx context.Context, r *http.Request, onSent func()) (*http.Response, error) {
 	r.URL.Scheme, r.URL.Host = "http", r.Host
 	if r.Header["User-Agent"] == nil {
 		r.Header["User-Agent"] = []string{""} // or net/http would add its own

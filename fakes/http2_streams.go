@@ -17,12 +17,7 @@ type streamCounter struct {
 	received, served int // calls that were read, and that have a handler; the server's mutex guards them
 }
 
-const (
-	frameHeaderBytes  = 9
-	headersFrame      = 1
-	continuationFrame = 9
-	endHeadersFlag    = 4
-)
+const frameHeaderBytes = 9
 
 // newStreamCounter starts before the client's preface, which is read like the payload of a frame.
 func newStreamCounter() *streamCounter {
@@ -45,8 +40,9 @@ func (s *streamCounter) read(data []byte) (calls int) {
 		if s.remaining > 0 {
 			return calls
 		}
-		kind, stream := s.header[3], binary.BigEndian.Uint32(s.header[5:])
-		if (kind == headersFrame || kind == continuationFrame) && s.header[4]&endHeadersFlag != 0 && stream > s.lastStream {
+		kind, flags, stream := http2.FrameType(s.header[3]), http2.Flags(s.header[4]), binary.BigEndian.Uint32(s.header[5:])
+		hasHeaders := kind == http2.FrameHeaders || kind == http2.FrameContinuation
+		if hasHeaders && flags.Has(http2.FlagHeadersEndHeaders) && stream > s.lastStream {
 			s.lastStream = stream
 			calls++
 		}
