@@ -203,13 +203,13 @@ func (c *connection) handleReply(parsed *Reply, size int) error {
 		c.fromServer.Pass(size)
 		return nil
 	}
-	c.reply = heldReply{connection: c, size: size, req: req}
-	r := &c.reply
 	if req.failure != nil {
-		r.replace(req.failure)
-		req.decision.ReportApplied()
-		return r.err
+		defer req.decision.ReportApplied()
+		c.fromServer.Replace(size, req.failure)
+		return c.fromServer.Flush()
 	}
+	c.reply = heldReply{connection: c, size: size}
+	r := &c.reply
 	e := c.event(fault.Reply, &req)
 	e.Idle, e.ErrorCode = parsed.Idle, parsed.Error
 	if parsed.Detail != "" {

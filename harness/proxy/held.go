@@ -91,7 +91,6 @@ func (r *heldRequest) awaitReplies() {
 // fault.Target.
 type heldReply struct {
 	*connection
-	req      pending
 	decision fault.Decision
 	size     int
 	held     bool  // a breakpoint has delayed it
@@ -107,22 +106,10 @@ func (r *heldReply) Release() {
 	}
 }
 
-// Fail tells the worker that the request has failed, although it has not.
-func (r *heldReply) Fail(code string) {
-	errorReply, _ := r.protocol.Failure(code, &r.req.Request)
-	if errorReply == nil {
-		r.decision.ReportUnsupported(errUnknownErrorFormat)
-		r.Sever()
-		return
-	}
-	defer r.decision.ReportApplied()
-	r.replace(errorReply)
-}
-
-// replace sends the worker an error instead of the reply.
-func (r *heldReply) replace(errorReply []byte) {
-	r.fromServer.Replace(r.size, errorReply)
-	r.err = r.fromServer.Flush()
+// Fail is not supported: the step `fail` takes only requests.
+func (r *heldReply) Fail(string) {
+	r.decision.ReportUnsupported(errors.New("fail works only on a request"))
+	r.Sever()
 }
 
 // Blackhole sends nothing more to either side until the worker has ended.

@@ -26,7 +26,6 @@ func TestAFaultHasItsEffectWhenItIsDone(t *testing.T) {
 		{silencing, fault.Request, silence},
 		{silencing, fault.Reply, silence},
 		{failing("40001"), fault.Request, failure},
-		{failing("40001"), fault.Reply, failure},
 		{fault.Release(), fault.Reply, reply},
 	} {
 		breakpoint := fault.NewBreakpoint()

@@ -120,18 +120,6 @@ func TestAFailedCommitEndsItsTransaction(t *testing.T) {
 	}
 }
 
-func TestACommitCanBeDoneAndReportedAsFailed(t *testing.T) {
-	s := stopAtCommit(t, fault.Reply)
-	s.resolve(t, s.breakpoint, failing("08007"))
-	if err := result(t, s.bench, s.committed); sqlState(err) != "08007" {
-		t.Fatalf("expected 08007, got %v", err)
-	}
-	if n := s.count(t); n != 1 {
-		t.Errorf("the COMMIT was to be done: %d", n)
-	}
-	s.exec(t, s.worker, "update counter set n = n + $1", 5)
-}
-
 // After an injected error, worker and server must both see the transaction as aborted.
 func TestAFailedStatementAbortsItsTransaction(t *testing.T) {
 	modes := []pgx.QueryExecMode{pgx.QueryExecModeSimpleProtocol, pgx.QueryExecModeExec,

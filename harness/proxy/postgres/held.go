@@ -1,10 +1,8 @@
 package postgres
 
 import (
-	"bytes"
 	"errors"
 	"io"
-	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -90,16 +88,10 @@ func (r *heldReply) Release() {
 	r.err = r.stream.Flush()
 }
 
-// Fail tells the worker that the round trip has failed with an SQLSTATE, although it has not. The worker still gets the
-// real transaction status.
-func (r *heldReply) Fail(sqlState string) {
-	defer r.decision.ReportApplied()
-	message := append(untilOutcome(r.stream.withheld()), encode(errorResponse("ERROR", sqlState, failureText))...)
-	if done := r.roundTrips.finished; done.complete {
-		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: done.after})...)
-	}
-	r.stream.drop()
-	_, r.err = r.client.Write(message)
+// Fail is not supported: the step `fail` takes only requests.
+func (r *heldReply) Fail(string) {
+	r.decision.ReportUnsupported(errors.New("fail works only on a request"))
+	r.Sever()
 }
 
 // Blackhole works as for a request. The server has finished the round trip.
@@ -174,19 +166,6 @@ func (c *connection) reportUnconfirmed() {
 		decision.ReportTooLate(errConnectionEnded)
 	}
 	c.unconfirmed = nil
-}
-
-// untilOutcome is the beginning of a reply, up to the first message about rows or about how a statement ended.
-// Drivers need it: it tells them that their Parse has been done.
-func untilOutcome(reply []byte) []byte {
-	size := 0
-	for next := range frames(reply) {
-		if !strings.ContainsRune("123tTn", rune(next.kind)) {
-			break
-		}
-		size += next.size()
-	}
-	return bytes.Clone(reply[:size])
 }
 
 // Connection returns the connection of a backend, so that a fault can hit it between two round trips. It is nil if that
