@@ -20,7 +20,7 @@ type connection struct {
 	session                uint32
 	client, server         *network.CountingConn
 	fromWorker, fromServer network.Stream
-	silenced               atomic.Bool // nothing more is sent to either side
+	blackholed             atomic.Bool // nothing more is sent to either side
 	// clientDone is closed when the worker's side has been read to its end, serverDone when the server's has.
 	clientDone, serverDone chan struct{}
 
@@ -29,7 +29,7 @@ type connection struct {
 	reply   heldReply
 
 	mutex       sync.Mutex // guards protocol and the fields below
-	queue       []pending  // unanswered requests, the oldest first
+	queue       []pending  // the oldest first
 	queueBuffer []pending  // queue's backing array, reused when queue is empty
 	undelivered int        // the number of requests whose reply the worker does not have yet
 	subscribed  bool       // the server may push messages without a request
@@ -42,21 +42,8 @@ type pending struct {
 	Request
 	names    []string
 	numbers  fault.Numbers
-	failure  []byte         // the error that replaces the reply after Fail; otherwise nil
+	failure  []byte         // after Fail: the error that replaces the reply
 	decision fault.Decision // after Fail, it counts as applied once the worker has the error
-}
-
-// enqueue records a request to which the server will reply.
-func (c *connection) enqueue(req *pending) {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if len(c.queue) == 0 {
-		c.queue = c.queueBuffer
-	}
-	if c.queue = append(c.queue, *req); cap(c.queue) > cap(c.queueBuffer) {
-		c.queueBuffer = c.queue[:0]
-	}
-	c.undelivered++
 }
 
 func newConnection(l *Listener, client, server net.Conn, protocol Protocol) *connection {
@@ -79,32 +66,32 @@ func (c *connection) serve() {
 		defer c.mutex.Unlock()
 		c.delivered.Broadcast()
 	})()
-	go c.pumpRequests()
-	if err := c.forwardReplies(); !errors.Is(err, io.EOF) { // the worker has gone, or the connection is silenced
+	go c.serveRequests()
+	if err := c.forwardReplies(); !errors.Is(err, io.EOF) { // the worker has gone, or the connection is blackholed
 		_, _ = io.Copy(io.Discard, c.server)
 	}
 	c.dropQueue()
 	close(c.serverDone)
-	if !c.silenced.Load() {
+	if !c.blackholed.Load() {
 		_ = c.client.Close()
 	}
 	<-c.clientDone
 	for _, late := range c.queue { // requests that the gate held until after the server closed
-		late.decision.ReportTooLate(errEnded)
+		late.decision.ReportTooLate(errConnectionEnded)
 	}
 	_, _ = c.client.Close(), c.server.Close()
 }
 
-// errSilenced stops the forwarding on a silenced connection.
-var errSilenced = errors.New("the connection is blackholed")
+// errBlackholed stops the forwarding on a blackholed connection.
+var errBlackholed = errors.New("the connection is blackholed")
 
-// pumpRequests forwards the worker's requests, until the worker has gone.
-func (c *connection) pumpRequests() {
+// serveRequests forwards the worker's requests. After the worker has gone, it closes the way to the server.
+func (c *connection) serveRequests() {
 	defer close(c.clientDone)
 	if err := c.forwardRequests(); !errors.Is(err, io.EOF) {
 		_, _ = io.Copy(io.Discard, c.client)
 	}
-	if c.silenced.Load() { // the server must not notice when the worker gives up
+	if c.blackholed.Load() { // the server must not notice when the worker gives up
 		select {
 		case <-c.listener.ctx.Done():
 		case <-c.serverDone:
@@ -129,13 +116,26 @@ func (c *connection) forwardRequests() error {
 				err = c.fromWorker.Fill()
 			}
 		}
-		if err == nil && c.silenced.Load() {
-			err = errSilenced
+		if err == nil && c.blackholed.Load() {
+			err = errBlackholed
 		}
 		if err != nil {
 			return err
 		}
 	}
+}
+
+// enqueue records a request to which the server will reply.
+func (c *connection) enqueue(req *pending) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if len(c.queue) == 0 {
+		c.queue = c.queueBuffer
+	}
+	if c.queue = append(c.queue, *req); cap(c.queue) > cap(c.queueBuffer) {
+		c.queueBuffer = c.queue[:0]
+	}
+	c.undelivered++
 }
 
 // handleRequest reports a request to the gate and applies its decision. The server has not seen the request yet.
@@ -179,8 +179,8 @@ func (c *connection) forwardReplies() error {
 		default:
 			err = c.handleReply(&parsed, size)
 		}
-		if err == nil && c.silenced.Load() {
-			err = errSilenced
+		if err == nil && c.blackholed.Load() {
+			err = errBlackholed
 		}
 		if err != nil {
 			return err
@@ -234,7 +234,6 @@ func (c *connection) deliver() error {
 	return err
 }
 
-// event builds the event for a request or its reply.
 func (c *connection) event(phase fault.Phase, req *pending) fault.Event {
 	config, kind := &c.listener.config, fault.Query
 	if req.Peer {
@@ -284,14 +283,14 @@ func (c *connection) dropQueue() {
 	defer c.mutex.Unlock()
 	for _, each := range c.queue {
 		c.reportMissingReply(each.numbers)
-		each.decision.ReportTooLate(errEnded)
+		each.decision.ReportTooLate(errConnectionEnded)
 	}
 	c.queue, c.undelivered = nil, 0
 	c.delivered.Broadcast()
 }
 
-// errEnded is why a fault had no effect.
-var errEnded = errors.New("its connection ended first")
+// errConnectionEnded is why a fault had no effect.
+var errConnectionEnded = errors.New("its connection ended first")
 
 // reportMissingReply tells the gate that no reply will come to a request.
 func (c *connection) reportMissingReply(numbers fault.Numbers) {
@@ -299,21 +298,20 @@ func (c *connection) reportMissingReply(numbers fault.Numbers) {
 	config.Gate.CountMissingReply(config.Worker, config.Incarnation, numbers)
 }
 
-// closeBoth closes both sides at once.
-func (c *connection) closeBoth() { _, _ = c.client.Close(), c.server.Close() }
+func (c *connection) forceClose() { _, _ = c.client.Close(), c.server.Close() }
 
-// waitingFor returns the label of the oldest unanswered request, or "". If the worker only waits for new work, label is
+// waitingFor returns the label of the oldest pending request, or "". If the worker only waits for new work, label is
 // empty and waitsForWork is true.
 func (c *connection) waitingFor() (label string, waitsForWork bool) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for i := range c.queue {
 		if c.queue[i].Blocking {
-			return "", !c.silenced.Load()
+			return "", !c.blackholed.Load()
 		}
 		if !c.queue[i].NoEvent && !c.queue[i].Peer {
 			return c.queue[i].Label, false
 		}
 	}
-	return "", c.subscribed && !c.silenced.Load()
+	return "", c.subscribed && !c.blackholed.Load()
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strings"
@@ -20,35 +21,32 @@ type Config struct {
 	Worker      string
 	Incarnation int
 	Gate        *fault.Gate
-	// Named are the labels that a scenario uses. Only requests with such a label are named events.
+	// Named are the labels that the scenario uses. Only these become names of events.
 	Named []string
 }
 
 // Listener is the proxy between one incarnation of a worker and its servers.
 type Listener struct {
 	config  Config
-	named   map[string]string // Config.OnDatabaseName, by the lower-case label
+	named   map[string]string // Config.Named, by the lower-case label
 	ctx     context.Context
 	stop    context.CancelCauseFunc
 	traffic atomic.Uint64 // bytes read from all sides
 
-	mutex    sync.Mutex // guards the fields below
-	closing  bool
-	serving  sync.WaitGroup
-	open     map[*connection]bool
-	sessions uint32
-	errs     []error
+	mutex       sync.Mutex // guards the fields below
+	closing     bool
+	serving     sync.WaitGroup
+	open        map[*connection]bool
+	nextSession uint32
+	errs        []error
 }
-
-// ErrClosed is the cause of the context's end when Close is called.
-var ErrClosed = errors.New("the worker has ended")
 
 // firstSession is the first fault.Event.Session of this package. PostgreSQL's are smaller, as they are process ids.
 const firstSession = 1 << 31
 
 // New makes a listener. It serves the connections that Serve is given, until Close.
 func New(ctx context.Context, config Config) *Listener {
-	l := &Listener{config: config, named: map[string]string{}, open: map[*connection]bool{}, sessions: firstSession}
+	l := &Listener{config: config, named: map[string]string{}, open: map[*connection]bool{}, nextSession: firstSession}
 	for _, name := range config.Named {
 		l.named[strings.ToLower(name)] = name
 	}
@@ -65,8 +63,8 @@ func (l *Listener) Serve(client, server net.Conn, protocol Protocol) {
 		return
 	}
 	c := newConnection(l, client, server, protocol)
-	c.session = l.sessions
-	l.sessions++
+	c.session = l.nextSession
+	l.nextSession++
 	l.open[c] = true
 	l.serving.Go(func() {
 		c.serve()
@@ -82,7 +80,7 @@ func (l *Listener) Close(ctx context.Context) error {
 	l.mutex.Lock()
 	l.closing = true
 	l.mutex.Unlock()
-	l.stop(ErrClosed)
+	l.stop(errors.New("the worker has ended"))
 	done := make(chan struct{})
 	go func() {
 		l.serving.Wait()
@@ -94,7 +92,7 @@ func (l *Listener) Close(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	for _, c := range l.connections() {
-		c.closeBoth()
+		c.forceClose()
 	}
 	<-done
 	return fmt.Errorf("a server has not finished the requests of worker %s: %w", l.config.Worker, context.Cause(ctx))
@@ -103,22 +101,18 @@ func (l *Listener) Close(ctx context.Context) error {
 func (l *Listener) connections() []*connection {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	open := make([]*connection, 0, len(l.open))
-	for c := range l.open {
-		open = append(open, c)
-	}
-	return open
+	return slices.Collect(maps.Keys(l.open))
 }
 
 // Traffic is how many bytes all sides have sent so far.
 func (l *Listener) Traffic() uint64 { return l.traffic.Load() }
 
-// PendingRequest returns the label of an unanswered request, or "" if there is none. If waitsForWork is true, the
+// PendingRequest returns the label of a request without a reply, or "" if there is none. If waitsForWork is true, the
 // worker waits for a server to send it new work.
 func (l *Listener) PendingRequest() (label string, waitsForWork bool) {
 	for _, c := range l.connections() {
-		unanswered, waiting := c.waitingFor()
-		label, waitsForWork = cmp.Or(label, unanswered), waitsForWork || waiting
+		oldest, waiting := c.waitingFor()
+		label, waitsForWork = cmp.Or(label, oldest), waitsForWork || waiting
 		if !c.client.AllHandled() || !c.server.AllHandled() {
 			label = cmp.Or(label, "a message in flight")
 		}
@@ -139,7 +133,7 @@ func (l *Listener) addError(err error) {
 	l.errs = append(l.errs, err)
 }
 
-// namesOf returns the named events that a request matches.
+// namesOf returns the names of a request's events.
 func (l *Listener) namesOf(req *Request, server string) []string {
 	var names []string
 	if req.Peer {

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -51,8 +52,11 @@ const (
 // preparePrefix begins the label of a request that prepares a statement. Only its execution is an event.
 const preparePrefix = "prepare "
 
-// padding is how many zeros are added to a packet, so that every field can be read even if the packet is too short.
-const padding = 32
+// The first bytes of a server's packets. With clientDeprecateEOF, an OK packet can begin with eofHeader, too.
+const okHeader, eofHeader, errHeader = 0x00, 0xfe, 0xff
+
+// paddedBody returns a packet's body with zeros added, so that every field can be read even if the packet is too short.
+func paddedBody(packet []byte) []byte { return slices.Concat(packet[4:], make([]byte, 32)) }
 
 // firstPacket returns the first packet in data, or nil if it is incomplete. Its header has the body's length, and the
 // packet's number within its command.
@@ -69,7 +73,7 @@ func firstPacket(data []byte) []byte {
 // Server returns MySQL.
 func (*mysql) Server() string { return "MySQL" }
 
-// Request reads a packet. Only one with number 0 is a command. The others continue an earlier exchange, such as the
+// Request reads a packet. Only one with number 0 is a command. The others continue an earlier round trip, such as the
 // login.
 func (m *mysql) Request(data []byte) (Request, int, error) {
 	if m.unreadable != nil && len(data) > 0 {
@@ -79,7 +83,7 @@ func (m *mysql) Request(data []byte) (Request, int, error) {
 	if packet == nil {
 		return Request{}, 0, nil
 	}
-	body := append(packet[4:len(packet):len(packet)], make([]byte, padding)...)
+	body := paddedBody(packet)
 	if packet[3] > 0 || len(packet) == 4 {
 		if !m.loggedIn {
 			m.noteLogin(binary.LittleEndian.Uint32(body))
@@ -124,8 +128,7 @@ func (m *mysql) Reply(data []byte, req *Request) (Reply, int, error) {
 			return Reply{}, 0, nil
 		}
 		m.offset += len(packet)
-		body := append(packet[4:len(packet):len(packet)], make([]byte, padding)...)
-		if reply, last := m.readReplyPacket(body, len(packet)-4, req); last {
+		if reply, last := m.readReplyPacket(packet, req); last {
 			size := m.offset
 			m.offset, m.definitionsLeft, m.inRows = 0, 0, false
 			return reply, size, nil
@@ -133,9 +136,9 @@ func (m *mysql) Reply(data []byte, req *Request) (Reply, int, error) {
 	}
 }
 
-// readReplyPacket reads a packet of a reply, and reports whether it is the last one. Size is the body's real length,
-// without padding.
-func (m *mysql) readReplyPacket(body []byte, size int, req *Request) (reply Reply, last bool) {
+// readReplyPacket reads a packet of a reply, and reports whether it is the last one.
+func (m *mysql) readReplyPacket(packet []byte, req *Request) (reply Reply, last bool) {
+	body, size := paddedBody(packet), len(packet)-4
 	name, isPrepare := strings.CutPrefix(req.Label, preparePrefix)
 	isPrepare = isPrepare && req.NoEvent
 	const moreResults = 8 // SERVER_MORE_RESULTS_EXISTS
@@ -143,12 +146,12 @@ func (m *mysql) readReplyPacket(body []byte, size int, req *Request) (reply Repl
 	case m.definitionsLeft > 0:
 		m.definitionsLeft--
 		return reply, m.definitionsLeft == 0 && isPrepare
-	case first == 0xff: // ERR
+	case first == errHeader:
 		return Reply{Error: string(bytes.TrimPrefix(body[3:9], []byte("#")))}, true
-	case m.inRows && first == 0xfe && size < 9 && !m.deprecateEOF: // EOF after the rows
+	case m.inRows && first == eofHeader && size < 9 && !m.deprecateEOF: // EOF after the rows
 		m.inRows = false
 		return reply, body[3]&moreResults == 0
-	case m.inRows && (first != 0xfe || size >= 1<<24-1): // a row
+	case m.inRows && (first != eofHeader || size >= 1<<24-1): // a row
 		return reply, false
 	case isPrepare:
 		m.prepared[binary.LittleEndian.Uint32(body[1:])] = name
@@ -156,12 +159,13 @@ func (m *mysql) readReplyPacket(body []byte, size int, req *Request) (reply Repl
 			m.definitionsLeft += m.definitionPackets(int(count))
 		}
 		return reply, m.definitionsLeft == 0
-	case first == 0 || first == 0xfe || req.NoEvent: // OK
+	case first == okHeader || first == eofHeader || req.NoEvent:
 		m.inRows = false
-		status := body[1+numberSize(body[1:]):]
-		return reply, req.NoEvent || status[numberSize(status)]&moreResults == 0
+		insertID := body[1+numberSize(body[1:]):] // it follows the count of rows
+		status := insertID[numberSize(insertID)]
+		return reply, req.NoEvent || status&moreResults == 0
 	}
-	columns := int(body[0])
+	columns := int(body[0]) // a result set begins with their count
 	if columns == 0xfc {
 		columns = int(binary.LittleEndian.Uint16(body[1:]))
 	}

@@ -2,7 +2,7 @@ package proxy
 
 import "cmp"
 
-// peer reads a connection to another program of the system. Its events have that program's name.
+// peer reads the peer calls to a program that does not speak HTTP. Its events have that program's name.
 type peer struct {
 	Protocol
 	program string
@@ -14,13 +14,13 @@ func ProtocolOf(program string, first []byte, label func(text string) string) Pr
 	if mysqlGreeting.Match(first) {
 		return peer{newMySQL(label), program}
 	}
-	return peer{&general{label: label}, program}
+	return peer{&fallback{label: label}, program}
 }
 
 // Server returns the program's name.
 func (p peer) Server() string { return p.program }
 
-// Request reads a request, and marks it as a call to another program.
+// Request reads a request, and marks it as a peer call.
 func (p peer) Request(data []byte) (Request, int, error) {
 	req, size, err := p.Protocol.Request(data)
 	req.Peer, req.Label = true, cmp.Or(req.Label, p.program)

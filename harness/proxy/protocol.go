@@ -1,6 +1,6 @@
 // Package proxy is the proxy between workers and servers other than PostgreSQL. It splits their traffic into requests
-// and replies, which are events: so every fault can be applied to them. Each protocol is one file, which says where a
-// request and a reply end.
+// and replies, and reports each to the gate. Read protocol.go first, then connection.go, which forwards the messages,
+// and faults.go. The protocols are in redis.go, mysql.go and fallback.go.
 package proxy
 
 import "lostreply/harness/fault"
@@ -13,7 +13,7 @@ type Protocol interface {
 	// incomplete: then Request is called again, with the same bytes and more. After an error, the connection goes on
 	// without events.
 	Request(data []byte) (Request, int, error)
-	// Reply does the same for the server's data. Req is the request that the server must answer next, or nil.
+	// Reply does the same for the server's data. Req is the request that the server must reply to next, or nil.
 	Reply(data []byte, req *Request) (Reply, int, error)
 	// Failure returns the messages that make a request fail. Code is the `code` or `sqlstate` of the step `fail`. The
 	// worker gets errorReply. The server gets substitute instead of the request, and must reply with one message. If both
@@ -29,7 +29,7 @@ type Request struct {
 	Story string
 	// Aliases are further names, such as the commands of a transaction.
 	Aliases []string
-	// Peer says that it goes to another program of the system, which may never answer.
+	// Peer says that it is a peer call. The other program may never reply.
 	Peer bool
 	// Detail is extra text for reports, such as the key.
 	Detail string
@@ -39,19 +39,22 @@ type Request struct {
 	NoEvent bool
 	// Replacement is what the server gets in place of the request; nil for the request itself.
 	Replacement []byte
-	// Blocking says that the server answers when there is new work, so the worker has none now.
+	// Blocking says that the server replies only when there is work, so the worker has none now.
 	Blocking bool
 	// Subscribes says that the server sends work without a request from now on.
 	Subscribes bool
-	// Polls says that it takes work if there is any. The server answers at once.
+	// Polls says that it takes work if there is any. The server replies at once.
 	Polls bool
-	// Replies is how many messages answer it. It is 0 if the server does not reply.
+	// Replies is how many messages the reply has. It is 0 if the server does not reply.
 	Replies int
 }
 
+// maxDetail is the longest Request.Detail, in bytes.
+const maxDetail = 100
+
 // Reply is a message of a server.
 type Reply struct {
-	// Pushed says that it answers no request, such as a message to a subscriber.
+	// Pushed says that it belongs to no request, such as a message to a subscriber.
 	Pushed bool
 	// Idle marks a poll that found no work.
 	Idle bool

@@ -223,7 +223,7 @@ func TestIfARequestIsLostTheServerHasNotSeenIt(t *testing.T) {
 	w.got("get a")
 }
 
-func TestSilenceLastsUntilTheWorkerEnds(t *testing.T) {
+func TestABlackholeLastsUntilTheWorkerEnds(t *testing.T) {
 	for _, phase := range []string{"request", "reply"} {
 		w := connect(t, "get#1 "+phase)
 		w.says("get a")

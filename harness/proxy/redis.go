@@ -14,14 +14,11 @@ import (
 // RedisPort is the port on which Redis listens by default.
 const RedisPort = 6379
 
-// RedisServer is the fault.Event.Server of events with Redis.
-const RedisServer = "Redis"
-
 // Redis knows the scripts of one Redis server. All connections to the server share it.
 type Redis struct{ scripts scripts }
 
-// RedisBegins reports whether a client's first bytes are Redis's protocol.
-func RedisBegins(first []byte) bool {
+// IsRedis reports whether a client's first bytes are Redis's protocol.
+func IsRedis(first []byte) bool {
 	return len(first) > 1 && first[0] == '*' && '1' <= first[1] && first[1] <= '9'
 }
 
@@ -41,7 +38,7 @@ type redis struct {
 }
 
 // Server returns Redis, even if the server is Valkey.
-func (r *redis) Server() string { return RedisServer }
+func (r *redis) Server() string { return "Redis" }
 
 // Request reads a command. A transaction is one event, at its EXEC, with the names of all its commands.
 func (r *redis) Request(data []byte) (Request, int, error) {
@@ -144,9 +141,6 @@ func encodeCommand(words ...string) []byte {
 	return text
 }
 
-// maxDetail is the longest Request.Detail, in bytes.
-const maxDetail = 100
-
 // longWait is the shortest timeout at which a blocking command means that the worker has no other work. Celery blocks
 // for a second now and then while it starts.
 const longWait = 3 * time.Second
@@ -168,10 +162,9 @@ func (w *wordReader) parseXRead(word []byte) (waits bool, first []byte) {
 	return waits, w.next()
 }
 
-// subscribe returns the Request for a command that ends in "subscribe". The server answers with a message for each
-// channel.
+// subscribe returns the Request for a command that ends in "subscribe". Its reply has a message for each channel.
 func (r *redis) subscribe(name string, channels wordReader) Request {
-	kind := strings.Replace(name, "un", "", 1)
+	kind := strings.Replace(name, "un", "", 1) // subscribe, psubscribe or ssubscribe
 	if r.subscribed[kind] == nil {
 		r.subscribed[kind] = map[string]bool{}
 	}
@@ -186,7 +179,7 @@ func (r *redis) subscribe(name string, channels wordReader) Request {
 			delete(current, string(channel))
 		}
 	}
-	if req.Replies == 0 {
+	if req.Replies == 0 { // without a channel, it unsubscribes from all
 		req.Replies = max(1, len(current))
 		clear(current)
 	}
@@ -206,9 +199,6 @@ func (r *redis) isSubscribed() bool {
 
 // Reply reads a value.
 func (r *redis) Reply(data []byte, req *Request) (Reply, int, error) {
-	if len(data) == 0 {
-		return Reply{}, 0, nil
-	}
 	size, err := r.replies.next(data)
 	if size == 0 || err != nil {
 		return Reply{}, 0, err

@@ -28,7 +28,8 @@ type script struct {
 var libraryScripts = []struct {
 	marker string
 	script
-}{ // BullMQ's, for each language
+}{
+	// BullMQ's, which are the same in each language
 	{"Adds a job to the queue", script{label: "addStandardJob", story: "adds a job to Redis"}},
 	{"Adds a delayed job", script{label: "addDelayedJob", story: "adds a delayed job to Redis"}},
 	{"Adds a prioritized job", script{label: "addPrioritizedJob", story: "adds a job to Redis"}},
@@ -137,12 +138,11 @@ func inspectScript(text string) script {
 			return each.script
 		}
 	}
-	const maxWords = 4 // words
+	const maxWords = 4
 	if comment := leadingComment.FindStringSubmatch(text); comment != nil {
 		sentence := strings.ToLower(comment[1])
 		if !strings.HasPrefix(sentence, "keys") && !strings.HasPrefix(sentence, "argv") {
-			all := labelWord.FindAllString(sentence, maxWords)
-			info.label = strings.Join(all, " ")
+			info.label = strings.Join(labelWord.FindAllString(sentence, maxWords), " ")
 			return info
 		}
 	}

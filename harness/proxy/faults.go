@@ -7,9 +7,6 @@ import (
 	"lostreply/harness/fault"
 )
 
-// errUnknownErrorFormat is the error of Fail for a protocol whose errors are not known.
-var errUnknownErrorFormat = errors.New("lostreply doesn't know this server's error format: use sever")
-
 // heldRequest is a request at the gate: the server has not seen it. It implements fault.Target.
 type heldRequest struct {
 	pending
@@ -40,7 +37,7 @@ func (r *heldRequest) Release() {
 func (r *heldRequest) Fail(code string) {
 	errorReply, substitute := r.protocol.Failure(code, &r.Request)
 	if errorReply == nil {
-		r.decision.ReportUnsupported(errUnknownErrorFormat)
+		r.decision.ReportUnsupported(errors.New("lostreply doesn't know this server's error format: use sever"))
 		r.Sever()
 		return
 	}
@@ -55,7 +52,7 @@ func (r *heldRequest) Fail(code string) {
 func (r *heldRequest) Blackhole() {
 	defer r.decision.ReportApplied()
 	r.awaitReplies()
-	r.silenced.Store(true)
+	r.blackholed.Store(true)
 }
 
 // Sever ends the connection. The server has not seen the request.
@@ -67,7 +64,7 @@ func (r *heldRequest) Sever() {
 
 // sever ends the connection. The worker notices once the server has finished.
 func (c *connection) sever() {
-	c.silenced.Store(true)
+	c.blackholed.Store(true)
 	_ = c.server.CloseWrite()
 	select {
 	case <-c.serverDone:
@@ -115,16 +112,38 @@ func (r *heldReply) Fail(string) {
 // Blackhole sends nothing more to either side until the worker has ended.
 func (r *heldReply) Blackhole() {
 	defer r.decision.ReportApplied()
-	r.silenced.Store(true)
+	r.blackholed.Store(true)
 }
 
 // Sever ends the connection. It first waits until the server has handled all requests.
 func (r *heldReply) Sever() {
 	defer r.decision.ReportApplied()
 	r.err = r.fromServer.Flush()
-	r.silenced.Store(true)
+	r.blackholed.Store(true)
 	_ = r.server.CloseWrite()
 	_, _ = io.Copy(io.Discard, r.server)
 	r.dropQueue()
 	_ = r.client.CloseWrite()
 }
+
+// Connection returns the connection of a session, so that a fault can hit it between two requests. It is nil if that
+// connection has ended or was cut. Unused is false while something is in flight on it. A request that waits for new work
+// does not count.
+func (l *Listener) Connection(session uint32) (conn fault.Connection, unused bool) {
+	for _, c := range l.connections() {
+		if c.session == session && !c.blackholed.Load() {
+			label, _ := c.waitingFor()
+			return unusedConnection{c}, label == "" && c.client.AllHandled() && c.server.AllHandled()
+		}
+	}
+	return nil, false
+}
+
+// unusedConnection is a connection between two requests.
+type unusedConnection struct{ conn *connection }
+
+// Blackhole sends nothing more to either side until the worker has ended.
+func (u unusedConnection) Blackhole() { u.conn.blackholed.Store(true) }
+
+// Sever ends the connection.
+func (u unusedConnection) Sever() { u.conn.sever() }

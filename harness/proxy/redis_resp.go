@@ -30,8 +30,8 @@ func (r *respScanner) next(data []byte) (int, error) {
 		}
 		size, values := len(line)+len(crlf), 0
 		switch line[0] {
-		case '+', '-', ':', '_', ',', '#', '(':
-		case '$', '=', '!':
+		case '+', '-', ':', '_', ',', '#', '(': // the line is the whole value
+		case '$', '=', '!': // a string follows
 			length, err := parseLength(line)
 			if err != nil {
 				return 0, err
@@ -42,7 +42,7 @@ func (r *respScanner) next(data []byte) (int, error) {
 			if size > len(data)-r.offset {
 				return 0, nil
 			}
-		case '*', '~', '>', '%', '|':
+		case '*', '~', '>', '%', '|': // further values follow
 			length, err := parseLength(line)
 			if err != nil {
 				return 0, err

@@ -7,18 +7,18 @@ import (
 	"strings"
 )
 
-// general is the fallback for unknown protocols. It treats everything that the worker sends until the server
-// replies as one request. Data that the server sends before a request, such as a greeting, is not a reply.
-type general struct {
+// fallback reads any unknown protocol. Everything that the worker sends until the server replies is one request. Data
+// that the server sends before a request, such as a greeting, is not a reply.
+type fallback struct {
 	label       func(text string) string // finds a label for a request's text
 	awaitsReply bool
 }
 
 // Server returns "": the server is unknown.
-func (g *general) Server() string { return "" }
+func (f *fallback) Server() string { return "" }
 
 // Request returns an event only for the first bytes after a reply. Later bytes belong to the same request.
-func (g *general) Request(data []byte) (Request, int, error) {
+func (f *fallback) Request(data []byte) (Request, int, error) {
 	switch {
 	case len(data) == 0:
 		return Request{}, 0, nil
@@ -26,24 +26,24 @@ func (g *general) Request(data []byte) (Request, int, error) {
 		return Request{}, 0, errors.New("it is encrypted")
 	case bytes.HasPrefix(data, []byte("PRI * HTTP/2")): // RFC 9113, section 3.4
 		return Request{}, 0, errors.New("HTTP/2 multiplexes requests")
-	case g.awaitsReply:
+	case f.awaitsReply:
 		return Request{NoEvent: true}, len(data), nil
 	}
-	g.awaitsReply = true
+	f.awaitsReply = true
 	text := firstText(data)
-	return Request{Label: g.label(text), Detail: detailOf(text), Replies: 1}, len(data), nil
+	return Request{Label: f.label(text), Detail: detailOf(text), Replies: 1}, len(data), nil
 }
 
 // Reply treats the server's first bytes after a request as the whole reply.
-func (g *general) Reply(data []byte, req *Request) (Reply, int, error) {
+func (f *fallback) Reply(data []byte, req *Request) (Reply, int, error) {
 	if req != nil && len(data) > 0 {
-		g.awaitsReply = false
+		f.awaitsReply = false
 	}
 	return Reply{}, len(data), nil
 }
 
 // Failure returns nothing: the protocol's error format is unknown.
-func (*general) Failure(string, *Request) (errorReply, substitute []byte) { return nil, nil }
+func (*fallback) Failure(string, *Request) (errorReply, substitute []byte) { return nil, nil }
 
 // wordPattern matches a word in binary data. Numbers and keys hardly ever look like one.
 var wordPattern = regexp.MustCompile(`[a-z]{4}|[A-Z]{4}|[A-Z][a-z]{3}|([a-z]{3}|[A-Z]{3})\s`)

@@ -40,9 +40,9 @@ func TestARequestEndsWithItsReply(t *testing.T) {
 	greeting, _, _ := speaks.Reply([]byte("hello"), nil)
 	first, _, _ := speaks.Request([]byte("insert"))
 	more, _, _ := speaks.Request([]byte("and more"))
-	answer, size, _ := speaks.Reply([]byte("done"), &first)
+	reply, size, _ := speaks.Reply([]byte("done"), &first)
 	next, _, _ := speaks.Request([]byte("insert"))
-	if greeting != answer || size != 4 || first.NoEvent || first.Replies != 1 || next.NoEvent ||
+	if greeting != reply || size != 4 || first.NoEvent || first.Replies != 1 || next.NoEvent ||
 		!more.NoEvent || more.Replies != 0 {
 		t.Errorf("asked were %+v, %+v and, after %d bytes, %+v", first, more, size, next)
 	}
