@@ -13,8 +13,8 @@ func FuzzRoundTrips(f *testing.F) {
 		append(message("B_s_\x00\x01\x00\x01\x00\x01\x00\x00\x00\x04abcd__"), message("E_____")...)...),
 		append(message("t\x00\x01\x00\x00\x00\x17"), message("G")...), byte(3))
 	f.Fuzz(func(t *testing.T, requests, replies []byte, choice byte) {
-		namer := Names{{Name: "change", Label: "UPDATE", Params: map[int]string{1: "7"}}}
-		roundTrips := newRoundTrips(newAnalyzer(namer, []string{"select 1"}))
+		events := []NamedEvent{{Name: "change", Label: "UPDATE", Params: map[int]string{1: "7"}}}
+		roundTrips := newRoundTrips(newAnalyzer(events, []string{"select 1"}))
 		asked, told := slices.Collect(frames(requests)), slices.Collect(frames(replies))
 		for len(asked)+len(told) > 0 {
 			if len(told) == 0 || len(asked) > 0 && choice&1 == 0 {

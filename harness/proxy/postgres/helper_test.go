@@ -218,5 +218,5 @@ func sqlState(err error) string {
 
 // naming gives statements with this label the event name `change`.
 func naming(label string) func(*postgres.Config) {
-	return func(c *postgres.Config) { c.Namer = postgres.Names{{Name: "change", Label: label}} }
+	return func(c *postgres.Config) { c.Events = []postgres.NamedEvent{{Name: "change", Label: label}} }
 }

@@ -34,8 +34,8 @@ type Config struct {
 	OnDatabaseName func(name string)
 	// Gate decides about every round trip.
 	Gate *fault.Gate
-	// Namer knows the system's named events in this database. It may be nil. It need not know `commit`.
-	Namer Namer
+	// Events are the named events in this database, apart from the built-in `commit`. A statement can be several.
+	Events []NamedEvent
 	// Ignore are statements by which a driver or pool checks its connection, like "select 1". They are not round trips.
 	// Upper and lower case, white space and a semicolon at the end make no difference.
 	Ignore []string
@@ -96,7 +96,7 @@ func New(ctx context.Context, config Config) (*Listener, error) {
 		config.MaxWithheld = defaultMaxWithheld
 	}
 	l := &Listener{config: config, connections: map[*connection]bool{},
-		analyzer: newAnalyzer(config.Namer, config.Ignore)}
+		analyzer: newAnalyzer(config.Events, config.Ignore)}
 	l.ctx, l.stop = context.WithCancelCause(context.WithoutCancel(ctx))
 	return l, nil
 }

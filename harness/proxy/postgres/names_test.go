@@ -8,7 +8,7 @@ import (
 )
 
 func TestNames(t *testing.T) {
-	names := Names{
+	names := []NamedEvent{
 		{Name: "rescue", Contains: "-- name: JobRescueMany :exec\n  UPDATE"},
 		{Name: "claim", Contains: "for update\tskip locked", Label: "with-update river_job"},
 		{Name: "any-update", Label: "update"},

@@ -20,13 +20,13 @@ const (
 
 // compare reports whether the parameters are those that the event wants. If not, or if that is unknown, it also returns
 // the number of the parameter that decided.
-func (m Match) compare(params []value) (comparison, int) {
+func (e NamedEvent) compare(params []value) (comparison, int) {
 	outcome, which := equals, 0
-	for _, number := range slices.Sorted(maps.Keys(m.Params)) {
+	for _, number := range slices.Sorted(maps.Keys(e.Params)) {
 		if number < 1 || number > len(params) {
 			return differs, number
 		}
-		switch params[number-1].compare(m.Params[number]) {
+		switch params[number-1].compare(e.Params[number]) {
 		case differs:
 			return differs, number
 		case undecidable:

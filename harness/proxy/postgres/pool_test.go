@@ -63,7 +63,7 @@ func TestEventNameIsTheSameInEveryQueryMode(t *testing.T) {
 	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement,
 		pgx.QueryExecModeCacheDescribe, pgx.QueryExecModeDescribeExec, pgx.QueryExecModeExec} {
 		b := open(t, nil, func(c *postgres.Config) {
-			c.Namer = postgres.Names{{Name: "seven", Label: "update counter", Params: map[int]string{1: "7"}}}
+			c.Events = []postgres.NamedEvent{{Name: "seven", Label: "update counter", Params: map[int]string{1: "7"}}}
 		})
 		b.exec(t, b.harness, "create table counter (n bigint)")
 		worker := b.connect(t, func(c *pgx.ConnConfig) { c.DefaultQueryExecMode = mode })
@@ -82,7 +82,7 @@ func TestEventNameIsTheSameInEveryQueryMode(t *testing.T) {
 // If a driver writes values into its statements, there are no parameters to compare.
 func TestParameterMatchIsUndecidedForInlinedValues(t *testing.T) {
 	b := open(t, nil, func(c *postgres.Config) {
-		c.Namer = postgres.Names{{Name: "seven", Label: "update counter", Params: map[int]string{1: "7"}}}
+		c.Events = []postgres.NamedEvent{{Name: "seven", Label: "update counter", Params: map[int]string{1: "7"}}}
 	})
 	b.exec(t, b.harness, "create table counter (n bigint)")
 	worker := b.connect(t, func(c *pgx.ConnConfig) {

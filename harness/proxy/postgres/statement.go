@@ -12,9 +12,9 @@ import (
 // statement is what is known about one SQL statement.
 type statement struct {
 	Statement
-	matches         []Match
-	endsTransaction bool // it is a COMMIT or ROLLBACK
-	ignored         bool // a ping of the driver or pool
+	matches         []NamedEvent // it is these events, if its parameters fit too
+	endsTransaction bool         // it is a COMMIT or ROLLBACK
+	ignored         bool         // a ping of the driver or pool
 }
 
 // batch is the statements of a Query, or the one of a Parse.
@@ -33,13 +33,13 @@ func (s *batch) isRoundTrip() bool {
 
 // analyzer splits SQL into statements, and matches them with named events. The connections of a listener share it.
 type analyzer struct {
-	namer       Namer
+	events      []NamedEvent
 	ignore      map[string]bool
 	watchParams atomic.Bool // see WatchParams
 }
 
-func newAnalyzer(namer Namer, ignore []string) *analyzer {
-	r := &analyzer{namer: namer, ignore: map[string]bool{}}
+func newAnalyzer(events []NamedEvent, ignore []string) *analyzer {
+	r := &analyzer{events: events, ignore: map[string]bool{}}
 	for _, text := range ignore {
 		r.ignore[normalizePing(text)] = true
 	}
@@ -76,10 +76,12 @@ func (r *analyzer) statementOf(sql Statement) *statement {
 		Statement: sql, endsTransaction: commits || sql.Label == "rollback", ignored: r.ignore[normalizePing(sql.Text)],
 	}
 	if commits {
-		stmt.matches = append(stmt.matches, Match{Name: fault.CommitName})
+		stmt.matches = append(stmt.matches, NamedEvent{Name: fault.CommitName})
 	}
-	if r.namer != nil {
-		stmt.matches = append(stmt.matches, r.namer.Matches(stmt.Statement)...)
+	for _, event := range r.events {
+		if event.fits(sql) {
+			stmt.matches = append(stmt.matches, event)
+		}
 	}
 	return stmt
 }
