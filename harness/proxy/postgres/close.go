@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -10,18 +11,14 @@ import (
 )
 
 // Close ends the listener. Call it after the worker has ended, and after the gate knows that. It returns when every
-// backend has ended, so that all locks are released. It terminates a backend that waits
-// for a lock, and waits for one that is busy; after GiveUp, it terminates that too. If ctx ends first, Close closes the
-// sockets, and its error names the backends that remain.
+// backend has ended, so that all locks are released. It terminates a backend that waits for a lock. It waits for a busy
+// one, unless GiveUp is called. If ctx ends first, Close closes the sockets, and its error names the backends left.
 func (l *Listener) Close(ctx context.Context) error {
 	l.mutex.Lock()
 	l.closing = true
-	open := make([]*connection, 0, len(l.connections))
-	for c := range l.connections {
-		open = append(open, c)
-	}
+	open := slices.Collect(maps.Keys(l.connections))
 	l.mutex.Unlock()
-	l.stop(ErrClosed)
+	l.stop(errClosed)
 	done := make(chan struct{})
 	go func() {
 		l.serving.Wait()
@@ -81,4 +78,18 @@ func (l *Listener) terminateOrphans(ctx context.Context, open []*connection) err
 		}
 	}
 	return nil
+}
+
+// isOrphaned reports whether the backend still runs although the worker has gone.
+func (c *connection) isOrphaned() bool {
+	return !isClosed(c.serverDone) && (isClosed(c.clientDone) || c.blackholed.Load())
+}
+
+func isClosed(channel <-chan struct{}) bool {
+	select {
+	case <-channel:
+		return true
+	default:
+		return false
+	}
 }

@@ -18,29 +18,29 @@ import (
 
 // connection is a connection of the worker, with the connection to the server that serves it.
 type connection struct {
-	listener   *Listener
-	ctx        context.Context
-	stop       context.CancelCauseFunc
-	backend    atomic.Uint32         // the backend's process id; 0 until it is known
-	fromClient *network.CountingConn // the worker's socket
-	client     net.Conn              // the same, or the TLS layer on top
-	server     *network.CountingConn
-	toServer   atomic.Pointer[network.CountingConn] // server, for other goroutines; nil until the worker has logged in
-	database   string                               // the worker's name for it, until reportDatabase runs
+	listener     *Listener
+	ctx          context.Context
+	stop         context.CancelCauseFunc
+	backend      atomic.Uint32         // the backend's process id; 0 until it is known
+	clientSocket *network.CountingConn // the worker's socket
+	client       net.Conn              // the same, or the TLS layer on top
+	server       *network.CountingConn
+	sharedServer atomic.Pointer[network.CountingConn] // server, for other goroutines; nil until the login
+	database     string                               // the worker's name for it, until reportDatabase runs
 	// clientDone is closed when the client's side has been read to its end, serverDone when the backend has ended. Its
 	// locks are released by then.
 	clientDone, serverDone chan struct{}
 
-	silent  atomic.Bool           // nothing more is sent to either side
-	problem atomic.Pointer[error] // the error that the worker gets before its connection ends
+	blackholed  atomic.Bool           // nothing more is sent to either side
+	protocolErr atomic.Pointer[error] // the error that the worker gets before its connection ends
 
 	mutex      sync.Mutex // guards the fields below
 	roundTrips *roundTrips
-	// repliesDone is signalled when the server has answered everything, or never will.
+	// repliesDone is signalled when the server has replied to everything, or never will.
 	repliesDone  *sync.Cond
 	repliesEnded bool // nobody reads the server's replies any more
-	// unconfirmed are faults that take effect when the worker gets its error.
-	unconfirmed []fault.Decision
+	// pendingFails are the decisions to Fail whose error the worker does not have yet.
+	pendingFails []fault.Decision
 
 	// request and reply are what the gate holds now. There is at most one of each.
 	request heldRequest
@@ -52,28 +52,27 @@ type connection struct {
 
 func newConnection(l *Listener, client net.Conn) *connection {
 	counted := &network.CountingConn{Conn: client, Total: &l.traffic}
-	c := &connection{listener: l, client: counted, fromClient: counted, roundTrips: newRoundTrips(l.analyzer),
+	c := &connection{listener: l, client: counted, clientSocket: counted, roundTrips: newRoundTrips(l.analyzer),
 		clientDone: make(chan struct{}), serverDone: make(chan struct{})}
 	c.repliesDone = sync.NewCond(&c.mutex)
-	c.roundTrips.openLogin = l.config.Password == ""
+	c.roundTrips.anyLogin = l.config.Password == ""
 	c.ctx, c.stop = context.WithCancelCause(l.ctx)
 	return c
 }
 
-// serve serves the connection to its end.
 func (c *connection) serve() {
 	defer c.listener.forget(c)
 	defer c.stop(nil)
-	defer c.reportUnconfirmed()
-	err := c.open()
-	refusal, refused := errors.AsType[*pgconn.PgError](err)
-	if err != nil && err != io.EOF && !refused && c.ctx.Err() == nil {
+	defer c.dropPendingFails()
+	err := c.run()
+	pgErr, isPgErr := errors.AsType[*pgconn.PgError](err)
+	if err != nil && err != io.EOF && !isPgErr && c.ctx.Err() == nil {
 		c.listener.addError(fmt.Errorf("a connection of worker %s to database %s: %w",
 			c.listener.config.Worker, c.listener.config.Database, err))
-		refusal = fatalError(connectionFailure, err.Error())
+		pgErr = fatalError(connectionFailure, err.Error())
 	}
-	if refusal != nil {
-		c.sendFatal(refusal)
+	if pgErr != nil {
+		c.sendFatal(pgErr)
 	}
 	_ = c.client.Close()
 }
@@ -86,10 +85,10 @@ func (c *connection) sendFatal(pgErr *pgconn.PgError) {
 	_, _ = c.client.Write(encode(errorResponse("FATAL", pgErr.Code, pgErr.Message)))
 }
 
-// open does what the client asks for: it cancels a statement, or logs in and runs the connection to its end.
-func (c *connection) open() error {
-	release := c.closeOnEnd(c.client) // a client that never logs in must not keep Close waiting
-	defer release()
+// run does what the client asks for: it cancels a statement, or logs in and runs the connection to its end.
+func (c *connection) run() error {
+	keepOpen := c.closeOnEnd(c.client) // a client that never logs in must not keep Close waiting
+	defer keepOpen()
 	conn, client, message, err := readStartup(c.ctx, c.client, c.listener.config.Authority)
 	c.client = conn
 	if request, ok := message.(*pgproto3.CancelRequest); ok {
@@ -105,7 +104,7 @@ func (c *connection) open() error {
 	if err != nil {
 		return err
 	}
-	release()
+	keepOpen()
 	c.listener.countLogin()
 	replication := isReplication(login)
 	if err := c.connectServer(client, login); err != nil {
@@ -114,17 +113,17 @@ func (c *connection) open() error {
 	defer c.server.Close()
 	if replication {
 		c.reportDatabase()
-		c.pumpRaw()
+		c.forwardRaw()
 	} else {
-		c.pump()
+		c.forwardBoth()
 	}
 	return nil
 }
 
 // allHandled reports whether nothing is in flight from either side.
 func (c *connection) allHandled() bool {
-	server := c.toServer.Load()
-	return server != nil && server.AllHandled() && c.fromClient.AllHandled()
+	server := c.sharedServer.Load()
+	return server != nil && server.AllHandled() && c.clientSocket.AllHandled()
 }
 
 // closeOnEnd closes a socket when the listener ends. It returns a function that undoes this.
@@ -132,11 +131,10 @@ func (c *connection) closeOnEnd(socket net.Conn) (undo func() bool) {
 	return context.AfterFunc(c.ctx, func() { _ = socket.Close() })
 }
 
-// forceClose closes both sockets at once.
 func (c *connection) forceClose() {
-	c.stop(ErrClosed)
-	_ = c.fromClient.Close()
-	if server := c.toServer.Load(); server != nil {
+	c.stop(errClosed)
+	_ = c.clientSocket.Close()
+	if server := c.sharedServer.Load(); server != nil {
 		_ = server.Close()
 	}
 }

@@ -25,15 +25,15 @@ func (t *roundTrips) replyEvent() fault.Event {
 	e := fault.Event{
 		Phase: fault.Reply, Names: g.names, Label: g.labels.String(),
 		RequestNth: g.numbers, Idle: g.idle, EmptyWrite: g.emptyWrite,
-		ErrorCode: g.outcome.errorCode, InTransaction: g.after != 'I', AwaitsSync: g.outcome.awaitsSync,
+		ErrorCode: g.outcome.errorCode, InTransaction: g.after != noTransaction, AwaitsSync: g.outcome.awaitsSync,
 		Raw: (*replyText)(g.transcript),
 	}
 	detail := make([]byte, 0, len(g.outcome.text)+16)
 	detail = append(detail, g.outcome.text...)
-	if g.before != g.after || g.after != 'I' {
+	if g.before != g.after || g.after != noTransaction {
 		detail = append(detail, ' ', '(', g.before, '>', g.after, ')')
 	}
-	if g.streams {
+	if g.tooLarge {
 		detail = append(detail, " too large to withhold: the worker has seen its rows"...)
 	}
 	if e.AwaitsSync {

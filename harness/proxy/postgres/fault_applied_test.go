@@ -21,10 +21,10 @@ func TestAFaultHasItsEffectWhenItIsDone(t *testing.T) {
 		phase    fault.Phase
 		expected string
 	}{
-		{closing, fault.Request, end},
-		{closing, fault.Reply, end},
-		{silencing, fault.Request, silence},
-		{silencing, fault.Reply, silence},
+		{severing, fault.Request, end},
+		{severing, fault.Reply, end},
+		{blackholing, fault.Request, silence},
+		{blackholing, fault.Reply, silence},
 		{failing("40001"), fault.Request, failure},
 		{fault.Release(), fault.Reply, reply},
 	} {

@@ -64,7 +64,7 @@ func TestSeverGivesTheSameErrorBeforeAndAfterCommit(t *testing.T) {
 	said := map[fault.Phase]string{}
 	for phase, expected := range rowAt {
 		s := stopAtCommit(t, phase)
-		s.resolve(t, s.breakpoint, closing)
+		s.resolve(t, s.breakpoint, severing)
 		err := result(t, s.bench, s.committed)
 		if err == nil {
 			t.Fatalf("severed at its %s, COMMIT gave no error", phase)
@@ -85,10 +85,10 @@ func TestSeverGivesTheSameErrorBeforeAndAfterCommit(t *testing.T) {
 	}
 }
 
-func TestABlackHoleLeavesTheConnectionOpenAndSilent(t *testing.T) {
+func TestABlackholeLeavesTheConnectionOpen(t *testing.T) {
 	for phase, expected := range rowAt {
 		s := stopAtCommit(t, phase)
-		s.resolve(t, s.breakpoint, silencing)
+		s.resolve(t, s.breakpoint, blackholing)
 		// The worker gives up. The server must not notice.
 		if err := s.socket.Close(); err != nil {
 			t.Fatal(err)

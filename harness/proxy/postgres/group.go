@@ -11,10 +11,10 @@ import (
 type part struct {
 	messages  int
 	extended  bool // it uses the extended protocol: Parse, Bind, Execute
-	endsGroup bool // it ends its group: the server will answer with a ReadyForQuery
+	endsGroup bool // it ends its group: the reply will end with a ReadyForQuery
 	flushes   bool // it ends with a Flush
 	executes  bool // it executes more than pings, so the gate is asked about it
-	pending   int  // its Executes that the server has not answered yet
+	pending   int  // its Executes that have no reply yet
 
 	batches         []*batch // what it executes; consecutive repeats are listed once
 	names           []string
@@ -25,7 +25,7 @@ type part struct {
 	doesWork        bool // it does more than begin and end transactions
 	mayWrite        bool // it may do more than read
 	notifies        bool // it calls pg_notify
-	hidden          bool // its reply does not show all its changes
+	hidesWrites     bool // see sqltext.Statement
 
 	idle       bool          // it found nothing, or ends a transaction that wrote nothing
 	emptyWrite bool          // it is idle, and a write of its transaction matched no row
@@ -55,7 +55,7 @@ func (p *part) add(e execution) {
 		}
 		p.endsTransaction = p.endsTransaction || stmt.endsTransaction
 		p.notifies = p.notifies || stmt.Notifies
-		p.hidden = p.hidden || stmt.Hidden
+		p.hidesWrites = p.hidesWrites || stmt.HidesWrites
 		if !isNeutral(stmt.Command) {
 			p.doesWork = true
 			p.mayWrite = p.mayWrite || stmt.Access != fault.Reads
@@ -77,26 +77,26 @@ func (p *part) addNames(names []string) {
 	}
 }
 
-// group is what the server answers with one ReadyForQuery: a Query, or everything up to a Sync. It is a round trip if
-// it executes something.
+// group is a Query, or everything up to a Sync. Its reply ends with one ReadyForQuery. It is a round trip if it
+// executes something.
 type group struct {
 	part
 	complete  bool      // its last message has been forwarded
 	described *prepared // the server describes its columns next
-	// flushed are parts that end with a Flush, and that the server has not answered. Each is a round trip of its own: the
-	// worker may wait for the reply before it sends more.
+	// flushed are parts that end with a Flush, and have no reply yet. Each is a round trip of its own: the worker may
+	// wait for the reply before it sends more.
 	flushed []part
-	// streams: the reply is too large to withhold. The worker gets everything but the messages that end a statement.
-	streams bool
+	// tooLarge: the reply is too large to withhold. The worker gets everything but the messages that end a statement.
+	tooLarge bool
 	// For COPY in the extended protocol, the worker sends two Syncs, and the server ignores the first. absorbsSync: this
 	// is the COPY, and its second Sync is still to come. endsCopy: this is a second Sync that came before the server
-	// answered the COPY.
+	// replied to the COPY.
 	absorbsSync, endsCopy bool
 
 	failsWith     string // the SQLSTATE that the scenario wants, if any
 	rolledBack    bool   // the server got a ROLLBACK in its place
 	outcome       outcome
-	before, after byte // the transaction's status: I, T or E
+	before, after byte // the transaction status
 }
 
 // addPart adds a part that is being forwarded.
@@ -116,7 +116,7 @@ func (g *group) addPart(p part) {
 	}
 }
 
-// awaitsRest reports whether the server has answered the forwarded parts of the group, and waits for the rest.
+// awaitsRest reports whether the server has replied to the forwarded parts of the group, and waits for the rest.
 func (g *group) awaitsRest() bool {
 	return !g.complete && !g.executes && g.failsWith == "" && len(g.flushed) == 0
 }
@@ -133,10 +133,9 @@ type outcome struct {
 	emptyWrite bool   // a write matched no row
 	errorCode  string // as in fault.Event
 	awaitsSync bool   // as in fault.Event
-	// status is the transaction status after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none. settled means
-	// that a COMMIT or ROLLBACK came last.
-	status  byte
-	settled bool
+
+	status           byte // the transaction status after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none
+	endedTransaction bool // a COMMIT or ROLLBACK came last
 }
 
 // maxOutcomeBytes is the most that is kept of a long batch's tags, in bytes.
@@ -158,7 +157,7 @@ func (o *outcome) addText(word []byte) {
 // addTag adds a command tag, such as "UPDATE 1". Its number says whether the command found anything.
 func (o *outcome) addTag(tag []byte) {
 	o.addText(tag)
-	o.settled = false
+	o.endedTransaction = false
 	last := tag[bytes.LastIndexByte(tag, ' ')+1:]
 	switch {
 	case len(last) > 0 && '0' <= last[0] && last[0] <= '9':
@@ -170,9 +169,9 @@ func (o *outcome) addTag(tag []byte) {
 		o.found = true
 		o.wrote = o.wrote || string(tag) == "NOTIFY"
 	case string(tag) == "BEGIN", string(tag) == "START TRANSACTION":
-		o.status = 'T'
+		o.status = inTransaction
 	case string(tag) == "COMMIT", string(tag) == "ROLLBACK":
-		o.status, o.settled = 'I', true
+		o.status, o.endedTransaction = noTransaction, true
 	}
 }
 

@@ -167,8 +167,8 @@ func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) fault.Event 
 }
 
 var (
-	closing   = fault.Action{Name: "sever", Do: fault.Target.Sever}
-	silencing = fault.Action{Name: "blackhole", Do: fault.Target.Blackhole}
+	severing    = fault.Action{Name: "sever", Do: fault.Target.Sever}
+	blackholing = fault.Action{Name: "blackhole", Do: fault.Target.Blackhole}
 )
 
 func failing(sqlState string) fault.Action {

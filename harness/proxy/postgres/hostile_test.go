@@ -122,7 +122,7 @@ func TestAReplyTooLargeToWithholdKeepsItsEnd(t *testing.T) {
 	worker.say(t, &pgproto3.Query{String: "select repeat('x', 1000000) from generate_series(1, 20)"})
 	worker.hears(t, "T"+strings.Repeat(" D", rows))
 	b.reached(t, breakpoint)
-	b.resolve(t, breakpoint, closing)
+	b.resolve(t, breakpoint, severing)
 	if message, err := worker.Receive(); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("after the rows came %#v and %v, expected the end of the connection", message, err)
 	}

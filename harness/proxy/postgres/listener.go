@@ -3,7 +3,6 @@ package postgres
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/url"
 	"slices"
@@ -29,8 +28,7 @@ type Config struct {
 	Login Login
 	// Dial connects to the server. The connection must have a method CloseWrite, as those of package net do.
 	Dial func(context.Context) (net.Conn, error)
-	// OnDatabaseName is called with the name by which a client calls the database, if Password is empty. It may be called
-	// several times with the same name, and may be nil.
+	// OnDatabaseName gets the database name that each client asks for, if Password is empty. It may be nil.
 	OnDatabaseName func(name string)
 	// Gate decides about every round trip.
 	Gate *fault.Gate
@@ -43,17 +41,19 @@ type Config struct {
 	Observe func(Statement)
 	// OnParams is called with the parameters of a round trip, after WatchParams. It may be nil.
 	OnParams func([]BoundParam)
-	// MaxWithheld is the most bytes of a reply that are held back; 0 means 64 MiB. Of a larger one, the worker gets
+	// MaxWithheld is the most bytes of a reply that are withheld; 0 means 64 MiB. Of a larger one, the worker gets
 	// everything but the messages that say how it ended.
 	MaxWithheld int
 	// Authority signs the certificates for clients that want TLS. If it is nil, the proxy declines TLS.
 	Authority *trust.Authority
-	// Terminate ends a backend if it waits for a lock or if force is true. It runs TerminateSQL on a connection of
-	// its own. Close calls it until every backend has ended: a busy backend does not notice that its client has gone.
+	// Terminate ends a backend (the server's process for one connection) if it waits for a lock, or if force is true.
+	// It runs TerminateSQL on a connection of its own. Close calls it until every backend has ended: a busy backend
+	// does not notice that its client has gone.
 	Terminate func(ctx context.Context, backendPID uint32, force bool) error
 	// Wrote reports whether the open transaction of a backend has written anything. It runs WroteSQL on a connection of
-	// its own. It is called before a COMMIT or ROLLBACK if the server's replies so far don't tell. If found is true, a
-	// row lock counts as a write. If Wrote is nil, such a transaction counts as one that has written.
+	// its own. It is called before a COMMIT or ROLLBACK if the server's replies so far don't tell. If Wrote is nil,
+	// such a transaction counts as one that has written. Found and emptyWrite say whether a statement found rows, and
+	// whether a write matched none.
 	Wrote func(ctx context.Context, backendPID uint32, found, emptyWrite bool) (bool, error)
 }
 
@@ -74,18 +74,17 @@ type Listener struct {
 	traffic  atomic.Uint64 // bytes read from both sides
 	givenUp  atomic.Bool   // see GiveUp
 
-	mutex       sync.Mutex // guards the fields below
-	attempts    int        // see Connections
-	refusals    []*Refusal
-	strays      []string
-	closing     bool
-	connections map[*connection]bool
-	errs        []error
-	undecided   []Undecided
+	mutex          sync.Mutex // guards the fields below
+	attempts       int        // see Connections
+	refusals       []*Refusal
+	wrongDatabases []string
+	closing        bool
+	connections    map[*connection]bool
+	errs           []error
+	inconclusive   []InconclusiveEvent
 }
 
-// ErrClosed is the cause of the context's end when Close is called.
-var ErrClosed = errors.New("the worker's database listener was closed")
+var errClosed = errors.New("the worker's database listener was closed")
 
 // New makes a listener. It serves the connections that Serve is given, until Close.
 func New(ctx context.Context, config Config) (*Listener, error) {
@@ -117,6 +116,28 @@ func (l *Listener) Connections() int {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return l.attempts
+}
+
+func (l *Listener) countLogin() {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.attempts++
+}
+
+func (l *Listener) addWrongDatabase(database string) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.attempts++
+	if !slices.Contains(l.wrongDatabases, database) {
+		l.wrongDatabases = append(l.wrongDatabases, database)
+	}
+}
+
+// WrongDatabases returns the databases that the worker asked for and did not get, as they are not its own.
+func (l *Listener) WrongDatabases() []string {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	return slices.Clone(l.wrongDatabases)
 }
 
 // Backends returns the process ids of the backends that serve the worker now, sorted.
@@ -152,38 +173,6 @@ func (l *Listener) Errors() []error {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return slices.Clone(l.errs)
-}
-
-// Undecided is a named event that may have happened: a statement's parameters could not be compared.
-type Undecided struct {
-	Event  string
-	Reason string
-}
-
-// String is the event with the reason.
-func (u Undecided) String() string {
-	return fmt.Sprintf("can't tell whether event %s happened: %s", u.Event, u.Reason)
-}
-
-// Undecided returns the named events that may have happened. So a breakpoint on one of them may have missed it, or held
-// the wrong one.
-func (l *Listener) Undecided() []Undecided {
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	return slices.Clone(l.undecided)
-}
-
-func (l *Listener) addUndecided(all []Undecided) {
-	if len(all) == 0 {
-		return
-	}
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	for _, undecided := range all {
-		if !slices.Contains(l.undecided, undecided) {
-			l.undecided = append(l.undecided, undecided)
-		}
-	}
 }
 
 func (l *Listener) addError(err error) {

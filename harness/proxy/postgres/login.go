@@ -53,8 +53,8 @@ func (b oneByteReader) Read(buffer []byte) (int, error) {
 	return b.Reader.Read(buffer[:min(1, len(buffer))])
 }
 
-// readStartup answers a client's requests for encryption, until the client says what it wants: to log in, or to cancel
-// a statement. The connection that it returns is the client's own, or a TLS layer on top.
+// readStartup replies to a client's requests for encryption, until the client says what it wants: to log in, or to
+// cancel a statement. The connection that it returns is the client's own, or a TLS layer on top.
 func readStartup(ctx context.Context, client net.Conn, authority *trust.Authority) (
 	net.Conn, *pgproto3.Backend, pgproto3.FrontendMessage, error,
 ) {
@@ -129,9 +129,9 @@ func fatalError(sqlState, reason string) *pgconn.PgError {
 	return &pgconn.PgError{Severity: "FATAL", Code: sqlState, Message: "lostreply: " + reason}
 }
 
-// admit lets a client in, or refuses it. If the listener has no password, only the worker can reach it.
-// Then whatever user, password and database the worker is configured with, it is led to the scenario's database. A
-// driver that insists on SCRAM can't log in: the proxy would have to know its password.
+// admit lets a client in, or refuses it. A listener without a password leads every client to the scenario's database,
+// whatever user, password and database it asks for. A driver that insists on SCRAM can't log in: the proxy would have
+// to know its password.
 func (c *connection) admit(client *pgproto3.Backend, startup *pgproto3.StartupMessage) error {
 	if c.listener.refuses() {
 		return fatalError("57P03", "connections are refused now, as the scenario says")
@@ -158,7 +158,7 @@ func (c *connection) admit(client *pgproto3.Backend, startup *pgproto3.StartupMe
 	case !config.Login.AnyUser && user != config.Login.User:
 		return fatalError("28000", fmt.Sprintf("log in as the role %s, not as %s", config.Login.User, user))
 	case database != config.Login.Database:
-		c.listener.addStray(database)
+		c.listener.addWrongDatabase(database)
 		return fatalError("3D000", fmt.Sprintf("the database %s is not this worker's; it was given %s",
 			database, config.Login.Database))
 	}
@@ -204,7 +204,7 @@ func (c *connection) connectServer(client *pgproto3.Backend, startup *pgproto3.S
 		client.Send(reply)
 		if _, ready := reply.(*pgproto3.ReadyForQuery); ready {
 			c.server = &network.CountingConn{Conn: socket, Total: &c.listener.traffic}
-			c.toServer.Store(c.server)
+			c.sharedServer.Store(c.server)
 			_ = client.Flush() // if the worker has gone, the next read fails
 			return nil
 		}

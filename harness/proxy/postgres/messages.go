@@ -10,7 +10,26 @@ import (
 	"lostreply/harness/network"
 )
 
-// frame is one message.
+// The kinds of messages from a worker.
+const (
+	msgQuery, msgFunctionCall                            = 'Q', 'F'
+	msgParse, msgBind, msgDescribe, msgExecute, msgClose = 'P', 'B', 'D', 'E', 'C'
+	msgSync, msgFlush                                    = 'S', 'H'
+	msgCopyData, msgCopyDone, msgCopyFail                = 'd', 'c', 'f'
+)
+
+// The kinds of messages from the server.
+const (
+	msgParameterDescription, msgRowDescription, msgNoData, msgDataRow = 't', 'T', 'n', 'D'
+	msgCommandComplete, msgError, msgPortalSuspended, msgEmptyQuery   = 'C', 'E', 's', 'I'
+	msgNotification, msgNotice, msgParameterStatus                    = 'A', 'N', 'S'
+	msgCopyIn, msgCopyBoth, msgReadyForQuery                          = 'G', 'W', 'Z'
+)
+
+// The transaction statuses in a ReadyForQuery.
+const noTransaction, inTransaction, failedTransaction = 'I', 'T', 'E'
+
+// frame is a message that is not decoded.
 type frame struct {
 	kind byte
 	body []byte
@@ -58,34 +77,32 @@ func frames(data []byte) iter.Seq[frame] {
 // messageStream cuts one direction of a connection into messages. Each is withheld until pass or drop is called.
 type messageStream struct {
 	network.Stream
-	scanned int // the size of the messages that are withheld
+	withheldSize int
 }
 
 // next is the next message. It returns false if more must be read first, with Fill.
-func (i *messageStream) next() (frame, bool, error) {
-	f, ok, err := parseFrame(i.Waiting()[i.scanned:])
+func (s *messageStream) next() (frame, bool, error) {
+	f, ok, err := parseFrame(s.Waiting()[s.withheldSize:])
 	if ok {
-		i.scanned += f.size()
+		s.withheldSize += f.size()
 	}
 	return f, ok, err
 }
 
-// withheld returns the messages that are withheld.
-func (i *messageStream) withheld() []byte { return i.Waiting()[:i.scanned] }
+func (s *messageStream) withheld() []byte { return s.Waiting()[:s.withheldSize] }
 
 // pass lets the next Flush send all messages so far.
-func (i *messageStream) pass() {
-	i.Pass(i.scanned)
-	i.scanned = 0
+func (s *messageStream) pass() {
+	s.Pass(s.withheldSize)
+	s.withheldSize = 0
 }
 
 // drop throws away everything that is withheld.
-func (i *messageStream) drop() {
-	i.Drop(i.scanned)
-	i.scanned = 0
+func (s *messageStream) drop() {
+	s.Drop(s.withheldSize)
+	s.withheldSize = 0
 }
 
-// encode writes out messages.
 func encode(messages ...pgproto3.Message) []byte {
 	var data []byte
 	for _, message := range messages {

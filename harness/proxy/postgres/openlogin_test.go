@@ -55,7 +55,7 @@ func TestAnOpenLoginLeadsToTheScenariosDatabase(t *testing.T) {
 	if !slices.Equal(names, []string{"shop", "billing"}) {
 		t.Errorf("the names are %q, expected shop and billing", names)
 	}
-	if strays, errs := b.Strays(), b.Errors(); len(strays)+len(errs) > 0 {
-		t.Errorf("strays %q, errs %v", strays, errs)
+	if wrongDatabases, errs := b.WrongDatabases(), b.Errors(); len(wrongDatabases)+len(errs) > 0 {
+		t.Errorf("wrong databases %q, errs %v", wrongDatabases, errs)
 	}
 }

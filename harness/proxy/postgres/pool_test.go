@@ -70,8 +70,8 @@ func TestEventNameIsTheSameInEveryQueryMode(t *testing.T) {
 		for _, n := range []int64{6, 7, 7} {
 			b.exec(t, worker, "update counter set n = 1 where n = $1", n)
 		}
-		if undecided := b.Undecided(); len(undecided) != 0 {
-			t.Errorf("%s: undecided: %v", mode, undecided)
+		if inconclusive := b.InconclusiveEvents(); len(inconclusive) != 0 {
+			t.Errorf("%s: inconclusive: %v", mode, inconclusive)
 		}
 		if events := b.events(); strings.Count(events, "request seven") != 2 {
 			t.Errorf("%s: expected seven twice, saw\n%s", mode, events)
@@ -80,7 +80,7 @@ func TestEventNameIsTheSameInEveryQueryMode(t *testing.T) {
 }
 
 // If a driver writes values into its statements, there are no parameters to compare.
-func TestParameterMatchIsUndecidedForInlinedValues(t *testing.T) {
+func TestParameterMatchIsInconclusiveForInlinedValues(t *testing.T) {
 	b := open(t, nil, func(c *postgres.Config) {
 		c.Events = []postgres.NamedEvent{{Name: "seven", Label: "update counter", Params: map[int]string{1: "7"}}}
 	})
@@ -89,7 +89,7 @@ func TestParameterMatchIsUndecidedForInlinedValues(t *testing.T) {
 		c.DefaultQueryExecMode = pgx.QueryExecModeSimpleProtocol
 	})
 	b.exec(t, worker, "update counter set n = 1 where n = $1", int64(7))
-	if undecided := b.Undecided(); len(undecided) != 1 || undecided[0].Event != "seven" {
-		t.Errorf("undecided: %v, want seven alone", undecided)
+	if inconclusive := b.InconclusiveEvents(); len(inconclusive) != 1 || inconclusive[0].Event != "seven" {
+		t.Errorf("inconclusive: %v, want seven alone", inconclusive)
 	}
 }

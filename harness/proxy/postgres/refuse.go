@@ -1,9 +1,6 @@
 package postgres
 
-import (
-	"slices"
-	"sync/atomic"
-)
+import "sync/atomic"
 
 // Refusal makes listeners refuse new connections (FATAL 57P03, "cannot connect now") until a channel is closed. The
 // listeners of all incarnations of a worker can share one.
@@ -19,14 +16,7 @@ func NewRefusal(until <-chan struct{}) *Refusal { return &Refusal{until: until} 
 func (r *Refusal) Count() int { return int(r.count.Load()) }
 
 // Ended reports whether the refusal has ended.
-func (r *Refusal) Ended() bool {
-	select {
-	case <-r.until:
-		return true
-	default:
-		return false
-	}
-}
+func (r *Refusal) Ended() bool { return isClosed(r.until) }
 
 // Refuse makes the listener refuse new connections while the refusal lasts. Open connections go on.
 func (l *Listener) Refuse(refusal *Refusal) {
@@ -50,28 +40,4 @@ func (l *Listener) refuses() bool {
 		l.attempts++
 	}
 	return refused
-}
-
-// countLogin counts a connection that has logged in.
-func (l *Listener) countLogin() {
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	l.attempts++
-}
-
-// addStray notes that a client asked for another database than its own.
-func (l *Listener) addStray(database string) {
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	l.attempts++
-	if !slices.Contains(l.strays, database) {
-		l.strays = append(l.strays, database)
-	}
-}
-
-// Strays returns the databases that the worker asked for and did not get, as they are not its own.
-func (l *Listener) Strays() []string {
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	return slices.Clone(l.strays)
 }

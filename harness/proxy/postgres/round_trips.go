@@ -7,38 +7,41 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// verdict is what to do with the message that has just been read.
-type verdict int
+// handling is what to do with the message that has just been read.
+type handling int
 
 const (
-	withhold verdict = iota // hold it back, with everything that is held back already
-	pass                    // send it on, with everything that is held back
-	askGate                 // ask the gate what to do with everything that is held back
-	drop                    // throw it away
-	replace                 // send the worker the error that the scenario wants
+	withhold handling = iota // keep it, with the messages that are withheld already
+	pass                     // send it on, with the withheld messages
+	askGate                  // ask the gate what to do with the withheld messages
+	drop                     // throw it away
+	replace                  // send the worker the error that the scenario wants
 )
 
 // roundTrips finds the round trips in the messages of one connection. It uses no socket. The connection's mutex guards
 // it.
 //
 // A worker's messages are collected in a part. A part ends with a message that the server must get at once: a Query,
-// Sync, Flush or COPY data. If a part executes something, the gate is asked about it. Otherwise it passes at once. A
-// message that can't be decoded is left to the server, which refuses it.
+// Sync, Flush or COPY data. If a part executes something, the gate is asked about it. Otherwise it passes at once. The
+// parts up to a Query or Sync form a group, whose reply ends with one ReadyForQuery. Most groups have only one part.
+//
+// A message that can't be decoded is left to the server, which refuses it.
 type roundTrips struct {
 	analyzer *analyzer
-	prepared map[string]*prepared // by name, like portals
-	portals  map[string]execution
+	prepared map[string]*prepared // by name
+	portals  map[string]execution // by name
 	part     part
-	queue    []*group // forwarded and not answered yet, the oldest first
+	queue    []*group // forwarded groups whose reply has not ended, the oldest first
 	finished *group   // the round trip whose reply waits for the gate, or was the last to do so
 
-	status      byte // the transaction status after the last round trip: I, T or E
+	status      byte // the transaction status after the last round trip
 	transaction transaction
 	copying     bool // the worker has sent COPY data since the last group's end
 	skipping    bool // a part failed without a Sync, so the server ignores everything up to the next one
-	openLogin   bool
-	undecided   []Undecided
-	params      []BoundParam // the parameters of the round trip that arrives
+	anyLogin    bool // Config.Password is empty
+	// These are about the current part. gateRequest takes them.
+	inconclusive []InconclusiveEvent
+	params       []BoundParam
 }
 
 // prepared is a statement that the worker has prepared with Parse, or the statements of a Query.
@@ -60,39 +63,40 @@ var unknownStatement = &prepared{
 	text: "(a prepared statement whose text is unknown)", batch: &batch{label: "execute", unknown: true},
 }
 
-// newRoundTrips begins after the login.
-func newRoundTrips(r *analyzer) *roundTrips {
-	return &roundTrips{analyzer: r, prepared: map[string]*prepared{}, portals: map[string]execution{}, status: 'I'}
+func newRoundTrips(a *analyzer) *roundTrips {
+	return &roundTrips{
+		analyzer: a, prepared: map[string]*prepared{}, portals: map[string]execution{}, status: noTransaction,
+	}
 }
 
 // onRequest decides what to do with a message from the worker.
-func (t *roundTrips) onRequest(f frame) verdict {
+func (t *roundTrips) onRequest(f frame) handling {
 	if t.skipping {
 		return t.skip(f)
 	}
 	switch f.kind {
-	case 'P':
+	case msgParse:
 		t.parse(f)
-	case 'B':
+	case msgBind:
 		t.bind(f)
-	case 'D':
+	case msgDescribe:
 		t.describe(f)
-	case 'E':
+	case msgExecute:
 		t.execute(f)
-	case 'C': // Close: a client that reuses the name prepares it again
-	case 'Q':
+	case msgClose: // a client that reuses the name prepares it again
+	case msgQuery:
 		t.query(f)
 		return t.endPart(true)
-	case 'S':
+	case msgSync:
 		return t.sync()
-	case 'F': // FunctionCall: it has no statement, and the server answers it with a ReadyForQuery
+	case msgFunctionCall: // it has no statement, and its reply ends with a ReadyForQuery
 		t.part.messages++
 		return t.endPart(true)
-	case 'd', 'c', 'f': // CopyData, CopyDone, CopyFail
+	case msgCopyData, msgCopyDone, msgCopyFail:
 		t.copying = true
 		return t.endPart(false)
 	default: // Flush, Terminate
-		t.part.flushes = f.kind == 'H'
+		t.part.flushes = f.kind == msgFlush
 		return t.endPart(false)
 	}
 	t.part.messages++
@@ -100,8 +104,8 @@ func (t *roundTrips) onRequest(f frame) verdict {
 	return withhold
 }
 
-func (t *roundTrips) endPart(closes bool) verdict {
-	t.part.endsGroup = closes
+func (t *roundTrips) endPart(endsGroup bool) handling {
+	t.part.endsGroup = endsGroup
 	if t.part.executes {
 		return askGate
 	}
@@ -110,7 +114,7 @@ func (t *roundTrips) endPart(closes bool) verdict {
 }
 
 // sync ends a group. After COPY data, it ends the group of the COPY: the server has ignored that one's first Sync.
-func (t *roundTrips) sync() verdict {
+func (t *roundTrips) sync() handling {
 	copied := t.copying && t.part.messages == 0
 	t.copying = false
 	if !copied {
@@ -131,8 +135,9 @@ func (t *roundTrips) sync() verdict {
 	return pass
 }
 
-func (t *roundTrips) skip(f frame) verdict {
-	if f.kind == 'S' {
+// skip passes on a message that the server ignores, or the Sync that ends this.
+func (t *roundTrips) skip(f frame) handling {
+	if f.kind == msgSync {
 		t.skipping = false
 		if g := t.openGroup(); g != nil {
 			g.complete = true
@@ -176,17 +181,16 @@ func (t *roundTrips) markForwarded() {
 func (t *roundTrips) failPart(sqlState string) []byte {
 	p := t.part
 	t.part = part{}
-	atRest := len(t.queue) == 0
+	nothingQueued := len(t.queue) == 0
 	g := t.ensureGroup()
 	g.failsWith = sqlState
 	g.executes = false
 	g.complete = p.endsGroup
 	t.skipping = !p.endsGroup
-	if p.endsGroup && atRest && t.status != 'I' && p.first != nil && p.first.endsTransaction {
+	switch {
+	case p.endsGroup && nothingQueued && t.status != noTransaction && p.first != nil && p.first.endsTransaction:
 		g.rolledBack = true // a COMMIT that fails ends its transaction
 		return encode(&pgproto3.Query{String: "ROLLBACK"})
-	}
-	switch {
 	case !p.extended:
 		return encode(&pgproto3.Query{String: invalidSQL})
 	case p.endsGroup:
@@ -228,43 +232,9 @@ func (t *roundTrips) bind(f frame) {
 	t.portals[message.DestinationPortal] = bound
 }
 
-// namesWith returns the named events that a batch matches with these parameters.
-func (t *roundTrips) namesWith(s *batch, params []value) []string {
-	var names []string
-	for _, stmt := range s.statements {
-		for _, match := range stmt.matches {
-			outcome, number := match.compare(params)
-			switch outcome {
-			case equals:
-				names = append(names, match.Name)
-			case undecidable:
-				t.addUndecided(match.Name, fmt.Sprintf("the type of parameter $%d of %q can't be "+
-					"compared (only text, integer and uuid can)", number, stmt.Label))
-			}
-		}
-	}
-	return names
-}
-
-func (t *roundTrips) addUndecided(event, reason string) {
-	t.undecided = append(t.undecided, Undecided{Event: event, Reason: reason})
-}
-
-// addUndecidedQuery is for a Query. It has no parameters to compare: the driver wrote their values into the text.
-func (t *roundTrips) addUndecidedQuery(s *batch) {
-	for _, stmt := range s.statements {
-		for _, match := range stmt.matches {
-			if len(match.Params) > 0 {
-				t.addUndecided(match.Name, fmt.Sprintf("it names parameters, but this driver writes their "+
-					"values into the statement (%s): use contains, and include the value", stmt.Label))
-			}
-		}
-	}
-}
-
 func (t *roundTrips) describe(f frame) {
 	var message pgproto3.Describe
-	if message.Decode(f.body) == nil && message.ObjectType == 'S' {
+	if message.Decode(f.body) == nil && message.ObjectType == 'S' { // a statement, not a portal
 		t.part.describes = append(t.part.describes, t.prepared[message.Name])
 	}
 }
@@ -290,18 +260,18 @@ func (t *roundTrips) query(f frame) {
 	stmt := &prepared{batch: parsed, text: shorten(string(text))}
 	t.skipDatabaseDDL(text, parsed)
 	if parsed.needsParams {
-		t.addUndecidedQuery(parsed)
+		t.markParamsInconclusive(parsed)
 	}
 	t.part.add(execution{prepared: stmt, names: parsed.names})
 }
 
 // skipDatabaseDDL overwrites a CREATE DATABASE or DROP DATABASE, before the server gets it, by a statement that does
-// nothing. With an open login, the worker's database always exists, under another name.
-func (t *roundTrips) skipDatabaseDDL(text []byte, s *batch) {
-	if !t.openLogin || len(s.statements) != 1 {
+// nothing. With anyLogin, the worker's database always exists, under another name.
+func (t *roundTrips) skipDatabaseDDL(text []byte, b *batch) {
+	if !t.anyLogin || len(b.statements) != 1 {
 		return
 	}
-	if command := s.statements[0].Command; command == "CREATE DATABASE" || command == "DROP DATABASE" {
+	if command := b.statements[0].Command; command == "CREATE DATABASE" || command == "DROP DATABASE" {
 		copy(text, fmt.Sprintf("%-*s", len(text), "UNLISTEN a"))
 	}
 }

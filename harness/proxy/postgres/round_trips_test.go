@@ -19,7 +19,7 @@ func message(letters string) []byte {
 }
 
 // sequence feeds in one message per line: ">" from the worker, "<" from the server. It returns each type byte with its
-// verdict: no mark for withheld, + passed, ? sent to the gate, - dropped, ! replaced.
+// handling: no mark for withheld, + passed, ? sent to the gate, - dropped, ! replaced.
 func (t *roundTrips) sequence(lines string) string {
 	var said []string
 	for line := range strings.SplitSeq(strings.TrimSpace(lines), "\n") {

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/proxy/postgres/sqltext"
 )
 
-// statement is what is known about one SQL statement.
+// statement is an SQL statement, and what it means for this listener.
 type statement struct {
 	Statement
 	matches         []NamedEvent // it is these events, if its parameters fit too
@@ -27,8 +27,8 @@ type batch struct {
 }
 
 // isRoundTrip reports whether the batch does more than check the connection.
-func (s *batch) isRoundTrip() bool {
-	return s.unknown || slices.ContainsFunc(s.statements, func(stmt *statement) bool { return !stmt.ignored })
+func (b *batch) isRoundTrip() bool {
+	return b.unknown || slices.ContainsFunc(b.statements, func(stmt *statement) bool { return !stmt.ignored })
 }
 
 // analyzer splits SQL into statements, and matches them with named events. The connections of a listener share it.
@@ -39,22 +39,22 @@ type analyzer struct {
 }
 
 func newAnalyzer(events []NamedEvent, ignore []string) *analyzer {
-	r := &analyzer{events: events, ignore: map[string]bool{}}
+	a := &analyzer{events: events, ignore: map[string]bool{}}
 	for _, text := range ignore {
-		r.ignore[normalizePing(text)] = true
+		a.ignore[normalizePing(text)] = true
 	}
-	return r
+	return a
 }
 
 func normalizePing(text string) string {
 	return strings.ToLower(strings.TrimRight(collapseSpace(text), "; "))
 }
 
-func (r *analyzer) analyze(text string) *batch {
+func (a *analyzer) analyze(text string) *batch {
 	parsed := &batch{}
 	var labels labels
 	for _, sql := range sqltext.Split(text) {
-		stmt := r.statementOf(sql)
+		stmt := a.statementOf(sql)
 		parsed.statements = append(parsed.statements, stmt)
 		labels.add(stmt.Label)
 		for _, match := range stmt.matches {
@@ -69,16 +69,15 @@ func (r *analyzer) analyze(text string) *batch {
 	return parsed
 }
 
-// statementOf adds what a statement means for this listener.
-func (r *analyzer) statementOf(sql Statement) *statement {
+func (a *analyzer) statementOf(sql Statement) *statement {
 	commits := sql.Command == "COMMIT" || sql.Command == "COMMIT PREPARED"
 	stmt := &statement{
-		Statement: sql, endsTransaction: commits || sql.Label == "rollback", ignored: r.ignore[normalizePing(sql.Text)],
+		Statement: sql, endsTransaction: commits || sql.Label == "rollback", ignored: a.ignore[normalizePing(sql.Text)],
 	}
 	if commits {
 		stmt.matches = append(stmt.matches, NamedEvent{Name: fault.CommitName})
 	}
-	for _, event := range r.events {
+	for _, event := range a.events {
 		if event.fits(sql) {
 			stmt.matches = append(stmt.matches, event)
 		}

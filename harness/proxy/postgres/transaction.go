@@ -15,10 +15,11 @@ type transaction struct {
 }
 
 // WroteSQL is the statement for Config.Wrote. $1 is the backend's process id, $2 is found, and $3 is emptyWrite. A
-// transaction gets an id with its first write, even if a function does that. Two things give it one without a write:
-//   - A row lock. Then it holds no lock on a table that is stronger than RowShareLock.
-//   - The next number of a sequence, but only after a checkpoint or each 32 numbers. An INSERT that finds its row there
-//     takes one, too. Then it has locked a sequence and, for writing, only the table of that INSERT.
+// transaction gets an id (backend_xid) with its first write, even inside a function. The subquery leaves out two cases
+// in which it gets an id without a write:
+//   - It found nothing, but locked a row. Then its strongest lock on a table is RowShareLock.
+//   - An INSERT took a number from a sequence, and then inserted nothing, as the row was there. That gives an id after
+//     a checkpoint, and every 32 numbers. Then it has locked a sequence and, for writing, only that INSERT's table.
 const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
 	SELECT NOT $2 AND bool_or(mode = 'RowShareLock') AND bool_and(mode IN ('AccessShareLock', 'RowShareLock'))
 		OR $3 AND bool_or(relkind = 'S')
@@ -26,8 +27,8 @@ const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
 	FROM pg_locks LEFT JOIN pg_class ON oid = relation
 	WHERE pid = $1 AND locktype = 'relation'), false) FROM pg_stat_get_activity($1)`
 
-// wrote reports whether the round trip before the gate ends a transaction that has written something. In doubt, it
-// returns true: a COMMIT that is counted by mistake can be seen, but one that is not counted could hide a loss.
+// wrote reports whether the round trip before the gate ends a transaction that has written something. If that is
+// unknown, it returns true: users can see a COMMIT that is counted by mistake, but a missing one could hide a loss.
 func (c *connection) wrote() bool {
 	wrote, known := c.wroteSoFar()
 	if known || c.listener.config.Wrote == nil {
@@ -57,9 +58,9 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 		c.repliesDone.Wait()
 	}
 	switch {
-	case t.transaction.wrote || t.status == 'E': // the reply shows how a failed transaction ends
+	case t.transaction.wrote || t.status == failedTransaction: // the reply shows how a failed transaction ends
 		return true, true
-	case t.status == 'I':
+	case t.status == noTransaction:
 		return false, true
 	}
 	return false, false
@@ -80,17 +81,17 @@ func (t *roundTrips) recordOutcome(g *group) {
 	o := &g.outcome
 	t.transaction.wrote = t.transaction.wrote || o.wrote || g.notifies
 	t.transaction.emptyWrite = t.transaction.emptyWrite || o.emptyWrite
-	t.transaction.found = t.transaction.found || o.found || g.hidden
+	t.transaction.found = t.transaction.found || o.found || g.hidesWrites
 	if !g.idle {
-		g.idle = o.empty && !o.found && !g.hidden
+		g.idle = o.empty && !o.found && !g.hidesWrites
 		g.emptyWrite = g.idle && o.emptyWrite
 	}
-	if g.after == 'I' || g.endsTransaction {
+	if g.after == noTransaction || g.endsTransaction {
 		t.transaction = transaction{}
 	}
 }
 
-// drained reports whether the server has nothing left to answer.
+// drained reports whether the server has no reply left to send.
 func (t *roundTrips) drained() bool {
 	return len(t.queue) == 0 || len(t.queue) == 1 && t.queue[0].awaitsRest()
 }

@@ -34,7 +34,7 @@ const (
 	valueShown         = 300      // bytes of each value
 )
 
-// firstMessages is a copy of the first messages, as many as are kept.
+// firstMessages copies as many whole messages as fit into maxTranscriptBytes.
 func firstMessages(messages []byte) []byte {
 	size := 0
 	for next := range frames(messages) {
@@ -46,7 +46,7 @@ func firstMessages(messages []byte) []byte {
 	return bytes.Clone(messages[:size])
 }
 
-// shorten cuts a statement's text.
+// shorten cuts a statement's text to the size that the history shows.
 func shorten(text string) string { return fault.Truncate(text, fault.MaxShownBytes) }
 
 // String is the round trip's SQL, with the parameters. A statement that is executed several times in a row is written
@@ -72,9 +72,9 @@ func (t *transcript) binds() []pgproto3.Bind {
 		var bind pgproto3.Bind
 		var execute pgproto3.Execute
 		switch {
-		case f.kind == 'B' && bind.Decode(f.body) == nil:
+		case f.kind == msgBind && bind.Decode(f.body) == nil:
 			portals[bind.DestinationPortal] = bind
-		case f.kind == 'E' && execute.Decode(f.body) == nil && index < len(binds):
+		case f.kind == msgExecute && execute.Decode(f.body) == nil && index < len(binds):
 			binds[index] = portals[execute.Portal]
 			index++
 		}
@@ -92,9 +92,9 @@ func (r *replyText) String() string {
 	for f := range frames(r.replies) {
 		statement := executed[min(index, len(r.executed))]
 		switch f.kind {
-		case 'T':
+		case msgRowDescription:
 			statement.columns = columnsOf(f) // in later round trips, the driver may not ask for them
-		case 'D':
+		case msgDataRow:
 			if rows == 0 {
 				fmt.Fprintln(table, strings.Join(namesOf(statement.columns), "\t"))
 			}
@@ -104,7 +104,7 @@ func (r *replyText) String() string {
 			} else if rows == rowsShown+1 {
 				fmt.Fprintln(table, "…")
 			}
-		case 'E':
+		case msgError:
 			var response pgproto3.ErrorResponse
 			_ = response.Decode(f.body)
 			fmt.Fprintln(table, response.Message)

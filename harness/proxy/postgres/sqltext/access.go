@@ -44,7 +44,6 @@ func wordsOf(text string) map[string]bool {
 	return words
 }
 
-// add adds the next token.
 func (f *accessFinder) add(t token) {
 	previous := f.latest
 	f.latest = t

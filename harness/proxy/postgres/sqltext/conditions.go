@@ -31,16 +31,16 @@ func FindsRowsByColumn(sql, column string) bool {
 }
 
 var (
-	testsNull = regexp.MustCompile(`(?i)^\s+is\b`)
-	parameter = regexp.MustCompile(`\$\d+`)
-	clause    = regexp.MustCompile(`\w+|[();]`)
-	equals    = regexp.MustCompile(`(^|[^<>!])=\s*$`)
+	testsNull      = regexp.MustCompile(`(?i)^\s+is\b`)
+	parameter      = regexp.MustCompile(`\$\d+`)
+	wordOrBracket  = regexp.MustCompile(`\w+|[();]`)
+	endsWithEquals = regexp.MustCompile(`(^|[^<>!])=\s*$`)
 )
 
 // inCondition reports whether a span is in a condition, such as WHERE. A value there selects rows, and is not written.
 func inCondition(code string, span []int) bool {
 	outer, condition := []bool{}, false
-	for _, word := range clause.FindAllString(code[:span[0]], -1) {
+	for _, word := range wordOrBracket.FindAllString(code[:span[0]], -1) {
 		switch strings.ToUpper(word) {
 		case "(":
 			outer = append(outer, condition)
@@ -59,7 +59,7 @@ func inCondition(code string, span []int) bool {
 
 // isEquated reports whether the value at a span is compared by =.
 func isEquated(code string, span []int) bool {
-	return equals.MatchString(code[:span[0]]) || strings.HasPrefix(strings.TrimSpace(code[span[1]:]), "=")
+	return endsWithEquals.MatchString(code[:span[0]]) || strings.HasPrefix(strings.TrimSpace(code[span[1]:]), "=")
 }
 
 // Equation is a value that a column must have so that a statement finds its row: a parameter such as $1, or a literal.

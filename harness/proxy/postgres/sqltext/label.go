@@ -17,9 +17,9 @@ type Statement struct {
 	Command string
 	// Access is what the statement can do at most.
 	Access fault.Access
-	// Hidden says that the statement can change something although its reply says "0". A WITH query in it changes data,
-	// and the reply counts only the rows of the SELECT or INSERT around that.
-	Hidden bool
+	// HidesWrites says that the statement can change something although its reply says "0". A WITH query in it changes
+	// data, and the reply counts only the rows of the SELECT or INSERT around that.
+	HidesWrites bool
 	// Notifies says that it calls pg_notify.
 	Notifies bool
 }
@@ -49,7 +49,7 @@ func Label(text string) string {
 	return ""
 }
 
-// summarize finds the Label, the Command and Hidden by a statement's tokens. There must be at least one.
+// summarize finds the Label, the Command and HidesWrites by a statement's tokens. There must be at least one.
 func summarize(tokens []token) Statement {
 	for len(tokens) > 1 && tokens[0].text == "(" {
 		tokens = tokens[1:]
@@ -59,7 +59,7 @@ func summarize(tokens []token) Statement {
 	case "with":
 		return summarizeWith(tokens)
 	case "select", "insert", "update", "delete", "merge", "values", "table":
-		return Statement{Label: join(first, target(tokens)), Command: strings.ToUpper(first)}
+		return Statement{Label: join(first, mainTable(tokens)), Command: strings.ToUpper(first)}
 	case "begin", "start":
 		return Statement{Label: "begin", Command: "BEGIN"}
 	case "commit", "end":
@@ -82,7 +82,7 @@ func summarize(tokens []token) Statement {
 // summarizeWith summarizes a statement that begins with WITH. Its label names what the main statement changes or, if
 // that only reads, what the first WITH query changes.
 func summarizeWith(tokens []token) Statement {
-	var modifying []token
+	var modifying []token // from the verb of the first WITH query that writes
 	depth := tokens[0].depth
 	for before, t := range tokens[1:] {
 		i, previous := before+1, tokens[before]
@@ -94,20 +94,19 @@ func summarizeWith(tokens []token) Statement {
 		if !main || t.depth != depth || t.quoted || previous.text != ")" {
 			continue
 		}
-		summary := Statement{Label: join("with-"+t.text, target(tokens[i:])),
-			Command: strings.ToUpper(t.text)}
+		summary := Statement{Label: join("with-"+t.text, mainTable(tokens[i:])), Command: strings.ToUpper(t.text)}
 		switch t.text {
 		case "select":
-			summary.Hidden = modifying != nil && !hasReturning(modifying)
+			summary.HidesWrites = modifying != nil && !hasReturning(modifying)
 		case "insert", "values":
-			summary.Hidden = modifying != nil
+			summary.HidesWrites = modifying != nil
 		}
 		if !isWriteVerb(t.text) && modifying != nil {
-			summary.Label = join("with-"+modifying[0].text, target(modifying))
+			summary.Label = join("with-"+modifying[0].text, mainTable(modifying))
 		}
 		return summary
 	}
-	return Statement{Label: "with", Command: "SELECT", Hidden: true}
+	return Statement{Label: "with", Command: "SELECT", HidesWrites: true}
 }
 
 // hasReturning reports whether a WITH query has a RETURNING.
@@ -127,9 +126,9 @@ func isWriteVerb(word string) bool {
 	return word == "insert" || word == "update" || word == "delete" || word == "merge"
 }
 
-// target is the first table of a statement: the one after INTO, FROM or UPDATE, outside of parentheses. For a SELECT
+// mainTable is a statement's first table: the one after INTO, FROM or UPDATE, outside of parentheses. For a SELECT
 // without a table, it is the function that it calls, or the table of the SELECT in it: `select exists (select …)`.
-func target(tokens []token) string {
+func mainTable(tokens []token) string {
 	depth := tokens[0].depth
 	switch tokens[0].text {
 	case "update", "table":
@@ -137,7 +136,7 @@ func target(tokens []token) string {
 	case "values":
 		return ""
 	}
-	called, inner := "", 0
+	function, innerSelect := "", 0
 	for i, t := range tokens[1:] {
 		if t.depth < depth {
 			break
@@ -146,18 +145,18 @@ func target(tokens []token) string {
 			return nameAfter(tokens[i+2:], "only", "table", "temp", "temporary", "unlogged")
 		}
 		if i == 0 && isName(t) {
-			called = nameAfter(tokens[1:])
+			function = nameAfter(tokens[1:])
 		}
-		if inner == 0 && t.text == "select" && !t.quoted && t.depth > depth {
-			inner = i + 1
+		if innerSelect == 0 && t.text == "select" && !t.quoted && t.depth > depth {
+			innerSelect = i + 1
 		}
 	}
 	switch {
 	case tokens[0].text != "select":
-	case called != "" && called != "exists" && followedByCall(tokens[1:]):
-		return called
-	case inner > 0:
-		return target(tokens[inner:])
+	case function != "" && function != "exists" && followedByCall(tokens[1:]):
+		return function
+	case innerSelect > 0:
+		return mainTable(tokens[innerSelect:])
 	}
 	return ""
 }

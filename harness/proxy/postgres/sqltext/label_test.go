@@ -62,7 +62,7 @@ func TestLabels(t *testing.T) {
 		}
 		seen := statements[0]
 		got := seen.Label + "/" + seen.Command
-		if seen.Hidden {
+		if seen.HidesWrites {
 			got += " hidden"
 		}
 		if err := errors.Join(scenario.CheckLabel(seen.Label),

@@ -18,11 +18,6 @@ func RealTimeUsesInConditions(sql string) []string { return realTimeUses(sql, in
 
 func realTimeUses(sql string, include func(code string, span []int) bool) []string {
 	var found []string
-	add := func(spelling string) {
-		if !slices.Contains(found, spelling) {
-			found = append(found, spelling)
-		}
-	}
 	code, literals := maskQuoted(sql)
 	spans := timeKeyword.FindAllStringIndex(code, -1)
 	for _, literal := range literals {
@@ -32,10 +27,10 @@ func realTimeUses(sql string, include func(code string, span []int) bool) []stri
 	}
 	slices.SortFunc(spans, func(a, b []int) int { return a[0] - b[0] })
 	for _, span := range spans {
-		if !include(code, span) {
-			continue
+		spelling := strings.Join(strings.Fields(sql[span[0]:span[1]]), " ")
+		if include(code, span) && !slices.Contains(found, spelling) {
+			found = append(found, spelling)
 		}
-		add(strings.Join(strings.Fields(sql[span[0]:span[1]]), " "))
 	}
 	return found
 }
@@ -62,44 +57,4 @@ func timeLiteralSpan(code, sql string, literal []int) []int {
 		return []int{literal[0], literal[1] + after[1]}
 	}
 	return nil
-}
-
-// maskQuoted replaces each byte of comments, strings and quoted names by a space. It also returns the strings' spans.
-func maskQuoted(sql string) (code string, literals [][]int) {
-	text := []byte(sql)
-	wipe := func(from, to int) {
-		for pos := from; pos < to; pos++ {
-			if text[pos] != '\n' {
-				text[pos] = ' '
-			}
-		}
-	}
-	for pos := 0; pos < len(sql); {
-		end := pos + 1
-		switch {
-		case strings.HasPrefix(sql[pos:], "--"):
-			end = pos + lineLength(sql[pos:])
-		case strings.HasPrefix(sql[pos:], "/*"):
-			end = pos + commentLength(sql[pos:])
-		case sql[pos] == '\'':
-			end = pos + quotedLength(sql[pos:], '\'', isEscaped(sql, pos))
-			literals = append(literals, []int{pos, end})
-		case sql[pos] == '"':
-			end = pos + quotedLength(sql[pos:], '"', false)
-		default:
-			pos = end
-			continue
-		}
-		wipe(pos, end)
-		pos = end
-	}
-	return string(text), literals
-}
-
-// isEscaped reports whether the string that begins at a quote is an E'…' string, in which a backslash is special.
-func isEscaped(sql string, quote int) bool {
-	if quote == 0 || (sql[quote-1] != 'E' && sql[quote-1] != 'e') {
-		return false
-	}
-	return quote == 1 || !isWordStart(sql[quote-2]) && !isDigit(sql[quote-2])
 }

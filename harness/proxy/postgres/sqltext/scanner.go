@@ -33,12 +33,12 @@ const (
 type scanner struct {
 	text         string
 	pos          int
-	begin        int // where the statement begins, with the comments before it
-	first        int // where its first word begins
-	depth        int // how many parentheses are open
-	nested       int // how many tokens came since the last one opened
-	atomic       int // how many BEGIN ATOMIC and CASE are open in a function's body: there, a semicolon does not end it
-	current      []token
+	begin        int     // where the statement begins, with the comments before it
+	first        int     // where its first word begins
+	depth        int     // how many parentheses are open
+	nested       int     // how many tokens came since the last one opened
+	atomic       int     // how many BEGIN ATOMIC and CASE are open: there, a semicolon ends no statement
+	current      []token // of the statement so far
 	accessFinder accessFinder
 	pieces       []piece
 }
@@ -82,7 +82,7 @@ func (s *scanner) step() {
 	case strings.HasPrefix(rest, "/*"):
 		s.pos += commentLength(rest)
 	case c == '\'':
-		s.literal(quotedLength(rest, '\'', false))
+		s.literal(quotedLength(rest, false))
 	case c == '"':
 		s.quotedName(rest)
 	case c == '$':
@@ -104,8 +104,8 @@ func (s *scanner) add(t token) {
 	t.depth = s.depth
 	s.nested++
 	s.accessFinder.add(t)
-	if len(s.current) < maxTokens && (s.depth == 0 || s.depth == 1 && s.nested <= maxNestedTokens) ||
-		len(s.current) == 0 {
+	labelMayNeed := s.depth == 0 || s.depth == 1 && s.nested <= maxNestedTokens
+	if labelMayNeed && len(s.current) < maxTokens || len(s.current) == 0 {
 		s.current = append(s.current, t)
 	}
 }
@@ -116,7 +116,7 @@ func (s *scanner) literal(length int) {
 }
 
 func (s *scanner) quotedName(rest string) {
-	length := quotedLength(rest, '"', false)
+	length := quotedLength(rest, false)
 	name := strings.TrimSuffix(rest[1:length], `"`)
 	s.add(token{text: strings.ReplaceAll(name, `""`, `"`), quoted: true})
 	s.pos += length
@@ -143,15 +143,14 @@ func (s *scanner) dollar(rest string) {
 
 func (s *scanner) word(rest string) {
 	length := 1
-	for length < len(rest) && (isWordStart(rest[length]) || isDigit(rest[length]) ||
-		rest[length] == '$') {
+	for length < len(rest) && (isWordStart(rest[length]) || isDigit(rest[length]) || rest[length] == '$') {
 		length++
 	}
 	word := strings.ToLower(rest[:length])
 	if length < len(rest) && rest[length] == '\'' {
 		switch word {
 		case "e", "b", "x", "n":
-			s.literal(length + quotedLength(rest[length:], '\'', word == "e"))
+			s.literal(length + quotedLength(rest[length:], word == "e"))
 			return
 		}
 	}
@@ -218,7 +217,8 @@ func commentLength(rest string) int {
 
 // quotedLength is the length of a string that begins with a quote. It skips doubled quotes and, if backslash is true,
 // escaped ones.
-func quotedLength(rest string, quote byte, backslash bool) int {
+func quotedLength(rest string, backslash bool) int {
+	quote := rest[0]
 	for pos := 1; pos < len(rest); pos++ {
 		switch {
 		case backslash && rest[pos] == '\\':
@@ -238,3 +238,39 @@ func isWordStart(c byte) bool {
 }
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
+
+// maskQuoted replaces each byte of comments, strings and quoted names by a space. It also returns the strings' spans.
+func maskQuoted(sql string) (code string, literals [][]int) {
+	text := []byte(sql)
+	for pos := 0; pos < len(sql); {
+		end := pos + 1
+		switch {
+		case strings.HasPrefix(sql[pos:], "--"):
+			end = pos + lineLength(sql[pos:])
+		case strings.HasPrefix(sql[pos:], "/*"):
+			end = pos + commentLength(sql[pos:])
+		case sql[pos] == '\'':
+			end = pos + quotedLength(sql[pos:], isEscaped(sql, pos))
+			literals = append(literals, []int{pos, end})
+		case sql[pos] == '"':
+			end = pos + quotedLength(sql[pos:], false)
+		default:
+			pos = end
+			continue
+		}
+		for ; pos < end; pos++ {
+			if text[pos] != '\n' {
+				text[pos] = ' '
+			}
+		}
+	}
+	return string(text), literals
+}
+
+// isEscaped reports whether the string that begins at a quote is an E'…' string, in which a backslash is special.
+func isEscaped(sql string, quote int) bool {
+	if quote == 0 || (sql[quote-1] != 'E' && sql[quote-1] != 'e') {
+		return false
+	}
+	return quote == 1 || !isWordStart(sql[quote-2]) && !isDigit(sql[quote-2])
+}

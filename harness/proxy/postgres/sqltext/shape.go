@@ -8,8 +8,8 @@ import (
 // shapeRules are the parts of a statement that can change each time it is sent: comments, values, the numbers of
 // parameters, white space, and the length of a list.
 var shapeRules = []struct {
-	part    *regexp.Regexp
-	instead string
+	part        *regexp.Regexp
+	replacement string
 }{
 	{regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*`), " "},
 	{regexp.MustCompile(`(?i)\b[ebxn]?'(?:[^'\\]|''|\\.)*'`), "?"},
@@ -24,7 +24,7 @@ var shapeRules = []struct {
 func (s Statement) Shape() string {
 	text := s.Text
 	for _, rule := range shapeRules {
-		text = rule.part.ReplaceAllString(text, rule.instead)
+		text = rule.part.ReplaceAllString(text, rule.replacement)
 	}
 	return strings.TrimSuffix(strings.TrimSpace(text), ";")
 }

@@ -12,26 +12,26 @@ import (
 	"lostreply/harness/network"
 )
 
-// pump carries both directions until the server's side has ended.
-func (c *connection) pump() {
-	defer context.AfterFunc(c.ctx, func() { // a silent connection has no other end
-		if c.silent.Load() {
-			c.closeSilent()
+// forwardBoth forwards both directions until the server's side has ended.
+func (c *connection) forwardBoth() {
+	defer context.AfterFunc(c.ctx, func() { // a blackholed connection has no other end
+		if c.blackholed.Load() {
+			c.closeBlackholed()
 		}
 	})()
-	go c.pumpRequests()
-	c.pumpReplies()
-	if problem := c.problem.Load(); problem != nil {
-		c.sendFatal(fatalError(connectionFailure, (*problem).Error()))
+	go c.serveRequests()
+	c.serveReplies()
+	if protocolErr := c.protocolErr.Load(); protocolErr != nil {
+		c.sendFatal(fatalError(connectionFailure, (*protocolErr).Error()))
 	}
-	if !c.silent.Load() {
+	if !c.blackholed.Load() {
 		_ = c.client.Close()
 	}
 	<-c.clientDone
 }
 
-// pumpRaw copies both directions of a replication connection.
-func (c *connection) pumpRaw() {
+// forwardRaw copies both directions of a replication connection.
+func (c *connection) forwardRaw() {
 	go func() {
 		defer close(c.clientDone)
 		_, _ = io.Copy(c.server, c.client)
@@ -43,18 +43,18 @@ func (c *connection) pumpRaw() {
 	<-c.clientDone
 }
 
-// errSilent ends a direction of a silent connection.
-var errSilent = errors.New("the connection is blackholed")
+// errBlackholed ends a direction of a blackholed connection.
+var errBlackholed = errors.New("the connection is blackholed")
 
-// pumpRequests carries what the worker sends, until the worker has gone.
-func (c *connection) pumpRequests() {
+// serveRequests forwards what the worker sends, until the worker has gone.
+func (c *connection) serveRequests() {
 	defer close(c.clientDone)
 	requests := &messageStream{Stream: network.Stream{From: c.client, To: c.server}}
 	c.reportError("from the worker", c.forwardRequests(requests))
 	c.replyAtGate.Lock()
-	silent := c.silent.Load()
+	blackholed := c.blackholed.Load()
 	c.replyAtGate.Unlock()
-	if !silent {
+	if !blackholed {
 		_ = c.server.CloseWrite()
 	}
 	_, _ = io.Copy(io.Discard, c.client)
@@ -63,9 +63,9 @@ func (c *connection) pumpRequests() {
 func (c *connection) forwardRequests(requests *messageStream) error {
 	return c.forward(requests, func(request frame) error {
 		c.mutex.Lock()
-		verdict := c.roundTrips.onRequest(request)
+		handling := c.roundTrips.onRequest(request)
 		c.mutex.Unlock()
-		switch verdict {
+		switch handling {
 		case pass:
 			requests.pass()
 		case askGate:
@@ -75,14 +75,14 @@ func (c *connection) forwardRequests(requests *messageStream) error {
 	})
 }
 
-// pumpReplies carries what the server sends, until the backend has ended.
-func (c *connection) pumpReplies() {
+// serveReplies forwards what the server sends, until the backend has ended.
+func (c *connection) serveReplies() {
 	defer close(c.serverDone)
 	replies := &messageStream{Stream: network.Stream{From: c.server, To: c.client}}
 	err := c.forwardReplies(replies)
 	c.endReplies()
 	switch {
-	case c.silent.Load():
+	case c.blackholed.Load():
 	case err == io.EOF:
 		replies.pass() // let the worker read a dying server's last messages
 		_ = replies.Flush()
@@ -99,16 +99,16 @@ func (c *connection) pumpReplies() {
 func (c *connection) forwardReplies(replies *messageStream) error {
 	return c.forward(replies, func(reply frame) error {
 		c.mutex.Lock()
-		verdict := c.roundTrips.onReply(reply)
-		if verdict == withhold && len(replies.withheld()) > c.listener.config.MaxWithheld {
-			c.roundTrips.startStreaming()
-			verdict = pass
+		handling := c.roundTrips.onReply(reply)
+		if handling == withhold && len(replies.withheld()) > c.listener.config.MaxWithheld {
+			c.roundTrips.stopWithholding()
+			handling = pass
 		}
 		if c.roundTrips.drained() {
 			c.repliesDone.Broadcast()
 		}
 		c.mutex.Unlock()
-		switch verdict {
+		switch handling {
 		case pass:
 			replies.pass()
 		case askGate:
@@ -122,7 +122,7 @@ func (c *connection) forwardReplies(replies *messageStream) error {
 	})
 }
 
-// forward carries one direction until it ends. It calls handle for each message.
+// forward calls handle for each message of one direction, until that ends.
 func (c *connection) forward(messages *messageStream, handle func(frame) error) error {
 	for {
 		next, ok, err := messages.next()
@@ -137,8 +137,8 @@ func (c *connection) forward(messages *messageStream, handle func(frame) error) 
 				err = io.EOF // a killed process may reset its connections instead of closing them
 			}
 		}
-		if err == nil && c.silent.Load() {
-			err = errSilent
+		if err == nil && c.blackholed.Load() {
+			err = errBlackholed
 		}
 		if err != nil {
 			return err
@@ -158,10 +158,10 @@ func (c *connection) gateRequest(requests *messageStream) error {
 	c.mutex.Lock()
 	c.roundTrips.part.transcript.requests = firstMessages(requests.withheld())
 	event := c.roundTrips.requestEvent(wrote)
-	batches, undecided, bound := c.roundTrips.part.batches, c.roundTrips.undecided, c.roundTrips.params
-	c.roundTrips.undecided, c.roundTrips.params = nil, nil
+	batches, inconclusive, bound := c.roundTrips.part.batches, c.roundTrips.inconclusive, c.roundTrips.params
+	c.roundTrips.inconclusive, c.roundTrips.params = nil, nil
 	c.mutex.Unlock()
-	c.listener.addUndecided(undecided)
+	c.listener.addInconclusive(inconclusive)
 	if observe := c.listener.config.Observe; observe != nil {
 		for _, batch := range batches {
 			for _, stmt := range batch.statements {
@@ -179,7 +179,7 @@ func (c *connection) gateRequest(requests *messageStream) error {
 	c.mutex.Lock()
 	c.roundTrips.part.numbers = numbers
 	c.mutex.Unlock()
-	c.request = heldRequest{connection: c, decision: decision, stream: requests, err: errSilent}
+	c.request = heldRequest{connection: c, decision: decision, stream: requests, err: errBlackholed}
 	decision.ApplyTo(&c.request)
 	return c.request.err
 }
@@ -200,13 +200,12 @@ func (c *connection) gateReply(replies *messageStream) error {
 	if err != nil && c.ctx.Err() == nil {
 		return err
 	}
-	c.reply = heldReply{connection: c, decision: decision, stream: replies, err: errSilent}
+	c.reply = heldReply{connection: c, decision: decision, stream: replies, err: errBlackholed}
 	decision.ApplyTo(&c.reply)
 	return c.reply.err
 }
 
-// arrive asks the gate about a round trip, and waits while the gate holds it. It returns the numbers that the gate gave
-// it.
+// arrive asks the gate about a round trip, and waits while it is held. It returns the round trip's numbers.
 func (c *connection) arrive(e fault.Event) (fault.Numbers, fault.Decision, error) {
 	config := &c.listener.config
 	e.Worker, e.Incarnation, e.Kind, e.Session = config.Worker, config.Incarnation, fault.Query, c.backend.Load()
@@ -245,38 +244,23 @@ func (c *connection) reportMissingReplies(numbers fault.Numbers) {
 // expiredDeadline is a deadline that makes a waiting read return at once.
 var expiredDeadline = time.Unix(1, 0)
 
-// closeSilent ends a silent connection, and so its backend.
-func (c *connection) closeSilent() {
+// closeBlackholed ends a blackholed connection, and so its backend.
+func (c *connection) closeBlackholed() {
 	_ = c.client.SetReadDeadline(expiredDeadline)
 	_ = c.server.CloseWrite()
 }
 
-// isOrphaned reports whether the backend still runs although the worker has gone.
-func (c *connection) isOrphaned() bool {
-	return !isClosed(c.serverDone) && (isClosed(c.clientDone) || c.silent.Load())
-}
-
-func isClosed(channel <-chan struct{}) bool {
-	select {
-	case <-channel:
-		return true
-	default:
-		return false
-	}
-}
-
-// isProtocolError reports whether an error is more than the end of a connection: somebody broke the protocol.
 func isProtocolError(err error) bool {
 	_, ok := errors.AsType[protocolError](err)
 	return ok
 }
 
-// reportError keeps an error for the listener's Errors, and for the worker, if isProtocolError.
+// reportError keeps a protocol error for the listener's Errors, and for the worker. It ignores other errors.
 func (c *connection) reportError(direction string, err error) {
 	if !isProtocolError(err) {
 		return
 	}
 	c.listener.addError(fmt.Errorf("%s, worker %s, database %s: %w", direction,
 		c.listener.config.Worker, c.listener.config.Database, err))
-	c.problem.Store(&err)
+	c.protocolErr.Store(&err)
 }

@@ -23,7 +23,7 @@ func TestOnlyTheGivenDatabaseIsReached(t *testing.T) {
 		{"user/" + user + "/database/" + b.database + "/", ""},
 		{"user/" + user + "/database/template1/database/" + b.database + "/", ""},
 	} {
-		before := b.Strays()
+		before := b.WrongDatabases()
 		socket := b.stranger(t)
 		if _, err := socket.Write(append(startup(each.parameters), password...)); err != nil {
 			t.Fatal(err)
@@ -40,8 +40,8 @@ func TestOnlyTheGivenDatabaseIsReached(t *testing.T) {
 		if is != (each.asked != "") || is && refused.Code != "3D000" {
 			t.Errorf("%s is answered %#v", each.parameters, reply)
 		}
-		if is && !slices.Contains(b.Strays(), each.asked) || !is && len(b.Strays()) > len(before) {
-			t.Errorf("%s: strays %v, expected %q among them", each.parameters, b.Strays(), each.asked)
+		if is && !slices.Contains(b.WrongDatabases(), each.asked) || !is && len(b.WrongDatabases()) > len(before) {
+			t.Errorf("%s: wrong databases %v, expected %q among them", each.parameters, b.WrongDatabases(), each.asked)
 		}
 	}
 	if errs := b.Errors(); len(errs) > 0 {

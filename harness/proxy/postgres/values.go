@@ -15,7 +15,7 @@ type comparison int
 const (
 	differs comparison = iota
 	equals
-	undecidable
+	inconclusive
 )
 
 // compare reports whether the parameters are those that the event wants. If not, or if that is unknown, it also returns
@@ -29,8 +29,8 @@ func (e NamedEvent) compare(params []value) (comparison, int) {
 		switch params[number-1].compare(e.Params[number]) {
 		case differs:
 			return differs, number
-		case undecidable:
-			outcome, which = undecidable, number
+		case inconclusive:
+			outcome, which = inconclusive, number
 		}
 	}
 	return outcome, which
@@ -68,13 +68,13 @@ func (v value) compare(wanted string) comparison {
 	case v.bytes == nil:
 		return differs
 	case !known:
-		return undecidable
+		return inconclusive
 	case text == wanted, bareUUID(text) != "" && bareUUID(text) == bareUUID(wanted):
 		return equals
 	case v.oid == 0 || hasOneSpelling(v.oid):
 		return differs
 	}
-	return undecidable
+	return inconclusive
 }
 
 // hasOneSpelling reports whether equal values of a type have the same text. For UUIDs, that holds after bareUUID.

@@ -13,7 +13,7 @@ import (
 // failureText is the message of an error that the proxy makes up.
 const failureText = "lostreply: this query fails, as the scenario says"
 
-// heldRequest is a held round trip that the server has not seen. It implements fault.Target.
+// heldRequest is a request at the gate: the server has not seen it. It implements fault.Target.
 type heldRequest struct {
 	*connection
 	decision fault.Decision
@@ -37,13 +37,13 @@ func (r *heldRequest) Release() {
 }
 
 // Fail makes the round trip fail with an SQLSTATE. The server gets another round trip that fails, so that its
-// transaction is in the state that the worker expects. replaceReply then gives the worker its error, and confirms the
-// decision.
+// transaction is in the state that the worker expects. replaceReply then gives the worker its error, and reports the
+// decision as applied.
 func (r *heldRequest) Fail(sqlState string) {
 	r.reportMissingReplies(r.roundTrips.part.numbers)
 	r.stream.drop()
 	r.mutex.Lock()
-	r.unconfirmed = append(r.unconfirmed, r.decision)
+	r.pendingFails = append(r.pendingFails, r.decision)
 	substitute := r.roundTrips.failPart(sqlState)
 	r.mutex.Unlock()
 	_, r.err = r.server.Write(substitute)
@@ -54,7 +54,7 @@ func (r *heldRequest) Fail(sqlState string) {
 func (r *heldRequest) Blackhole() {
 	defer r.decision.ReportApplied()
 	r.reportMissingReplies(r.roundTrips.part.numbers)
-	r.silence()
+	r.blackhole()
 }
 
 // Sever ends the connection. The server has not seen the round trip.
@@ -72,7 +72,7 @@ func (c *connection) awaitServer() {
 	}
 }
 
-// heldReply waits at the gate: the server has finished the round trip, and the worker does not know. It implements
+// heldReply is a reply at the gate: the server has finished the round trip, and the worker does not know. It implements
 // fault.Target.
 type heldReply struct {
 	*connection
@@ -97,7 +97,7 @@ func (r *heldReply) Fail(string) {
 // Blackhole works as for a request. The server has finished the round trip.
 func (r *heldReply) Blackhole() {
 	defer r.decision.ReportApplied()
-	r.silence()
+	r.blackhole()
 }
 
 // Sever ends the connection. The server has finished the round trip.
@@ -106,28 +106,28 @@ func (r *heldReply) Sever() {
 	r.sever(func() { _, _ = io.Copy(io.Discard, r.server) })
 }
 
-func (c *connection) silence() {
-	c.silent.Store(true)
+func (c *connection) blackhole() {
+	c.blackholed.Store(true)
 	if c.ctx.Err() != nil {
-		c.closeSilent()
+		c.closeBlackholed()
 	}
 }
 
-// sever ends the connection. If the server has nothing left to answer, its backend ends first: a worker that connects
+// sever ends the connection. If the server has no reply left to send, its backend ends first: a worker that connects
 // again finds its locks released. The worker always sees an end of file, and never a reset.
 func (c *connection) sever(waitForBackend func()) {
-	c.silent.Store(true)
+	c.blackholed.Store(true)
 	_ = c.server.CloseWrite()
 	if c.drained() {
 		waitForBackend()
 	}
 	_ = network.CloseWrite(c.client)
 	if c.ctx.Err() != nil {
-		c.closeSilent()
+		c.closeBlackholed()
 	}
 }
 
-// drained reports whether the server has nothing left to answer.
+// drained reports whether the server has no reply left to send.
 func (c *connection) drained() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -138,7 +138,7 @@ func (c *connection) drained() bool {
 // a ROLLBACK that the proxy sent, there is none: then the error comes before the server's ReadyForQuery.
 func (c *connection) replaceReply(replies *messageStream, reply frame) error {
 	message := encode(errorResponse("ERROR", c.roundTrips.finished.failsWith, failureText))
-	if reply.kind == 'Z' {
+	if reply.kind == msgReadyForQuery {
 		message = append(message, encode(&pgproto3.ReadyForQuery{TxStatus: reply.body[0]})...)
 	}
 	replies.drop()
@@ -148,9 +148,9 @@ func (c *connection) replaceReply(replies *messageStream, reply frame) error {
 	_, err := c.client.Write(message)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if len(c.unconfirmed) > 0 { // replies come in the order of their round trips
-		c.unconfirmed[0].ReportApplied()
-		c.unconfirmed = c.unconfirmed[1:]
+	if len(c.pendingFails) > 0 { // replies come in the order of their round trips
+		c.pendingFails[0].ReportApplied()
+		c.pendingFails = c.pendingFails[1:]
 	}
 	return err
 }
@@ -158,34 +158,34 @@ func (c *connection) replaceReply(replies *messageStream, reply frame) error {
 // errConnectionEnded is why a fault had no effect.
 var errConnectionEnded = errors.New("its connection ended first")
 
-// reportUnconfirmed tells the gate which faults had no effect, as the connection has ended.
-func (c *connection) reportUnconfirmed() {
+// dropPendingFails tells the gate which faults had no effect, as the connection has ended.
+func (c *connection) dropPendingFails() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	for _, decision := range c.unconfirmed {
+	for _, decision := range c.pendingFails {
 		decision.ReportTooLate(errConnectionEnded)
 	}
-	c.unconfirmed = nil
+	c.pendingFails = nil
 }
 
 // Connection returns the connection of a backend, so that a fault can hit it between two round trips. It is nil if that
-// connection has ended or was cut. Quiet is false while something is in flight on it.
-func (l *Listener) Connection(backend uint32) (conn fault.Connection, quiet bool) {
+// connection has ended or was cut. Unused is false while something is in flight on it.
+func (l *Listener) Connection(backend uint32) (conn fault.Connection, unused bool) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	for c := range l.connections {
-		if c.backend.Load() == backend && !c.silent.Load() {
-			return idleConnection{c}, c.allHandled() && c.drained()
+		if c.backend.Load() == backend && !c.blackholed.Load() {
+			return unusedConnection{c}, c.allHandled() && c.drained()
 		}
 	}
 	return nil, false
 }
 
-// idleConnection is a connection between two round trips.
-type idleConnection struct{ conn *connection }
+// unusedConnection is a connection between two round trips.
+type unusedConnection struct{ conn *connection }
 
 // Blackhole sends nothing more to either side until the listener's Close.
-func (i idleConnection) Blackhole() { i.conn.silence() }
+func (u unusedConnection) Blackhole() { u.conn.blackhole() }
 
 // Sever ends the connection. The backend ends before the worker notices.
-func (i idleConnection) Sever() { i.conn.sever(i.conn.awaitServer) }
+func (u unusedConnection) Sever() { u.conn.sever(u.conn.awaitServer) }

@@ -36,7 +36,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-func TestParametersAreComparedOrUndecided(t *testing.T) {
+func TestParametersAreComparedOrInconclusive(t *testing.T) {
 	const id = "9F1C2B3A-0000-4000-8000-00000000abcd"
 	four, eight := make([]byte, 4), make([]byte, 8)
 	minus := int32(-7)
@@ -58,10 +58,10 @@ func TestParametersAreComparedOrUndecided(t *testing.T) {
 		{"other int8", value{bytes: eight, binary: true, oid: pgtype.Int8OID}, "1", differs},
 		{"uuid", value{bytes: uuid, binary: true, oid: pgtype.UUIDOID}, id, equals},
 		{"uuid as text", value{bytes: []byte("{9f1c2b3a00004000800000000000abcd}")}, id, equals},
-		{"binary of unknown type", value{bytes: four, binary: true}, "-7", undecidable},
-		{"binary timestamp", value{bytes: eight, binary: true, oid: pgtype.TimestamptzOID}, "now", undecidable},
+		{"binary of unknown type", value{bytes: four, binary: true}, "-7", inconclusive},
+		{"binary timestamp", value{bytes: eight, binary: true, oid: pgtype.TimestamptzOID}, "now", inconclusive},
 		{"timestamp, spelled otherwise", value{bytes: []byte("2020-01-01"), oid: pgtype.TimestamptzOID}, "2020-01-01 0:0",
-			undecidable},
+			inconclusive},
 	} {
 		if is := c.param.compare(c.wanted); is != c.is {
 			t.Errorf("%s: %d, expected %d", c.what, is, c.is)

@@ -18,12 +18,12 @@ type BoundParam struct {
 func (l *Listener) WatchParams() { l.analyzer.watchParams.Store(true) }
 
 // recordParams keeps the parameters of a statement for Config.OnParams.
-func (t *roundTrips) recordParams(s *batch, params []value) {
-	if len(s.statements) != 1 {
+func (t *roundTrips) recordParams(b *batch, params []value) {
+	if len(b.statements) != 1 {
 		return
 	}
 	for i, v := range params {
-		param := BoundParam{Statement: s.statements[0].Statement, Param: i + 1}
+		param := BoundParam{Statement: b.statements[0].Statement, Param: i + 1}
 		text, _ := v.text()
 		if v.oid == 0 || v.oid == pgtype.TimestampOID || v.oid == pgtype.TimestamptzOID {
 			param.Time, _ = ParseTime(text)

@@ -9,12 +9,12 @@ import (
 )
 
 // onReply decides what to do with a message from the server.
-func (t *roundTrips) onReply(f frame) verdict {
+func (t *roundTrips) onReply(f frame) handling {
 	if len(t.queue) == 0 {
 		return pass // a notification, a notice, a setting, or why the connection ends
 	}
 	g := t.queue[0]
-	if f.kind == 'Z' { // ReadyForQuery
+	if f.kind == msgReadyForQuery {
 		return t.onReady(g, f)
 	}
 	if g.failsWith != "" && len(g.flushed) == 0 {
@@ -22,37 +22,37 @@ func (t *roundTrips) onReply(f frame) verdict {
 		return g.replyFailing(f)
 	}
 	switch f.kind {
-	case 'C': // CommandComplete
+	case msgCommandComplete:
 		tag := bytes.TrimSuffix(f.body, []byte{0})
 		g.outcome.addTag(tag)
 		if string(tag) == fault.RolledBack {
-			if g.rollbacks--; g.rollbacks < 0 { // it answers a COMMIT
+			if g.rollbacks--; g.rollbacks < 0 { // no ROLLBACK was sent, so this is the reply to a COMMIT
 				g.outcome.errorCode = fault.RolledBack
 			}
 		}
-	case 'E':
+	case msgError:
 		var response pgproto3.ErrorResponse
 		_ = response.Decode(f.body)
 		g.outcome.found = true
 		g.outcome.errorCode = response.Code
 		g.outcome.addText([]byte(response.Code))
 		g.describes = nil
-	case 't': // ParameterDescription
+	case msgParameterDescription:
 		g.learnTypes(f)
-	case 'T', 'n': // RowDescription, NoData
+	case msgRowDescription, msgNoData:
 		if g.described != nil { // else it describes a portal
 			g.described.columns, g.described = columnsOf(f), nil
 		}
-	case 'G': // CopyInResponse
+	case msgCopyIn:
 		t.copyIn(g)
 		return pass
-	case 'W': // CopyBothResponse
+	case msgCopyBoth:
 		return pass
 	}
 	if len(g.flushed) > 0 {
 		return t.replyFlushed(g, f.kind)
 	}
-	if !g.withholds() || g.streams && !endsStatement(f.kind) {
+	if !g.withholds() || g.tooLarge && !endsStatement(f.kind) {
 		return pass
 	}
 	return withhold
@@ -60,30 +60,31 @@ func (t *roundTrips) onReply(f frame) verdict {
 
 // replyFlushed withholds the reply to a part that ended with a Flush. No ReadyForQuery follows, so the reply ends
 // with the part's last statement.
-func (t *roundTrips) replyFlushed(g *group, kind byte) verdict {
+func (t *roundTrips) replyFlushed(g *group, kind byte) handling {
 	p := &g.flushed[0]
 	switch {
-	case !endsStatement(kind) && g.streams:
+	case !endsStatement(kind) && g.tooLarge:
 		return pass
 	case !endsStatement(kind):
 		return withhold
-	case kind != 'E' && p.pending > 1:
+	case kind != msgError && p.pending > 1:
 		p.pending--
 		return withhold
 	}
-	roundTrip := &group{part: *p, outcome: g.outcome, streams: g.streams, before: t.status, after: t.status}
+	roundTrip := &group{part: *p, outcome: g.outcome, tooLarge: g.tooLarge, before: t.status, after: t.status}
 	o := &roundTrip.outcome
-	g.outcome, g.streams, g.flushed = outcome{}, false, g.flushed[1:]
-	if o.status == 'T' || o.status == 'I' && p.endsTransaction { // ROLLBACK TO has the same tag, and ends nothing
+	g.outcome, g.tooLarge, g.flushed = outcome{}, false, g.flushed[1:]
+	// ROLLBACK TO has the tag of a ROLLBACK, but ends nothing.
+	if o.status == inTransaction || o.status == noTransaction && p.endsTransaction {
 		roundTrip.after = o.status
 	}
-	if kind == 'E' { // the server skips the rest of the group
+	if kind == msgError { // the server skips the rest of the group
 		g.flushed, g.outcome.errorCode = nil, o.errorCode
-		if roundTrip.after == 'T' {
-			roundTrip.after = 'E'
+		if roundTrip.after == inTransaction {
+			roundTrip.after = failedTransaction
 		}
 	}
-	o.awaitsSync = o.errorCode == "" && roundTrip.after == 'I' && !o.settled
+	o.awaitsSync = o.errorCode == "" && roundTrip.after == noTransaction && !o.endedTransaction
 	t.status = roundTrip.after
 	t.recordOutcome(roundTrip)
 	t.finished = roundTrip
@@ -93,23 +94,19 @@ func (t *roundTrips) replyFlushed(g *group, kind byte) verdict {
 // endsStatement reports whether a message says how a statement ended. If a reply is too large to withhold, only these
 // messages are withheld.
 func endsStatement(kind byte) bool {
-	switch kind {
-	case 'C', 'E', 's', 'I': // CommandComplete, ErrorResponse, PortalSuspended, EmptyQueryResponse
-		return true
-	}
-	return false
+	return kind == msgCommandComplete || kind == msgError || kind == msgPortalSuspended || kind == msgEmptyQuery
 }
 
-// startStreaming stops withholding the reply that the server sends now, because it is too large.
-func (t *roundTrips) startStreaming() {
+// stopWithholding marks the reply that the server sends now as too large.
+func (t *roundTrips) stopWithholding() {
 	if len(t.queue) > 0 {
-		t.queue[0].streams = true
+		t.queue[0].tooLarge = true
 	}
 }
 
 // onReady ends the oldest group, with the server's ReadyForQuery.
-func (t *roundTrips) onReady(g *group, f frame) verdict {
-	g.before, g.after = t.status, 'I'
+func (t *roundTrips) onReady(g *group, f frame) handling {
+	g.before, g.after = t.status, noTransaction
 	if len(f.body) > 0 {
 		g.after = f.body[0]
 	}
@@ -155,13 +152,13 @@ func (t *roundTrips) copyIn(g *group) {
 }
 
 // replyFailing handles the server's reply to the substitute that failPart made.
-func (g *group) replyFailing(f frame) verdict {
+func (g *group) replyFailing(f frame) handling {
 	switch {
-	case f.kind == 'A' || f.kind == 'N' || f.kind == 'S': // NotificationResponse, NoticeResponse, ParameterStatus
+	case f.kind == msgNotification, f.kind == msgNotice, f.kind == msgParameterStatus:
 		return pass
 	case g.rolledBack:
 		return drop
-	case f.kind == 'E':
+	case f.kind == msgError:
 		return replace
 	}
 	return pass
