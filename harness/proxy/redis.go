@@ -223,11 +223,14 @@ func (r *redis) Reply(data []byte, req *Request) (Reply, int, error) {
 	switch {
 	case req.Blocking || req.Polls:
 		reply.Idle = reply.Idle || empty || req.Polls && beginsWithEmpty(data)
-	case empty && strings.HasPrefix(req.Label, "exec"):
+	case empty && isExec(req):
 		reply.Error = "EXEC" // nothing was done, as a watched key had changed
 	}
 	return reply, size, nil
 }
+
+// isExec reports whether a request is the EXEC of a transaction. A script's label can begin with "exec", too.
+func isExec(req *Request) bool { return slices.Contains(req.Aliases, "exec") }
 
 // isEmpty reports whether a value is null or an empty list.
 func isEmpty(data []byte) bool {
@@ -243,7 +246,7 @@ func beginsWithEmpty(data []byte) bool {
 // Failure returns an error with a code such as READONLY. The server gets a PING or, for a transaction, a DISCARD.
 func (r *redis) Failure(code string, req *Request) (errorReply, substitute []byte) {
 	substitute = []byte("PING\r\n")
-	if strings.HasPrefix(req.Label, "exec") {
+	if isExec(req) {
 		substitute = []byte("DISCARD\r\n")
 	}
 	return fmt.Appendf(nil, "-%s lostreply: this command fails, as the scenario says\r\n", code), substitute

@@ -49,6 +49,7 @@ var dialogue = []struct{ name, sent, said, want string }{
 	{"a script without a name", command("EVAL", `redis.call("HSET", KEYS[1]); redis.call('LPUSH', KEYS[2])`, "2", "k", "l"), ":0\r\n",
 		"script hset lpush k"},
 	{"a script that says what it does", command("EVAL", "-- Reserves a seat for a guest.\nreturn 1", "0"), ":0\r\n", "reserves a seat for"},
+	{"a script that is no EXEC", command("EVAL", "-- Executes a job.\nreturn nil", "0"), "$-1\r\n", "executes a job"},
 }
 
 func TestRedisParsing(t *testing.T) {
