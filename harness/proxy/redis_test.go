@@ -21,13 +21,13 @@ func command(words ...string) string {
 var dialogue = []struct{ name, sent, said, want string }{
 	{"a list that has work", command("BLPOP", "jobs", "5"), "*2\r\n$4\r\njobs\r\n$1\r\n7\r\n", "blpop jobs waits"},
 	{"a list that has none", command("BLPOP", "jobs", "5"), "*-1\r\n", "blpop jobs waits, empty"},
-	{"a short look, as Celery's", command("BRPOP", "a", "b", "1"), "*-1\r\n", "brpop a, empty"},
-	{"a short look at several lists", command("BLMPOP", "0.5", "1", "a", "LEFT"), "*-1\r\n", "blmpop 0.5, empty"},
-	{"a short look at a stream", command("XREAD", "BLOCK", "900", "STREAMS", "s", "$"), "*-1\r\n", "xread s, empty"},
+	{"a short poll, as Celery's", command("BRPOP", "a", "b", "1"), "*-1\r\n", "brpop a, empty"},
+	{"a short poll at several lists", command("BLMPOP", "0.5", "1", "a", "LEFT"), "*-1\r\n", "blmpop 0.5, empty"},
+	{"a short poll at a stream", command("XREAD", "BLOCK", "900", "STREAMS", "s", "$"), "*-1\r\n", "xread s, empty"},
 	{"a stream without work, in RESP 3", command("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "s", ">"), "_\r\n",
 		"xreadgroup s waits, empty"},
 	{"a stream that is listened to", command("XREAD", "BLOCK", "0", "STREAMS", "s", "$"), "*-1\r\n", "xread s waits, empty"},
-	{"a list that is looked at", command("LPOP", "jobs"), "$-1\r\n", "lpop jobs, empty"},
+	{"a list that is polled", command("LPOP", "jobs"), "$-1\r\n", "lpop jobs, empty"},
 	{"a key that is not there", command("GET", "a"), "$-1\r\n", "get a"},
 	{"an error", command("INCR", "a"), "-WRONGTYPE no\r\n", "incr a, failed with WRONGTYPE"},
 	{"a greeting", command("HELLO", "3"), "%1\r\n+a\r\n|1\r\n+t\r\n+x\r\n*1\r\n:1\r\n", "hello no-event"},
@@ -49,6 +49,7 @@ var dialogue = []struct{ name, sent, said, want string }{
 	{"a script without a name", command("EVAL", `redis.call("HSET", KEYS[1]); redis.call('LPUSH', KEYS[2])`, "2", "k", "l"), ":0\r\n",
 		"script hset lpush k"},
 	{"a script that says what it does", command("EVAL", "-- Reserves a seat for a guest.\nreturn 1", "0"), ":0\r\n", "reserves a seat for"},
+	{"a script that is no EXEC", command("EVAL", "-- Executes a job.\nreturn nil", "0"), "$-1\r\n", "executes a job"},
 }
 
 func TestRedisParsing(t *testing.T) {

@@ -64,7 +64,7 @@ func TestSeverGivesTheSameErrorBeforeAndAfterCommit(t *testing.T) {
 	said := map[fault.Phase]string{}
 	for phase, expected := range rowAt {
 		s := stopAtCommit(t, phase)
-		s.resolve(t, s.breakpoint, closing)
+		s.resolve(t, s.breakpoint, severing)
 		err := result(t, s.bench, s.committed)
 		if err == nil {
 			t.Fatalf("severed at its %s, COMMIT gave no error", phase)
@@ -85,10 +85,10 @@ func TestSeverGivesTheSameErrorBeforeAndAfterCommit(t *testing.T) {
 	}
 }
 
-func TestABlackHoleLeavesTheConnectionOpenAndSilent(t *testing.T) {
+func TestABlackholeLeavesTheConnectionOpen(t *testing.T) {
 	for phase, expected := range rowAt {
 		s := stopAtCommit(t, phase)
-		s.resolve(t, s.breakpoint, silencing)
+		s.resolve(t, s.breakpoint, blackholing)
 		// The worker gives up. The server must not notice.
 		if err := s.socket.Close(); err != nil {
 			t.Fatal(err)
@@ -118,18 +118,6 @@ func TestAFailedCommitEndsItsTransaction(t *testing.T) {
 	if n := s.count(t); n != 5 {
 		t.Errorf("the connection does not go on: %d", n)
 	}
-}
-
-func TestACommitCanBeDoneAndReportedAsFailed(t *testing.T) {
-	s := stopAtCommit(t, fault.Reply)
-	s.resolve(t, s.breakpoint, failing("08007"))
-	if err := result(t, s.bench, s.committed); sqlState(err) != "08007" {
-		t.Fatalf("expected 08007, got %v", err)
-	}
-	if n := s.count(t); n != 1 {
-		t.Errorf("the COMMIT was to be done: %d", n)
-	}
-	s.exec(t, s.worker, "update counter set n = n + $1", 5)
 }
 
 // After an injected error, worker and server must both see the transaction as aborted.

@@ -167,8 +167,8 @@ func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) fault.Event 
 }
 
 var (
-	closing   = fault.Action{Name: "sever", Do: fault.Target.Sever}
-	silencing = fault.Action{Name: "blackhole", Do: fault.Target.Blackhole}
+	severing    = fault.Action{Name: "sever", Do: fault.Target.Sever}
+	blackholing = fault.Action{Name: "blackhole", Do: fault.Target.Blackhole}
 )
 
 func failing(sqlState string) fault.Action {
@@ -218,5 +218,5 @@ func sqlState(err error) string {
 
 // naming gives statements with this label the event name `change`.
 func naming(label string) func(*postgres.Config) {
-	return func(c *postgres.Config) { c.Namer = postgres.Names{{Name: "change", Label: label}} }
+	return func(c *postgres.Config) { c.Events = []postgres.NamedEvent{{Name: "change", Label: label}} }
 }

@@ -9,12 +9,12 @@ import (
 	"lostreply/harness/proxy/postgres/sqltext"
 )
 
-// statement is what is known about one SQL statement.
+// statement is an SQL statement, and what it means for this listener.
 type statement struct {
 	Statement
-	matches         []Match
-	endsTransaction bool // it is a COMMIT or ROLLBACK
-	ignored         bool // a ping of the driver or pool
+	matches         []NamedEvent // it is these events, if its parameters fit too
+	endsTransaction bool         // it is a COMMIT or ROLLBACK
+	ignored         bool         // a ping of the driver or pool
 }
 
 // batch is the statements of a Query, or the one of a Parse.
@@ -27,34 +27,34 @@ type batch struct {
 }
 
 // isRoundTrip reports whether the batch does more than check the connection.
-func (s *batch) isRoundTrip() bool {
-	return s.unknown || slices.ContainsFunc(s.statements, func(stmt *statement) bool { return !stmt.ignored })
+func (b *batch) isRoundTrip() bool {
+	return b.unknown || slices.ContainsFunc(b.statements, func(stmt *statement) bool { return !stmt.ignored })
 }
 
 // analyzer splits SQL into statements, and matches them with named events. The connections of a listener share it.
 type analyzer struct {
-	namer       Namer
+	events      []NamedEvent
 	ignore      map[string]bool
 	watchParams atomic.Bool // see WatchParams
 }
 
-func newAnalyzer(namer Namer, ignore []string) *analyzer {
-	r := &analyzer{namer: namer, ignore: map[string]bool{}}
+func newAnalyzer(events []NamedEvent, ignore []string) *analyzer {
+	a := &analyzer{events: events, ignore: map[string]bool{}}
 	for _, text := range ignore {
-		r.ignore[normalizePing(text)] = true
+		a.ignore[normalizePing(text)] = true
 	}
-	return r
+	return a
 }
 
 func normalizePing(text string) string {
 	return strings.ToLower(strings.TrimRight(collapseSpace(text), "; "))
 }
 
-func (r *analyzer) analyze(text string) *batch {
+func (a *analyzer) analyze(text string) *batch {
 	parsed := &batch{}
 	var labels labels
 	for _, sql := range sqltext.Split(text) {
-		stmt := r.statementOf(sql)
+		stmt := a.statementOf(sql)
 		parsed.statements = append(parsed.statements, stmt)
 		labels.add(stmt.Label)
 		for _, match := range stmt.matches {
@@ -69,17 +69,18 @@ func (r *analyzer) analyze(text string) *batch {
 	return parsed
 }
 
-// statementOf adds what a statement means for this listener.
-func (r *analyzer) statementOf(sql Statement) *statement {
+func (a *analyzer) statementOf(sql Statement) *statement {
 	commits := sql.Command == "COMMIT" || sql.Command == "COMMIT PREPARED"
 	stmt := &statement{
-		Statement: sql, endsTransaction: commits || sql.Label == "rollback", ignored: r.ignore[normalizePing(sql.Text)],
+		Statement: sql, endsTransaction: commits || sql.Label == "rollback", ignored: a.ignore[normalizePing(sql.Text)],
 	}
 	if commits {
-		stmt.matches = append(stmt.matches, Match{Name: fault.CommitName})
+		stmt.matches = append(stmt.matches, NamedEvent{Name: fault.CommitName})
 	}
-	if r.namer != nil {
-		stmt.matches = append(stmt.matches, r.namer.Matches(stmt.Statement)...)
+	for _, event := range a.events {
+		if event.fits(sql) {
+			stmt.matches = append(stmt.matches, event)
+		}
 	}
 	return stmt
 }
