@@ -14,7 +14,6 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
-	"lostreply/harness/story"
 	"lostreply/harness/yaml"
 )
 
@@ -182,59 +181,6 @@ func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r
 	return true
 }
 
-// describeStep describes a step for the pictures and stories of the run.
-func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) story.Step {
-	storyStep := story.Step{Kind: s.Kind, After: fx.Recorded()}
-	if action, ok := s.Action.(step.Storied); ok {
-		storyStep.Text = action.StoryText()
-	}
-	if action, ok := s.Action.(step.Targeted); ok {
-		storyStep.Worker = action.TargetWorker()
-	}
-	switch action := s.Action.(type) {
-	case *step.Advance:
-		storyStep.By = action.By
-	case *step.Database:
-		if action.Act == "restart" {
-			storyStep.Kind = action.Act // unlike other actions on a server, this is not a fault
-		}
-	case step.Acting:
-		storyStep.Event = heldEvent(action.Held(), r)
-	case *step.Kill, *step.Stop:
-		storyStep.Event = lastHeldEvent(fx, storyStep.Worker, r)
-	}
-	return storyStep
-}
-
-// heldEvent is the sequence number of the event that a breakpoint has held; 0 if there is no breakpoint.
-func heldEvent(breakpoint *scenario.Breakpoint, r *report.Result) int {
-	for _, entry := range slices.Backward(r.Entries) {
-		if breakpoint != nil && entry.Kind == report.Held && entry.Text == breakpoint.Address.String() {
-			return entry.Event
-		}
-	}
-	return 0
-}
-
-// lastHeldEvent is the sequence number of the worker's last event that is still held; 0 if none is.
-func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
-	current, err := fx.Worker(worker)
-	if err != nil {
-		return 0
-	}
-	for _, entry := range slices.Backward(r.Entries) {
-		if entry.Kind != report.Held {
-			continue
-		}
-		held := fx.History()[entry.Event-1]
-		actedOn := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
-		if held.Worker == worker && held.Incarnation == current.Incarnation && !actedOn {
-			return entry.Event
-		}
-	}
-	return 0
-}
-
 // addStepText adds the step's text to a check that did not pass. It removes the check's facts if they are the same
 // as the last facts in the result, so that a reader sees them once.
 func addStepText(entry *report.Entry, step []string, r *report.Result) {
@@ -275,33 +221,17 @@ func fileAndLine(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
 }
 
-// describeWorkers describes each incarnation of each worker. They are in the order in which the steps name them,
-// because the order in which they start can vary.
-func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
-	var all []report.Worker
-	for _, worker := range fx.Workers() {
-		record := report.Worker{
-			Name: worker.Name, Incarnation: worker.Incarnation, Program: worker.Program,
-			Command: worker.Command, Expected: worker.Expected,
-			Competes: s.Competes(scenario.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation}),
-			Lines:    worker.LastLines(),
-		}
-		if keepOutput {
-			for _, line := range worker.Lines() {
-				record.Output = append(record.Output, line.Printable())
-			}
-		}
-		if worker.HasEnded() {
-			record.Ending = worker.Ending().String()
-		} else {
-			record.StillRunning = true
-		}
-		all = append(all, record)
+// causesFirst puts calls that a service refused before the first entry that did not pass, because a refused
+// call is a likely cause of that entry.
+func causesFirst(entries, calls []report.Entry) []report.Entry {
+	first := slices.IndexFunc(entries, didNotPass)
+	if first < 0 {
+		return append(entries, calls...)
 	}
-	incarnations := s.WorkerIDs()
-	index := func(w report.Worker) int {
-		return slices.Index(incarnations, scenario.WorkerID{Worker: w.Name, Incarnation: w.Incarnation})
-	}
-	slices.SortStableFunc(all, func(a, b report.Worker) int { return index(a) - index(b) })
-	return all
+	return slices.Insert(entries, first, calls...)
+}
+
+// didNotPass reports whether an entry keeps its scenario from passing.
+func didNotPass(e report.Entry) bool {
+	return e.Kind == report.Inconclusive || e.Kind == report.Check && e.Line.Verdict != check.Pass
 }
