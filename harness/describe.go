@@ -13,20 +13,20 @@ import (
 // describeStep describes a step for the pictures and stories of the run.
 func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) story.Step {
 	storyStep := story.Step{Kind: s.Kind, After: fx.Recorded()}
-	if action, ok := s.Action.(step.Storied); ok {
+	if action, ok := s.Action.(step.WithStoryText); ok {
 		storyStep.Text = action.StoryText()
 	}
-	if action, ok := s.Action.(step.Targeted); ok {
+	if action, ok := s.Action.(step.WithWorker); ok {
 		storyStep.Worker = action.TargetWorker()
 	}
 	switch action := s.Action.(type) {
 	case *step.Advance:
 		storyStep.By = action.By
 	case *step.Database:
-		if action.Act == "restart" {
-			storyStep.Kind = action.Act // unlike other actions on a server, this is not a fault
+		if action.Action == "restart" {
+			storyStep.Kind = action.Action // unlike other actions on a server, this is not a fault
 		}
-	case step.Acting:
+	case step.WithHeldEvent:
 		storyStep.Event = heldEvent(action.Held(), r)
 	case *step.Kill, *step.Stop:
 		storyStep.Event = lastHeldEvent(fx, storyStep.Worker, r)

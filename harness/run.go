@@ -59,7 +59,7 @@ func RunScenario(
 		r.Conceal(fx.Secrets().Conceal)
 	}
 	r.Duration = clock.Since(started)
-	expectFailures(&r, s)
+	invertExpectedFailures(&r, s)
 	r.Judge()
 	return r
 }
@@ -75,7 +75,7 @@ func executeWithSidecars(
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
 		execute(ctx, fx, s, r, hooks)
-		err = fx.LostSidecar()
+		err = fx.SidecarError()
 	}
 	if err != nil {
 		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, s.At))
@@ -208,7 +208,7 @@ func inconclusiveEntry(err error, position yaml.Position, causes ...string) repo
 	entry := report.Entry{Kind: report.Inconclusive, At: fileAndLine(position), Text: err.Error(), Context: causes}
 	var inconclusive fixture.Inconclusive
 	if errors.As(err, &inconclusive) {
-		entry.Context = append(causes, inconclusive.Seen...)
+		entry.Context = append(causes, inconclusive.Hints...)
 	}
 	if first, rest, found := strings.Cut(entry.Text, "\n"); found {
 		entry.Text = first

@@ -58,7 +58,7 @@ func usedBy(suite *scenario.Suite, kind string) []string {
 func runPretending(t *testing.T, fault string, files []string) []report.Result {
 	folder := t.TempDir()
 	pretending := filepath.Join(folder, "lostreply")
-	build := exec.Command("go", "build", "-ldflags", "-X lostreply/harness/step.pretended="+fault, "-o", pretending,
+	build := exec.Command("go", "build", "-ldflags", "-X lostreply/harness/step.skippedFault="+fault, "-o", pretending,
 		"lostreply/cmd/lostreply")
 	if output, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, output)

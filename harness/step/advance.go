@@ -40,24 +40,24 @@ func (s *Advance) Plan(p *scenario.Plan) {
 
 // Do moves the clock. From then on, lostreply also looks for workers that search by their own clock, which did not
 // move.
-func (s *Advance) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	if s.Database.Value == "" || on.System().MeansRedis(s.Database) {
-		if err := on.AdvanceRedis(ctx, s.By); err != nil {
+func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if s.Database.Value == "" || fx.System().MeansRedis(s.Database) {
+		if err := fx.AdvanceRedis(ctx, s.By); err != nil {
 			return nil, err
 		}
 	}
-	if on.System().MeansRedis(s.Database) {
+	if fx.System().MeansRedis(s.Database) {
 		return nil, nil
 	}
-	connection, err := on.OwnConnection(ctx, s.Database)
+	connection, err := fx.OwnConnection(ctx, s.Database)
 	if err != nil {
 		return nil, err
 	}
 	if s.Rows {
-		on.NoteRowsMovedBack(s.Database)
+		fx.NoteRowsMovedBack(s.Database)
 		return nil, clock.Age(ctx, connection, s.By)
 	}
-	on.NoteClockAdvanced(s.Database, s.At)
+	fx.NoteClockAdvanced(s.Database, s.At)
 	if err := clock.Advance(ctx, connection, s.By); err != nil {
 		return nil, fmt.Errorf("advance by %s: %w", s.By, err)
 	}

@@ -36,13 +36,13 @@ func (s *Await) Plan(p *scenario.Plan) {
 	}
 }
 
-// Patience is how long the step itself may wait.
-func (s *Await) Patience() time.Duration { return s.Within }
+// extraTime is how long the step itself may wait.
+func (s *Await) extraTime() time.Duration { return s.Within }
 
 // Do compares repeatedly until the comparison holds.
-func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	step := &Check{
-		At: s.At, Within: on.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison,
+		At: s.At, Within: fx.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison,
 	}
 	if s.Within > 0 {
 		var cancel context.CancelFunc
@@ -52,8 +52,8 @@ func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, er
 	var lines []check.Line
 	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
 		// Ask this before evaluate: otherwise a worker's last actions could be missed.
-		endedErr := nothingCanChange(on, s.Subject.Worker)
-		latest, err := evaluate(ctx, on, step)
+		endedErr := nothingCanChange(fx, s.Subject.Worker)
+		latest, err := evaluate(ctx, fx, step)
 		if err != nil {
 			return false, err
 		}
@@ -72,13 +72,13 @@ func (s *Await) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, er
 	if ctx.Err() == nil && !errors.Is(err, errAllEnded) && !errors.Is(err, errSubjectEnded) {
 		return nil, err
 	}
-	seen := make([]string, 0, len(lines))
+	hints := make([]string, 0, len(lines))
 	for _, line := range lines {
-		seen = append(seen, line.Statement())
-		seen = append(seen, check.Explain(line)...)
+		hints = append(hints, line.Statement())
+		hints = append(hints, check.Explain(line)...)
 	}
-	seen = append(seen, linesOfRunning(on)...)
-	return nil, fixture.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Seen: seen}
+	hints = append(hints, linesOfRunning(fx)...)
+	return nil, fixture.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Hints: hints}
 }
 
 // These errors end a wait before its deadline, because nothing can change the result any more.
@@ -89,12 +89,12 @@ var (
 
 // nothingCanChange returns an error if waiting is useless: the subjects have ended, or all workers have ended and the
 // databases' clock stands still.
-func nothingCanChange(on *fixture.Fixture, subjects scenario.Names) error {
-	if haveEnded(on, subjects) {
+func nothingCanChange(fx *fixture.Fixture, subjects scenario.Names) error {
+	if haveEnded(fx, subjects) {
 		return errSubjectEnded
 	}
-	all := on.Workers()
-	if len(all) == 0 || on.Scenario().ClockMode() != scenario.ClockFrozen {
+	all := fx.Workers()
+	if len(all) == 0 || fx.Scenario().ClockMode() != scenario.ClockFrozen {
 		return nil
 	}
 	for _, worker := range all {
@@ -106,9 +106,9 @@ func nothingCanChange(on *fixture.Fixture, subjects scenario.Names) error {
 }
 
 // haveEnded returns true if all these workers have ended, and false if there are none. Their output is then final.
-func haveEnded(on *fixture.Fixture, names scenario.Names) bool {
+func haveEnded(fx *fixture.Fixture, names scenario.Names) bool {
 	for _, name := range names {
-		if worker, err := on.Worker(name.Value); err != nil || !worker.HasEnded() {
+		if worker, err := fx.Worker(name.Value); err != nil || !worker.HasEnded() {
 			return false
 		}
 	}
@@ -116,9 +116,9 @@ func haveEnded(on *fixture.Fixture, names scenario.Names) bool {
 }
 
 // linesOfRunning returns the last lines of the workers that still run.
-func linesOfRunning(on *fixture.Fixture) []string {
+func linesOfRunning(fx *fixture.Fixture) []string {
 	var lines []string
-	for _, worker := range on.Workers() {
+	for _, worker := range fx.Workers() {
 		if !worker.HasEnded() {
 			lines = append(lines, worker.LastLines()...)
 		}

@@ -17,6 +17,6 @@ func (*Blackhole) Doc() string {
 }
 
 // Do silences the connection.
-func (s *Blackhole) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	return s.cut(ctx, on, fault.Connection.Blackhole)
+func (s *Blackhole) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	return s.cut(ctx, fx, fault.Connection.Blackhole)
 }

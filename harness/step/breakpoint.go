@@ -93,8 +93,8 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 }
 
 // Do waits until the event is held. Its entry names the event, so a reader sees where the fault came.
-func (s *Breakpoint) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	held, err := on.AwaitBreakpoint(ctx, s.breakpoint)
+func (s *Breakpoint) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	held, err := fx.AwaitBreakpoint(ctx, s.breakpoint)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func (s *Breakpoint) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entr
 			s.breakpoint.Address, s.describeMismatch(held))}
 	}
 	return []report.Entry{{
-		Kind: report.Held, Text: s.breakpoint.Address.String(), At: at(s.At), Event: held.Sequence,
+		Kind: report.Held, Text: s.breakpoint.Address.String(), At: fileAndLine(s.At), Event: held.Sequence,
 	}}, nil
 }
 

@@ -34,8 +34,8 @@ func (*Check) Doc() string {
 	return "Compare a fact, a journal, a worker's exit or a file with what is expected."
 }
 
-// Patience is the time for which the check tries again.
-func (s *Check) Patience() time.Duration { return s.Within }
+// extraTime is the time for which the check tries again.
+func (s *Check) extraTime() time.Duration { return s.Within }
 
 // Plan checks the comparison, and tells the plan that the scenario has a check.
 func (s *Check) Plan(p *scenario.Plan) {
@@ -60,22 +60,22 @@ func (s *Check) Plan(p *scenario.Plan) {
 }
 
 // Do compares once, or repeatedly until the comparison holds or Within has passed.
-func (s *Check) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+func (s *Check) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	compare := evaluate
 	if s.Within > 0 {
 		compare = evaluateWithRetry
 	}
-	lines, err := compare(ctx, on, s)
+	lines, err := compare(ctx, fx, s)
 	if err != nil {
 		return nil, err
 	}
 	entries := make([]report.Entry, 0, len(lines))
 	for _, line := range lines {
-		entries = append(entries, checkEntry(line, at(s.At), lastLinesOf(on, s.Worker)))
+		entries = append(entries, checkEntry(line, fileAndLine(s.At), lastLinesOf(fx, s.Worker)))
 	}
 	failed := slices.IndexFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
-	if failed >= 0 && on.ShowsFacts() {
-		entries[failed].Facts = allFacts(ctx, on, s.fresh())
+	if failed >= 0 && fx.ShowsFacts() {
+		entries[failed].Facts = allFacts(ctx, fx, s.fresh())
 	}
 	return entries, nil
 }
@@ -86,14 +86,14 @@ func (s *Check) fresh() bool { return s.Within > 0 }
 // evaluateWithRetry evaluates until the check passes or its time runs out. If the time runs out during a read, the
 // previous result counts.
 func evaluateWithRetry(
-	ctx context.Context, on *fixture.Fixture, step *Check,
+	ctx context.Context, fx *fixture.Fixture, step *Check,
 ) (latest []check.Line, err error) {
 	bounded, cancel := clock.WithDeadline(ctx, step.Within)
 	defer cancel()
 	_ = clock.Until(bounded, func(ctx context.Context) (bool, error) {
 		// Ask this before evaluate: otherwise a worker's last actions could be missed.
-		lastAttempt := haveEnded(on, step.Subject.Worker)
-		lines, evalErr := evaluate(ctx, on, step)
+		lastAttempt := haveEnded(fx, step.Worker)
+		lines, evalErr := evaluate(ctx, fx, step)
 		if evalErr != nil && ctx.Err() != nil && latest != nil {
 			return true, nil
 		}
@@ -108,10 +108,10 @@ func allPass(lines []check.Line) bool {
 	return !slices.ContainsFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
 }
 
-func lastLinesOf(on *fixture.Fixture, names scenario.Names) []string {
+func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
 	var lines []string
 	for _, name := range names {
-		if worker, err := on.Worker(name.Value); err == nil {
+		if worker, err := fx.Worker(name.Value); err == nil {
 			lines = append(lines, worker.LastLines()...)
 		}
 	}
@@ -119,24 +119,24 @@ func lastLinesOf(on *fixture.Fixture, names scenario.Names) []string {
 }
 
 // evaluate reads the subject once, and compares it.
-func evaluate(ctx context.Context, on *fixture.Fixture, step *Check) ([]check.Line, error) {
-	if len(step.Subject.Worker) > 0 {
-		return evaluateWorkers(ctx, on, step)
+func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
+	if len(step.Worker) > 0 {
+		return evaluateWorkers(ctx, fx, step)
 	}
-	table, err := read(ctx, on, &step.Subject, step.fresh())
+	table, err := read(ctx, fx, &step.Subject, step.fresh())
 	if err != nil {
 		return nil, err
 	}
 	if step.As != "" {
-		on.Remember(step.As, table)
+		fx.Remember(step.As, table)
 	}
-	comparison, err := comparisonOf(on, step.Subject.Field, &step.Comparison)
+	comparison, err := comparisonOf(fx, step.Field, &step.Comparison)
 	if err != nil {
 		return nil, err
 	}
 	expectation := check.Expectation{Comparison: comparison, Title: step.Title, Exposes: step.Exposes}
 	if step.Of.Value != "" {
-		existing, err := on.Fact(ctx, step.Of.Value, step.fresh())
+		existing, err := fx.Fact(ctx, step.Of.Value, step.fresh())
 		if err != nil {
 			return nil, err
 		}
@@ -160,15 +160,15 @@ func subjectName(subject *scenario.Subject) string {
 
 // read reads a fact, a journal or a file as a table.
 func read(
-	ctx context.Context, on *fixture.Fixture, subject *scenario.Subject, fresh bool,
+	ctx context.Context, fx *fixture.Fixture, subject *scenario.Subject, fresh bool,
 ) (check.Table, error) {
 	switch {
 	case subject.Fact.Value != "":
-		return on.Fact(ctx, subject.Fact.Value, fresh)
+		return fx.Fact(ctx, subject.Fact.Value, fresh)
 	case subject.Journal.Value != "":
-		return on.Journal(subject.Journal.Value), nil
+		return fx.Journal(subject.Journal.Value), nil
 	default:
-		path, err := on.ScratchFile(subject.File.Value)
+		path, err := fx.ScratchFile(subject.File.Value)
 		if err != nil {
 			return check.Table{}, err
 		}

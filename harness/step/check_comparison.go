@@ -13,7 +13,7 @@ import (
 // comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an
 // earlier check is missing.
 func comparisonOf(
-	on *fixture.Fixture, field string, comparison *scenario.Comparison,
+	fx *fixture.Fixture, field string, comparison *scenario.Comparison,
 ) (check.Comparison, error) {
 	switch {
 	case comparison.Rows != nil:
@@ -31,7 +31,7 @@ func comparisonOf(
 		return check.Matches{Field: field, Pattern: regexp.MustCompile(*comparison.Matches)}, nil
 	}
 	earlier := cmp.Or(comparison.UnchangedSince.Value, comparison.ChangedSince.Value)
-	before, err := on.Recall(earlier)
+	before, err := fx.Recall(earlier)
 	return check.Since{
 		Field: field, Step: earlier, Before: before, Changed: comparison.ChangedSince.Value != "",
 	}, err

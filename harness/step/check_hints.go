@@ -14,10 +14,10 @@ const maxRows = 5
 
 // allFacts reads all facts, to help explain a failed check. It reads them from the same place as the check: the
 // snapshot, or the database as it is now (fresh). If a fact can't be read, its line says why.
-func allFacts(ctx context.Context, on *fixture.Fixture, fresh bool) []string {
+func allFacts(ctx context.Context, fx *fixture.Fixture, fresh bool) []string {
 	var lines, empty []string
-	for _, entry := range on.Scenario().System.Facts.Entries {
-		table, err := on.FactInSavepoint(ctx, entry.Name, fresh)
+	for _, entry := range fx.System().Facts.Entries {
+		table, err := fx.FactInSavepoint(ctx, entry.Name, fresh)
 		if err != nil {
 			lines = append(lines, entry.Name+": "+check.Shorten(err.Error()))
 			if ctx.Err() != nil { // a locked table used up the time for all facts
@@ -42,17 +42,17 @@ func allFacts(ctx context.Context, on *fixture.Fixture, fresh bool) []string {
 		lines = append(lines, "no rows: "+strings.Join(empty, ", "))
 	}
 	if len(lines) > 0 {
-		lines = append(lines, defaultAnswers(on)...)
+		lines = append(lines, defaultAnswers(fx)...)
 	}
 	return lines
 }
 
 // defaultAnswers lists the last answer of each fake if system.yaml sets none. The check may have failed because the
 // worker needs more than the default.
-func defaultAnswers(on *fixture.Fixture) []string {
+func defaultAnswers(fx *fixture.Fixture) []string {
 	var lines []string
-	for _, service := range on.Scenario().System.Services.Entries {
-		journal := on.Service(service.Name).Journal()
+	for _, service := range fx.System().Services.Entries {
+		journal := fx.Service(service.Name).Journal()
 		if len(journal) == 0 {
 			continue
 		}

@@ -14,11 +14,11 @@ import (
 
 // evaluateWorkers checks how workers ended, how many events they had, or what they printed.
 func evaluateWorkers(
-	ctx context.Context, on *fixture.Fixture, step *Check,
+	ctx context.Context, fx *fixture.Fixture, step *Check,
 ) ([]check.Line, error) {
-	workers := make([]*fixture.Worker, 0, len(step.Subject.Worker))
-	for _, name := range step.Subject.Worker {
-		worker, err := on.Worker(name.Value)
+	workers := make([]*fixture.Worker, 0, len(step.Worker))
+	for _, name := range step.Worker {
+		worker, err := fx.Worker(name.Value)
 		if err != nil {
 			return nil, err
 		}
@@ -26,25 +26,25 @@ func evaluateWorkers(
 	}
 	var lines []check.Line
 	switch {
-	case step.Comparison.Ended != nil:
+	case step.Ended != nil:
 		for _, worker := range workers {
-			if step.Comparison.Ended.Any {
+			if step.Ended.Any {
 				lines = append(lines, check.CompareEnded(worker.Name, ending(worker)))
 			} else {
-				lines = append(lines, compareEnding(worker, wantedEnding(step.Comparison.Ended)))
+				lines = append(lines, compareEnding(worker, wantedEnding(step.Ended)))
 			}
 		}
-	case step.Comparison.Event.Value != "":
+	case step.Event.Value != "":
 		for _, worker := range workers {
-			lines = append(lines, countEvents(on, worker, step))
+			lines = append(lines, countEvents(fx, worker, step))
 		}
-	case step.Comparison.Count != nil:
+	case step.Count != nil:
 		printed := linesOf(workers)
 		lines = append(lines, inconclusiveIfTruncated(printed, check.CompareClaimCount(
-			subjectName(&step.Subject), *step.Comparison.Line, texts(printed), check.Amount(step.Comparison.Count.Amount))))
+			subjectName(&step.Subject), *step.Line, texts(printed), check.Amount(step.Count.Amount))))
 	default:
 		for _, worker := range workers {
-			lines = append(lines, checkPrinted(worker, *step.Comparison.Line))
+			lines = append(lines, checkPrinted(worker, *step.Line))
 		}
 	}
 	if step.Title != "" && len(lines) == 1 {
@@ -57,14 +57,14 @@ func evaluateWorkers(
 }
 
 // countEvents compares the number of a worker's events of one name. Each is counted at its request.
-func countEvents(on *fixture.Fixture, worker *fixture.Worker, step *Check) check.Line {
-	event, requests := step.Comparison.Event.Value, int64(0)
-	for _, e := range on.History() {
+func countEvents(fx *fixture.Fixture, worker *fixture.Worker, step *Check) check.Line {
+	event, requests := step.Event.Value, int64(0)
+	for _, e := range fx.History() {
 		if e.Worker == worker.Name && e.Incarnation == worker.Incarnation && e.Phase == fault.Request && e.Has(event) {
 			requests++
 		}
 	}
-	return check.CompareAmount(worker.Name+" "+event, check.Amount(step.Comparison.Count.Amount), requests)
+	return check.CompareAmount(worker.Name+" "+event, check.Amount(step.Count.Amount), requests)
 }
 
 func wantedEnding(ended *scenario.Ended) check.Ending {
@@ -87,7 +87,7 @@ func checkPrinted(worker *fixture.Worker, text string) check.Line {
 	printed := worker.Lines()
 	line := check.CompareClaim(worker.Name, text, texts(printed))
 	if line.Verdict == check.Pass {
-		worker.MarkBegun()
+		worker.MarkActive()
 		return line
 	}
 	return inconclusiveIfTruncated(printed, line)

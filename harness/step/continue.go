@@ -27,8 +27,8 @@ func (s *Continue) Plan(p *scenario.Plan) {
 }
 
 // Do sends SIGCONT.
-func (s *Continue) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := on.Worker(s.Worker.Value)
+func (s *Continue) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	worker, err := fx.Worker(s.Worker.Value)
 	if err != nil {
 		return nil, err
 	}

@@ -12,9 +12,9 @@ import (
 // Database crashes or restarts the server of a database, or lets its standby take over. No other scenario shares the
 // server then.
 type Database struct {
-	At   yaml.Position `key:"-"`
-	Name yaml.Text     `key:"name" doc:"The database, or redis. Default: the only one."`
-	Act  string        `key:"do,required" enum:"crash,restart,detach,promote" doc:"crash: kill the server; restart: start it again; promote: crash it, and let its standby take over; detach: the standby gets no new commits, so promote loses them."`
+	At     yaml.Position `key:"-"`
+	Name   yaml.Text     `key:"name" doc:"The database, or redis. Default: the only one."`
+	Action string        `key:"do,required" enum:"crash,restart,detach,promote" doc:"crash: kill the server; restart: start it again; promote: crash it, and let its standby take over; detach: the standby gets no new commits, so promote loses them."`
 }
 
 // Doc is the step's line in the reference.
@@ -33,7 +33,7 @@ func (s *Database) StoryText() string {
 		"restart": " starts again",
 		"promote": "'s standby takes over",
 		"detach":  "'s standby gets nothing more",
-	}[s.Act]
+	}[s.Action]
 }
 
 // standbys records which standbys earlier steps have detached or promoted. Each database has one standby.
@@ -46,8 +46,8 @@ type standbys struct {
 func (s *Database) Plan(p *scenario.Plan) {
 	if p.System.MeansRedis(s.Name) {
 		p.NeedServer(scenario.RedisName, false)
-		if s.Act != "crash" && s.Act != "restart" {
-			p.Problemf(s.At, "%s: Redis has no standby here", s.Act)
+		if s.Action != "crash" && s.Action != "restart" {
+			p.Problemf(s.At, "%s: Redis has no standby here", s.Action)
 		}
 		return
 	}
@@ -55,17 +55,17 @@ func (s *Database) Plan(p *scenario.Plan) {
 	if _, known := p.System.Databases.Get(name); !known {
 		return
 	}
-	p.NeedServer(name, s.Act == "promote")
+	p.NeedServer(name, s.Action == "promote")
 	earlier := scenario.State[standbys](p)
 	if earlier.detached == nil {
 		earlier.detached, earlier.promoted = map[string]*Database{}, map[string]bool{}
 	}
 	switch {
-	case s.Act != "detach" && s.Act != "promote":
+	case s.Action != "detach" && s.Action != "promote":
 	case earlier.promoted[name]:
 		p.Problemf(s.At, "%s: the standby of database %s has already taken over, and there is "+
-			"no other", s.Act, name)
-	case s.Act == "promote":
+			"no other", s.Action, name)
+	case s.Action == "promote":
 		earlier.promoted[name] = true
 		delete(earlier.detached, name)
 	case earlier.detached[name] != nil:
@@ -82,18 +82,18 @@ func (s *Database) Plan(p *scenario.Plan) {
 }
 
 // Do first closes lostreply's own connections to the server.
-func (s *Database) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	if on.System().MeansRedis(s.Name) {
-		if s.Act == "crash" {
-			return nil, on.Redis().Crash(ctx)
+func (s *Database) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if fx.System().MeansRedis(s.Name) {
+		if s.Action == "crash" {
+			return nil, fx.Redis().Crash(ctx)
 		}
-		return nil, on.Redis().Restart(ctx)
+		return nil, fx.Redis().Restart(ctx)
 	}
-	if err := on.Disconnect(ctx, s.Name); err != nil {
+	if err := fx.Disconnect(ctx, s.Name); err != nil {
 		return nil, err
 	}
-	target := on.Database(s.Name)
-	switch s.Act {
+	target := fx.Database(s.Name)
+	switch s.Action {
 	case "crash":
 		return nil, target.Crash(ctx)
 	case "restart":

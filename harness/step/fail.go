@@ -60,8 +60,8 @@ func (s *Fail) isCall(system *scenario.System) bool {
 }
 
 // Do replies with the error.
-func (s *Fail) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	return s.act(ctx, on, func(held fault.Target) {
+func (s *Fail) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	return s.apply(ctx, fx, func(held fault.Target) {
 		if s.Status != 0 {
 			held.Fail(strconv.Itoa(int(s.Status)))
 			return

@@ -36,23 +36,23 @@ type Fault struct {
 	Times int `key:"times" min:"1" doc:"Apply it to this many events of that name in a row. Default: 1."`
 }
 
-// act applies the fault to the held event, and returns when that is done.
-func (f *Fault) act(
-	ctx context.Context, on *fixture.Fixture, apply func(fault.Target),
+// apply applies the fault to the held event, and returns when that is done.
+func (f *Fault) apply(
+	ctx context.Context, fx *fixture.Fixture, do func(fault.Target),
 ) ([]report.Entry, error) {
-	return nil, on.Act(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: apply, Times: f.Times})
+	return nil, fx.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
 }
 
 // Cut is embedded by Sever and Blackhole, which act on a connection. Without a breakpoint, they act on the idle
 // connection that the worker's last event of that name used.
 type Cut struct {
 	Fault
-	idle bool
+	unused bool // no event is held
 }
 
 // Plan finds the event's breakpoint. If there is none, it checks that the worker can keep an idle connection.
 func (c *Cut) Plan(p *scenario.Plan) {
-	if c.idle = c.Event.Value != "" && !p.IsHeld(c.Worker, c.Event); !c.idle {
+	if c.unused = c.Event.Value != "" && !p.IsHeld(c.Worker, c.Event); !c.unused {
 		c.Fault.Plan(p)
 		return
 	}
@@ -73,10 +73,10 @@ func (c *Cut) Plan(p *scenario.Plan) {
 
 // cut applies the fault to the connection, and returns when that is done.
 func (c *Cut) cut(
-	ctx context.Context, on *fixture.Fixture, apply func(fault.Connection),
+	ctx context.Context, fx *fixture.Fixture, do func(fault.Connection),
 ) ([]report.Entry, error) {
-	if c.idle {
-		return nil, on.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, apply)
+	if c.unused {
+		return nil, fx.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, do)
 	}
-	return c.act(ctx, on, func(held fault.Target) { apply(held) })
+	return c.apply(ctx, fx, func(held fault.Target) { do(held) })
 }

@@ -27,8 +27,8 @@ func (s *Kill) Plan(p *scenario.Plan) {
 }
 
 // Do kills the worker.
-func (s *Kill) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.activeWorker(on, s.Worker)
+func (s *Kill) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err
 	}

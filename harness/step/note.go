@@ -29,8 +29,8 @@ func (*Note) Doc() string {
 func (s *Note) Plan(p *scenario.Plan) { p.CheckFact(s.Fact) }
 
 // Do reads the fact and prints its rows.
-func (s *Note) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	table, err := on.Fact(ctx, s.Fact.Value, false)
+func (s *Note) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	table, err := fx.Fact(ctx, s.Fact.Value, false)
 	if err != nil {
 		return nil, err
 	}
@@ -39,5 +39,5 @@ func (s *Note) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 		rows = append(rows, check.Text(row))
 	}
 	text := fmt.Sprintf("%s: %s", cmp.Or(s.Title, s.Fact.Value), check.Shorten(strings.Join(rows, ", ")))
-	return []report.Entry{{Kind: report.Note, Text: text, At: at(s.At)}}, nil
+	return []report.Entry{{Kind: report.Note, Text: text, At: fileAndLine(s.At)}}, nil
 }

@@ -50,8 +50,8 @@ func (s *Refuse) Plan(p *scenario.Plan) {
 		atRefusal[name] = p.Worker(name)
 		hadEnded[name] = !atRefusal[name].Alive
 	}
-	// canStillAct returns true if the worker runs at the refusal, or is started after it.
-	canStillAct := func(name string) bool {
+	// runsLater returns true if the worker runs at the refusal, or is started after it.
+	runsLater := func(name string) bool {
 		latest := p.Worker(name)
 		return latest != nil && (latest != atRefusal[name] || !hadEnded[name])
 	}
@@ -59,13 +59,13 @@ func (s *Refuse) Plan(p *scenario.Plan) {
 		untilWorker, event := s.endingWorker(), s.Until.Event.Value
 		sameWorker := untilWorker.Value == s.Worker.Value
 		switch {
-		case !canStillAct(s.Worker.Value):
+		case !runsLater(s.Worker.Value):
 			reportUnreachable(p, s.Worker, "there is no connection to refuse")
 		case sameWorker && atRefusal[s.Worker.Value] == nil && needsDatabase(p, event, database):
 			p.Problemf(s.Until.At, "this refusal can never end: worker %s has no connection "+
 				"yet, so its %s can't happen while connections are refused; name an event of another worker, "+
 				"or exit", s.Worker.Value, event)
-		case !sameWorker && !canStillAct(untilWorker.Value):
+		case !sameWorker && !runsLater(untilWorker.Value):
 			reportUnreachable(p, untilWorker, "its "+event+" can't happen")
 		}
 	})
@@ -90,9 +90,9 @@ func needsDatabase(p *scenario.Plan, event, database string) bool {
 }
 
 // Do begins to refuse connections.
-func (s *Refuse) Do(_ context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	on.Refuse(fixture.Refusal{
-		At: s.At, Worker: s.Worker.Value, Database: on.Scenario().System.DatabaseOf(s.Database),
+func (s *Refuse) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	fx.Refuse(fixture.Refusal{
+		At: s.At, Worker: s.Worker.Value, Database: fx.System().DatabaseOf(s.Database),
 		UntilWorker: s.endingWorker().Value, UntilEvent: s.Until.Event.Value,
 	})
 	return nil, nil

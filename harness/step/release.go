@@ -24,6 +24,6 @@ func (s *Release) Plan(p *scenario.Plan) {
 }
 
 // Do releases the event.
-func (s *Release) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	return nil, on.Act(ctx, s.breakpoint, fault.Release())
+func (s *Release) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	return nil, fx.Apply(ctx, s.breakpoint, fault.Release())
 }

@@ -34,20 +34,20 @@ func (s *Run) Plan(p *scenario.Plan) {
 }
 
 // Do runs the program, once for each worker.
-func (s *Run) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	started, err := launch(ctx, on, s.Program, s.As, s.Args)
+func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	started, err := launch(ctx, fx, s.Program, s.As, s.Args)
 	if err != nil {
 		return nil, err
 	}
 	var entries []report.Entry
 	for _, worker := range started {
-		failures, err := checkEnd(ctx, worker, s.Exit, at(s.At))
+		failures, err := checkExit(ctx, worker, s.Exit, fileAndLine(s.At))
 		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err
 		}
 		for _, text := range s.Prints {
-			entries = append(entries, checkEntry(checkPrinted(worker, text), at(s.At), worker.LastLines()))
+			entries = append(entries, checkEntry(checkPrinted(worker, text), fileAndLine(s.At), worker.LastLines()))
 		}
 	}
 	return entries, nil

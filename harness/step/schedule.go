@@ -129,11 +129,11 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 
 // Do lets workers go on in the given order. Then it waits for the end of the workers that no later schedule step
 // names.
-func (s *Schedule) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+func (s *Schedule) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	for i, entry := range s.Order {
 		goal := fixture.Goal{Before: entry.Before.Value, After: entry.After.Value}
 		for _, worker := range entry.Worker {
-			err := on.Proceed(ctx, worker.Value, goal)
+			err := fx.Proceed(ctx, worker.Value, goal)
 			if inconclusive, ok := errors.AsType[fixture.Inconclusive](err); ok {
 				inconclusive.Reason = fmt.Sprintf("entry %d of the order: %s", i+1, inconclusive.Reason)
 				return nil, inconclusive
@@ -143,34 +143,34 @@ func (s *Schedule) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry,
 			}
 		}
 	}
-	if err := on.ProceedToEnds(ctx, s.Finish.Values()); err != nil {
+	if err := fx.ProceedToEnds(ctx, s.Finish.Values()); err != nil {
 		return nil, err
 	}
-	return s.awaitEnds(ctx, on)
+	return s.awaitExits(ctx, fx)
 }
 
-// awaitEnds waits for the end of each worker whose last schedule step this is. Workers under finish may end with any
+// awaitExits waits for the end of each worker whose last schedule step this is. Workers under finish may end with any
 // status.
-func (s *Schedule) awaitEnds(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+func (s *Schedule) awaitExits(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	var entries []report.Entry
 	for _, name := range s.mustEnd {
-		if !on.ScheduledWorkerEnded(name) {
+		if !fx.ScheduledWorkerEnded(name) {
 			return entries, fixture.Inconclusive{
 				Reason: fmt.Sprintf("the order never lets worker %s finish", name),
-				Seen:   on.WorkerStates(),
+				Hints:  fx.WorkerStates(),
 			}
 		}
-		worker, err := on.Worker(name)
+		worker, err := fx.Worker(name)
 		if err != nil {
 			return entries, err
 		}
 		if slices.Contains(s.Finish.Values(), name) {
-			if err := awaitEnd(ctx, worker); err != nil {
+			if err := awaitExit(ctx, worker); err != nil {
 				return entries, err
 			}
 			continue
 		}
-		failures, err := checkEnd(ctx, worker, s.Exit, at(s.At))
+		failures, err := checkExit(ctx, worker, s.Exit, fileAndLine(s.At))
 		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err

@@ -168,8 +168,8 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 }
 
 // Do sends the request, and checks its reply unless the request has a name.
-func (s *Send) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := on.Worker(s.To.Value)
+func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	worker, err := fx.Worker(s.To.Value)
 	if err != nil {
 		return nil, err
 	}
@@ -179,15 +179,15 @@ func (s *Send) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 		if err != nil {
 			return entries, err
 		}
-		delivery, err := on.Deliver(ctx, worker, request)
+		sent, err := fx.Send(ctx, worker, request)
 		if err != nil {
 			return entries, err
 		}
 		if s.As.Value != "" {
-			on.KeepDelivery(s.As.Value, delivery)
+			fx.RememberRequest(s.As.Value, sent)
 			return []report.Entry{s.entry("%s to %s as %s", s.StoryText(), s.To.Value, s.As.Value)}, nil
 		}
-		checked, err := s.checkReply(ctx, delivery)
+		checked, err := s.checkReply(ctx, sent)
 		entries = append(entries, checked...)
 		if err != nil {
 			return entries, err
@@ -197,7 +197,7 @@ func (s *Send) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 }
 
 func (s *Send) entry(format string, arguments ...any) report.Entry {
-	return report.Entry{Kind: report.Sent, Text: fmt.Sprintf(format, arguments...), At: at(s.At)}
+	return report.Entry{Kind: report.Sent, Text: fmt.Sprintf(format, arguments...), At: fileAndLine(s.At)}
 }
 
 // request creates the request. Each one is signed again, with the current time, as real senders do.
@@ -234,25 +234,25 @@ func (s *Send) request() (*http.Request, error) {
 }
 
 // checkReply waits for the reply, and checks its status and body.
-func (s *Send) checkReply(ctx context.Context, delivery *fixture.Delivery) ([]report.Entry, error) {
+func (s *Send) checkReply(ctx context.Context, sent *fixture.SentRequest) ([]report.Entry, error) {
 	remedy := "release it or inject a fault first"
 	if s.As.Value == "" {
 		remedy = useAsHint
 	}
-	reply, err := delivery.Await(ctx, remedy)
+	reply, err := sent.Await(ctx, remedy)
 	if err != nil {
 		return nil, err
 	}
 	line := check.CompareStatus(s.To.Value, s.StoryText(), s.Status, reply.Status, reply.Body)
 	if line.Verdict != check.Pass {
-		return []report.Entry{checkEntry(line, at(s.At), append([]string{reply.Origin}, delivery.LastLines()...))}, nil
+		return []report.Entry{checkEntry(line, fileAndLine(s.At), append([]string{reply.Origin}, sent.LastLines()...))}, nil
 	}
 	entries := []report.Entry{s.entry("%s to %s: %d", s.StoryText(), s.To.Value, reply.Status)}
 	if s.As.Value != "" {
 		entries[0] = s.entry("%s: %d", s.As.Value, reply.Status)
 	}
 	for _, text := range s.Replies {
-		entries = append(entries, checkEntry(check.CompareReply(s.To.Value, text, reply.Body), at(s.At), nil))
+		entries = append(entries, checkEntry(check.CompareReply(s.To.Value, text, reply.Body), fileAndLine(s.At), nil))
 	}
 	return entries, nil
 }

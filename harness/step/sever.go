@@ -16,6 +16,6 @@ type Sever struct{ Cut }
 func (*Sever) Doc() string { return "Close the connection of an event, without a reply." }
 
 // Do closes the connection.
-func (s *Sever) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	return s.cut(ctx, on, fault.Connection.Sever)
+func (s *Sever) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	return s.cut(ctx, fx, fault.Connection.Sever)
 }

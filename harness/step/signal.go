@@ -33,8 +33,8 @@ func (s *Signal) Plan(p *scenario.Plan) {
 }
 
 // Do sends the signal.
-func (s *Signal) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.activeWorker(on, s.Worker)
+func (s *Signal) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err
 	}

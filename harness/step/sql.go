@@ -36,13 +36,13 @@ func (s *SQL) StoryText() string { return strings.Join(strings.Fields(s.Run), " 
 func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
 
 // Do runs the statements.
-func (s *SQL) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	var connection *pgx.Conn
 	var err error
 	if s.Session == "" {
-		connection, err = on.OwnConnection(ctx, s.Database)
+		connection, err = fx.OwnConnection(ctx, s.Database)
 	} else {
-		connection, err = on.Session(ctx, s.Database, s.Session)
+		connection, err = fx.Session(ctx, s.Database, s.Session)
 	}
 	if err != nil {
 		return nil, err

@@ -26,14 +26,14 @@ func (*Start) Doc() string { return "Start a program and go on while it runs." }
 func (s *Start) Plan(p *scenario.Plan) { p.MarkStarted(s.At, s.Program, s.As, s.Args, true) }
 
 // Do starts the workers.
-func (s *Start) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	_, err := launch(ctx, on, s.Program, s.As, s.Args)
+func (s *Start) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	_, err := launch(ctx, fx, s.Program, s.As, s.Args)
 	return nil, err
 }
 
 // launch starts a worker for each name, all at once. Without names, the only worker has the program's name.
 func launch(
-	ctx context.Context, on *fixture.Fixture, program yaml.Text, as scenario.Names,
+	ctx context.Context, fx *fixture.Fixture, program yaml.Text, as scenario.Names,
 	args yaml.Map[yaml.Value],
 ) ([]*fixture.Worker, error) {
 	names := as.Or(program).Values()
@@ -41,7 +41,7 @@ func launch(
 	group, ctx := errgroup.WithContext(ctx)
 	for i, name := range names {
 		group.Go(func() (err error) {
-			started[i], err = on.Launch(ctx, program.Value, name, args)
+			started[i], err = fx.Launch(ctx, program.Value, name, args)
 			return err
 		})
 	}

@@ -24,17 +24,17 @@ type Step interface {
 	// Do does the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not an
 	// error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
 	// lostreply. The context ends with the step's deadline.
-	Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error)
+	Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error)
 }
 
 // The story of a run uses these methods of the steps that have them.
 type (
-	// Storied is a step that says more about itself than its kind.
-	Storied interface{ StoryText() string }
-	// Targeted is a step that does something to one worker.
-	Targeted interface{ TargetWorker() string }
-	// Acting is a step that acts on a held event. Held is nil if it acts on an idle connection instead.
-	Acting interface{ Held() *scenario.Breakpoint }
+	// WithStoryText is a step that says more about itself than its kind.
+	WithStoryText interface{ StoryText() string }
+	// WithWorker is a step that does something to one worker.
+	WithWorker interface{ TargetWorker() string }
+	// WithHeldEvent is a step that acts on a held event. Held is nil if it acts on an idle connection instead.
+	WithHeldEvent interface{ Held() *scenario.Breakpoint }
 )
 
 // All returns the kinds of steps, sorted by name.
@@ -72,27 +72,27 @@ func kind[T any, S interface {
 	return yaml.Kind{Name: name, Doc: S(new(T)).Doc(), New: func() any { return S(new(T)) }}
 }
 
-// patient is a step that may take longer than the scenario's deadline, by its Patience.
-type patient interface{ Patience() time.Duration }
+// withExtraTime is a step that may take longer than the scenario's deadline, by its extraTime.
+type withExtraTime interface{ extraTime() time.Duration }
 
 // Do does one step of a scenario within its deadline. See Step for the errors.
 func Do(
-	ctx context.Context, on *fixture.Fixture, step scenario.Step,
+	ctx context.Context, fx *fixture.Fixture, step scenario.Step,
 ) ([]report.Entry, error) {
-	limit := on.Scenario().StepTimeout()
-	if action, ok := step.Action.(patient); ok {
-		limit += action.Patience()
+	limit := fx.Scenario().StepTimeout()
+	if action, ok := step.Action.(withExtraTime); ok {
+		limit += action.extraTime()
 	}
 	ctx, cancel := clock.WithDeadline(ctx, limit)
 	defer cancel()
-	if step.Kind == pretended {
-		return nil, pretend(ctx, on, step.Action)
+	if step.Kind == skippedFault {
+		return nil, skipFault(ctx, fx, step.Action)
 	}
-	return step.Action.(Step).Do(ctx, on)
+	return step.Action.(Step).Do(ctx, fx)
 }
 
-// at returns a step's file and line, as reports show them.
-func at(position yaml.Position) string {
+// fileAndLine returns a step's file and line, as reports show them.
+func fileAndLine(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
 }
 

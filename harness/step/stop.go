@@ -34,8 +34,8 @@ func (s *Stop) Plan(p *scenario.Plan) {
 }
 
 // Do stops the worker.
-func (s *Stop) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.activeWorker(on, s.Worker)
+func (s *Stop) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err
 	}

@@ -21,10 +21,10 @@ type Early struct {
 
 // activeWorker returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would
 // prove nothing.
-func (e Early) activeWorker(on *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
-	worker, err := on.Worker(name.Value)
+func (e Early) activeWorker(fx *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
+	worker, err := fx.Worker(name.Value)
 	if err == nil && !e.Early {
-		err = worker.MustHaveBegun()
+		err = worker.RequireActivity()
 	}
 	return worker, err
 }

@@ -46,8 +46,8 @@ func (s *Terminate) Plan(p *scenario.Plan) {
 }
 
 // Do sends SIGTERM, and releases the held event.
-func (s *Terminate) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := s.activeWorker(on, s.Worker)
+func (s *Terminate) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (s *Terminate) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry
 	// Send the signal as part of the fault. If it were sent before, the worker could die first. That would end the
 	// breakpoint, and the held request would be dropped.
 	var signalErr error
-	err = on.Act(ctx, s.breakpoint, fault.Action{Name: s.kind, Do: func(held fault.Target) {
+	err = fx.Apply(ctx, s.breakpoint, fault.Action{Name: s.kind, Do: func(held fault.Target) {
 		if signalErr = worker.Terminate(ctx, s.Grace); signalErr == nil {
 			signalErr = worker.AwaitSignal(ctx)
 		}

@@ -41,9 +41,9 @@ func (*Wait) Doc() string {
 	return "Wait until a worker ends, prints a line or is at rest, or for a reply."
 }
 
-// Patience is the grace period of a terminated worker. The step must wait that long to see whether the worker ended by
+// extraTime is the grace period of a terminated worker. The step must wait that long to see whether the worker ended by
 // itself or was killed.
-func (s *Wait) Patience() time.Duration { return s.grace }
+func (s *Wait) extraTime() time.Duration { return s.grace }
 
 // waitsForEnd returns true if the step waits until the workers end.
 func (s *Wait) waitsForEnd() bool {
@@ -81,22 +81,22 @@ func (s *Wait) Plan(p *scenario.Plan) {
 }
 
 // Do waits for the workers one after the other, or for all of them to come to rest.
-func (s *Wait) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	if s.send != nil {
-		return s.send.checkReply(ctx, on.Delivery(s.Reply.Value))
+		return s.send.checkReply(ctx, fx.SentRequest(s.Reply.Value))
 	}
 	if s.Rest {
-		return s.rest(ctx, on)
+		return s.rest(ctx, fx)
 	}
 	var entries []report.Entry
 	for _, name := range s.Worker {
-		worker, err := on.Worker(name.Value)
+		worker, err := fx.Worker(name.Value)
 		if err != nil {
 			return entries, err
 		}
 		if s.waitsForEnd() {
 			var failures []report.Entry
-			failures, err = checkEnd(ctx, worker, s.Exit, at(s.At))
+			failures, err = checkExit(ctx, worker, s.Exit, fileAndLine(s.At))
 			entries = append(entries, failures...)
 		}
 		if err == nil && s.Line != "" {
@@ -110,39 +110,39 @@ func (s *Wait) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, err
 }
 
 // rest waits until all the workers have nothing more to do. A worker that ends with an error meanwhile is a failure.
-func (s *Wait) rest(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {
+func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	workers := make([]*fixture.Worker, len(s.Worker))
 	for i, name := range s.Worker {
 		var err error
-		if workers[i], err = on.Worker(name.Value); err != nil {
+		if workers[i], err = fx.Worker(name.Value); err != nil {
 			return nil, err
 		}
 	}
 	if s.StopAtUnknownCall {
 		var stop context.CancelFunc
-		ctx, stop = on.UntilUnknownCall(ctx)
+		ctx, stop = fx.UntilUnknownCall(ctx)
 		defer stop()
 	}
 	if s.Restless != nil {
 		var stop context.CancelFunc
-		ctx, stop = on.UntilRestless(ctx, *s.Restless)
+		ctx, stop = fx.UntilRestless(ctx, *s.Restless)
 		defer stop()
 	}
 	var err error
 	if s.Until != nil {
-		_, err = s.Until.Do(ctx, on)
+		_, err = s.Until.Do(ctx, fx)
 	} else {
-		err = on.AwaitRest(ctx, workers)
+		err = fx.AwaitRest(ctx, workers)
 	}
 	if s.Recording {
 		return nil, nil
 	}
 	var entries []report.Entry
 	for _, worker := range workers {
-		if worker.HasEnded() && !on.MayFail(worker) {
+		if worker.HasEnded() && !fx.MayFail(worker) {
 			if line := compareEnding(worker, check.Ending{}); line.Verdict != check.Pass {
-				entries = append(entries, checkEntry(line, at(s.At), worker.LastLines()))
-				worker.Blamed = true
+				entries = append(entries, checkEntry(line, fileAndLine(s.At), worker.LastLines()))
+				worker.ExitReported = true
 			}
 		}
 	}

@@ -10,12 +10,12 @@ import (
 	"lostreply/harness/report"
 )
 
-// checkEnd waits for a worker's end, and returns an entry if the exit status is not the expected one.
-func checkEnd(
+// checkExit waits for a worker's end, and returns an entry if the exit status is not the expected one.
+func checkExit(
 	ctx context.Context, worker *fixture.Worker, exit int, position string,
 ) ([]report.Entry, error) {
 	worker.Expected = check.Ending{Exit: exit}.String()
-	if err := awaitEnd(ctx, worker); err != nil {
+	if err := awaitExit(ctx, worker); err != nil {
 		return nil, err
 	}
 	line := compareEnding(worker, check.Ending{Exit: exit})
@@ -25,8 +25,8 @@ func checkEnd(
 	return []report.Entry{checkEntry(line, position, worker.LastLines())}, nil
 }
 
-// awaitEnd waits until a worker ends, with any status.
-func awaitEnd(ctx context.Context, worker *fixture.Worker) error {
+// awaitExit waits until a worker ends, with any status.
+func awaitExit(ctx context.Context, worker *fixture.Worker) error {
 	select {
 	case <-worker.Done():
 		return nil
@@ -36,10 +36,10 @@ func awaitEnd(ctx context.Context, worker *fixture.Worker) error {
 			reason += "; its first process did, but its children are still running: " +
 				strings.Join(left, " | ")
 		}
-		if worker.OnlyBackendsRemain() {
+		if worker.OnlyRequestsRemain() {
 			reason += "; its processes did, but its requests have not finished"
 		}
-		return fixture.Inconclusive{Reason: reason, Seen: worker.LastActivity()}
+		return fixture.Inconclusive{Reason: reason, Hints: worker.LastActivity()}
 	}
 }
 
