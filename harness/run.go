@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,9 +30,7 @@ type Hooks struct {
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
 // entry of the result, which is then inconclusive. The scenario is skipped if the machine lacks something
 // that it needs.
-func RunScenario(
-	ctx context.Context, shared *fixture.Shared, s *scenario.Scenario, hooks Hooks,
-) report.Result {
+func RunScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenario, hooks Hooks) report.Result {
 	started := clock.Now()
 	r := report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
@@ -50,7 +49,7 @@ func RunScenario(
 	if err != nil {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	} else {
-		executeWithSidecars(ctx, fx, s, &r, hooks)
+		executeWithSidecars(ctx, fx, &r, hooks)
 		r.Workers = describeWorkers(fx, s, shared.SavesResults())
 		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(fmt.Errorf("tear down: %w", err), s.At))
@@ -64,73 +63,78 @@ func RunScenario(
 	return r
 }
 
-// errStopped ends the snapshot if an expectation could not be judged. The result already says why.
-var errStopped = errors.New("an expectation could not be judged")
-
 // executeWithSidecars performs a scenario while its sidecars run. If a sidecar ends early, it may be the
 // cause of every failure, so the failures are removed from the result.
-func executeWithSidecars(
-	ctx context.Context, fx *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
-) {
+func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
-		execute(ctx, fx, s, r, hooks)
+		execute(ctx, fx, r, hooks)
+		addGeneralProblems(fx, r)
 		err = fx.SidecarError()
 	}
 	if err != nil {
-		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, s.At))
+		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, fx.Scenario().At))
 	}
 }
 
-// execute runs the steps, waits until the workers are at rest, and judges the expectations. It also adds what is judged
-// in every scenario (see GeneralFailures), and reasons why the run may prove nothing (see Doubts).
-func execute(
-	ctx context.Context, fx *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
-) {
+// execute runs the steps, waits until the workers are at rest, and runs the final checks.
+func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
+	s := fx.Scenario()
 	stepsCtx, cancel := fx.UntilInconclusive(ctx)
 	defer cancel()
 	checksStart := finalChecksStart(s.Steps)
-	completed := runSteps(stepsCtx, fx, s.Steps[:checksStart], r)
-	if completed {
-		if err := fx.AwaitAllAtRest(stepsCtx); err != nil {
-			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
-		}
+	if !runSteps(stepsCtx, fx, s.Steps[:checksStart], r) {
+		return
 	}
-	if completed && runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
-		err := fx.InSnapshot(ctx, func() error {
-			if !runSteps(ctx, fx, s.Expect, r) {
-				return errStopped
-			}
-			if hooks.End != nil {
-				return hooks.End(ctx, fx)
-			}
-			return nil
-		})
-		if err != nil && !errors.Is(err, errStopped) {
-			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
-		}
+	if err := fx.AwaitAllAtRest(stepsCtx); err != nil {
+		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	}
-	var calls, others []report.Entry
-	for _, result := range fx.GeneralFailures() {
-		entry := report.Entry{
-			Kind: report.Check, Line: result.Line, At: fileAndLine(positionOrStart(result.At, s)), After: fx.Recorded(),
-		}
-		if result.Call {
-			calls = append(calls, entry)
-		} else {
-			others = append(others, entry)
-		}
+	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
+		return
 	}
-	r.Entries = append(causesFirst(r.Entries, calls), others...)
+	err := fx.InSnapshot(ctx, func() error {
+		if !runSteps(ctx, fx, s.Expect, r) {
+			return errStopped
+		}
+		if hooks.End != nil {
+			return hooks.End(ctx, fx)
+		}
+		return nil
+	})
+	if err != nil && !errors.Is(err, errStopped) {
+		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+	}
+}
+
+// errStopped ends the snapshot if an expectation could not be judged. The result already says why.
+var errStopped = errors.New("an expectation could not be judged")
+
+// addGeneralProblems adds what lostreply looks for in every scenario, whatever its checks are.
+func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
+	start := fx.Scenario().At
+	entriesOf := func(failures []check.Line) (entries []report.Entry) {
+		for _, line := range failures {
+			entries = append(entries,
+				report.Entry{Kind: report.Check, Line: line, At: fileAndLine(start), After: fx.Recorded()})
+		}
+		return entries
+	}
+	leftovers := entriesOf(fx.LeftoverProcesses())
+	// A bad call is a likely cause of the other failures, so it comes before them.
+	firstFailure := slices.IndexFunc(r.Entries, didNotPass)
+	if firstFailure < 0 {
+		firstFailure = len(r.Entries)
+	}
+	r.Entries = append(slices.Insert(r.Entries, firstFailure, entriesOf(fx.BadCalls())...), leftovers...)
 	for _, note := range fx.Notes() {
-		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(s.At)})
+		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(start)})
 	}
-	if !isInconclusive(r) {
-		for _, doubt := range fx.Doubts() {
-			r.Entries = append(r.Entries, report.Entry{
-				Kind: report.Inconclusive, Text: doubt.Text, At: fileAndLine(positionOrStart(doubt.At, s)),
-			})
-		}
+	if isInconclusive(r) {
+		return
+	}
+	for _, why := range fx.WhyInconclusive() {
+		r.Entries = append(r.Entries,
+			report.Entry{Kind: report.Inconclusive, Text: why.Reason, At: fileAndLine(cmp.Or(why.At, start))})
 	}
 }
 
@@ -144,14 +148,6 @@ func finalChecksStart(steps []scenario.Step) int {
 		}
 	}
 	return 0
-}
-
-// positionOrStart is the position, or the start of the scenario if the position is unknown.
-func positionOrStart(position yaml.Position, s *scenario.Scenario) yaml.Position {
-	if position == (yaml.Position{}) {
-		return s.At
-	}
-	return position
 }
 
 // waitingSteps are the steps that wait until a worker does something by itself.
@@ -206,8 +202,7 @@ func isInconclusive(r *report.Result) bool {
 // it.
 func inconclusiveEntry(err error, position yaml.Position, causes ...string) report.Entry {
 	entry := report.Entry{Kind: report.Inconclusive, At: fileAndLine(position), Text: err.Error(), Context: causes}
-	var inconclusive fixture.Inconclusive
-	if errors.As(err, &inconclusive) {
+	if inconclusive, ok := errors.AsType[fixture.Inconclusive](err); ok {
 		entry.Context = append(causes, inconclusive.Hints...)
 	}
 	if first, rest, found := strings.Cut(entry.Text, "\n"); found {
@@ -219,16 +214,6 @@ func inconclusiveEntry(err error, position yaml.Position, causes ...string) repo
 
 func fileAndLine(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
-}
-
-// causesFirst puts calls that a service refused before the first entry that did not pass, because a refused
-// call is a likely cause of that entry.
-func causesFirst(entries, calls []report.Entry) []report.Entry {
-	first := slices.IndexFunc(entries, didNotPass)
-	if first < 0 {
-		return append(entries, calls...)
-	}
-	return slices.Insert(entries, first, calls...)
 }
 
 // didNotPass reports whether an entry keeps its scenario from passing.

@@ -49,7 +49,7 @@ func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, 
 	if fx.System().MeansRedis(s.Database) {
 		return nil, nil
 	}
-	connection, err := fx.OwnConnection(ctx, s.Database)
+	connection, err := fx.DefaultSession(ctx, s.Database)
 	if err != nil {
 		return nil, err
 	}

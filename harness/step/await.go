@@ -41,9 +41,8 @@ func (s *Await) extraTime() time.Duration { return s.Within }
 
 // Do compares repeatedly until the comparison holds.
 func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	step := &Check{
-		At: s.At, Within: fx.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison,
-	}
+	// With Within, a check reads the current state, not a snapshot.
+	step := &Check{At: s.At, Within: fx.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison}
 	if s.Within > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = clock.WithDeadline(ctx, s.Within)
@@ -66,13 +65,13 @@ func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 	if err == nil {
 		return nil, nil
 	}
-	if s.Within > 0 && (ctx.Err() != nil || errors.Is(err, errAllEnded) || errors.Is(err, errSubjectEnded)) {
-		return nil, nil
-	}
-	if ctx.Err() == nil && !errors.Is(err, errAllEnded) && !errors.Is(err, errSubjectEnded) {
+	if gaveUp := ctx.Err() != nil || errors.Is(err, errAllEnded) || errors.Is(err, errSubjectEnded); !gaveUp {
 		return nil, err
 	}
-	hints := make([]string, 0, len(lines))
+	if s.Within > 0 {
+		return nil, nil
+	}
+	var hints []string
 	for _, line := range lines {
 		hints = append(hints, line.Statement())
 		hints = append(hints, check.Explain(line)...)

@@ -71,7 +71,7 @@ func (s *Check) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 	}
 	entries := make([]report.Entry, 0, len(lines))
 	for _, line := range lines {
-		entries = append(entries, checkEntry(line, fileAndLine(s.At), lastLinesOf(fx, s.Worker)))
+		entries = append(entries, checkEntry(line, s.At, lastLinesOf(fx, s.Worker)))
 	}
 	failed := slices.IndexFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
 	if failed >= 0 && fx.ShowsFacts() {
@@ -85,9 +85,7 @@ func (s *Check) fresh() bool { return s.Within > 0 }
 
 // evaluateWithRetry evaluates until the check passes or its time runs out. If the time runs out during a read, the
 // previous result counts.
-func evaluateWithRetry(
-	ctx context.Context, fx *fixture.Fixture, step *Check,
-) (latest []check.Line, err error) {
+func evaluateWithRetry(ctx context.Context, fx *fixture.Fixture, step *Check) (latest []check.Line, err error) {
 	bounded, cancel := clock.WithDeadline(ctx, step.Within)
 	defer cancel()
 	_ = clock.Until(bounded, func(ctx context.Context) (bool, error) {
@@ -121,7 +119,7 @@ func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
 // evaluate reads the subject once, and compares it.
 func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 	if len(step.Worker) > 0 {
-		return evaluateWorkers(ctx, fx, step)
+		return evaluateWorkers(fx, step)
 	}
 	table, err := read(ctx, fx, &step.Subject, step.fresh())
 	if err != nil {
@@ -159,9 +157,7 @@ func subjectName(subject *scenario.Subject) string {
 }
 
 // read reads a fact, a journal or a file as a table.
-func read(
-	ctx context.Context, fx *fixture.Fixture, subject *scenario.Subject, fresh bool,
-) (check.Table, error) {
+func read(ctx context.Context, fx *fixture.Fixture, subject *scenario.Subject, fresh bool) (check.Table, error) {
 	switch {
 	case subject.Fact.Value != "":
 		return fx.Fact(ctx, subject.Fact.Value, fresh)

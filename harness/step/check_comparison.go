@@ -12,9 +12,7 @@ import (
 
 // comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an
 // earlier check is missing.
-func comparisonOf(
-	fx *fixture.Fixture, field string, comparison *scenario.Comparison,
-) (check.Comparison, error) {
+func comparisonOf(fx *fixture.Fixture, field string, comparison *scenario.Comparison) (check.Comparison, error) {
 	switch {
 	case comparison.Rows != nil:
 		rows, _ := comparison.Rows.Data.([]yaml.Value)

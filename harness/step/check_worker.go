@@ -1,7 +1,6 @@
 package step
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -13,16 +12,10 @@ import (
 )
 
 // evaluateWorkers checks how workers ended, how many events they had, or what they printed.
-func evaluateWorkers(
-	ctx context.Context, fx *fixture.Fixture, step *Check,
-) ([]check.Line, error) {
-	workers := make([]*fixture.Worker, 0, len(step.Worker))
-	for _, name := range step.Worker {
-		worker, err := fx.Worker(name.Value)
-		if err != nil {
-			return nil, err
-		}
-		workers = append(workers, worker)
+func evaluateWorkers(fx *fixture.Fixture, step *Check) ([]check.Line, error) {
+	workers, err := workersNamed(fx, step.Worker)
+	if err != nil {
+		return nil, err
 	}
 	var lines []check.Line
 	switch {
@@ -106,22 +99,13 @@ func inconclusiveIfTruncated(printed []process.Line, line check.Line) check.Line
 // texts returns the lines' texts, those of standard output first. The order in which the two streams are read
 // varies, and a check must give the same result in every run.
 func texts(lines []process.Line) []string {
-	ordered := slices.Clone(lines)
-	slices.SortStableFunc(ordered, func(a, b process.Line) int {
-		return strings.Compare(streamOrder(a.Stream), streamOrder(b.Stream))
-	})
-	texts := make([]string, 0, len(ordered))
-	for _, line := range ordered {
-		if line.Stream != process.Note {
-			texts = append(texts, line.Text)
+	var texts []string
+	for _, stream := range []process.Stream{process.Stdout, process.Stderr} {
+		for _, line := range lines {
+			if line.Stream == stream {
+				texts = append(texts, line.Text)
+			}
 		}
 	}
 	return texts
-}
-
-func streamOrder(stream process.Stream) string {
-	if stream == process.Stdout {
-		return ""
-	}
-	return string(stream)
 }

@@ -89,7 +89,7 @@ func (s *Database) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry,
 		}
 		return nil, fx.Redis().Restart(ctx)
 	}
-	if err := fx.Disconnect(ctx, s.Name); err != nil {
+	if err := fx.CloseSessions(ctx, s.Name); err != nil {
 		return nil, err
 	}
 	target := fx.Database(s.Name)

@@ -41,13 +41,13 @@ func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 	}
 	var entries []report.Entry
 	for _, worker := range started {
-		failures, err := checkExit(ctx, worker, s.Exit, fileAndLine(s.At))
+		failures, err := checkExit(ctx, worker, s.Exit, s.At)
 		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err
 		}
 		for _, text := range s.Prints {
-			entries = append(entries, checkEntry(checkPrinted(worker, text), fileAndLine(s.At), worker.LastLines()))
+			entries = append(entries, checkEntry(checkPrinted(worker, text), s.At, worker.LastLines()))
 		}
 	}
 	return entries, nil

@@ -245,14 +245,14 @@ func (s *Send) checkReply(ctx context.Context, sent *fixture.SentRequest) ([]rep
 	}
 	line := check.CompareStatus(s.To.Value, s.StoryText(), s.Status, reply.Status, reply.Body)
 	if line.Verdict != check.Pass {
-		return []report.Entry{checkEntry(line, fileAndLine(s.At), append([]string{reply.Origin}, sent.LastLines()...))}, nil
+		return []report.Entry{checkEntry(line, s.At, append([]string{reply.Origin}, sent.LastLines()...))}, nil
 	}
 	entries := []report.Entry{s.entry("%s to %s: %d", s.StoryText(), s.To.Value, reply.Status)}
 	if s.As.Value != "" {
 		entries[0] = s.entry("%s: %d", s.As.Value, reply.Status)
 	}
 	for _, text := range s.Replies {
-		entries = append(entries, checkEntry(check.CompareReply(s.To.Value, text, reply.Body), fileAndLine(s.At), nil))
+		entries = append(entries, checkEntry(check.CompareReply(s.To.Value, text, reply.Body), s.At, nil))
 	}
 	return entries, nil
 }

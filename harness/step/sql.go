@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"lostreply/harness/fixture"
@@ -37,13 +37,7 @@ func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
 
 // Do runs the statements.
 func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	var connection *pgx.Conn
-	var err error
-	if s.Session == "" {
-		connection, err = fx.OwnConnection(ctx, s.Database)
-	} else {
-		connection, err = fx.Session(ctx, s.Database, s.Session)
-	}
+	connection, err := fx.Session(ctx, s.Database, s.Session)
 	if err != nil {
 		return nil, err
 	}
@@ -57,8 +51,7 @@ func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 // inconclusiveSQL returns fixture.Inconclusive if PostgreSQL refused a statement, or if the time ran out.
 func inconclusiveSQL(ctx context.Context, err error) error {
 	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return fixture.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)",
-			pgErr.Message, pgErr.Code)}
+		return fixture.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)", pgErr.Message, pgErr.Code)}
 	}
 	if ctx.Err() != nil {
 		return fixture.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(ctx))}
@@ -69,8 +62,8 @@ func inconclusiveSQL(ctx context.Context, err error) error {
 // checkRowCount returns fixture.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
 // expected.
 func (s *SQL) checkRowCount(results []*pgconn.Result) error {
-	for i := len(results) - 1; i >= 0; i-- {
-		tag := results[i].CommandTag
+	for _, result := range slices.Backward(results) {
+		tag := result.CommandTag
 		if !tag.Insert() && !tag.Update() && !tag.Delete() {
 			continue
 		}
@@ -80,8 +73,7 @@ func (s *SQL) checkRowCount(results []*pgconn.Result) error {
 			return fixture.Inconclusive{Reason: fmt.Sprintf(
 				"sql: %s changed no row; if you expect that, add changes: 0", tag)}
 		case s.Changes != nil && rows != int64(*s.Changes):
-			return fixture.Inconclusive{Reason: fmt.Sprintf(
-				"sql: %s changed %d rows, not %d", tag, rows, *s.Changes)}
+			return fixture.Inconclusive{Reason: fmt.Sprintf("sql: %s changed %d rows, not %d", tag, rows, *s.Changes)}
 		}
 		return nil
 	}

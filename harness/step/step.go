@@ -76,9 +76,7 @@ func kind[T any, S interface {
 type withExtraTime interface{ extraTime() time.Duration }
 
 // Do does one step of a scenario within its deadline. See Step for the errors.
-func Do(
-	ctx context.Context, fx *fixture.Fixture, step scenario.Step,
-) ([]report.Entry, error) {
+func Do(ctx context.Context, fx *fixture.Fixture, step scenario.Step) ([]report.Entry, error) {
 	limit := fx.Scenario().StepTimeout()
 	if action, ok := step.Action.(withExtraTime); ok {
 		limit += action.extraTime()
@@ -96,12 +94,11 @@ func fileAndLine(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
 }
 
-// checkEntry returns the report's entry for the result of a check. It shows the context only if the check did not
-// pass.
-func checkEntry(line check.Line, position string, context []string) report.Entry {
-	entry := report.Entry{Kind: report.Check, Line: line, At: position}
+// checkEntry returns the report's entry for the result of a check. It shows the hints only if the check did not pass.
+func checkEntry(line check.Line, at yaml.Position, hints []string) report.Entry {
+	entry := report.Entry{Kind: report.Check, Line: line, At: fileAndLine(at)}
 	if line.Verdict != check.Pass {
-		entry.Context = context
+		entry.Context = hints
 	}
 	return entry
 }

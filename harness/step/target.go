@@ -2,6 +2,7 @@ package step
 
 import (
 	"lostreply/harness/fixture"
+	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
 )
 
@@ -27,4 +28,15 @@ func (e Early) activeWorker(fx *fixture.Fixture, name yaml.Text) (*fixture.Worke
 		err = worker.RequireActivity()
 	}
 	return worker, err
+}
+
+func workersNamed(fx *fixture.Fixture, names scenario.Names) ([]*fixture.Worker, error) {
+	workers := make([]*fixture.Worker, len(names))
+	for i, name := range names {
+		var err error
+		if workers[i], err = fx.Worker(name.Value); err != nil {
+			return nil, err
+		}
+	}
+	return workers, nil
 }

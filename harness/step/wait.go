@@ -3,12 +3,10 @@ package step
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"lostreply/harness/check"
 	"lostreply/harness/fixture"
-	"lostreply/harness/process"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/yaml"
@@ -96,7 +94,7 @@ func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 		}
 		if s.waitsForEnd() {
 			var failures []report.Entry
-			failures, err = checkExit(ctx, worker, s.Exit, fileAndLine(s.At))
+			failures, err = checkExit(ctx, worker, s.Exit, s.At)
 			entries = append(entries, failures...)
 		}
 		if err == nil && s.Line != "" {
@@ -111,12 +109,9 @@ func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 
 // rest waits until all the workers have nothing more to do. A worker that ends with an error meanwhile is a failure.
 func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	workers := make([]*fixture.Worker, len(s.Worker))
-	for i, name := range s.Worker {
-		var err error
-		if workers[i], err = fx.Worker(name.Value); err != nil {
-			return nil, err
-		}
+	workers, err := workersNamed(fx, s.Worker)
+	if err != nil {
+		return nil, err
 	}
 	if s.StopAtUnknownCall {
 		var stop context.CancelFunc
@@ -128,7 +123,6 @@ func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 		ctx, stop = fx.UntilRestless(ctx, *s.Restless)
 		defer stop()
 	}
-	var err error
 	if s.Until != nil {
 		_, err = s.Until.Do(ctx, fx)
 	} else {
@@ -141,7 +135,7 @@ func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	for _, worker := range workers {
 		if worker.HasEnded() && !fx.MayFail(worker) {
 			if line := compareEnding(worker, check.Ending{}); line.Verdict != check.Pass {
-				entries = append(entries, checkEntry(line, fileAndLine(s.At), worker.LastLines()))
+				entries = append(entries, checkEntry(line, s.At, worker.LastLines()))
 				worker.ExitReported = true
 			}
 		}
@@ -150,13 +144,8 @@ func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 }
 
 func awaitLine(ctx context.Context, worker *fixture.Worker, text string) error {
-	err := worker.WaitLine(ctx, func(line process.Line) bool {
-		return strings.Contains(line.Text, text)
-	})
-	if err != nil {
-		return fixture.Inconclusive{
-			Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err),
-		}
+	if err := worker.AwaitLine(ctx, text); err != nil {
+		return fixture.Inconclusive{Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err)}
 	}
 	return nil
 }

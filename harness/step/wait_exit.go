@@ -8,12 +8,11 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/yaml"
 )
 
 // checkExit waits for a worker's end, and returns an entry if the exit status is not the expected one.
-func checkExit(
-	ctx context.Context, worker *fixture.Worker, exit int, position string,
-) ([]report.Entry, error) {
+func checkExit(ctx context.Context, worker *fixture.Worker, exit int, at yaml.Position) ([]report.Entry, error) {
 	worker.Expected = check.Ending{Exit: exit}.String()
 	if err := awaitExit(ctx, worker); err != nil {
 		return nil, err
@@ -22,7 +21,7 @@ func checkExit(
 	if line.Verdict == check.Pass {
 		return nil, nil
 	}
-	return []report.Entry{checkEntry(line, position, worker.LastLines())}, nil
+	return []report.Entry{checkEntry(line, at, worker.LastLines())}, nil
 }
 
 // awaitExit waits until a worker ends, with any status.
