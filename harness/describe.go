@@ -55,8 +55,8 @@ func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
 			continue
 		}
 		held := fx.History()[entry.Event-1]
-		actedOn := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
-		if held.Worker == worker && held.Incarnation == current.Incarnation && !actedOn {
+		resolved := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
+		if held.Worker == worker && held.Incarnation == current.Incarnation && !resolved {
 			return entry.Event
 		}
 	}

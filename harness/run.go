@@ -63,7 +63,7 @@ func RunScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenar
 	return r
 }
 
-// executeWithSidecars performs a scenario while its sidecars run. If a sidecar ends early, it may be the
+// executeWithSidecars runs a scenario while its sidecars run. If a sidecar ends early, it may be the
 // cause of every failure, so the failures are removed from the result.
 func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
 	ctx, err := fx.StartSidecars(ctx)
@@ -140,7 +140,7 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 
 // finalChecksStart is the index of the first of the checks at the end of the steps. Like expectations, these checks
 // wait until the workers are at rest: before that, a check might pass only briefly. A check with a name (`as`) doesn't
-// count, because later checks compare with what it saw.
+// count: later checks compare with the value that it read.
 func finalChecksStart(steps []scenario.Step) int {
 	for i, s := range slices.Backward(steps) {
 		if check, ok := s.Action.(*step.Check); !ok || check.As != "" {

@@ -10,9 +10,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// invertExpectedFailures inverts the verdicts of the checks that must fail against the scenario's variant: such a check passes
-// if it fails. All other checks must pass as usual. If a check that must fail was not judged, and nothing else explains
-// that, the result gets an entry that says so.
+// invertExpectedFailures makes the checks that must fail against the scenario's variant pass if they fail, and fail if
+// they pass. If such a check never ran, the result is inconclusive.
 func invertExpectedFailures(r *report.Result, s *scenario.Scenario) {
 	judged := map[string]bool{}
 	for i, entry := range r.Entries {

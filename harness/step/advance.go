@@ -38,8 +38,7 @@ func (s *Advance) Plan(p *scenario.Plan) {
 	}
 }
 
-// Do moves the clock. From then on, lostreply also looks for workers that search by their own clock, which did not
-// move.
+// Do moves the clock. From then on, lostreply also detects workers that filter rows by their own clock.
 func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	if s.Database.Value == "" || fx.System().MeansRedis(s.Database) {
 		if err := fx.AdvanceRedis(ctx, s.By); err != nil {

@@ -36,7 +36,6 @@ func (s *Await) Plan(p *scenario.Plan) {
 	}
 }
 
-// extraTime is how long the step itself may wait.
 func (s *Await) extraTime() time.Duration { return s.Within }
 
 // Do compares repeatedly until the comparison holds.

@@ -16,7 +16,7 @@ func (*Blackhole) Doc() string {
 	return "Keep an event's connection open, but let nothing through."
 }
 
-// Do silences the connection.
+// Do blackholes the connection.
 func (s *Blackhole) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	return s.cut(ctx, fx, fault.Connection.Blackhole)
 }

@@ -34,7 +34,6 @@ func (*Check) Doc() string {
 	return "Compare a fact, a journal, a worker's exit or a file with what is expected."
 }
 
-// extraTime is the time for which the check tries again.
 func (s *Check) extraTime() time.Duration { return s.Within }
 
 // Plan checks the comparison, and tells the plan that the scenario has a check.
@@ -101,7 +100,6 @@ func evaluateWithRetry(ctx context.Context, fx *fixture.Fixture, step *Check) (l
 	return latest, err
 }
 
-// allPass returns true if all lines pass.
 func allPass(lines []check.Line) bool {
 	return !slices.ContainsFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
 }
@@ -121,7 +119,7 @@ func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Li
 	if len(step.Worker) > 0 {
 		return evaluateWorkers(fx, step)
 	}
-	table, err := read(ctx, fx, &step.Subject, step.fresh())
+	table, err := readSubject(ctx, fx, &step.Subject, step.fresh())
 	if err != nil {
 		return nil, err
 	}
@@ -156,8 +154,8 @@ func subjectName(subject *scenario.Subject) string {
 	}
 }
 
-// read reads a fact, a journal or a file as a table.
-func read(ctx context.Context, fx *fixture.Fixture, subject *scenario.Subject, fresh bool) (check.Table, error) {
+// readSubject reads a fact, a journal or a file as a table.
+func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Subject, fresh bool) (check.Table, error) {
 	switch {
 	case subject.Fact.Value != "":
 		return fx.Fact(ctx, subject.Fact.Value, fresh)

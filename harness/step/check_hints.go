@@ -42,14 +42,14 @@ func allFacts(ctx context.Context, fx *fixture.Fixture, fresh bool) []string {
 		lines = append(lines, "no rows: "+strings.Join(empty, ", "))
 	}
 	if len(lines) > 0 {
-		lines = append(lines, defaultAnswers(fx)...)
+		lines = append(lines, defaultReplies(fx)...)
 	}
 	return lines
 }
 
-// defaultAnswers lists the last answer of each fake if system.yaml sets none. The check may have failed because the
-// worker needs more than the default.
-func defaultAnswers(fx *fixture.Fixture) []string {
+// defaultReplies lists the last reply of each fake if system.yaml sets no answer for that call. The check may have
+// failed because the worker needs more than the default.
+func defaultReplies(fx *fixture.Fixture) []string {
 	var lines []string
 	for _, service := range fx.System().Services.Entries {
 		journal := fx.Service(service.Name).Journal()

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// lint warns of three checks: one that also passes on an empty database, one with a placeholder that is never
+// lint warns of three mistakes: a check that also passes on an empty database, one with a placeholder that is never
 // filled in, and one for a line that the worker may not have printed yet.
 func (s *Check) lint(p *scenario.Plan) {
 	if expectsNothing(&s.Comparison) && s.Of.Value == "" && s.Fact.Value != "" {

@@ -81,7 +81,7 @@ func (s *Database) Plan(p *scenario.Plan) {
 	}
 }
 
-// Do first closes lostreply's own connections to the server.
+// Do closes lostreply's own connections to the server, and then crashes, restarts or replaces it.
 func (s *Database) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	if fx.System().MeansRedis(s.Name) {
 		if s.Action == "crash" {

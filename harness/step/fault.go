@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// HeldEvent is the held event that a step acts on.
+// HeldEvent names the held event that a step applies to.
 type HeldEvent struct {
 	Target
 	Event yaml.Text `key:"event" doc:"Its held event. Default: the only one."`
@@ -41,16 +41,17 @@ func (f *Fault) apply(ctx context.Context, fx *fixture.Fixture, do func(fault.Ta
 	return nil, fx.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
 }
 
-// Cut is embedded by Sever and Blackhole, which act on a connection. Without a breakpoint, they act on the idle
-// connection that the worker's last event of that name used.
+// Cut is embedded by Sever and Blackhole, which break a connection. Without a breakpoint, they break the
+// connection of the worker's last event of that name, once it is unused.
 type Cut struct {
 	Fault
 	unused bool // no event is held
 }
 
-// Plan finds the event's breakpoint. If there is none, it checks that the worker can keep an idle connection.
+// Plan finds the event's breakpoint. If there is none, it checks that the worker can keep an unused connection open.
 func (c *Cut) Plan(p *scenario.Plan) {
-	if c.unused = c.Event.Value != "" && !p.IsHeld(c.Worker, c.Event); !c.unused {
+	c.unused = c.Event.Value != "" && !p.IsHeld(c.Worker, c.Event)
+	if !c.unused {
 		c.Fault.Plan(p)
 		return
 	}
@@ -60,7 +61,8 @@ func (c *Cut) Plan(p *scenario.Plan) {
 	}
 	p.MustNotBeScheduled(c.Worker)
 	p.CheckReachable(c.Worker, c.Event)
-	if c.kind = p.Kind; c.Times > 0 {
+	c.kind = p.Kind
+	if c.Times > 0 {
 		p.Problemf(c.At, "worker %s is not held at %s, so there is only one connection to %s: leave times out, or put "+
 			"a breakpoint before this fault", c.Worker.Value, c.Event.Value, p.Kind)
 	}

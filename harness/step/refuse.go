@@ -71,7 +71,7 @@ func (s *Refuse) Plan(p *scenario.Plan) {
 	})
 }
 
-// reportUnreachable reports a worker that can't act after the refusal, and what follows from that.
+// reportUnreachable reports a worker that does not run after the refusal, and what follows from that.
 func reportUnreachable(p *scenario.Plan, name yaml.Text, consequence string) {
 	if p.Worker(name.Value) == nil {
 		p.Problemf(name.At, "%s", yaml.Unknown("worker", name.Value, p.WorkerNames()))

@@ -117,7 +117,7 @@ type namedRequest struct {
 	awaited bool // by a wait step
 }
 
-// register tells the plan that the worker is at work. A request with a name is kept for later wait steps.
+// register tells the plan that the worker serves requests. A request with a name is kept for later wait steps.
 func (s *Send) register(p *scenario.Plan) {
 	worker := p.LiveWorker(s.To)
 	if worker == nil {

@@ -8,12 +8,11 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// skippedFault names a kind of step that this test build skips, while it reports the step as done. It is empty in normal
-// builds. To make a test build: `go build -ldflags "-X lostreply/harness/step.skippedFault=kill"`. A scenario that passes
-// with it does not notice whether its fault happened.
+// skippedFault names a kind of step that does nothing in this build. It is empty except in the build that
+// TestEveryScenarioSeesItsFault makes, to find scenarios that pass even without their fault.
 var skippedFault string
 
-// skipFault only releases the events that the step would have acted on.
+// skipFault releases the events that the fault would have hit.
 func skipFault(ctx context.Context, fx *fixture.Fixture, action scenario.Action) error {
 	switch step := action.(type) {
 	case *Kill, *Stop:

@@ -1,5 +1,8 @@
-// Package step has the steps of a scenario. Each step has a file with its keys, its rules, what it does, and its line
-// in the reference. To add a step, write its file and add a line to All.
+// Package step has the steps of a scenario. Each step has a file with its name, such as kill.go. The file has the
+// step's keys, its rules, what it does, and its line in the reference.
+//
+// Read step.go first, and then continue.go, a short step. target.go and fault.go have the keys that several steps
+// share. To add a step, write its file and add a line to All.
 package step
 
 import (
@@ -21,8 +24,8 @@ type Step interface {
 	Doc() string
 	// Plan reports the step's mistakes before anything runs. It also tells the plan what the step needs.
 	Plan(p *scenario.Plan)
-	// Do does the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not an
-	// error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
+	// Do runs the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not
+	// an error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
 	// lostreply. The context ends with the step's deadline.
 	Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error)
 }
@@ -33,7 +36,7 @@ type (
 	WithStoryText interface{ StoryText() string }
 	// WithWorker is a step that does something to one worker.
 	WithWorker interface{ TargetWorker() string }
-	// WithHeldEvent is a step that acts on a held event. Held is nil if it acts on an idle connection instead.
+	// WithHeldEvent is a step that applies to a held event. Held is nil if it applies to an unused connection instead.
 	WithHeldEvent interface{ Held() *scenario.Breakpoint }
 )
 
@@ -72,10 +75,10 @@ func kind[T any, S interface {
 	return yaml.Kind{Name: name, Doc: S(new(T)).Doc(), New: func() any { return S(new(T)) }}
 }
 
-// withExtraTime is a step that may take longer than the scenario's deadline, by its extraTime.
+// withExtraTime is a step that may take longer than the scenario's deadline.
 type withExtraTime interface{ extraTime() time.Duration }
 
-// Do does one step of a scenario within its deadline. See Step for the errors.
+// Do runs one step of a scenario within its deadline. See Step for the errors.
 func Do(ctx context.Context, fx *fixture.Fixture, step scenario.Step) ([]report.Entry, error) {
 	limit := fx.Scenario().StepTimeout()
 	if action, ok := step.Action.(withExtraTime); ok {

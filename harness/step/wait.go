@@ -20,6 +20,9 @@ type Wait struct {
 	Line   string         `key:"line" doc:"Wait until the worker prints this text. With a nonzero exit, also wait until it exits."`
 	Exit   int            `key:"exit" min:"0" max:"255" doc:"The exit status that it must end with. Default: 0."`
 	Rest   bool           `key:"rest" doc:"Wait until it has nothing more to do: no open call or transaction, and no new work."`
+
+	// The next fields are not keys. The commands `try` and `record` set them, together with Rest.
+
 	// Recording ignores a worker that does not come to rest. What it did so far is enough.
 	Recording bool `key:"-"`
 	// StopAtUnknownCall also stops at a call for which there is no fake yet. lostreply refuses it, and what the worker
