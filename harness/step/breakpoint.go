@@ -47,7 +47,7 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	}
 	if !exit && phase == "" {
 		p.Problemf(s.At,
-			"missing key \"phase\": request (not yet acted on) or reply (done, but the worker does not know)")
+			"missing key \"phase\": request (nothing is done yet) or reply (done, but the worker does not know)")
 	}
 	if s.Fails != "" && phase != fault.Reply {
 		p.Problemf(s.At, "fails is about a query's reply: use phase: reply")

@@ -23,7 +23,7 @@ type HeldEvent struct {
 func (h *HeldEvent) Plan(p *scenario.Plan) {
 	h.kind, h.breakpoint = p.Kind, p.TakeBreakpoint(h.At, h.Worker, h.Event)
 	if h.breakpoint != nil && h.breakpoint.Address.Event == fault.ExitName {
-		p.Problemf(h.At, "%s acts on a connection, and an exit has none: release it", p.Kind)
+		p.Problemf(h.At, "%s needs a connection, and an exit has none: release it", p.Kind)
 	}
 }
 
