@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,7 +15,6 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
-	"lostreply/harness/story"
 	"lostreply/harness/yaml"
 )
 
@@ -30,9 +30,7 @@ type Hooks struct {
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
 // entry of the result, which is then inconclusive. The scenario is skipped if the machine lacks something
 // that it needs.
-func RunScenario(
-	ctx context.Context, shared *fixture.Shared, s *scenario.Scenario, hooks Hooks,
-) report.Result {
+func RunScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenario, hooks Hooks) report.Result {
 	started := clock.Now()
 	r := report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
@@ -51,7 +49,7 @@ func RunScenario(
 	if err != nil {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	} else {
-		executeWithSidecars(ctx, fx, s, &r, hooks)
+		executeWithSidecars(ctx, fx, &r, hooks)
 		r.Workers = describeWorkers(fx, s, shared.SavesResults())
 		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(fmt.Errorf("tear down: %w", err), s.At))
@@ -60,84 +58,89 @@ func RunScenario(
 		r.Conceal(fx.Secrets().Conceal)
 	}
 	r.Duration = clock.Since(started)
-	expectFailures(&r, s)
+	invertExpectedFailures(&r, s)
 	r.Judge()
 	return r
+}
+
+// executeWithSidecars runs a scenario while its sidecars run. If a sidecar ends early, it may be the
+// cause of every failure, so the failures are removed from the result.
+func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
+	ctx, err := fx.StartSidecars(ctx)
+	if err == nil {
+		execute(ctx, fx, r, hooks)
+		addGeneralProblems(fx, r)
+		err = fx.SidecarError()
+	}
+	if err != nil {
+		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, fx.Scenario().At))
+	}
+}
+
+// execute runs the steps, waits until the workers are at rest, and runs the final checks.
+func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
+	s := fx.Scenario()
+	stepsCtx, cancel := fx.UntilInconclusive(ctx)
+	defer cancel()
+	checksStart := finalChecksStart(s.Steps)
+	if !runSteps(stepsCtx, fx, s.Steps[:checksStart], r) {
+		return
+	}
+	if err := fx.AwaitAllAtRest(stepsCtx); err != nil {
+		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+	}
+	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
+		return
+	}
+	err := fx.InSnapshot(ctx, func() error {
+		if !runSteps(ctx, fx, s.Expect, r) {
+			return errStopped
+		}
+		if hooks.End != nil {
+			return hooks.End(ctx, fx)
+		}
+		return nil
+	})
+	if err != nil && !errors.Is(err, errStopped) {
+		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+	}
 }
 
 // errStopped ends the snapshot if an expectation could not be judged. The result already says why.
 var errStopped = errors.New("an expectation could not be judged")
 
-// executeWithSidecars performs a scenario while its sidecars run. If a sidecar ends early, it may be the
-// cause of every failure, so the failures are removed from the result.
-func executeWithSidecars(
-	ctx context.Context, fx *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
-) {
-	ctx, err := fx.StartSidecars(ctx)
-	if err == nil {
-		execute(ctx, fx, s, r, hooks)
-		err = fx.LostSidecar()
-	}
-	if err != nil {
-		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, s.At))
-	}
-}
-
-// execute runs the steps, waits until the workers are at rest, and judges the expectations. It also adds what is judged
-// in every scenario (see GeneralFailures), and reasons why the run may prove nothing (see Doubts).
-func execute(
-	ctx context.Context, fx *fixture.Fixture, s *scenario.Scenario, r *report.Result, hooks Hooks,
-) {
-	stepsCtx, cancel := fx.UntilInconclusive(ctx)
-	defer cancel()
-	checksStart := finalChecksStart(s.Steps)
-	completed := runSteps(stepsCtx, fx, s.Steps[:checksStart], r)
-	if completed {
-		if err := fx.AwaitAllAtRest(stepsCtx); err != nil {
-			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+// addGeneralProblems adds what lostreply looks for in every scenario, whatever its checks are.
+func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
+	start := fx.Scenario().At
+	entriesOf := func(failures []check.Line) (entries []report.Entry) {
+		for _, line := range failures {
+			entries = append(entries,
+				report.Entry{Kind: report.Check, Line: line, At: fileAndLine(start), After: fx.Recorded()})
 		}
+		return entries
 	}
-	if completed && runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
-		err := fx.InSnapshot(ctx, func() error {
-			if !runSteps(ctx, fx, s.Expect, r) {
-				return errStopped
-			}
-			if hooks.End != nil {
-				return hooks.End(ctx, fx)
-			}
-			return nil
-		})
-		if err != nil && !errors.Is(err, errStopped) {
-			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
-		}
+	leftovers := entriesOf(fx.LeftoverProcesses())
+	// A bad call is a likely cause of the other failures, so it comes before them.
+	firstFailure := slices.IndexFunc(r.Entries, didNotPass)
+	if firstFailure < 0 {
+		firstFailure = len(r.Entries)
 	}
-	var calls, others []report.Entry
-	for _, result := range fx.GeneralFailures() {
-		entry := report.Entry{
-			Kind: report.Check, Line: result.Line, At: fileAndLine(positionOrStart(result.At, s)), After: fx.Recorded(),
-		}
-		if result.Call {
-			calls = append(calls, entry)
-		} else {
-			others = append(others, entry)
-		}
-	}
-	r.Entries = append(causesFirst(r.Entries, calls), others...)
+	r.Entries = append(slices.Insert(r.Entries, firstFailure, entriesOf(fx.BadCalls())...), leftovers...)
 	for _, note := range fx.Notes() {
-		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(s.At)})
+		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(start)})
 	}
-	if !isInconclusive(r) {
-		for _, doubt := range fx.Doubts() {
-			r.Entries = append(r.Entries, report.Entry{
-				Kind: report.Inconclusive, Text: doubt.Text, At: fileAndLine(positionOrStart(doubt.At, s)),
-			})
-		}
+	if isInconclusive(r) {
+		return
+	}
+	for _, why := range fx.WhyInconclusive() {
+		r.Entries = append(r.Entries,
+			report.Entry{Kind: report.Inconclusive, Text: why.Reason, At: fileAndLine(cmp.Or(why.At, start))})
 	}
 }
 
 // finalChecksStart is the index of the first of the checks at the end of the steps. Like expectations, these checks
 // wait until the workers are at rest: before that, a check might pass only briefly. A check with a name (`as`) doesn't
-// count, because later checks compare with what it saw.
+// count: later checks compare with the value that it read.
 func finalChecksStart(steps []scenario.Step) int {
 	for i, s := range slices.Backward(steps) {
 		if check, ok := s.Action.(*step.Check); !ok || check.As != "" {
@@ -145,14 +148,6 @@ func finalChecksStart(steps []scenario.Step) int {
 		}
 	}
 	return 0
-}
-
-// positionOrStart is the position, or the start of the scenario if the position is unknown.
-func positionOrStart(position yaml.Position, s *scenario.Scenario) yaml.Position {
-	if position == (yaml.Position{}) {
-		return s.At
-	}
-	return position
 }
 
 // waitingSteps are the steps that wait until a worker does something by itself.
@@ -182,59 +177,6 @@ func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r
 	return true
 }
 
-// describeStep describes a step for the pictures and stories of the run.
-func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) story.Step {
-	storyStep := story.Step{Kind: s.Kind, After: fx.Recorded()}
-	if action, ok := s.Action.(step.Storied); ok {
-		storyStep.Text = action.StoryText()
-	}
-	if action, ok := s.Action.(step.Targeted); ok {
-		storyStep.Worker = action.TargetWorker()
-	}
-	switch action := s.Action.(type) {
-	case *step.Advance:
-		storyStep.By = action.By
-	case *step.Database:
-		if action.Act == "restart" {
-			storyStep.Kind = action.Act // unlike other actions on a server, this is not a fault
-		}
-	case step.Acting:
-		storyStep.Event = heldEvent(action.Held(), r)
-	case *step.Kill, *step.Stop:
-		storyStep.Event = lastHeldEvent(fx, storyStep.Worker, r)
-	}
-	return storyStep
-}
-
-// heldEvent is the sequence number of the event that a breakpoint has held; 0 if there is no breakpoint.
-func heldEvent(breakpoint *scenario.Breakpoint, r *report.Result) int {
-	for _, entry := range slices.Backward(r.Entries) {
-		if breakpoint != nil && entry.Kind == report.Held && entry.Text == breakpoint.Address.String() {
-			return entry.Event
-		}
-	}
-	return 0
-}
-
-// lastHeldEvent is the sequence number of the worker's last event that is still held; 0 if none is.
-func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
-	current, err := fx.Worker(worker)
-	if err != nil {
-		return 0
-	}
-	for _, entry := range slices.Backward(r.Entries) {
-		if entry.Kind != report.Held {
-			continue
-		}
-		held := fx.History()[entry.Event-1]
-		actedOn := slices.ContainsFunc(r.Steps, func(s story.Step) bool { return s.Event == entry.Event })
-		if held.Worker == worker && held.Incarnation == current.Incarnation && !actedOn {
-			return entry.Event
-		}
-	}
-	return 0
-}
-
 // addStepText adds the step's text to a check that did not pass. It removes the check's facts if they are the same
 // as the last facts in the result, so that a reader sees them once.
 func addStepText(entry *report.Entry, step []string, r *report.Result) {
@@ -260,9 +202,8 @@ func isInconclusive(r *report.Result) bool {
 // it.
 func inconclusiveEntry(err error, position yaml.Position, causes ...string) report.Entry {
 	entry := report.Entry{Kind: report.Inconclusive, At: fileAndLine(position), Text: err.Error(), Context: causes}
-	var inconclusive fixture.Inconclusive
-	if errors.As(err, &inconclusive) {
-		entry.Context = append(causes, inconclusive.Seen...)
+	if inconclusive, ok := errors.AsType[fixture.Inconclusive](err); ok {
+		entry.Context = append(causes, inconclusive.Hints...)
 	}
 	if first, rest, found := strings.Cut(entry.Text, "\n"); found {
 		entry.Text = first
@@ -275,33 +216,7 @@ func fileAndLine(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
 }
 
-// describeWorkers describes each incarnation of each worker. They are in the order in which the steps name them,
-// because the order in which they start can vary.
-func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
-	var all []report.Worker
-	for _, worker := range fx.Workers() {
-		record := report.Worker{
-			Name: worker.Name, Incarnation: worker.Incarnation, Program: worker.Program,
-			Command: worker.Command, Expected: worker.Expected,
-			Competes: s.Competes(scenario.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation}),
-			Lines:    worker.LastLines(),
-		}
-		if keepOutput {
-			for _, line := range worker.Lines() {
-				record.Output = append(record.Output, line.Printable())
-			}
-		}
-		if worker.HasEnded() {
-			record.Ending = worker.Ending().String()
-		} else {
-			record.StillRunning = true
-		}
-		all = append(all, record)
-	}
-	incarnations := s.WorkerIDs()
-	index := func(w report.Worker) int {
-		return slices.Index(incarnations, scenario.WorkerID{Worker: w.Name, Incarnation: w.Incarnation})
-	}
-	slices.SortStableFunc(all, func(a, b report.Worker) int { return index(a) - index(b) })
-	return all
+// didNotPass reports whether an entry keeps its scenario from passing.
+func didNotPass(e report.Entry) bool {
+	return e.Kind == report.Inconclusive || e.Kind == report.Check && e.Line.Verdict != check.Pass
 }

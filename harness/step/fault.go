@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// HeldEvent is the held event that a step acts on.
+// HeldEvent names the held event that a step applies to.
 type HeldEvent struct {
 	Target
 	Event yaml.Text `key:"event" doc:"Its held event. Default: the only one."`
@@ -23,7 +23,7 @@ type HeldEvent struct {
 func (h *HeldEvent) Plan(p *scenario.Plan) {
 	h.kind, h.breakpoint = p.Kind, p.TakeBreakpoint(h.At, h.Worker, h.Event)
 	if h.breakpoint != nil && h.breakpoint.Address.Event == fault.ExitName {
-		p.Problemf(h.At, "%s acts on a connection, and an exit has none: release it", p.Kind)
+		p.Problemf(h.At, "%s needs a connection, and an exit has none: release it", p.Kind)
 	}
 }
 
@@ -36,23 +36,22 @@ type Fault struct {
 	Times int `key:"times" min:"1" doc:"Apply it to this many events of that name in a row. Default: 1."`
 }
 
-// act applies the fault to the held event, and returns when that is done.
-func (f *Fault) act(
-	ctx context.Context, on *fixture.Fixture, apply func(fault.Target),
-) ([]report.Entry, error) {
-	return nil, on.Act(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: apply, Times: f.Times})
+// apply applies the fault to the held event, and returns when that is done.
+func (f *Fault) apply(ctx context.Context, fx *fixture.Fixture, do func(fault.Target)) ([]report.Entry, error) {
+	return nil, fx.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
 }
 
-// Cut is embedded by Sever and Blackhole, which act on a connection. Without a breakpoint, they act on the idle
-// connection that the worker's last event of that name used.
+// Cut is embedded by Sever and Blackhole, which break a connection. Without a breakpoint, they break the
+// connection of the worker's last event of that name, once it is unused.
 type Cut struct {
 	Fault
-	idle bool
+	unused bool // no event is held
 }
 
-// Plan finds the event's breakpoint. If there is none, it checks that the worker can keep an idle connection.
+// Plan finds the event's breakpoint. If there is none, it checks that the worker can keep an unused connection open.
 func (c *Cut) Plan(p *scenario.Plan) {
-	if c.idle = c.Event.Value != "" && !p.IsHeld(c.Worker, c.Event); !c.idle {
+	c.unused = c.Event.Value != "" && !p.IsHeld(c.Worker, c.Event)
+	if !c.unused {
 		c.Fault.Plan(p)
 		return
 	}
@@ -62,7 +61,8 @@ func (c *Cut) Plan(p *scenario.Plan) {
 	}
 	p.MustNotBeScheduled(c.Worker)
 	p.CheckReachable(c.Worker, c.Event)
-	if c.kind = p.Kind; c.Times > 0 {
+	c.kind = p.Kind
+	if c.Times > 0 {
 		p.Problemf(c.At, "worker %s is not held at %s, so there is only one connection to %s: leave times out, or put "+
 			"a breakpoint before this fault", c.Worker.Value, c.Event.Value, p.Kind)
 	}
@@ -72,11 +72,9 @@ func (c *Cut) Plan(p *scenario.Plan) {
 }
 
 // cut applies the fault to the connection, and returns when that is done.
-func (c *Cut) cut(
-	ctx context.Context, on *fixture.Fixture, apply func(fault.Connection),
-) ([]report.Entry, error) {
-	if c.idle {
-		return nil, on.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, apply)
+func (c *Cut) cut(ctx context.Context, fx *fixture.Fixture, do func(fault.Connection)) ([]report.Entry, error) {
+	if c.unused {
+		return nil, fx.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, do)
 	}
-	return c.act(ctx, on, func(held fault.Target) { apply(held) })
+	return c.apply(ctx, fx, func(held fault.Target) { do(held) })
 }

@@ -1,5 +1,8 @@
-// Package step has the steps of a scenario. Each step has a file with its keys, its rules, what it does, and its line
-// in the reference. To add a step, write its file and add a line to All.
+// Package step has the steps of a scenario. Each step has a file with its name, such as kill.go. The file has the
+// step's keys, its rules, what it does, and its line in the reference.
+//
+// Read step.go first, and then continue.go, a short step. target.go and fault.go have the keys that several steps
+// share. To add a step, write its file and add a line to All.
 package step
 
 import (
@@ -21,20 +24,20 @@ type Step interface {
 	Doc() string
 	// Plan reports the step's mistakes before anything runs. It also tells the plan what the step needs.
 	Plan(p *scenario.Plan)
-	// Do does the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not an
-	// error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
+	// Do runs the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not
+	// an error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
 	// lostreply. The context ends with the step's deadline.
-	Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error)
+	Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error)
 }
 
 // The story of a run uses these methods of the steps that have them.
 type (
-	// Storied is a step that says more about itself than its kind.
-	Storied interface{ StoryText() string }
-	// Targeted is a step that does something to one worker.
-	Targeted interface{ TargetWorker() string }
-	// Acting is a step that acts on a held event. Held is nil if it acts on an idle connection instead.
-	Acting interface{ Held() *scenario.Breakpoint }
+	// WithStoryText is a step that says more about itself than its kind.
+	WithStoryText interface{ StoryText() string }
+	// WithWorker is a step that does something to one worker.
+	WithWorker interface{ TargetWorker() string }
+	// WithHeldEvent is a step that applies to a held event. Held is nil if it applies to an unused connection instead.
+	WithHeldEvent interface{ Held() *scenario.Breakpoint }
 )
 
 // All returns the kinds of steps, sorted by name.
@@ -72,36 +75,33 @@ func kind[T any, S interface {
 	return yaml.Kind{Name: name, Doc: S(new(T)).Doc(), New: func() any { return S(new(T)) }}
 }
 
-// patient is a step that may take longer than the scenario's deadline, by its Patience.
-type patient interface{ Patience() time.Duration }
+// withExtraTime is a step that may take longer than the scenario's deadline.
+type withExtraTime interface{ extraTime() time.Duration }
 
-// Do does one step of a scenario within its deadline. See Step for the errors.
-func Do(
-	ctx context.Context, on *fixture.Fixture, step scenario.Step,
-) ([]report.Entry, error) {
-	limit := on.Scenario().StepTimeout()
-	if action, ok := step.Action.(patient); ok {
-		limit += action.Patience()
+// Do runs one step of a scenario within its deadline. See Step for the errors.
+func Do(ctx context.Context, fx *fixture.Fixture, step scenario.Step) ([]report.Entry, error) {
+	limit := fx.Scenario().StepTimeout()
+	if action, ok := step.Action.(withExtraTime); ok {
+		limit += action.extraTime()
 	}
 	ctx, cancel := clock.WithDeadline(ctx, limit)
 	defer cancel()
-	if step.Kind == pretended {
-		return nil, pretend(ctx, on, step.Action)
+	if step.Kind == skippedFault {
+		return nil, skipFault(ctx, fx, step.Action)
 	}
-	return step.Action.(Step).Do(ctx, on)
+	return step.Action.(Step).Do(ctx, fx)
 }
 
-// at returns a step's file and line, as reports show them.
-func at(position yaml.Position) string {
+// fileAndLine returns a step's file and line, as reports show them.
+func fileAndLine(position yaml.Position) string {
 	return fmt.Sprintf("%s:%d", position.File, position.Line)
 }
 
-// checkEntry returns the report's entry for the result of a check. It shows the context only if the check did not
-// pass.
-func checkEntry(line check.Line, position string, context []string) report.Entry {
-	entry := report.Entry{Kind: report.Check, Line: line, At: position}
+// checkEntry returns the report's entry for the result of a check. It shows the hints only if the check did not pass.
+func checkEntry(line check.Line, at yaml.Position, hints []string) report.Entry {
+	entry := report.Entry{Kind: report.Check, Line: line, At: fileAndLine(at)}
 	if line.Verdict != check.Pass {
-		entry.Context = context
+		entry.Context = hints
 	}
 	return entry
 }

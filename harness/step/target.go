@@ -1,6 +1,10 @@
 package step
 
-import "lostreply/harness/yaml"
+import (
+	"lostreply/harness/fixture"
+	"lostreply/harness/scenario"
+	"lostreply/harness/yaml"
+)
 
 // Target is the worker that a step does something to.
 type Target struct {
@@ -10,3 +14,29 @@ type Target struct {
 
 // TargetWorker returns the worker's name.
 func (t *Target) TargetWorker() string { return t.Worker.Value }
+
+// Early is a key of the steps that need no breakpoint.
+type Early struct {
+	Early bool `key:"early" doc:"Allow this before the worker has done anything."`
+}
+
+// activeWorker returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would
+// prove nothing.
+func (e Early) activeWorker(fx *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
+	worker, err := fx.Worker(name.Value)
+	if err == nil && !e.Early {
+		err = worker.RequireActivity()
+	}
+	return worker, err
+}
+
+func workersNamed(fx *fixture.Fixture, names scenario.Names) ([]*fixture.Worker, error) {
+	workers := make([]*fixture.Worker, len(names))
+	for i, name := range names {
+		var err error
+		if workers[i], err = fx.Worker(name.Value); err != nil {
+			return nil, err
+		}
+	}
+	return workers, nil
+}

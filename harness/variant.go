@@ -10,6 +10,36 @@ import (
 	"lostreply/harness/scenario"
 )
 
+// invertExpectedFailures makes the checks that must fail against the scenario's variant pass if they fail, and fail if
+// they pass. If such a check never ran, the result is inconclusive.
+func invertExpectedFailures(r *report.Result, s *scenario.Scenario) {
+	judged := map[string]bool{}
+	for i, entry := range r.Entries {
+		line := &r.Entries[i].Line
+		if entry.Kind != report.Check || !slices.Contains(s.MustFail, line.Title) {
+			continue
+		}
+		judged[line.Title] = true
+		line.Exposes = report.FailsAt(s.Variant.Value, line.Title)
+		switch line.Verdict {
+		case check.Fail:
+			line.Verdict = check.Pass
+		case check.Pass:
+			line.Verdict = check.Fail
+			line.Why = "the variant says that this check must fail, but it passed"
+		}
+	}
+	for _, name := range s.MustFail {
+		if !judged[name] && !isInconclusive(r) {
+			r.Entries = append(r.Entries, report.Entry{
+				Kind: report.Inconclusive, At: fileAndLine(s.Variant.At),
+				Text: fmt.Sprintf("variant %s must fail at check %q, but the scenario has no such check",
+					s.Variant.Value, name),
+			})
+		}
+	}
+}
+
 // CheckPreFixResult checks the result of a scenario against the variant that brings its bug back. The scenario must
 // fail, and at each check that the variant names for it. Otherwise the run is no evidence of the bug, and the error
 // says which check passed.
