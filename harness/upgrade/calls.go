@@ -1,6 +1,7 @@
 package upgrade
 
-// In the old form, a channel has one request, and sometimes a query:
+// The files calls*.go make one change. Services used to be called channels. In the old form, a channel has one
+// request, and sometimes a query:
 //
 //	channels: {push: {kind: http, request: {method: POST, path: /send}}}
 //
@@ -27,18 +28,18 @@ const (
 	queryCall = "query"
 )
 
-// channelWithoutCalls returns the name of the first channel in the old form, or nil. In a system file, the value is
-// the channel's contract; in a scenario, it is the script.
-func channelWithoutCalls(root *yaml.Node) *yaml.Node {
+// firstOldChannel returns the name of the first channel in the old form, or nil. In a system file, the value is
+// the channel's definition; in a scenario, it is the script.
+func firstOldChannel(root *yaml.Node) *yaml.Node {
 	for name, channel := range pairs(valueOf(root, "channels")) {
-		if hasNoCalls(name, channel) {
+		if isOldChannel(name, channel) {
 			return name
 		}
 	}
 	return nil
 }
 
-func hasNoCalls(name, channel *yaml.Node) bool {
+func isOldChannel(name, channel *yaml.Node) bool {
 	if channel.Kind == yaml.SequenceNode {
 		return !strings.Contains(name.Value, ".")
 	}
@@ -47,13 +48,13 @@ func hasNoCalls(name, channel *yaml.Node) bool {
 	})
 }
 
-// giveCalls rewrites channels in the old form, and the events that name them. Each channel is parsed from its own
+// convertChannels rewrites channels in the old form, and the events that name them. Each channel is parsed from its own
 // lines, so the comments between channels stay as they are.
-func giveCalls(source string, root, system *yaml.Node) (string, error) {
+func convertChannels(source string, root, system *yaml.Node) (string, error) {
 	lines := strings.SplitAfter(source, "\n")
-	contracts := cmp.Or(valueOf(system, "channels"), valueOf(system, "services"))
-	nameCalls(lines, root, contracts)
-	if channelWithoutCalls(root) == nil {
+	definitions := cmp.Or(valueOf(system, "channels"), valueOf(system, "services"))
+	renameEvents(lines, root, definitions)
+	if firstOldChannel(root) == nil {
 		return strings.Join(lines, ""), nil
 	}
 	if root.Style&yaml.FlowStyle != 0 {
@@ -68,28 +69,28 @@ func giveCalls(source string, root, system *yaml.Node) (string, error) {
 		end = root.Content[at+2].Line - 1
 	}
 	flow := channels.Style&yaml.FlowStyle != 0
-	parts, step := channels.Content, channels.Column-section.Column
+	parts, indentBy := channels.Content, channels.Column-section.Column
 	if flow {
-		parts, step = root.Content[at:at+2], 2
+		parts, indentBy = root.Content[at:at+2], 2
 	}
-	left, after := flow, len(lines)-end
-	for i := len(parts) - 2; i >= 0; i -= 2 {
+	anyLeft, linesAfter := flow, len(lines)-end
+	for i := len(parts) - 2; i >= 0; i -= 2 { // backwards, so that the line numbers stay valid
 		first := parts[i].Line - 1
 		last := first + ownLines(lines[first:end], parts[i])
 		own := strings.Join(lines[first:last], "")
 		if !flow {
 			own = "channels:\n" + own
 		}
-		text, remains, err := withCalls(own, parts[i].Column-1, step, contracts)
+		text, left, err := convertSection(own, parts[i].Column-1, indentBy, definitions)
 		if err != nil {
 			return "", err
 		}
-		lines = slices.Replace(lines, first, last, aligned(text, lines[first:last]))
-		left, end = left || remains, first
+		lines = slices.Replace(lines, first, last, realignComments(text, lines[first:last]))
+		anyLeft, end = anyLeft || left, first
 	}
-	if !left { // no channel is left: remove the section, but keep its comments
-		below := strings.Join(lines[section.Line:len(lines)-after], "")
-		lines = slices.Replace(lines, section.Line-1, len(lines)-after, indentation.ReplaceAllString(below, ""))
+	if !anyLeft { // remove the section, but keep its comments
+		below := strings.Join(lines[section.Line:len(lines)-linesAfter], "")
+		lines = slices.Replace(lines, section.Line-1, len(lines)-linesAfter, indentation.ReplaceAllString(below, ""))
 	}
 	return strings.Join(lines, ""), nil
 }
@@ -99,8 +100,8 @@ func giveCalls(source string, root, system *yaml.Node) (string, error) {
 func ownLines(lines []string, key *yaml.Node) int {
 	for i := len(lines) - 1; i > 0; i-- {
 		text := strings.TrimLeft(lines[i], " ")
-		about := strings.HasPrefix(text, "#") && len(lines[i])-len(text) < key.Column
-		if !about && strings.TrimSpace(text) != "" {
+		aboutNextKey := strings.HasPrefix(text, "#") && len(lines[i])-len(text) < key.Column
+		if !aboutNextKey && strings.TrimSpace(text) != "" {
 			return i + 1
 		}
 	}
@@ -112,9 +113,9 @@ var (
 	beforeComment = regexp.MustCompile(` +# `)
 )
 
-// aligned restores the spaces before comments in lines that have not changed otherwise, because the comments may be
+// realignComments restores the spaces before comments in lines that have not changed otherwise, because the comments may be
 // aligned.
-func aligned(text string, before []string) string {
+func realignComments(text string, before []string) string {
 	known := map[string]string{}
 	for _, line := range before {
 		known[beforeComment.ReplaceAllString(line, " # ")] = line
@@ -126,25 +127,25 @@ func aligned(text string, before []string) string {
 	return lines.String()
 }
 
-// withCalls rewrites the channels of a section. If the section is on one line, the result includes its key. Left is
+// convertSection rewrites the channels of a section. If the section is on one line, the result includes its key. Left is
 // true if the result has a channel.
-func withCalls(section string, indent, step int, contracts *yaml.Node) (text string, left bool, err error) {
+func convertSection(section string, indent, indentBy int, definitions *yaml.Node) (text string, left bool, err error) {
 	root, err := rootOf([]byte(section))
 	if err != nil {
 		return "", false, err
 	}
-	channels, written := root.Content[1], page{step: step}
+	channels, written := root.Content[1], writer{indentBy: indentBy}
 	var all []*yaml.Node
 	for name, channel := range pairs(channels) {
 		switch {
-		case !hasNoCalls(name, channel):
+		case !isOldChannel(name, channel):
 			all = append(all, name, channel)
 		case channel.Kind == yaml.SequenceNode:
-			scripts, lost := scriptsOfCalls(name, channel, valueOf(contracts, name.Value))
+			scripts, lost := convertScript(name, channel, valueOf(definitions, name.Value))
 			all = append(all, scripts...)
 			written.comment(indent, lost)
 		default:
-			all = append(all, name, contractWithCalls(channel))
+			all = append(all, name, convertDefinition(channel))
 		}
 	}
 	left = len(all) > 0

@@ -19,17 +19,17 @@ func NoLongerRefused(source []byte) []string {
 		takesAll := slices.ContainsFunc(script.Content, func(entry *yaml.Node) bool {
 			return valueOf(entry, "otherwise") != nil
 		})
-		if script.Kind == yaml.SequenceNode && hasNoCalls(name, script) && !takesAll && !looksAt(root, name.Value) {
+		if script.Kind == yaml.SequenceNode && isOldChannel(name, script) && !takesAll && !checksJournal(root, name.Value) {
 			names = append(names, name.Value)
 		}
 	}
 	return names
 }
 
-// looksAt returns true if a check below a node reads the channel's journal.
-func looksAt(node *yaml.Node, channel string) bool {
+// checksJournal returns true if a check below a node reads the channel's journal.
+func checksJournal(node *yaml.Node, channel string) bool {
 	if journal := valueOf(node, "journal"); journal != nil && journal.Value == channel {
 		return true
 	}
-	return slices.ContainsFunc(node.Content, func(below *yaml.Node) bool { return looksAt(below, channel) })
+	return slices.ContainsFunc(node.Content, func(below *yaml.Node) bool { return checksJournal(below, channel) })
 }

@@ -6,11 +6,11 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// scriptsOfCalls splits a channel's script into scripts for its calls. It returns their names and values, in turn.
+// convertScript splits a channel's script into scripts for its calls. It returns their names and values, in turn.
 // Entries that only describe the usual answer are left out, with the comments beside them. Comments on their own
 // lines stay. If no script is left, they are returned as lost.
-func scriptsOfCalls(channel, script, contract *yaml.Node) (scripts []*yaml.Node, lost string) {
-	hasQuery := valueOf(contract, "query") != nil || valueOf(valueOf(contract, "calls"), "query") != nil
+func convertScript(channel, script, definition *yaml.Node) (scripts []*yaml.Node, lost string) {
+	hasQuery := valueOf(definition, "query") != nil || valueOf(valueOf(definition, "calls"), "query") != nil
 	used := map[*yaml.Node]bool{}
 	for _, call := range []string{sendCall, queryCall} {
 		var entries, last []*yaml.Node
@@ -19,7 +19,7 @@ func scriptsOfCalls(channel, script, contract *yaml.Node) (scripts []*yaml.Node,
 			if !isFor(entry, call, hasQuery) {
 				continue
 			}
-			written := entryOf(entry, call)
+			written := convertEntry(entry, call)
 			origin[written] = entry
 			if valueOf(entry, "otherwise") == nil {
 				entries = append(entries, written)
@@ -27,33 +27,33 @@ func scriptsOfCalls(channel, script, contract *yaml.Node) (scripts []*yaml.Node,
 				last = append(last, written)
 			}
 		}
-		entries = needed(append(entries, last...))
+		entries = withoutUsual(append(entries, last...))
 		if len(entries) == 0 {
 			continue
 		}
 		for i, entry := range entries {
 			if used[origin[entry]] { // the other script has its comments
-				entries[i] = copied(entry)
+				entries[i] = withoutComments(entry)
 			}
 			used[origin[entry]] = true
 		}
-		name, list := copied(channel), copied(script)
+		name, list := withoutComments(channel), withoutComments(script)
 		name.Value += "." + call
 		list.Content = entries
 		scripts = append(scripts, name, list)
 	}
 	for _, entry := range script.Content {
 		if !used[entry] {
-			lost = joined(lost, entry.HeadComment, entry.FootComment)
+			lost = joinComments(lost, entry.HeadComment, entry.FootComment)
 		}
 	}
 	if len(scripts) == 0 {
-		return nil, joined(script.HeadComment, lost, script.FootComment, channel.FootComment)
+		return nil, joinComments(script.HeadComment, lost, script.FootComment, channel.FootComment)
 	}
 	first, entries := scripts[0], scripts[1].Content
-	first.HeadComment, first.LineComment = channel.HeadComment, joined(channel.LineComment, script.LineComment)
+	first.HeadComment, first.LineComment = channel.HeadComment, joinComments(channel.LineComment, script.LineComment)
 	end := entries[len(entries)-1]
-	end.FootComment = joined(end.FootComment, lost, script.FootComment, channel.FootComment)
+	end.FootComment = joinComments(end.FootComment, lost, script.FootComment, channel.FootComment)
 	return scripts, ""
 }
 
@@ -75,20 +75,20 @@ func isFor(entry *yaml.Node, call string, hasQuery bool) bool {
 	}
 }
 
-// entryOf converts an entry into the new form.
-func entryOf(entry *yaml.Node, call string) *yaml.Node {
+// convertEntry converts an entry into the new form.
+func convertEntry(entry *yaml.Node, call string) *yaml.Node {
 	written := *entry
 	written.Content = nil
-	accepts := valueOf(entry, "reply") == nil && valueOf(entry, "accept") != nil &&
-		valueOf(entry, "accept").Value == "true" // as usual
+	acceptsAsUsual := valueOf(entry, "reply") == nil && valueOf(entry, "accept") != nil &&
+		valueOf(entry, "accept").Value == "true"
 	for key, value := range pairs(entry) {
 		renamed := *key
 		switch key.Value {
 		case "otherwise":
-			written.HeadComment = joined(written.HeadComment, key.HeadComment)
+			written.HeadComment = joinComments(written.HeadComment, key.HeadComment)
 			continue
 		case "accept":
-			if call == queryCall || accepts {
+			if call == queryCall || acceptsAsUsual {
 				continue
 			}
 		case "query":
@@ -101,9 +101,9 @@ func entryOf(entry *yaml.Node, call string) *yaml.Node {
 	return &written
 }
 
-// needed leaves out entries that only describe the usual answer. It keeps them if a later entry would otherwise
+// withoutUsual leaves out entries that only describe the usual answer. It keeps them if a later entry would otherwise
 // take their requests.
-func needed(entries []*yaml.Node) []*yaml.Node {
+func withoutUsual(entries []*yaml.Node) []*yaml.Node {
 	var kept []*yaml.Node
 	for _, entry := range slices.Backward(entries) {
 		overlaps := func(later *yaml.Node) bool { return overlap(entry, later) }
@@ -127,15 +127,11 @@ func isUsual(entry *yaml.Node) bool {
 
 // overlap returns true if both entries can be for the same request.
 func overlap(a, b *yaml.Node) bool {
-	differ := func(key string) (both, differ bool) {
+	differs := func(key string) bool {
 		one, other := valueOf(a, key), valueOf(b, key)
-		if one == nil || other == nil {
-			return one == other, false
-		}
-		return true, one.Value != other.Value
+		return one != nil && other != nil && one.Value != other.Value
 	}
-	bothKeys, otherKey := differ("key")
-	bothRefs, otherRef := differ("ref")
-	_, otherNumber := differ("request") // the numbers count the same requests only if both keys and refs are equal
-	return !otherKey && !otherRef && (!otherNumber || !bothKeys || !bothRefs)
+	onlyOneHas := func(key string) bool { return (valueOf(a, key) == nil) != (valueOf(b, key) == nil) }
+	// Their numbers count the same requests only if the entries have the same key and ref.
+	return !differs("key") && !differs("ref") && (!differs("request") || onlyOneHas("key") || onlyOneHas("ref"))
 }

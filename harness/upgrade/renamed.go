@@ -8,31 +8,12 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// find returns the nodes at a path, such as "steps.*.wait". * is each item of a list or mapping, and a|b is both keys.
-func find(root *yaml.Node, path string) (found []*yaml.Node) {
-	if path == "" {
-		return []*yaml.Node{root}
-	}
-	first, rest, _ := strings.Cut(path, ".")
-	for key, value := range pairs(root) {
-		if first == "*" || slices.Contains(strings.Split(first, "|"), key.Value) {
-			found = append(found, find(value, rest)...)
-		}
-	}
-	if first == "*" && root.Kind == yaml.SequenceNode {
-		for _, item := range root.Content {
-			found = append(found, find(item, rest)...)
-		}
-	}
-	return found
-}
-
 // checks is the path of all steps that compare something.
 const checks = "steps|expect.*.check|await"
 
 // rename changes a word wherever it is one of the nodes that candidates returns.
-func rename(old, name string, candidates func(root *yaml.Node) []*yaml.Node) rewriting {
-	next := editor(func(root *yaml.Node) *edit {
+func rename(old, name string, candidates func(root *yaml.Node) []*yaml.Node) change {
+	return byEdits(fmt.Sprintf("`%s` is now `%s`", old, name), func(root *yaml.Node) *edit {
 		for _, node := range withMatrixValues(root, candidates(root)) {
 			if node.Value == old {
 				return &edit{key: node, name: name}
@@ -40,7 +21,6 @@ func rename(old, name string, candidates func(root *yaml.Node) []*yaml.Node) rew
 		}
 		return nil
 	})
-	return rewriting{fmt.Sprintf("`%s` is now `%s`", old, name), next.old, next.rewrite}
 }
 
 // keysAt finds the keys of the mappings at some paths.
@@ -62,7 +42,7 @@ func keysAt(paths ...string) func(*yaml.Node) []*yaml.Node {
 func withMatrixValues(root *yaml.Node, nodes []*yaml.Node) []*yaml.Node {
 	given, steps := &yaml.Node{Content: nodes}, &yaml.Node{Content: find(root, "services|steps|expect")}
 	for _, node := range given.Content {
-		if values := parameter(root, node); values != nil && uses(steps, node.Value) == uses(given, node.Value) {
+		if values := matrixValues(root, node); values != nil && countUses(steps, node.Value) == countUses(given, node.Value) {
 			nodes = append(nodes, values...)
 		}
 	}
@@ -99,10 +79,10 @@ func journalValues(column string) func(*yaml.Node) []*yaml.Node {
 
 // renameCount renames a count of a journal. It also renames the check under `fails`, such as "stripe.pay effects". That
 // must begin with a service, or it may be a title that happens to end in the same word.
-func renameCount(old, name string) rewriting {
-	change := rename(old, name, keysAt(checks+".count"))
-	renameKeys := change.rewrite
-	change.rewrite = func(source string, root, system *yaml.Node) (string, error) {
+func renameCount(old, name string) change {
+	renaming := rename(old, name, keysAt(checks+".count"))
+	renameKeys := renaming.rewrite
+	renaming.rewrite = func(source string, root, system *yaml.Node) (string, error) {
 		failures := func(root *yaml.Node) *edit {
 			for _, check := range slices.Concat(find(root, "fails.*.check"), find(root, "variants.*.fails.*.check")) {
 				journal, count, _ := strings.Cut(check.Value, " ")
@@ -114,9 +94,9 @@ func renameCount(old, name string) rewriting {
 			return nil
 		}
 		if failures(root) != nil { // a mutation or a system, so it has no steps
-			return editor(failures).rewrite(source, root, system)
+			return applyEdits(source, root, failures)
 		}
 		return renameKeys(source, root, system)
 	}
-	return change
+	return renaming
 }

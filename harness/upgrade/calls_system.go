@@ -10,61 +10,61 @@ import (
 // usualQueryAnswer is the default answer of a query in the old form.
 const usualQueryAnswer = `{"ref":"${ref}","count":${count},"ids":${ids}}`
 
-// contractWithCalls returns a channel's contract with its request and its query as calls. The channel's key and ref
+// convertDefinition returns a channel's definition with its request and its query as calls. The channel's key and ref
 // go into the request's call.
-func contractWithCalls(channel *yaml.Node) *yaml.Node {
+func convertDefinition(channel *yaml.Node) *yaml.Node {
 	calls := &yaml.Node{Kind: yaml.MappingNode}
-	var rest, ofRequests []*yaml.Node
+	var rest, forSend []*yaml.Node
 	var send *yaml.Node
-	var gone string // comments of removed keys, which go to the next key
+	var orphaned string // comments of removed keys, which go to the next key
 	for key, value := range pairs(channel) {
-		key.HeadComment, gone = joined(gone, key.HeadComment), ""
+		key.HeadComment, orphaned = joinComments(orphaned, key.HeadComment), ""
 		switch key.Value {
 		case "kind":
-			gone = joined(key.HeadComment, key.FootComment)
+			orphaned = joinComments(key.HeadComment, key.FootComment)
 		case "request", "query":
 			if len(calls.Content) == 0 {
-				rest = append(rest, text("calls"), calls)
+				rest = append(rest, textNode("calls"), calls)
 			}
 			if key.Value == "request" {
 				key.Value, send = sendCall, value
 			} else {
 				completeQuery(value)
 			}
-			nameMethod(value)
+			convertMethod(value)
 			calls.Content = append(calls.Content, key, value)
 		case "key":
-			ofRequests = append(ofRequests, key, shortKey(key, value))
+			forSend = append(forSend, key, shortKey(key, value))
 		case "ref":
-			ofRequests = append(ofRequests, key, shortRef(key, value))
+			forSend = append(forSend, key, shortRef(key, value))
 		case "log":
-			rest = append(rest, key, instead(key, value, valueOf(value, "path")))
+			rest = append(rest, key, unwrap(key, value, valueOf(value, "path")))
 		default:
 			rest = append(rest, key, value)
 		}
 	}
 	if send != nil {
-		send.Content = slices.Insert(send.Content, min(2, len(send.Content)), ofRequests...)
+		send.Content = slices.Insert(send.Content, min(2, len(send.Content)), forSend...)
 	} else {
-		rest = append(rest, ofRequests...)
+		rest = append(rest, forSend...)
 	}
 	channel.Content = rest
-	channel.FootComment = joined(gone, channel.FootComment)
+	channel.FootComment = joinComments(orphaned, channel.FootComment)
 	return channel
 }
 
-// nameMethod rewrites {method: POST, path: /send} as {post: /send}.
-func nameMethod(call *yaml.Node) {
+// convertMethod rewrites {method: POST, path: /send} as {post: /send}.
+func convertMethod(call *yaml.Node) {
 	method, path := valueOf(call, "method"), valueOf(call, "path")
 	if method == nil || path == nil {
 		return // the decoder says what is missing
 	}
 	call.Style = yaml.FlowStyle
-	first := []*yaml.Node{text(strings.ToLower(method.Value)), path}
+	first := []*yaml.Node{textNode(strings.ToLower(method.Value)), path}
 	for key, value := range pairs(call) {
 		switch value {
 		case method, path:
-			first[0].HeadComment = joined(first[0].HeadComment, commentsIn(key))
+			first[0].HeadComment = joinComments(first[0].HeadComment, commentsIn(key))
 		default:
 			first = append(first, key, value)
 		}
@@ -76,19 +76,19 @@ func nameMethod(call *yaml.Node) {
 // completeQuery adds the old defaults to a query: its ref and its answer.
 func completeQuery(query *yaml.Node) {
 	if valueOf(query, "ref") == nil {
-		query.Content = append([]*yaml.Node{text("ref"), text("ref")}, query.Content...)
+		query.Content = append([]*yaml.Node{textNode("ref"), textNode("ref")}, query.Content...)
 	}
 	for i := 0; i+1 < len(query.Content); i += 2 {
 		if query.Content[i].Value == "ref" {
 			query.Content[i+1] = shortRef(query.Content[i], query.Content[i+1])
 		}
 	}
-	body := text(usualQueryAnswer)
+	body := textNode(usualQueryAnswer)
 	body.Style = yaml.SingleQuotedStyle
 	if answer := valueOf(query, "answer"); answer == nil {
-		query.Content = append(query.Content, text("answer"), flow("body", body))
+		query.Content = append(query.Content, textNode("answer"), flowMapping("body", body))
 	} else if valueOf(answer, "body") == nil {
-		answer.Content = append(answer.Content, text("body"), body)
+		answer.Content = append(answer.Content, textNode("body"), body)
 	}
 }
 
@@ -96,10 +96,10 @@ func completeQuery(query *yaml.Node) {
 func shortKey(name, key *yaml.Node) *yaml.Node {
 	replays := valueOf(key, "replays")
 	if replays != nil && replays.Value == "true" {
-		return instead(name, key, valueOf(key, "header"))
+		return unwrap(name, key, valueOf(key, "header"))
 	}
 	if replays == nil && key.Kind == yaml.MappingNode {
-		key.Content = append(key.Content, text("replays"), &yaml.Node{Kind: yaml.ScalarNode, Value: "false"})
+		key.Content = append(key.Content, textNode("replays"), &yaml.Node{Kind: yaml.ScalarNode, Value: "false"})
 	}
 	return key
 }
@@ -110,29 +110,19 @@ func shortRef(name, ref *yaml.Node) *yaml.Node {
 		if key.Value == "json" {
 			value.Value = strings.ReplaceAll(strings.Trim(value.Value, "/"), "/", ".")
 		}
-		return instead(name, ref, value)
+		return unwrap(name, ref, value)
 	}
 	return ref
 }
 
-// instead returns a part of a value, to take the place of the whole value. If there is no such part, it returns the
+// unwrap returns a part of a value, to take the place of the whole value. If there is no such part, it returns the
 // value. The comments on other parts go to the key.
-func instead(key, value, part *yaml.Node) *yaml.Node {
+func unwrap(key, value, part *yaml.Node) *yaml.Node {
 	if part == nil {
 		return value
 	}
-	key.HeadComment = joined(key.HeadComment, value.HeadComment, commentsIn(value.Content...))
-	part = copied(part)
+	key.HeadComment = joinComments(key.HeadComment, value.HeadComment, commentsIn(value.Content...))
+	part = withoutComments(part)
 	part.LineComment, part.FootComment = value.LineComment, value.FootComment
 	return part
-}
-
-func text(value string) *yaml.Node {
-	node := &yaml.Node{}
-	node.SetString(value)
-	return node
-}
-
-func flow(key string, value *yaml.Node) *yaml.Node {
-	return &yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle, Content: []*yaml.Node{text(key), value}}
 }
