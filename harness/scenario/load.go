@@ -164,7 +164,7 @@ func (l *loader) loadFile(path string) {
 	l.loaded[absolute(path)] = true
 	source, err := os.ReadFile(path)
 	if err != nil {
-		l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1}, "can't be read: %v", err)
+		l.problems.addf(yaml.StartOf(path), "can't be read: %v", err)
 		return
 	}
 	l.loadText(path, source)
@@ -196,28 +196,24 @@ func LoadText(
 
 // loadText loads the scenarios in a file's text: one, or one for each case of the matrix.
 func (l *loader) loadText(path string, source []byte) {
-	document, err := yaml.Parse(path, source)
+	document, problems := yaml.Parse(path, source)
 	if document != nil && !isScenario(document) {
-		l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1},
+		l.problems.addf(yaml.StartOf(path),
 			"not a scenario: it has none of the keys %s; %s", strings.Join(requiredKeys, ", "), foreignYAMLHint)
 		return
 	}
-	var problems yaml.Problems
-	if document == nil && errors.As(err, &problems) &&
-		!strings.Contains(string(source), requiredKeys[0]+":") {
+	if document == nil && !strings.Contains(string(source), requiredKeys[0]+":") {
 		for _, problem := range problems {
 			l.problems.addf(problem.At, "%s. If it is not a scenario: %s", problem.Message, foreignYAMLHint)
 		}
 		return
 	}
-	if err != nil {
-		l.parseFailure(path, err)
-	}
+	l.problems.add(problems)
 	if document == nil {
 		return
 	}
 	if l.upgrader != nil {
-		if system := child(document.Root(), "system"); err == nil && system != nil {
+		if system := child(document.Root(), "system"); len(problems) == 0 && system != nil {
 			if loaded := l.systemOf(path, yaml.Text{Value: system.Value}); loaded != nil {
 				l.upgrader.rewriteFile(path, source, loaded.document)
 			}
@@ -226,8 +222,7 @@ func (l *loader) loadText(path string, source []byte) {
 	}
 	if l.problems.isOld(document) {
 		if system := child(document.Root(), "system"); system != nil { // lint --fix needs it, so report its mistakes
-			at := yaml.Position{File: path, Line: system.Line, Column: system.Column}
-			l.systemOf(path, yaml.Text{Value: system.Value, At: at})
+			l.systemOf(path, yaml.Text{Value: system.Value, At: document.PositionOf(system)})
 		}
 		return
 	}
@@ -250,16 +245,6 @@ func isScenario(document *yaml.Document) bool {
 	return slices.ContainsFunc(requiredKeys, func(key string) bool {
 		return child(document.Root(), key) != nil
 	})
-}
-
-// parseFailure reports the error of yaml.Parse.
-func (l *loader) parseFailure(path string, err error) {
-	var problems yaml.Problems
-	if errors.As(err, &problems) {
-		l.problems.add(problems)
-		return
-	}
-	l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1}, "%v", err)
 }
 
 // loadScenario decodes and checks one scenario, which is one case of the file's matrix.
@@ -353,12 +338,12 @@ func (l *loader) loadSystem(file string) *System {
 	l.systems[file] = nil
 	source, err := os.ReadFile(file)
 	if err != nil {
-		l.problems.addf(yaml.Position{File: file, Line: 1, Column: 1}, "can't be read: %v", err)
+		l.problems.addf(yaml.StartOf(file), "can't be read: %v", err)
 		return nil
 	}
-	document, err := yaml.Parse(file, source)
-	if err != nil {
-		l.parseFailure(file, err)
+	document, problems := yaml.Parse(file, source)
+	if len(problems) > 0 {
+		l.problems.add(problems)
 		return nil
 	}
 	if l.upgrader != nil {
@@ -368,7 +353,7 @@ func (l *loader) loadSystem(file string) *System {
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}
-	problems := yaml.Decode(document, system)
+	problems = yaml.Decode(document, system)
 	l.problems.add(problems)
 	system.decoded = len(problems) == 0
 	system.completeServices(&l.problems)

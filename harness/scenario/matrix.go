@@ -33,14 +33,14 @@ func cases(document *yaml.Document, problems *problemList) []matrixCase {
 	var names []string
 	for i := 0; i+1 < len(matrix.Content); i += 2 {
 		name, values := matrix.Content[i].Value, matrix.Content[i+1]
-		at := yaml.Position{File: document.File(), Line: values.Line, Column: values.Column}
+		at := document.PositionOf(values)
 		if values.Kind != yaml.SequenceNode || len(values.Content) == 0 {
 			problems.addf(at, "matrix parameter %s: expected a list of values", name)
 			return nil
 		}
 		if duplicate := labelValues(values.Content, labels); duplicate != nil {
-			at.Line, at.Column = duplicate.Line, duplicate.Column
-			problems.addf(at, "matrix parameter %s: a second value is called %s", name, labels[duplicate])
+			problems.addf(document.PositionOf(duplicate), "matrix parameter %s: a second value is called %s",
+				name, labels[duplicate])
 			return nil
 		}
 		names = append(names, name)
@@ -148,8 +148,7 @@ func checkMatrixPlaceholders(
 ) {
 	for _, name := range Placeholders(node.Value) {
 		if parameter, ok := strings.CutPrefix(name, matrixPrefix); ok {
-			at := yaml.Position{File: document.File(), Line: node.Line, Column: node.Column}
-			problems.addf(at, "%s", yaml.Unknown("matrix parameter", parameter, names))
+			problems.addf(document.PositionOf(node), "%s", yaml.Unknown("matrix parameter", parameter, names))
 		}
 	}
 	for _, inner := range node.Content {

@@ -20,7 +20,7 @@ type Action interface {
 // DecodeStrict reads a step: a mapping of one key, its kind.
 func (s *Step) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	s.At = dec.PositionOf(node)
-	name, body, _ := yaml.DecodeOneKey(dec, node, dec.Kinds())
+	name, body := yaml.DecodeOneKey(dec, node, dec.Kinds())
 	s.Kind = name
 	s.Action, _ = body.(Action)
 }

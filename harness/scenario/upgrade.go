@@ -75,7 +75,7 @@ func (p *problemList) hasOldFolder(systemFile string) bool {
 	if _, err := os.Stat(filepath.Join(folder, oldMutationsFolder)); err != nil {
 		return false
 	}
-	p.addf(yaml.Position{File: systemFile, Line: 1, Column: 1},
+	p.addf(yaml.StartOf(systemFile),
 		"the folder `%s` is now `%s`: `lostreply lint --fix %s` renames it", oldMutationsFolder, mutationsFolder, folder)
 	return true
 }
@@ -108,7 +108,7 @@ func (p *problemList) isOld(document *yaml.Document) bool {
 	if node == nil {
 		return false
 	}
-	p.addf(yaml.Position{File: document.File(), Line: node.Line, Column: node.Column},
+	p.addf(document.PositionOf(node),
 		"%s: `lostreply lint --fix %s` rewrites the files there", change, filepath.Dir(document.File()))
 	return true
 }

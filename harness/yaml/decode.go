@@ -20,8 +20,8 @@ type Decoder interface {
 
 // ruleDecoder is a type of this package that applies the tags of its field: Text, Value or Map.
 type ruleDecoder interface {
-	decodeRuled(c *Context, node *yaml.Node, r rules)
-	schemaRuled(g *Generator, r rules) map[string]any
+	decodeWithRules(c *Context, node *yaml.Node, r rules)
+	schemaWithRules(g *Generator, r rules) map[string]any
 }
 
 // Context is the state of Decode: the file, and the problems that were found so far.
@@ -41,25 +41,25 @@ func Decode(document *Document, target any, kinds ...Kind) Problems {
 	return c.problems.Sorted()
 }
 
-// Kinds returns the kinds that the caller gave to Decode. They are for a Decoder whose package can't import them.
+// Kinds returns the kinds that the caller gave to Decode. So package scenario gets the steps without importing them.
 func (c *Context) Kinds() []Kind { return c.kinds }
 
 // PositionOf is the position of a node.
 func (c *Context) PositionOf(node *yaml.Node) Position {
-	return problemAt(c.file, node, "").At
+	return positionOf(c.file, node)
 }
 
 // Problem reports a mistake at a node. The message should say what to write instead.
 func (c *Context) Problem(node *yaml.Node, format string, args ...any) {
-	c.problems = append(c.problems, problemAt(c.file, node, format, args...))
+	c.problems = append(c.problems, Problem{c.PositionOf(node), fmt.Sprintf(format, args...)})
 }
 
 // Decode decodes a node into target, a pointer. It returns false if it found a mistake.
 func (c *Context) Decode(node *yaml.Node, target any) bool {
-	return c.decodeRuled(node, target, rules{})
+	return c.decodeWithRules(node, target, rules{})
 }
 
-func (c *Context) decodeRuled(node *yaml.Node, target any, r rules) bool {
+func (c *Context) decodeWithRules(node *yaml.Node, target any, r rules) bool {
 	before := len(c.problems)
 	c.decode(node, dereference(target), r)
 	return len(c.problems) == before
@@ -76,7 +76,7 @@ func dereference(target any) reflect.Value {
 func (c *Context) decode(node *yaml.Node, v reflect.Value, r rules) {
 	switch target := v.Addr().Interface().(type) {
 	case ruleDecoder:
-		target.decodeRuled(c, node, r)
+		target.decodeWithRules(c, node, r)
 		return
 	case Decoder:
 		target.DecodeStrict(c, node)
@@ -155,7 +155,7 @@ func (c *Context) entries(node *yaml.Node, r rules) ([]pair, bool) {
 			c.Problem(node.Content[i], "%s", message)
 			continue
 		}
-		if r.names && !nameForm.MatchString(node.Content[i].Value) {
+		if r.names && !namePattern.MatchString(node.Content[i].Value) {
 			c.Problem(node.Content[i], "%s can't be a name in %s: use letters, digits, _ and -",
 				quote(node.Content[i].Value), r.name)
 		}
@@ -178,16 +178,17 @@ func (c *Context) decodeStruct(node *yaml.Node, v reflect.Value) {
 		return
 	}
 	given := map[string]bool{}
-	inValue := false // the last pair was also a part of an unquoted value with commas, as in {title: one, two, three}
+	wasFragment := false
 	for i, p := range pairs {
 		f, ok := l.find(p.key.Value)
-		isRest := !ok && i > 0 && pairs[i-1].value.Kind == yaml.ScalarNode &&
+		// YAML reads {title: one, two, three} as three keys. The last two are fragments of the title.
+		isFragment := !ok && i > 0 && pairs[i-1].value.Kind == yaml.ScalarNode &&
 			node.Style&yaml.FlowStyle != 0 && kindOf(p.value) == emptyScalar
-		if isRest && !inValue {
+		if isFragment && !wasFragment {
 			c.Problem(p.key, "a comma ends the value of %s, so %s looks like a key: quote the whole value",
 				pairs[i-1].key.Value, quote(p.key.Value))
 		}
-		if inValue = isRest; inValue {
+		if wasFragment = isFragment; isFragment {
 			continue
 		}
 		if !ok {
@@ -203,7 +204,7 @@ func (c *Context) decodeStruct(node *yaml.Node, v reflect.Value) {
 	}
 	for _, f := range l.fields {
 		if f.required && !given[f.key] {
-			c.Problem(node, "missing key %q%s", f.key, f.note())
+			c.Problem(node, "missing key %q%s", f.key, f.hint())
 		}
 	}
 	for _, g := range l.groups() {
@@ -219,14 +220,11 @@ func (c *Context) checkGroup(node *yaml.Node, g group) {
 			found = append(found, node.Content[i])
 		}
 	}
-	quantity, name := "at most", ""
+	quantity := "at most"
 	if g.required {
 		quantity = "exactly"
 	}
-	if g.name != "" {
-		name = " as the " + g.name
-	}
-	wanted := fmt.Sprintf("%s one of %s%s", quantity, strings.Join(g.keys, ", "), name)
+	wanted := fmt.Sprintf("%s one of %s as the %s", quantity, strings.Join(g.keys, ", "), g.name)
 	if len(found) == 0 && g.required {
 		c.Problem(node, "missing key: give %s", wanted)
 	}

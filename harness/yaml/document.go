@@ -16,7 +16,7 @@ import (
 // Node is a node of a YAML document.
 type Node = yaml.Node
 
-// The kinds of nodes, and the style of lists and mappings in brackets.
+// The kinds of nodes.
 const (
 	ScalarNode   = yaml.ScalarNode
 	SequenceNode = yaml.SequenceNode
@@ -35,25 +35,28 @@ func (d *Document) File() string { return d.file }
 // Root is the outermost node.
 func (d *Document) Root() *yaml.Node { return d.root }
 
-// Parse parses a file. Its error is a Problems with all mistakes in the form: invalid YAML, and YAML that the
-// package refuses. After some mistakes, Parse returns both a document and the error, so that the caller can
-// report mistakes in the content, too.
-func Parse(file string, source []byte) (*Document, error) {
-	document, problems := parse(file, source)
-	return document, problems.Sorted().Err()
+// WithRoot returns the same file with another root, for example after placeholders were replaced.
+func (d *Document) WithRoot(root *yaml.Node) *Document { return &Document{file: d.file, root: root} }
+
+// PositionOf is the position of a node of the document.
+func (d *Document) PositionOf(node *yaml.Node) Position { return positionOf(d.file, node) }
+
+func positionOf(file string, node *yaml.Node) Position {
+	return Position{File: file, Line: max(node.Line, 1), Column: max(node.Column, 1)}
 }
 
 // Load parses a file and decodes it. It returns the mistakes of both.
 func Load(file string, source []byte, target any) Problems {
-	document, problems := parse(file, source)
+	document, problems := Parse(file, source)
 	if document != nil {
 		problems = append(problems, Decode(document, target)...)
 	}
 	return problems.Sorted()
 }
 
-// parse is Parse with Problems in place of an error.
-func parse(file string, source []byte) (*Document, Problems) {
+// Parse parses a file, and reports invalid YAML and YAML that the package refuses. After some mistakes it still returns
+// a document, so that the caller can report mistakes in the content, too.
+func Parse(file string, source []byte) (*Document, Problems) {
 	at := func(line, column int, format string, args ...any) Problems {
 		return Problems{{Position{file, line, column}, fmt.Sprintf(format, args...)}}
 	}
@@ -70,12 +73,11 @@ func parse(file string, source []byte) (*Document, Problems) {
 		return nil, at(1, 1, "the file is empty: expected one YAML document")
 	}
 	if second != nil {
-		return nil, at(max(second.Line, 1), max(second.Column, 1),
-			"a second YAML document: expected exactly one in a file")
+		return nil, at(max(second.Line, 1), max(second.Column, 1), "a second YAML document: expected exactly one in a file")
 	}
-	form := formCheck{file: file}
-	form.check(root)
-	return &Document{file: file, root: root}, form.problems
+	c := &Context{file: file}
+	c.reportUnsupported(root)
+	return &Document{file: file, root: root}, c.problems.Sorted()
 }
 
 // readNodes reads the first document, and the second one if there is one. It does not expand aliases.
@@ -137,8 +139,8 @@ func explainSyntax(err error, source []byte) (line int, message string) {
 	return line, message
 }
 
-// firstLineWith finds the line of an error for which the library names the beginning of the block. It is the
-// first line after which a shortened file has the same error.
+// firstLineWith finds the line of an error that the library reports at the beginning of the block. It searches for the
+// shortest beginning of the file that has the same error.
 func firstLineWith(err error, source []byte) int {
 	lines := bytes.SplitAfter(source, []byte("\n"))
 	return 1 + sort.Search(len(lines)-1, func(i int) bool {
@@ -156,9 +158,4 @@ func lineOfTab(source []byte) (int, bool) {
 		}
 	}
 	return 0, false
-}
-
-// WithRoot is the same file with another root, for example after values were put into a template.
-func (d *Document) WithRoot(root *yaml.Node) *Document {
-	return &Document{file: d.file, root: root}
 }

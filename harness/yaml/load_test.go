@@ -51,7 +51,7 @@ func TestAFileWithoutMistakesIsDecodedWhole(t *testing.T) {
 			{Name: "a", At: at(12, 31), Value: nested{At: at(12, 34), SQL: "select 2\n"}},
 		}},
 		Row:   &yaml.Value{At: at(13, 6), Source: "null"},
-		Reply: &reply{Silence: "hang"},
+		Reply: &reply{Word: "hang"},
 		Steps: []step{
 			{At: at(16, 5), Name: "kill", Body: &killStep{Worker: "a"}},
 			{At: at(17, 5), Name: "run", Body: &runStep{
@@ -85,8 +85,8 @@ func TestFormIsCheckedBeforeContent(t *testing.T) {
 		"- a\n- c\nb: 1\n":                  "f:3:1: not YAML: did not find expected '-' indicator",
 		"a: 1\nb: @x\n":                     "f:2:1: not YAML: found character that cannot start any token: quote",
 	} {
-		if _, err := yaml.Parse("f", []byte(source)); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("%q gives\n%v\nwant\n%s", source, err, want)
+		if _, problems := yaml.Parse("f", []byte(source)); !strings.HasPrefix(problems.Error(), want) {
+			t.Errorf("%q gives\n%v\nwant\n%s", source, problems, want)
 		}
 	}
 }
@@ -95,8 +95,8 @@ func TestUnusualButValidYAMLIsAccepted(t *testing.T) {
 	for _, source := range []string{
 		"a: |\n  x\n  \ty\n", "\ufeffa: 1\n", "a: 1\r\nb:\r\n  c: 1\r\n", "---\na: 1\n...\n", "yes: 1\ny: 2\n",
 	} {
-		if _, err := yaml.Parse("f", []byte(source)); err != nil {
-			t.Errorf("%q: %v", source, err)
+		if _, problems := yaml.Parse("f", []byte(source)); len(problems) > 0 {
+			t.Errorf("%q: %v", source, problems)
 		}
 	}
 }

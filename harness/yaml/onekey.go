@@ -2,6 +2,7 @@ package yaml
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -15,8 +16,8 @@ type Kind struct {
 }
 
 // DecodeOneKey decodes a mapping whose only key is one of the kinds. It returns the key, and its value as the
-// pointer that Kind.New made. If there is a mistake, DecodeOneKey reports it and returns false.
-func DecodeOneKey(c *Context, node *yaml.Node, kinds []Kind) (name string, body any, ok bool) {
+// pointer that Kind.New made. The value is nil if no kind fits.
+func DecodeOneKey(c *Context, node *yaml.Node, kinds []Kind) (name string, body any) {
 	names := make([]string, 0, len(kinds))
 	for _, kind := range kinds {
 		names = append(names, kind.Name)
@@ -30,41 +31,30 @@ func DecodeOneKey(c *Context, node *yaml.Node, kinds []Kind) (name string, body 
 			}
 		}
 		c.expected(node, wanted, advice)
-		return "", nil, false
+		return "", nil
 	}
 	pairs, _ := c.entries(node, rules{})
 	if len(pairs) == 0 {
 		c.Problem(node, "expected %s, got no key", wanted)
-		return "", nil, false
+		return "", nil
 	}
-	ok = len(pairs) == 1
 	for i, p := range pairs {
-		kind, known := kindNamed(kinds, p.key.Value)
 		switch {
-		case !known:
+		case !slices.Contains(names, p.key.Value):
 			c.Problem(p.key, "%s", Unknown("key", p.key.Value, names))
-			ok = false
 			if nearest, near := Nearest(p.key.Value, names); near && len(pairs) == 1 {
-				kind, _ = kindNamed(kinds, nearest) // to find further mistakes in the value
-				name, body = kind.Name, kind.New()
-				c.Decode(p.value, body)
+				name = nearest // to find further mistakes in the value
 			}
 		case i > 0:
 			c.Problem(p.key, "%s beside %s: expected one key; check the indentation",
 				quote(p.key.Value), quote(pairs[0].key.Value))
 		default:
-			name, body = kind.Name, kind.New()
-			ok = c.Decode(p.value, body) && ok
+			name = p.key.Value
 		}
 	}
-	return name, body, ok
-}
-
-func kindNamed(kinds []Kind, name string) (Kind, bool) {
-	for _, kind := range kinds {
-		if kind.Name == name {
-			return kind, true
-		}
+	if name != "" {
+		body = kinds[slices.Index(names, name)].New()
+		c.Decode(pairs[0].value, body)
 	}
-	return Kind{}, false
+	return name, body
 }

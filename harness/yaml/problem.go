@@ -14,6 +14,9 @@ type Position struct {
 	Column int
 }
 
+// StartOf is the position for a problem of a whole file.
+func StartOf(file string) Position { return Position{File: file, Line: 1, Column: 1} }
+
 // String is the position as file:line:column.
 func (p Position) String() string { return fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column) }
 

@@ -49,26 +49,26 @@ type common struct {
 
 // reply is a word or a mapping.
 type reply struct {
-	Silence string
-	Answer  answer
+	Word   string
+	Answer answer
 }
 
 type answer struct {
 	Status int `key:"status,required" doc:"HTTP status."`
 }
 
-var silences = []string{"hang", "reset"}
+var replyWords = []string{"hang", "reset"}
 
 func (r *reply) DecodeStrict(c *yaml.Context, node *yaml.Node) {
 	if node.Kind == yaml.ScalarNode {
-		r.Silence, _ = c.Word(node, "reply", silences)
+		r.Word, _ = c.Word(node, "reply", replyWords)
 		return
 	}
 	c.Decode(node, &r.Answer)
 }
 
 func (*reply) StrictSchema(g *yaml.Generator) map[string]any {
-	word := map[string]any{"enum": silences}
+	word := map[string]any{"enum": replyWords}
 	return map[string]any{"oneOf": []any{word, g.SchemaOf(answer{})}}
 }
 
@@ -95,7 +95,7 @@ var stepKinds = []yaml.Kind{
 
 func (s *step) DecodeStrict(c *yaml.Context, node *yaml.Node) {
 	s.At = c.PositionOf(node)
-	s.Name, s.Body, _ = yaml.DecodeOneKey(c, node, stepKinds)
+	s.Name, s.Body = yaml.DecodeOneKey(c, node, stepKinds)
 }
 
 func (*step) StrictSchema(g *yaml.Generator) map[string]any { return g.OneKey(stepKinds) }

@@ -28,9 +28,9 @@ const (
 )
 
 var (
-	integerForm = regexp.MustCompile(`^-?(0|[1-9][0-9]*)$`)
-	decimalForm = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$`)
-	yesNoForm   = regexp.MustCompile(`^(?i:yes|no|on|off)$`)
+	integerPattern = regexp.MustCompile(`^-?(0|[1-9][0-9]*)$`)
+	decimalPattern = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$`)
+	yesNoPattern   = regexp.MustCompile(`^(?i:yes|no|on|off)$`)
 )
 
 const quotedStyles = yaml.DoubleQuotedStyle | yaml.SingleQuotedStyle |
@@ -52,14 +52,14 @@ func kindOf(node *yaml.Node) scalarKind {
 		return dateScalar
 	case "!!int", "!!float":
 		switch {
-		case integerForm.MatchString(node.Value):
+		case integerPattern.MatchString(node.Value):
 			return integerScalar
-		case decimalForm.MatchString(node.Value):
+		case decimalPattern.MatchString(node.Value):
 			return decimalScalar
 		}
 		return oddNumberScalar
 	}
-	if yesNoForm.MatchString(node.Value) {
+	if yesNoPattern.MatchString(node.Value) {
 		return yesNoScalar
 	}
 	return textScalar
@@ -92,7 +92,7 @@ func describe(node *yaml.Node) string {
 // expected reports that a node is not of the expected kind. The advice may be empty.
 func (c *Context) expected(node *yaml.Node, what, advice string) {
 	if node.Kind == yaml.AliasNode {
-		return // the check of the form has reported it
+		return // reportUnsupported has reported it
 	}
 	if advice != "" {
 		advice = ": " + advice
@@ -100,7 +100,6 @@ func (c *Context) expected(node *yaml.Node, what, advice string) {
 	c.Problem(node, "expected %s, got %s%s", what, describe(node), advice)
 }
 
-// text reads a scalar that is a text.
 func (c *Context) text(node *yaml.Node) (string, bool) {
 	if node.Kind != yaml.ScalarNode {
 		c.expected(node, "text", "")
@@ -133,10 +132,9 @@ func (c *Context) bool(node *yaml.Node) (value, ok bool) {
 	return false, false
 }
 
-// integer reads an integer.
 func (c *Context) integer(node *yaml.Node) (int64, bool) {
 	if node.Kind != yaml.ScalarNode || kindOf(node) != integerScalar {
-		advice := unquoteAdvice(node, integerForm.MatchString)
+		advice := unquoteAdvice(node, integerPattern.MatchString)
 		if node.Kind == yaml.ScalarNode && kindOf(node) == oddNumberScalar {
 			advice = plainDigits
 		}
@@ -151,11 +149,8 @@ func (c *Context) integer(node *yaml.Node) (int64, bool) {
 	return number, true
 }
 
-// durationPattern matches what Go's time.ParseDuration accepts, except a sign and a 0 without a unit. The
-// schema has it, too.
-const durationPattern = `^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$`
-
-var durationForm = regexp.MustCompile(durationPattern)
+// durationPattern matches what Go's time.ParseDuration accepts, except a sign and a 0 without a unit.
+var durationPattern = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$`)
 
 const durationWanted = "a duration such as 3s or 250ms"
 
@@ -166,11 +161,10 @@ func (c *Context) duration(node *yaml.Node) (time.Duration, bool) {
 	}
 	switch kindOf(node) {
 	case integerScalar, decimalScalar, oddNumberScalar:
-		c.expected(node, durationWanted,
-			fmt.Sprintf("add a unit, as in %ss", shorten(node.Value)))
+		c.expected(node, durationWanted, fmt.Sprintf("add a unit, as in %ss", shorten(node.Value)))
 		return 0, false
 	case textScalar:
-		if !durationForm.MatchString(node.Value) {
+		if !durationPattern.MatchString(node.Value) {
 			break
 		}
 		duration, err := time.ParseDuration(node.Value)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path"
 	"reflect"
 	"slices"
@@ -26,8 +27,8 @@ func (g *Generator) Kinds() []Kind { return g.kinds }
 // refuses duplicate keys, 1.0 as an integer, and durations outside min and max. Schema panics if Decode can't
 // decode the type.
 //
-// Placeholder is a pattern for texts that may stand for any scalar, as they are replaced before Decode; empty for none.
-// Kinds must be those that Decode gets.
+// Any scalar may instead be a text that matches the pattern placeholder, unless that is empty. The caller replaces
+// such texts before Decode. Kinds must be those that Decode gets.
 func Schema(root any, title, description, placeholder string, kinds ...Kind) []byte {
 	g := &Generator{
 		names: map[reflect.Type]string{}, types: map[string]reflect.Type{}, defs: map[string]any{},
@@ -40,9 +41,7 @@ func Schema(root any, title, description, placeholder string, kinds ...Kind) []b
 	if description != "" {
 		schema["description"] = description
 	}
-	for key, value := range g.SchemaOf(root) {
-		schema[key] = value
-	}
+	maps.Copy(schema, g.SchemaOf(root))
 	if len(g.defs) > 0 {
 		schema["$defs"] = g.defs
 	}
@@ -97,13 +96,13 @@ func (g *Generator) ofType(t reflect.Type, r rules) map[string]any {
 	}
 	zero := reflect.New(t).Interface()
 	if custom, ok := zero.(ruleDecoder); ok {
-		return custom.schemaRuled(g, r)
+		return custom.schemaWithRules(g, r)
 	}
 	if custom, ok := zero.(Decoder); ok {
 		return g.define(t, func() map[string]any { return custom.StrictSchema(g) })
 	}
 	if t == durationType {
-		return g.orPlaceholder(map[string]any{"type": "string", "pattern": durationPattern})
+		return g.orPlaceholder(map[string]any{"type": "string", "pattern": durationPattern.String()})
 	}
 	switch t.Kind() {
 	case reflect.Struct:
@@ -113,15 +112,6 @@ func (g *Generator) ofType(t reflect.Type, r rules) map[string]any {
 		return addBounds(schema, r, "minItems", "maxItems")
 	}
 	return g.orPlaceholder(scalarSchema(t, r))
-}
-
-func (g *Generator) mapSchema(element reflect.Type, r rules) map[string]any {
-	values := g.ofType(element, r.elements())
-	schema := map[string]any{"type": "object", "additionalProperties": values}
-	if r.names {
-		schema["propertyNames"] = map[string]any{"pattern": nameForm.String()}
-	}
-	return addBounds(schema, r, "minProperties", "maxProperties")
 }
 
 func scalarSchema(t reflect.Type, r rules) map[string]any {
@@ -222,12 +212,16 @@ func addGroup(schema map[string]any, g group) map[string]any {
 	return schema
 }
 
-func (t *Text) schemaRuled(g *Generator, r rules) map[string]any {
+func (t *Text) schemaWithRules(g *Generator, r rules) map[string]any {
 	return g.orPlaceholder(textSchema(r))
 }
 
-func (m *Map[T]) schemaRuled(g *Generator, r rules) map[string]any {
-	return g.mapSchema(m.element(), r)
+func (m *Map[T]) schemaWithRules(g *Generator, r rules) map[string]any {
+	schema := map[string]any{"type": "object", "additionalProperties": g.ofType(reflect.TypeFor[T](), r.elements())}
+	if r.names {
+		schema["propertyNames"] = map[string]any{"pattern": namePattern.String()}
+	}
+	return addBounds(schema, r, "minProperties", "maxProperties")
 }
 
-func (v *Value) schemaRuled(*Generator, rules) map[string]any { return map[string]any{} }
+func (v *Value) schemaWithRules(*Generator, rules) map[string]any { return map[string]any{} }

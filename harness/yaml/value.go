@@ -3,7 +3,6 @@ package yaml
 import (
 	"encoding/json"
 	"fmt"
-	"reflect"
 	"strconv"
 	"strings"
 
@@ -19,12 +18,9 @@ type Text struct {
 // String is the text alone.
 func (t Text) String() string { return t.Value }
 
-func (t *Text) decodeRuled(c *Context, node *yaml.Node, r rules) {
+func (t *Text) decodeWithRules(c *Context, node *yaml.Node, r rules) {
 	t.At = c.PositionOf(node)
-	if text, ok := c.text(node); ok {
-		c.checkText(node, text, r)
-		t.Value = text // even a refused text: see decodeScalar
-	}
+	c.decodeWithRules(node, &t.Value, r)
 }
 
 // Entry is one key of a Map, with its value.
@@ -63,14 +59,12 @@ func (m Map[T]) Names() []string {
 // Len is the number of keys.
 func (m Map[T]) Len() int { return len(m.Entries) }
 
-func (m *Map[T]) element() reflect.Type { return reflect.TypeFor[T]() }
-
-func (m *Map[T]) decodeRuled(c *Context, node *yaml.Node, r rules) {
+func (m *Map[T]) decodeWithRules(c *Context, node *yaml.Node, r rules) {
 	m.At = c.PositionOf(node)
 	pairs, _ := c.entries(node, r)
 	for _, p := range pairs {
 		entry := Entry[T]{Name: p.key.Value, At: c.PositionOf(p.key)}
-		c.decodeRuled(p.value, &entry.Value, r.elements())
+		c.decodeWithRules(p.value, &entry.Value, r.elements())
 		m.Entries = append(m.Entries, entry)
 	}
 }
@@ -132,16 +126,16 @@ func (v Value) String() string {
 
 const valueWanted = "a value"
 
-func (v *Value) decodeRuled(c *Context, node *yaml.Node, _ rules) {
+func (v *Value) decodeWithRules(c *Context, node *yaml.Node, _ rules) {
 	v.At = c.PositionOf(node)
 	switch node.Kind {
 	case yaml.SequenceNode:
 		var list []Value
-		c.decodeRuled(node, &list, rules{})
+		c.Decode(node, &list)
 		v.Data = list
 	case yaml.MappingNode:
 		var mapping Map[Value]
-		c.decodeRuled(node, &mapping, rules{})
+		c.Decode(node, &mapping)
 		v.Data = mapping
 	case yaml.ScalarNode:
 		v.Source = node.Value

@@ -1,6 +1,7 @@
 package yaml
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"regexp"
@@ -23,24 +24,9 @@ type field struct {
 	key        string
 	doc        string
 	required   bool
-	exactlyOne string
-	atMostOne  string
+	group      string // the tag one or most
+	exactlyOne bool   // the tag is one
 	rules      rules
-}
-
-// rules are the tags that limit a field's value.
-type rules struct {
-	name    string // the key, for messages
-	enum    []string
-	pattern *regexp.Regexp
-	names   bool // the tag keys:"names"
-	min     *int64
-	max     *int64
-}
-
-// elements returns the rules for the elements of a list or map. Min and max are for the list or map itself.
-func (r rules) elements() rules {
-	return rules{name: r.name, enum: r.enum, pattern: r.pattern}
 }
 
 // layout describes what a struct accepts.
@@ -81,7 +67,8 @@ func fieldOf(f reflect.StructField, tag string) field {
 	key, option, _ := strings.Cut(tag, ",")
 	result := field{
 		index: f.Index, key: key, doc: f.Tag.Get("doc"), required: option == "required",
-		exactlyOne: f.Tag.Get("one"), atMostOne: f.Tag.Get("most"), rules: rules{name: key},
+		group: cmp.Or(f.Tag.Get("one"), f.Tag.Get("most")), exactlyOne: f.Tag.Get("one") != "",
+		rules: rules{name: key},
 	}
 	if enum, ok := f.Tag.Lookup("enum"); ok {
 		result.rules.enum = strings.Split(enum, ",")
@@ -148,17 +135,10 @@ type group struct {
 func (l layout) groups() []group {
 	var groups []group
 	for _, f := range l.fields {
-		for _, g := range []group{{name: f.exactlyOne, required: true}, {name: f.atMostOne}} {
-			if g.name == "" {
-				continue
-			}
-			i := slices.IndexFunc(groups, func(known group) bool {
-				return known.name == g.name && known.required == g.required
-			})
-			if i < 0 {
-				groups, i = append(groups, g), len(groups)
-			}
+		if i := slices.IndexFunc(groups, func(g group) bool { return g.name == f.group }); i >= 0 {
 			groups[i].keys = append(groups[i].keys, f.key)
+		} else if f.group != "" {
+			groups = append(groups, group{name: f.group, keys: []string{f.key}, required: f.exactlyOne})
 		}
 	}
 	return groups
@@ -167,8 +147,8 @@ func (l layout) groups() []group {
 // sentenceEnd matches a full stop before a capital letter, and so not the one in "e.g. in".
 var sentenceEnd = regexp.MustCompile(`\. \p{Lu}`)
 
-// note is the first sentence of a field's doc, in brackets for the end of a message.
-func (f field) note() string {
+// hint is the first sentence of a field's doc, in parentheses, for the end of a message.
+func (f field) hint() string {
 	sentence := f.doc
 	if end := sentenceEnd.FindStringIndex(sentence); end != nil {
 		sentence = sentence[:end[0]]
@@ -179,7 +159,7 @@ func (f field) note() string {
 	}
 	first, size := utf8.DecodeRuneInString(sentence)
 	second, _ := utf8.DecodeRuneInString(sentence[size:])
-	if !unicode.IsUpper(second) { // not for HTTP
+	if !unicode.IsUpper(second) { // keep an acronym such as HTTP
 		sentence = string(unicode.ToLower(first)) + sentence[size:]
 	}
 	return " (" + sentence + ")"

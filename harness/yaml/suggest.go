@@ -22,7 +22,7 @@ func Nearest(word string, candidates []string) (string, bool) {
 	return best, bestDistance >= 0
 }
 
-// distanceTo is the number of edits between two words, and whether they are similar: the switch has the rules.
+// distanceTo returns the number of edits between two words, and whether they are similar enough for a suggestion.
 func distanceTo(word, candidate string) (int, bool) {
 	short, long := utf8.RuneCountInString(word), utf8.RuneCountInString(candidate)
 	if short > long {
@@ -47,7 +47,7 @@ func distanceTo(word, candidate string) (int, bool) {
 	return distance, distance <= long/3
 }
 
-// transposed reports whether the words differ only in the order of two neighbouring letters.
+// transposed reports whether the words differ only in the order of two adjacent letters.
 func transposed(word, other string) bool {
 	a, b := []rune(word), []rune(other)
 	if len(a) != len(b) {

@@ -10,8 +10,23 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// nameForm matches a name that can be part of a path, of a URL, and of ${NAME.url}.
-var nameForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]*$`)
+// rules are the tags that limit a field's value.
+type rules struct {
+	name    string // the key, for messages
+	enum    []string
+	pattern *regexp.Regexp
+	names   bool // the tag keys:"names"
+	min     *int64
+	max     *int64
+}
+
+// elements returns the rules for the elements of a list or map. Min and max are for the list or map itself.
+func (r rules) elements() rules {
+	return rules{name: r.name, enum: r.enum, pattern: r.pattern}
+}
+
+// namePattern matches a name that can be part of a path, of a URL, and of ${NAME.url}.
+var namePattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]*$`)
 
 // checkText checks a text against enum, pattern, min and max.
 func (c *Context) checkText(node *yaml.Node, text string, r rules) bool {
@@ -21,8 +36,7 @@ func (c *Context) checkText(node *yaml.Node, text string, r rules) bool {
 		return false
 	}
 	if r.pattern != nil && !r.pattern.MatchString(text) {
-		c.Problem(node, "expected text of the form %s%s, got %s",
-			r.pattern, forName(r.name), quote(text))
+		c.Problem(node, "expected text of the form %s%s, got %s", r.pattern, forName(r.name), quote(text))
 		return false
 	}
 	count := int64(utf8.RuneCountInString(text))

@@ -6,26 +6,17 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// formCheck looks for YAML that the package refuses, in a whole document.
-type formCheck struct {
-	file     string
-	problems Problems
-}
-
-func (f *formCheck) problem(node *yaml.Node, format string, args ...any) {
-	f.problems = append(f.problems, problemAt(f.file, node, format, args...))
-}
-
-func (f *formCheck) check(node *yaml.Node) {
+// reportUnsupported reports YAML that the package refuses, in a node and all nodes below it.
+func (c *Context) reportUnsupported(node *yaml.Node) {
 	if why := nodeProblem(node); why != "" {
-		f.problem(node, "%s", why)
+		c.Problem(node, "%s", why)
 	}
 	if node.Kind == yaml.MappingNode {
-		f.checkKeys(node)
+		c.checkKeys(node)
 	}
 	for i, inner := range node.Content {
 		if node.Kind != yaml.MappingNode || i%2 == 1 {
-			f.check(inner)
+			c.reportUnsupported(inner)
 		}
 	}
 }
@@ -46,17 +37,16 @@ func nodeProblem(node *yaml.Node) string {
 	return what + " are not supported: write the value out"
 }
 
-func (f *formCheck) checkKeys(node *yaml.Node) {
+func (c *Context) checkKeys(node *yaml.Node) {
 	first := make(map[string]*yaml.Node, len(node.Content)/2)
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		key := node.Content[i]
 		if message := keyProblem(key); message != "" {
-			f.problem(key, "%s", message)
+			c.Problem(key, "%s", message)
 			continue
 		}
 		if earlier, ok := first[key.Value]; ok {
-			f.problem(key, "duplicate key %s: first used on line %d",
-				quote(key.Value), earlier.Line)
+			c.Problem(key, "duplicate key %s: first used on line %d", quote(key.Value), earlier.Line)
 			continue
 		}
 		first[key.Value] = key
@@ -81,11 +71,4 @@ func keyProblem(key *yaml.Node) string {
 		return "expected text as a key, got nothing"
 	}
 	return fmt.Sprintf("expected text as a key, got %s: quote it", describe(key))
-}
-
-func problemAt(file string, node *yaml.Node, format string, args ...any) Problem {
-	return Problem{
-		At:      Position{File: file, Line: max(node.Line, 1), Column: max(node.Column, 1)},
-		Message: fmt.Sprintf(format, args...),
-	}
 }
