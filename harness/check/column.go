@@ -23,15 +23,15 @@ func (c Column) Keyword() string {
 }
 
 func (c Column) judge(subject string, table Table) []Line {
-	name, expected := checkName(subject, c.Field), listText(c.Values)
+	title, expected := joinTitle(subject, c.Field), listText(c.Values)
 	values, problem := table.values(c.Field)
 	if problem != "" {
-		return []Line{inconclusiveLine(name, expected, "no such column", problem)}
+		return []Line{inconclusiveLine(title, expected, "no such column", problem)}
 	}
 	if c.AnyOrder { // equal sets then look equal
 		values = c.inExpectedOrder(values)
 	}
-	line := newLine(name, slices.EqualFunc(c.Values, values, Equal), expected, listText(values))
+	line := newLine(title, slices.EqualFunc(c.Values, values, Equal), expected, listText(values))
 	if line.Verdict == Pass {
 		return []Line{line}
 	}
@@ -40,7 +40,7 @@ func (c Column) judge(subject string, table Table) []Line {
 			line.Why = typeHint(c.Values[i], values[i])
 		}
 	}
-	patch, same := differences(briefTexts(c.Values), briefTexts(values), func(i, j int) bool {
+	patch, same := diffElements(briefTexts(c.Values), briefTexts(values), func(i, j int) bool {
 		return Equal(c.Values[i], values[j])
 	})
 	if same {

@@ -26,19 +26,19 @@ func (a Amount) String() string {
 }
 
 // CompareAmount checks how many there were of something.
-func CompareAmount(name string, expected Amount, actual int64) Line {
+func CompareAmount(title string, expected Amount, actual int64) Line {
 	passed := actual >= expected.Min && (expected.Max == nil || actual <= *expected.Max)
-	return newLine(name, passed, expected.String(), fmt.Sprint(actual))
+	return newLine(title, passed, expected.String(), fmt.Sprint(actual))
 }
 
-// Size expects this many rows.
-type Size Amount
+// RowCount expects this many rows.
+type RowCount Amount
 
-// Keyword is the comparison's word in a scenario.
-func (Size) Keyword() string { return "count" }
+// Keyword is the comparison's key in a scenario.
+func (RowCount) Keyword() string { return "count" }
 
-func (s Size) judge(subject string, table Table) []Line {
-	return []Line{table.compareCount(subject, Amount(s), int64(len(table.Rows)))}
+func (c RowCount) judge(subject string, table Table) []Line {
+	return []Line{table.compareCount(subject, Amount(c), int64(len(table.Rows)))}
 }
 
 // JournalCounts expects counts of a journal, such as {requests: 2, effects: 1}. Each count gives a line.
@@ -53,28 +53,28 @@ type ExpectedCount struct {
 // Keyword is the comparison's key in a scenario.
 func (JournalCounts) Keyword() string { return "count" }
 
-func (t JournalCounts) judge(subject string, table Table) []Line {
+func (c JournalCounts) judge(subject string, table Table) []Line {
 	var lines []Line
-	for _, expected := range t {
-		lines = append(lines, judgeTotal(checkName(subject, expected.Name), expected, table))
+	for _, expected := range c {
+		lines = append(lines, judgeCount(joinTitle(subject, expected.Name), expected, table))
 	}
 	return lines
 }
 
-func judgeTotal(name string, expected ExpectedCount, table Table) Line {
+func judgeCount(title string, expected ExpectedCount, table Table) Line {
 	var known []string
 	for _, actual := range table.Counts {
 		if actual.Name == expected.Name {
-			return table.compareCount(name, expected.Number, actual.Number)
+			return table.compareCount(title, expected.Number, actual.Number)
 		}
 		known = append(known, actual.Name)
 	}
-	return inconclusiveLine(name, expected.Number.String(), "no such count", yaml.Unknown("count", expected.Name, known))
+	return inconclusiveLine(title, expected.Number.String(), "no such count", yaml.Unknown("count", expected.Name, known))
 }
 
 // compareCount is the result for a count, with the rows if it is wrong.
-func (t Table) compareCount(name string, expected Amount, actual int64) Line {
-	line := CompareAmount(name, expected, actual)
+func (t Table) compareCount(title string, expected Amount, actual int64) Line {
+	line := CompareAmount(title, expected, actual)
 	if line.Verdict == Fail {
 		line.Difference = t.compactListing()
 	}

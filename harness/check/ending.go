@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// Ending is how a worker's process ended: with an exit code, or by a signal.
+// Ending is how a worker's process ended: with an exit status, or by a signal.
 type Ending struct {
 	// Signal is the signal's name, with or without SIG; empty if the process exited by itself.
 	Signal string
-	// Exit is the exit code, if Signal is empty.
+	// Exit is the exit status, if Signal is empty.
 	Exit int
 }
 
@@ -28,18 +28,18 @@ func (e Ending) signal() string {
 
 // CompareEnding checks how a worker ended. Actual is nil if the worker still runs.
 func CompareEnding(worker string, expected Ending, actual *Ending) Line {
-	name := checkName(worker, "ended")
+	title := joinTitle(worker, "ended")
 	if actual == nil {
-		return newLine(name, false, expected.String(), "still running")
+		return newLine(title, false, expected.String(), "still running")
 	}
-	return newLine(name, expected.String() == actual.String(), expected.String(), actual.String())
+	return newLine(title, expected.String() == actual.String(), expected.String(), actual.String())
 }
 
-// CompareEnded checks whether a worker ended in any way. Actual is nil if the worker still runs.
-func CompareEnded(worker string, actual *Ending) Line {
-	name := checkName(worker, "ended")
+// CompareAnyEnding checks whether a worker ended in any way. Actual is nil if the worker still runs.
+func CompareAnyEnding(worker string, actual *Ending) Line {
+	title := joinTitle(worker, "ended")
 	if actual == nil {
-		return newLine(name, false, "any end", "still running")
+		return newLine(title, false, "any end", "still running")
 	}
-	return newLine(name, true, "any end", actual.String())
+	return newLine(title, true, "any end", actual.String())
 }

@@ -8,7 +8,7 @@ import (
 // Expectation is what a scenario expects of a table.
 type Expectation struct {
 	Comparison Comparison
-	// Title is the name that the scenario gives the check; empty if the subject is the name.
+	// Title is the title that the scenario gives the check; empty if the subject is the title.
 	Title string
 	// Requires is a table that must have rows, or else the check is inconclusive: "no send without an order" proves
 	// nothing if there are no orders. Nil if the scenario names none.
@@ -23,7 +23,7 @@ type RequiredRows struct {
 	Table Table
 }
 
-// Comparison is one way to check a table. The names and the number of its lines never depend on the table, so that a
+// Comparison is one way to check a table. The titles and the number of its lines never depend on the table, so that a
 // variant can name the check that must fail.
 type Comparison interface {
 	// Keyword is the comparison's key in a scenario.
@@ -31,8 +31,8 @@ type Comparison interface {
 	judge(subject string, table Table) []Line
 }
 
-// Compare checks a table. Subject is the table's name in the scenario. The lines are named after the subject, or after
-// the expectation's title.
+// Compare checks a table. Subject is the table's name in the scenario. The lines' titles begin with the subject, or
+// with the expectation's title.
 func Compare(subject string, table Table, expectation Expectation) []Line {
 	lines := compare(subject, table, expectation)
 	if expectation.Title == "" {
@@ -43,7 +43,7 @@ func Compare(subject string, table Table, expectation Expectation) []Line {
 		if len(lines) == 1 || !isPart {
 			part = ""
 		}
-		lines[i].Title = checkName(expectation.Title, part)
+		lines[i].Title = joinTitle(expectation.Title, part)
 	}
 	return lines
 }

@@ -22,7 +22,7 @@ type Line struct {
 	Difference []string `json:"difference,omitempty"`
 	// Exposes is the damage that the check shows in a negative control.
 	Exposes string `json:"exposes,omitempty"`
-	// AboutOutput marks a check of what a worker prints. That may be wrong, unlike a fact.
+	// AboutOutput marks a check of what a worker prints or replies. Unlike a fact, that may be untrue.
 	AboutOutput bool `json:"about_output,omitempty"`
 }
 
@@ -73,8 +73,8 @@ func Explain(line Line) []string {
 }
 
 // newLine is a line that passed or failed.
-func newLine(name string, passed bool, expected, actual string) Line {
-	line := Line{Verdict: Fail, Title: name, Expected: Shorten(expected), Actual: Shorten(actual)}
+func newLine(title string, passed bool, expected, actual string) Line {
+	line := Line{Verdict: Fail, Title: title, Expected: Shorten(expected), Actual: Shorten(actual)}
 	if passed {
 		line.Verdict = Pass
 	} else {
@@ -83,15 +83,11 @@ func newLine(name string, passed bool, expected, actual string) Line {
 	return line
 }
 
-// inconclusiveLine is an inconclusive line.
-func inconclusiveLine(name, expected, actual, why string) Line {
-	return Line{
-		Verdict: Inconclusive, Title: name,
-		Expected: Shorten(expected), Actual: Shorten(actual), Why: why,
-	}
+func inconclusiveLine(title, expected, actual, why string) Line {
+	return Line{Verdict: Inconclusive, Title: title, Expected: Shorten(expected), Actual: Shorten(actual), Why: why}
 }
 
-// checkName joins the names of a subject and of a part of it: "task state".
-func checkName(subject string, part string) string {
+// joinTitle joins the names of a subject and of a part of it: "task state".
+func joinTitle(subject, part string) string {
 	return strings.TrimSpace(subject + " " + part)
 }

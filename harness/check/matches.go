@@ -17,14 +17,14 @@ type Matches struct {
 func (Matches) Keyword() string { return "matches" }
 
 func (m Matches) judge(subject string, table Table) []Line {
-	name := checkName(subject, m.Field)
+	title := joinTitle(subject, m.Field)
 	expected := "/" + m.Pattern.String() + "/"
 	values, problem := table.values(m.Field)
 	if problem != "" {
-		return []Line{inconclusiveLine(name, expected, "no such column", problem)}
+		return []Line{inconclusiveLine(title, expected, "no such column", problem)}
 	}
 	if len(values) == 0 {
-		return []Line{inconclusiveLine(name, expected, "no rows", "there was no value to check")}
+		return []Line{inconclusiveLine(title, expected, "no rows", "there was no value to check")}
 	}
 	var mismatches []string
 	for i, value := range values {
@@ -37,7 +37,7 @@ func (m Matches) judge(subject string, table Table) []Line {
 	if len(values) == 1 {
 		actual = Text(values[0])
 	}
-	line := newLine(name, len(mismatches) == 0, expected, actual)
+	line := newLine(title, len(mismatches) == 0, expected, actual)
 	line.Difference = nil
 	if len(values) > 1 {
 		line.Difference = truncateLines(mismatches, "values")

@@ -36,7 +36,7 @@ func TestEverythingEqualsItself(t *testing.T) {
 		}
 		shuffled := rapid.Permutation(values).Draw(t, "shuffled")
 		for _, comparison := range []check.Comparison{
-			column(values...), set(shuffled...), rows, maps, check.Size(exactly(int64(len(values)))),
+			column(values...), set(shuffled...), rows, maps, check.RowCount(exactly(int64(len(values)))),
 		} {
 			if got := verdictOf(table, comparison); got != check.Pass {
 				t.Errorf("%s of itself: %s", comparison.Keyword(), got)

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// CompareStatus checks the HTTP status with which a worker answered a request, such as POST /webhooks. The expected
+// CompareStatus checks the HTTP status with which a worker replied to a request, such as POST /webhooks. The expected
 // status 0 stands for any 2xx. The actual status 0 means that no reply came.
 func CompareStatus(worker, request string, expected, actual int, body string) Line {
 	expectedText, actualText := fmt.Sprint(expected), fmt.Sprint(actual)
@@ -16,21 +16,20 @@ func CompareStatus(worker, request string, expected, actual int, body string) Li
 		actualText = "no reply"
 	}
 	passed := actual != 0 && actual == expected || expected == 0 && actual/100 == 2
-	line := newLine(checkName(worker, request), passed, expectedText, actualText)
+	line := newLine(joinTitle(worker, request), passed, expectedText, actualText)
 	if !passed && actual != 0 {
 		line.Difference = []string{"replied: " + Shorten(Text(body))}
 	}
 	return line
 }
 
-// CompareReply checks whether the body of a worker's reply contains a text as whole words. The result is marked as a
-// claim, because the worker may be wrong.
+// CompareReply checks whether the body of a worker's reply contains a text as whole words.
 func CompareReply(worker, text, body string) Line {
-	name := checkName(worker, "replies")
+	title := joinTitle(worker, "replies")
 	if strings.TrimSpace(text) == "" {
-		return inconclusiveLine(name, Text(text), "", "an empty string matches every reply")
+		return inconclusiveLine(title, Text(text), "", "an empty string matches every reply")
 	}
-	line := newLine(name, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
+	line := newLine(title, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
 	line.AboutOutput, line.Difference = true, nil
 	return line
 }

@@ -25,7 +25,7 @@ func (r Rows) judge(subject string, table Table) []Line {
 	if line.Verdict == Pass {
 		return []Line{line}
 	}
-	patch, same := differences(briefTexts(r), briefTexts(actual), func(i, j int) bool {
+	patch, same := diffElements(briefTexts(r), briefTexts(actual), func(i, j int) bool {
 		return matchers[i].matches(table.Rows[j])
 	})
 	line.Difference = append(line.Difference, patch...)
@@ -46,7 +46,7 @@ func (r Rows) judge(subject string, table Table) []Line {
 	return []Line{line}
 }
 
-// namedRow is an expected row that names its columns. It is false for a list.
+// namedRow returns a row that names its columns as a Map. It returns false for a list.
 func namedRow(row any) (Map, bool) {
 	switch v := row.(type) {
 	case Map:

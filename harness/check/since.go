@@ -26,34 +26,34 @@ func (s Since) Keyword() string {
 }
 
 func (s Since) judge(subject string, now Table) []Line {
-	name, expected := checkName(subject, s.Field), strings.Replace(s.Keyword(), "_", " ", 1)+" "+s.Step
+	title, expected := joinTitle(subject, s.Field), strings.Replace(s.Keyword(), "_", " ", 1)+" "+s.Step
 	before, problem := s.Before.selectField(s.Field)
 	if !slices.Equal(s.Before.Columns, now.Columns) {
 		problem = fmt.Sprintf("the columns were %s and are now %s",
 			strings.Join(s.Before.Columns, ", "), strings.Join(now.Columns, ", "))
 	}
 	if problem != "" {
-		return []Line{inconclusiveLine(name, expected, "not comparable", problem)}
+		return []Line{inconclusiveLine(title, expected, "not comparable", problem)}
 	}
 	now, _ = now.selectField(s.Field)
 	if !s.Changed && before.empty() && now.empty() {
-		return []Line{inconclusiveLine(name, expected, "no rows",
+		return []Line{inconclusiveLine(title, expected, "no rows",
 			"there were no rows then and there are none now; to expect no rows, use `rows: []`")}
 	}
 	equal := func(a, b []any) bool { return slices.EqualFunc(a, b, Equal) }
-	patch, same := differences(briefTexts(before.namedRows()), briefTexts(now.namedRows()), func(i, j int) bool {
+	patch, same := diffElements(briefTexts(before.namedRows()), briefTexts(now.namedRows()), func(i, j int) bool {
 		return equal(before.Rows[i], now.Rows[j])
 	})
 	if s.Changed {
 		// The changed values are not printed: tokens and times vary, and evidence must be the same in each run.
-		line := newLine(name, !same, expected, changeText(!same))
+		line := newLine(title, !same, expected, changeText(!same))
 		if same {
 			line.Difference = now.compactListing()
 		}
 		return []Line{line}
 	}
 	unchanged := slices.EqualFunc(before.Rows, now.Rows, equal)
-	line := newLine(name, unchanged, expected, changeText(!unchanged))
+	line := newLine(title, unchanged, expected, changeText(!unchanged))
 	if !unchanged {
 		line.Difference = patch
 		if same {

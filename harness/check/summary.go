@@ -40,13 +40,10 @@ func (s Summary) Verdict() Verdict {
 	switch {
 	case s.Failed > 0:
 		return Fail
-	case s.Inconclusive > 0, s.NotRun > 0:
-		return Inconclusive
-	case s.Passed > 0:
-		return Pass
-	default:
+	case s.Inconclusive > 0, s.NotRun > 0, s.Passed == 0:
 		return Inconclusive
 	}
+	return Pass
 }
 
 // String is the last line of a run, such as "SUMMARY passed=76 failed=0". It has the other counts only if they are not

@@ -18,28 +18,22 @@ type Table struct {
 	Counts []NamedCount
 }
 
-// NamedCount is one named count.
+// NamedCount is one of a journal's counts.
 type NamedCount struct {
 	Name   string
 	Number int64
 }
 
-// column is the index of a column. The text says what is wrong if there is not exactly one column of this name.
-func (t Table) column(name string) (int, string) {
-	found := -1
-	for i, column := range t.Columns {
-		if column != name {
-			continue
-		}
-		if found >= 0 {
-			return -1, fmt.Sprintf("two columns are named %s: give them different names", name)
-		}
-		found = i
-	}
-	if found < 0 {
+// column returns the index of a column. There is a problem unless exactly one column has the name.
+func (t Table) column(name string) (index int, problem string) {
+	index = slices.Index(t.Columns, name)
+	switch {
+	case index < 0:
 		return -1, yaml.Unknown("column", name, t.Columns)
+	case slices.Contains(t.Columns[index+1:], name):
+		return -1, fmt.Sprintf("two columns are named %s: give them different names", name)
 	}
-	return found, ""
+	return index, ""
 }
 
 // values returns the values of one column: of the only one, if field is empty.
@@ -63,8 +57,8 @@ func (t Table) values(field string) ([]any, string) {
 
 // empty reports whether there are no rows, and all counts are 0.
 func (t Table) empty() bool {
-	for _, total := range t.Counts {
-		if total.Number != 0 {
+	for _, count := range t.Counts {
+		if count.Number != 0 {
 			return false
 		}
 	}
@@ -86,7 +80,7 @@ func (t Table) namedRows() []any {
 
 // compactListing lists the rows for a failed check. If the rows differ, it shows only the columns that vary.
 func (t Table) compactListing() []string {
-	if t.Counts != nil {
+	if t.Counts != nil { // a journal
 		t = t.selectColumns("worker", "call", "key", "ref", "outcome")
 	}
 	var varying []string

@@ -121,8 +121,7 @@ func briefTexts(rows []any) []string {
 
 // brief shortens long texts in a value.
 func brief(value any) any {
-	pairs, isMap := namedRow(value)
-	if isMap {
+	if pairs, isMap := namedRow(value); isMap {
 		short := make(Map, len(pairs))
 		for i, pair := range pairs {
 			short[i] = Pair{Key: pair.Key, Value: brief(pair.Value)}

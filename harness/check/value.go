@@ -59,30 +59,6 @@ func normalise(value any) any {
 		return v.Format(time.RFC3339Nano)
 	case []byte:
 		return `\x` + hex.EncodeToString(v)
-	default:
-		return normaliseCollection(value)
-	}
-}
-
-// normaliseFloat writes a float with as few digits as possible, so that 0.1 in a scenario equals 0.1 in a `numeric` and
-// in a `real`.
-func normaliseFloat(value float64, bits int) Number {
-	switch {
-	case math.IsInf(value, 1):
-		return "Infinity"
-	case math.IsInf(value, -1):
-		return "-Infinity"
-	default:
-		format := byte('f')
-		if size := math.Abs(value); size != 0 && (size < 1e-6 || size >= 1e21) {
-			format = 'e'
-		}
-		return Number(strconv.FormatFloat(value, format, -1, bits))
-	}
-}
-
-func normaliseCollection(value any) any {
-	switch v := value.(type) {
 	case []any:
 		values := make([]any, len(v))
 		for i, element := range v {
@@ -112,6 +88,22 @@ func normaliseCollection(value any) any {
 	}
 }
 
+// normaliseFloat writes a float with as few digits as possible, so that 0.1 in a scenario equals 0.1 in a `numeric` and
+// in a `real`.
+func normaliseFloat(value float64, bits int) Number {
+	switch {
+	case math.IsInf(value, 1):
+		return "Infinity"
+	case math.IsInf(value, -1):
+		return "-Infinity"
+	}
+	format := byte('f')
+	if size := math.Abs(value); size != 0 && (size < 1e-6 || size >= 1e21) {
+		format = 'e'
+	}
+	return Number(strconv.FormatFloat(value, format, -1, bits))
+}
+
 func sortedByKey(pairs Map) Map {
 	slices.SortStableFunc(pairs, func(a, b Pair) int { return strings.Compare(a.Key, b.Key) })
 	return pairs
@@ -123,14 +115,8 @@ func Equal(expected, actual any) bool { return equalNormalised(normalise(expecte
 
 func equalNormalised(expected, actual any) bool {
 	switch e := expected.(type) {
-	case nil, JSONNull:
+	case nil, JSONNull, bool, string:
 		return actual == expected
-	case bool:
-		a, isBool := actual.(bool)
-		return isBool && a == e
-	case string:
-		a, isText := actual.(string)
-		return isText && a == e
 	case int64, Number:
 		return equalNumbers(expected, actual)
 	case []any:
@@ -167,20 +153,13 @@ func isNumber(value any) bool {
 	}
 }
 
-// decimal is the exact value of a number. It is false for NaN and the infinities.
-func decimal(value any) (*big.Rat, bool) {
-	switch v := value.(type) {
-	case int64:
-		return new(big.Rat).SetInt64(v), true
-	case Number:
-		// big.Rat would accept a fraction such as 1/2.
-		if strings.Contains(string(v), "/") {
-			return nil, false
-		}
-		return new(big.Rat).SetString(string(v))
-	default:
+// decimal returns the exact value of a number. It returns false for NaN and the infinities.
+func decimal(number any) (*big.Rat, bool) {
+	text := fmt.Sprint(number)
+	if strings.Contains(text, "/") { // big.Rat would accept a fraction such as 1/2
 		return nil, false
 	}
+	return new(big.Rat).SetString(text)
 }
 
 // typeHint says how to write an expected value that differs from the actual one only by its type. It is empty if the

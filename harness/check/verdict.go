@@ -1,5 +1,8 @@
 // Package check compares actual values with what a scenario expects, and gives the results as lines of text. It reads
 // nothing, waits for nothing and prints nothing. A check that had nothing to compare is inconclusive, never a pass.
+//
+// Read expectation.go first: Compare checks a Table, with one of the comparisons in column.go, count.go, matches.go,
+// row.go, rows.go and since.go. The checks of a worker are in ending.go, output.go and reply.go. All return a Line.
 package check
 
 import "fmt"
@@ -41,18 +44,9 @@ func (v *Verdict) UnmarshalText(text []byte) error {
 // Worst combines verdicts. It is Fail if any is Fail, and otherwise Inconclusive if any is Inconclusive or there are
 // none.
 func Worst(verdicts ...Verdict) Verdict {
-	if len(verdicts) == 0 {
-		return Inconclusive
-	}
-	worst := Pass
+	var summary Summary
 	for _, verdict := range verdicts {
-		switch verdict {
-		case Fail:
-			return Fail
-		case Pass:
-		default:
-			worst = Inconclusive
-		}
+		summary.Add(verdict)
 	}
-	return worst
+	return summary.Verdict()
 }

@@ -29,7 +29,7 @@ func evaluateWorkers(
 	case step.Comparison.Ended != nil:
 		for _, worker := range workers {
 			if step.Comparison.Ended.Any {
-				lines = append(lines, check.CompareEnded(worker.Name, ending(worker)))
+				lines = append(lines, check.CompareAnyEnding(worker.Name, ending(worker)))
 			} else {
 				lines = append(lines, compareEnding(worker, wantedEnding(step.Comparison.Ended)))
 			}
@@ -40,7 +40,7 @@ func evaluateWorkers(
 		}
 	case step.Comparison.Count != nil:
 		printed := linesOf(workers)
-		lines = append(lines, inconclusiveIfTruncated(printed, check.CompareClaimCount(
+		lines = append(lines, inconclusiveIfTruncated(printed, check.CompareOutputCount(
 			subjectName(&step.Subject), *step.Comparison.Line, texts(printed), check.Amount(step.Comparison.Count.Amount))))
 	default:
 		for _, worker := range workers {
@@ -85,7 +85,7 @@ func linesOf(workers []*fixture.Worker) []process.Line {
 // checkPrinted checks that a worker has printed a text.
 func checkPrinted(worker *fixture.Worker, text string) check.Line {
 	printed := worker.Lines()
-	line := check.CompareClaim(worker.Name, text, texts(printed))
+	line := check.CompareOutput(worker.Name, text, texts(printed))
 	if line.Verdict == check.Pass {
 		worker.MarkBegun()
 		return line

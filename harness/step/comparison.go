@@ -40,7 +40,7 @@ func comparisonOf(
 // count converts a number of rows, or the numbers of a journal by name.
 func count(expected *scenario.Count) check.Comparison {
 	if expected.ByName == nil {
-		return check.Size(expected.Amount)
+		return check.RowCount(expected.Amount)
 	}
 	var totals check.JournalCounts
 	for _, entry := range expected.ByName.Entries {

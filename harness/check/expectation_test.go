@@ -10,7 +10,7 @@ import (
 func TestOfRefusesVacuousCheck(t *testing.T) {
 	of := func(table check.Table) check.Expectation {
 		return check.Expectation{
-			Comparison: check.Size(exactly(0)), Requires: &check.RequiredRows{Name: "orders", Table: table},
+			Comparison: check.RowCount(exactly(0)), Requires: &check.RequiredRows{Name: "orders", Table: table},
 		}
 	}
 	orders := tableOf("id", []any{int64(1)})
@@ -50,26 +50,26 @@ func TestExposes(t *testing.T) {
 FAIL negative control did not expose: the resend went out twice (expected=2, actual=1)
      row 1: {key: ntf-task-1}
 `},
-		{"several columns are one witness", "task", tableOf("state token", []any{"UNKNOWN", nil}),
+		{"several columns give one line", "task", tableOf("state token", []any{"UNKNOWN", nil}),
 			exposing(overwritten, nil), `
 ok   negative control exposes: the resend went out twice ` +
 				`(expected={state: UNKNOWN, token: null}, actual={state: UNKNOWN, token: null})
 `},
-		{"half a witness is none", "task", tableOf("state token", []any{"UNKNOWN", "a1"}),
+		{"all columns must show the damage", "task", tableOf("state token", []any{"UNKNOWN", "a1"}),
 			exposing(overwritten, nil), `
 FAIL negative control did not expose: the resend went out twice ` +
 				`(expected={state: UNKNOWN, token: null}, actual={state: UNKNOWN, token: a1})
 `},
-		{"the worker could not start: nothing is no witness", "sms", push(0, 0),
+		{"an empty journal shows no damage", "sms", push(0, 0),
 			exposing(check.JournalCounts{{Name: "effects", Number: exactly(0)}}, nil), `
 INCONCLUSIVE negative control exposes: the resend went out twice (expected=0, actual=0)
      an empty result proves nothing: use ` + "`of`" + ` to name the rows that must exist
 `},
-		{"an absence with its ground", "lost", tableOf("id"), exposing(check.Size(exactly(0)), orders),
+		{"no rows, with of", "lost", tableOf("id"), exposing(check.RowCount(exactly(0)), orders),
 			"ok   negative control exposes: the resend went out twice (expected=0, actual=0)\n"},
-		{"a witness over no rows fails", "attempts", outcomes(), exposing(check.Size(exactly(2)), nil),
+		{"rows are expected, but there are none", "attempts", outcomes(), exposing(check.RowCount(exactly(2)), nil),
 			"FAIL negative control did not expose: the resend went out twice (expected=2, actual=0)\n"},
-		{"a misspelt witness", "sms", push(2, 2),
+		{"a misspelt count", "sms", push(2, 2),
 			exposing(check.JournalCounts{{Name: "effect", Number: exactly(2)}}, nil), `
 INCONCLUSIVE negative control exposes: the resend went out twice (expected=2, actual=no such count)
      unknown count "effect": did you mean "effects"? valid: effects, requests

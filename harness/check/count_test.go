@@ -18,9 +18,9 @@ func push(requests, sends int64) check.Table {
 
 func TestCount(t *testing.T) {
 	runCases(t, []comparisonCase{
-		{"holds", "attempts", outcomes("A", "B"), expecting(check.Size(exactly(2))),
+		{"holds", "attempts", outcomes("A", "B"), expecting(check.RowCount(exactly(2))),
 			"ok   attempts (expected=2, actual=2)\n"},
-		{"fails and shows the rows", "attempts", outcomes("A", "B"), expecting(check.Size(exactly(1))), `
+		{"fails and shows the rows", "attempts", outcomes("A", "B"), expecting(check.RowCount(exactly(1))), `
 FAIL attempts (expected=1, actual=2)
      row 1: {outcome: A}
      row 2: {outcome: B}

@@ -9,7 +9,7 @@ import (
 	"lostreply/harness/check"
 )
 
-func TestCompareClaim(t *testing.T) {
+func TestCompareOutput(t *testing.T) {
 	output := []string{"W b CLAIMED task=1 attempt=12 action=SEND", "W b RESULT STALE", ""}
 	for _, c := range []struct {
 		name, text string
@@ -32,7 +32,7 @@ FAIL b prints (expected="attempt=1", actual="W b CLAIMED task=1 attempt=12 actio
 		{"the word after its beginning", "ab", []string{"abc ab"}, `
 ok   b prints (expected=ab, actual="abc ab")
 `},
-		{"silence", "RESULT SENT", nil, `
+		{"no output", "RESULT SENT", nil, `
 FAIL b prints (expected="RESULT SENT", actual=no output)
 `},
 		{"empty text", " ", output, `
@@ -41,19 +41,19 @@ INCONCLUSIVE b prints (expected=" ", actual=)
 `},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			line := check.CompareClaim("b", c.text, c.lines)
+			line := check.CompareOutput("b", c.text, c.lines)
 			got := printed([]check.Line{line})
 			if diff := cmp.Diff(strings.TrimPrefix(c.want, "\n"), got); diff != "" {
 				t.Errorf("output differs (-want +got):\n%s", diff)
 			}
 			if line.Verdict != check.Inconclusive && !line.AboutOutput {
-				t.Error("a worker's own word is not marked as a claim")
+				t.Error("AboutOutput is not set")
 			}
 		})
 	}
 }
 
-func TestCompareClaimCount(t *testing.T) {
+func TestCompareOutputCount(t *testing.T) {
 	output := []string{"W a created=true", "W b created=false", "W c created=false"}
 	for _, c := range []struct {
 		name     string
@@ -75,12 +75,12 @@ INCONCLUSIVE creators prints "created=true" (expected=0, actual=no output)
 `},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			line := check.CompareClaimCount("creators", "created=true", c.lines, exactly(c.expected))
+			line := check.CompareOutputCount("creators", "created=true", c.lines, exactly(c.expected))
 			if diff := cmp.Diff(strings.TrimPrefix(c.want, "\n"), printed([]check.Line{line})); diff != "" {
 				t.Errorf("output differs (-want +got):\n%s", diff)
 			}
 			if !line.AboutOutput {
-				t.Error("a worker's own word is not marked as a claim")
+				t.Error("AboutOutput is not set")
 			}
 		})
 	}

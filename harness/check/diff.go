@@ -47,9 +47,9 @@ func Changes(old, new []string) []string {
 	return lines
 }
 
-// differences lists how two lists of rows or values differ, in the form of a patch. Same is true if both have the same
-// elements, in whatever order. Equal ones may have different texts, such as 1 and 1.00.
-func differences(expected, actual []string, equal func(i, j int) bool) (patch []string, same bool) {
+// diffElements compares two lists of printed rows or values, and returns a patch. Equal says whether expected[i] equals
+// actual[j], because their texts may differ, as 1 and 1.00 do. Same is true if only the order can differ.
+func diffElements(expected, actual []string, equal func(i, j int) bool) (patch []string, same bool) {
 	unmatched, actual := make([]int, len(expected)), slices.Clone(actual)
 	for i := range unmatched {
 		unmatched[i] = i

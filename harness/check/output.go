@@ -6,16 +6,16 @@ import (
 	"unicode/utf8"
 )
 
-// CompareClaim checks whether a worker printed a line that contains a text as whole words: "attempt=1" is not in
-// "attempt=12". Lines are the worker's whole output. The result is marked as a claim, because the worker may be wrong.
-func CompareClaim(worker, text string, lines []string) Line {
-	name := checkName(worker, "prints")
+// CompareOutput checks whether a worker printed a line that contains a text as whole words: "attempt=1" is not in
+// "attempt=12". Lines are the worker's whole output.
+func CompareOutput(worker, text string, lines []string) Line {
+	title := joinTitle(worker, "prints")
 	if strings.TrimSpace(text) == "" {
-		return inconclusiveLine(name, Text(text), "", "an empty string matches every line")
+		return inconclusiveLine(title, Text(text), "", "an empty string matches every line")
 	}
 	for _, line := range lines {
 		if containsWords(line, text) {
-			found := newLine(name, true, Text(text), Text(line))
+			found := newLine(title, true, Text(text), Text(line))
 			found.AboutOutput = true
 			return found
 		}
@@ -24,21 +24,21 @@ func CompareClaim(worker, text string, lines []string) Line {
 	if nearest, ok := nearestLine(text, lines); ok {
 		actual = Text(nearest)
 	}
-	missing := newLine(name, false, Text(text), actual)
+	missing := newLine(title, false, Text(text), actual)
 	missing.AboutOutput = true
 	missing.Difference = lastLines(lines)
 	return missing
 }
 
-// CompareClaimCount checks how many lines contain a text as whole words. For example, if eight workers create the same
-// thing, only one may print that it did. Without any output, the result is inconclusive.
-func CompareClaimCount(workers, text string, lines []string, expected Amount) Line {
-	name := checkName(workers, "prints "+Text(text))
+// CompareOutputCount checks how many lines contain a text as whole words. For example, if eight workers create the
+// same thing, only one may print that it did. Without any output, the result is inconclusive.
+func CompareOutputCount(workers, text string, lines []string, expected Amount) Line {
+	title := joinTitle(workers, "prints "+Text(text))
 	if strings.TrimSpace(text) == "" {
-		return inconclusiveLine(name, expected.String(), "", "an empty string matches every line")
+		return inconclusiveLine(title, expected.String(), "", "an empty string matches every line")
 	}
 	if len(lines) == 0 {
-		line := inconclusiveLine(name, expected.String(), "no output", "there was no line to check")
+		line := inconclusiveLine(title, expected.String(), "no output", "there was no line to check")
 		line.AboutOutput = true
 		return line
 	}
@@ -48,7 +48,7 @@ func CompareClaimCount(workers, text string, lines []string, expected Amount) Li
 			matching = append(matching, line)
 		}
 	}
-	line := CompareAmount(name, expected, int64(len(matching)))
+	line := CompareAmount(title, expected, int64(len(matching)))
 	line.AboutOutput = true
 	if line.Verdict == Fail && len(matching) > 0 {
 		line.Difference = lastLines(matching)
