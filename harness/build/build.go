@@ -36,7 +36,8 @@ import (
 type Program struct {
 	// Root is the folder of the Go module, and Package the program's package in it, such as "./cmd/worker".
 	Root, Package string
-	// Settings are environment variables for the Go toolchain, one in each line, such as "CGO_ENABLED=0".
+	// Settings are environment variables for the Go toolchain, such as "CGO_ENABLED=0", one in each line. They
+	// are not a slice, because Program is a map key.
 	Settings string
 }
 
@@ -49,8 +50,8 @@ type Builder struct {
 	sourceHashes sync.Map // by Program: a hash of its sources when the Builder first saw them
 }
 
-// Build returns the path of a program's binary. The program has a mutation unless that is nil. Build calls onCompile if
-// the cache does not have the binary.
+// Build returns the path of a program's binary. Mutation may be nil. Build calls onCompile if the cache does not have
+// the binary.
 func (b *Builder) Build(
 	ctx context.Context, program Program, mutation *scenario.Mutation, onCompile func(),
 ) (binary string, err error) {
@@ -74,7 +75,7 @@ func (b *Builder) Build(
 		folder := filepath.Join(b.CacheDir, "bin", digest(parts...))
 		if !cache.Touch(folder) {
 			onCompile()
-			err = b.compile(ctx, program, edited, folder)
+			err = compile(ctx, program, edited, folder)
 		}
 		if err == nil {
 			return onlyFile(folder)
@@ -99,7 +100,7 @@ func (b *Builder) sourceHash(ctx context.Context, program Program) (string, erro
 	if cached, found := b.sourceHashes.Load(program); found {
 		return cached.(string), nil
 	}
-	packages, err := b.goCommand(ctx, program, "list", "-deps", "-export", "-f", "{{.ImportPath}} {{.BuildID}}",
+	packages, err := goCommand(ctx, program, "list", "-deps", "-export", "-f", "{{.ImportPath}} {{.BuildID}}",
 		program.Package)
 	if err != nil {
 		return "", err
@@ -110,13 +111,13 @@ func (b *Builder) sourceHash(ctx context.Context, program Program) (string, erro
 }
 
 // compile builds a program into a folder of the cache. The folder appears when it is complete.
-func (b *Builder) compile(ctx context.Context, program Program, edited map[string][]byte, folder string) error {
+func compile(ctx context.Context, program Program, edited map[string][]byte, folder string) error {
 	tempDir, err := os.MkdirTemp(filepath.Dir(folder), "partial-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tempDir)
-	list := struct{ Replace map[string]string }{map[string]string{}}
+	list := struct{ Replace map[string]string }{map[string]string{}} // the format of go build -overlay
 	for path, content := range edited {
 		list.Replace[path] = filepath.Join(tempDir, fmt.Sprintf("edited-%d.go", len(list.Replace)))
 		content = append([]byte("//line "+path+":1:1\n"), content...) // so that messages name the source
@@ -129,7 +130,7 @@ func (b *Builder) compile(ctx context.Context, program Program, edited map[strin
 		return err
 	}
 	// With a folder as its target, the toolchain refuses a package that is not a program.
-	_, err = b.goCommand(ctx, program, "build", "-buildvcs=false", "-ldflags=-w", "-overlay="+overlayFile,
+	_, err = goCommand(ctx, program, "build", "-buildvcs=false", "-ldflags=-w", "-overlay="+overlayFile,
 		"-o", target+"/", program.Package)
 	if err != nil {
 		return err
@@ -153,7 +154,7 @@ func digest(texts ...string) string {
 const outputGrace = 5 * time.Second
 
 // goCommand runs the toolchain for a program, and returns its standard output.
-func (b *Builder) goCommand(ctx context.Context, program Program, arguments ...string) ([]byte, error) {
+func goCommand(ctx context.Context, program Program, arguments ...string) ([]byte, error) {
 	command := exec.CommandContext(ctx, "go", arguments...)
 	command.Dir = program.Root
 	command.Env = append(append(os.Environ(), "PWD="+program.Root), strings.Split(program.Settings, "\n")...)
@@ -173,8 +174,8 @@ func (b *Builder) goCommand(ctx context.Context, program Program, arguments ...s
 }
 
 // runTool runs a command to its end. When the command's context ends, runTool kills the whole process group. If
-// this process is killed, the kernel kills the command. It also does so when the *thread* that started the
-// command ends, so runTool keeps the thread.
+// this process is killed, the kernel kills the command. It also does so when the thread that started the
+// command ends, so runTool locks its thread.
 func runTool(command *exec.Cmd) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

@@ -9,19 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"lostreply/harness/cache"
 	"lostreply/harness/clock"
 )
-
-// Unmet is the error if this machine lacks something that a program needs. The scenario is then skipped.
-type Unmet struct {
-	// Reason says what is missing, and what to do.
-	Reason string
-}
-
-// Error is the reason.
-func (u Unmet) Error() string { return u.Reason }
 
 // Installer installs npm packages. Any number of Installers may share a CacheDir, even in several processes:
 // nothing changes in a folder that Install has returned.
@@ -62,9 +54,7 @@ func (i *Installer) Install(ctx context.Context, packages map[string]string) (st
 }
 
 // installInto installs the packages into a temporary folder, and then renames it.
-func (i *Installer) installInto(
-	ctx context.Context, scratch, folder string, packages map[string]string,
-) (err error) {
+func (i *Installer) installInto(ctx context.Context, scratch, folder string, packages map[string]string) (err error) {
 	started := clock.Now()
 	tempDir, err := os.MkdirTemp(scratch, "npm-")
 	if err != nil {
@@ -90,7 +80,7 @@ func (i *Installer) installInto(
 		return fmt.Errorf("install packages: %w", err)
 	}
 	if i.Log != nil {
-		i.Log(fmt.Sprintf("installed %s in %s", packageList(packages), clock.Since(started).Round(1e6)))
+		i.Log(fmt.Sprintf("installed %s in %s", packageList(packages), clock.Since(started).Round(time.Millisecond)))
 	}
 	return nil
 }

@@ -32,8 +32,7 @@ func npmInstall(ctx context.Context, folder string, packages map[string]string) 
 	}
 	ctx, cancel := clock.WithDeadline(ctx, installTimeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, npm, "install", "--no-audit", "--no-fund", "--ignore-scripts",
-		"--loglevel=error")
+	command := exec.CommandContext(ctx, npm, "install", "--no-audit", "--no-fund", "--ignore-scripts", "--loglevel=error")
 	command.Dir = folder
 	var buffer bytes.Buffer
 	command.Stdout, command.Stderr = &buffer, &buffer

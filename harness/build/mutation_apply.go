@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
 )
 
 // CheckApplies checks that a mutation's edits can be made, without a build.
@@ -54,12 +53,9 @@ func applyEdit(root string, edit scenario.Edit, edited map[string]*source) (*sou
 	if err != nil {
 		return nil, nil, err
 	}
-	declaration, names, err := findDeclaration(files, edit.Function.Value)
+	declaration, err := findDeclaration(files, edit.Function.Value)
 	if err != nil {
 		return nil, nil, err
-	}
-	if declaration == nil {
-		return nil, nil, errors.New(yaml.Unknown("function", edit.Function.Value, names))
 	}
 	file := declaration.file
 	matches := patternOf(edit.Code.Old.Value).FindAllStringIndex(declaration.text(), -1)
@@ -84,7 +80,7 @@ var (
 	wordStart = regexp.MustCompile(`^[\p{L}\p{N}_]`)
 )
 
-// patternOf matches code whatever its white space is. It matches whole words only.
+// patternOf returns a pattern for the code with any white space. It matches whole words only.
 func patternOf(code string) *regexp.Regexp {
 	var pattern strings.Builder
 	afterWord := false

@@ -9,6 +9,15 @@ import (
 	"strings"
 )
 
+// Unmet is the error if this machine lacks something that a program needs. The scenario is then skipped.
+type Unmet struct {
+	// Reason says what is missing, and what to do.
+	Reason string
+}
+
+// Error is the reason.
+func (u Unmet) Error() string { return u.Reason }
+
 // systemPython is the interpreter that sees the distribution's python3-* packages. PATH may name another one first.
 const systemPython = "/usr/bin/python3"
 
@@ -53,9 +62,7 @@ func FindPython(ctx context.Context, environment, modules []string) (string, err
 }
 
 // importProblem says why an interpreter can't import the modules. It is empty if it can.
-func importProblem(
-	ctx context.Context, environment []string, python string, modules []string,
-) (string, error) {
+func importProblem(ctx context.Context, environment []string, python string, modules []string) (string, error) {
 	script := "pass"
 	for _, module := range modules {
 		script += "\nimport " + module

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sort"
 	"strings"
 
 	"lostreply/harness/scenario"
@@ -81,14 +80,10 @@ func mutationFiles(folder string) ([]string, error) {
 	var files []string
 	for _, entry := range entries {
 		extension := filepath.Ext(entry.Name())
-		if entry.Name() == scenario.UnfailedFile {
-			continue
-		}
-		if !entry.IsDir() && (extension == ".yaml" || extension == ".yml") {
+		if !entry.IsDir() && entry.Name() != scenario.UnfailedFile && (extension == ".yaml" || extension == ".yml") {
 			files = append(files, filepath.Join(folder, entry.Name()))
 		}
 	}
-	sort.Strings(files)
 	return files, nil
 }
 
@@ -101,9 +96,7 @@ func mutationName(file string) string {
 func loadMutation(file string) (*scenario.Mutation, yaml.Problems) {
 	content, err := os.ReadFile(file)
 	if err != nil {
-		return nil, yaml.Problems{{
-			At: yaml.Position{File: file, Line: 1, Column: 1}, Message: err.Error(),
-		}}
+		return nil, yaml.Problems{{At: yaml.StartOf(file), Message: err.Error()}}
 	}
 	mutation := &scenario.Mutation{}
 	problems := yaml.Load(file, content, mutation)

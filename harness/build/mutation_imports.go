@@ -20,11 +20,11 @@ var importable = []string{"context", "errors", "fmt", "os", "strconv", "strings"
 // becomes a blank one, because the compiler refuses unused imports. A missing import of an importable package
 // is added to the line of the package clause.
 func fixImports(before, after []byte, name string) ([]byte, error) {
-	old, err := parseUses(before, name)
+	old, err := parseFile(before, name)
 	if err != nil {
 		return nil, err
 	}
-	edited, err := parseUses(after, name)
+	edited, err := parseFile(after, name)
 	if err != nil {
 		return nil, err
 	}
@@ -65,18 +65,18 @@ func splice(content []byte, start, end int, replacement string) []byte {
 	return slices.Concat(content[:start], []byte(replacement), content[end:])
 }
 
-// uses is a parsed file with the names that stand before a dot and are not declared in the file. Most are packages.
-type uses struct {
+// parsedFile is a Go file, with the names of the packages that it uses.
+type parsedFile struct {
 	file      *ast.File
 	positions *token.FileSet
-	names     map[string]bool
+	names     map[string]bool // that stand before a dot and are not declared in the file; most are packages
 }
 
-func parseUses(content []byte, name string) (uses, error) {
+func parseFile(content []byte, name string) (parsedFile, error) {
 	positions := token.NewFileSet()
 	file, err := parser.ParseFile(positions, name, content, parser.ParseComments)
 	if err != nil {
-		return uses{}, fmt.Errorf("parse: %w", err)
+		return parsedFile{}, fmt.Errorf("parse: %w", err)
 	}
 	names := map[string]bool{}
 	ast.Inspect(file, func(node ast.Node) bool {
@@ -87,14 +87,14 @@ func parseUses(content []byte, name string) (uses, error) {
 		}
 		return true
 	})
-	return uses{file, positions, names}, nil
+	return parsedFile{file, positions, names}, nil
 }
 
-func (u uses) usesAny(names []string) bool {
-	return slices.ContainsFunc(names, func(name string) bool { return u.names[name] })
+func (f parsedFile) usesAny(names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return f.names[name] })
 }
 
-func (u uses) offset(at token.Pos) int { return u.positions.Position(at).Offset }
+func (f parsedFile) offset(at token.Pos) int { return f.positions.Position(at).Offset }
 
 var (
 	majorVersion  = regexp.MustCompile(`^v[0-9]+$`)

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/build"
@@ -9,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"lostreply/harness/yaml"
 )
 
 // source is a Go file, with the edits that were made so far.
@@ -64,9 +67,7 @@ func readPackage(root, folder string, edited map[string]*source) ([]*source, err
 		if err != nil {
 			return nil, fmt.Errorf("read source: %w", err)
 		}
-		files = append(files, &source{
-			path: path, name: filepath.ToSlash(filepath.Join(folder, name)), content: content,
-		})
+		files = append(files, &source{path: path, name: filepath.Join(folder, name), content: content})
 	}
 	if len(files) == 0 {
 		return nil, fmt.Errorf("package %s contains no Go files", folder)
@@ -74,14 +75,15 @@ func readPackage(root, folder string, edited map[string]*source) ([]*source, err
 	return files, nil
 }
 
-// findDeclaration finds the declaration with a name. If there is none, it returns all names instead.
-func findDeclaration(files []*source, name string) (found *region, names []string, err error) {
+// findDeclaration finds the declaration of a function, const, var or type.
+func findDeclaration(files []*source, name string) (found *region, err error) {
+	var names []string
 	wanted := plainName(name)
 	for _, file := range files {
 		positions := token.NewFileSet()
 		tree, err := parser.ParseFile(positions, file.path, file.content, 0)
 		if err != nil {
-			return nil, nil, fmt.Errorf("parse %s: %w", file.name, err)
+			return nil, fmt.Errorf("parse %s: %w", file.name, err)
 		}
 		visit := func(name string, start, end token.Pos) {
 			names = append(names, name)
@@ -107,10 +109,10 @@ func findDeclaration(files []*source, name string) (found *region, names []strin
 			}
 		}
 		if found != nil {
-			return found, nil, nil
+			return found, nil
 		}
 	}
-	return nil, names, nil
+	return nil, errors.New(yaml.Unknown("function", name, names))
 }
 
 // functionName is a function's name with its receiver: finish, (*Store).finish, Store.finish.
