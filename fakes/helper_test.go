@@ -95,14 +95,14 @@ func newTestService(t *testing.T, name, defined, script string, policy fault.Pol
 	var service scenario.Service
 	var entries yaml.Map[[]scenario.Entry]
 	problems := yaml.Load("system.yaml", []byte(defined), &service)
-	problems = append(problems, scenario.CheckService(service)...)
+	problems = append(problems, scenario.ValidateService(service)...)
 	if script != "" {
 		problems = append(problems, yaml.Load("scenario.yaml", []byte(script), &entries)...)
 	}
 	scripts := fakes.Script{}
 	for _, entry := range entries.Entries {
 		call, _ := service.Calls.Get(entry.Name)
-		problems = append(problems, scenario.CheckScript(call, entry.Value)...)
+		problems = append(problems, scenario.ValidateScript(call, entry.Value)...)
 		scripts[entry.Name] = entry.Value
 	}
 	if len(problems) > 0 {

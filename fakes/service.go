@@ -52,7 +52,7 @@ type endpoint struct {
 }
 
 // New makes a service that answers as system.yaml and the script say, and whose calls pass the gate. The definition and
-// the script must be valid: see scenario.CheckService and scenario.CheckScript. The service must be closed.
+// the script must be valid: see scenario.ValidateService and ValidateScript. The service must be closed.
 func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
 	s := &Service{
 		name: name, logPath: definition.Log, procedures: definition.Proto.Methods, script: script, gate: gate,

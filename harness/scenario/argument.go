@@ -87,7 +87,7 @@ func (p *Program) Arguments(given yaml.Map[yaml.Value]) (
 		}
 		text, err := argument.Value.text(value)
 		if err != nil {
-			continue // checkArguments has reported it
+			continue // validateArgs has reported it
 		}
 		names = append(names, argument.Name)
 		values[argument.Name] = text
@@ -95,8 +95,8 @@ func (p *Program) Arguments(given yaml.Map[yaml.Value]) (
 	return names, values
 }
 
-// checkArguments reports unknown and missing arguments, and values of the wrong type.
-func (p *Program) checkArguments(
+// validateArgs reports unknown and missing arguments, and values of the wrong type.
+func (p *Program) validateArgs(
 	problems *problemList, at yaml.Position, program string, given yaml.Map[yaml.Value],
 ) {
 	misspelt := map[string]bool{} // arguments whose name is probably misspelt, so that they aren't reported as missing too
@@ -126,7 +126,7 @@ func (p *Program) checkArguments(
 // ValidateArguments returns an error if arguments are missing, unknown or of the wrong type.
 func (p *Program) ValidateArguments(program string, given yaml.Map[yaml.Value]) error {
 	var problems problemList
-	p.checkArguments(&problems, p.At, program, given)
+	p.validateArgs(&problems, p.At, program, given)
 	var texts []string
 	for _, problem := range problems.list {
 		texts = append(texts, problem.Message)

@@ -117,13 +117,13 @@ func (s *System) hasOtherServers() bool {
 	})
 }
 
-// checkEvent returns an error if no event can have the name.
-func (s *System) checkEvent(name string) error {
+// validateEventName returns an error if no event can have the name.
+func (s *System) validateEventName(name string) error {
 	switch {
 	case slices.Contains(s.eventNames(), name):
 		return nil
 	case IsStatementLabel(name) && !s.hasOtherServers():
-		return CheckLabel(name)
+		return ValidateLabel(name)
 	case s.isLabel(name):
 		return nil
 	}

@@ -91,9 +91,9 @@ func comparisonsFor(worker bool) string {
 	return "changed_since, column, count, matches, row, rows, set, unchanged_since"
 }
 
-// CheckComparison reports the mistakes of a subject and its comparison.
-func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
-	p.checkSubject(subject)
+// ValidateComparison reports the mistakes of a subject and its comparison.
+func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
+	p.validateSubject(subject)
 	kinds := comparison.kinds()
 	isWorker := len(subject.Worker) > 0
 	switch {
@@ -121,7 +121,7 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		}
 	}
 	if comparison.Ended != nil {
-		p.checkEnded(comparison.Ended)
+		p.validateEnded(comparison.Ended)
 		for _, name := range subject.Worker {
 			if worker := p.Worker(name.Value); worker != nil {
 				worker.ExitChecked = true
@@ -132,19 +132,19 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		p.Problemf(at, "count of %s is a number; only a journal has counts by name", subject.kind())
 	}
 	if comparison.Rows != nil {
-		p.checkRows(comparison.Rows)
+		p.validateRows(comparison.Rows)
 	}
-	p.CheckEvent(comparison.Event)
+	p.ValidateEvent(comparison.Event)
 	for _, earlier := range []yaml.Text{comparison.UnchangedSince, comparison.ChangedSince} {
 		if earlier.Value != "" {
-			p.checkReference(earlier)
+			p.validateEarlierCheck(earlier)
 		}
 	}
 }
 
-func (p *Plan) checkSubject(subject *Subject) {
+func (p *Plan) validateSubject(subject *Subject) {
 	if subject.Fact.Value != "" {
-		p.CheckFact(subject.Fact)
+		p.ValidateFact(subject.Fact)
 	}
 	if subject.Journal.Value != "" {
 		names := slices.Concat(p.System.Services.Names(), p.System.CallNames())
@@ -161,8 +161,8 @@ func (p *Plan) checkSubject(subject *Subject) {
 	}
 }
 
-// checkRows reports a value that is not a list of rows.
-func (p *Plan) checkRows(rows *yaml.Value) {
+// validateRows reports a value that is not a list of rows.
+func (p *Plan) validateRows(rows *yaml.Value) {
 	list, isList := rows.Data.([]yaml.Value)
 	if !isList {
 		p.Problemf(rows.At, "rows: expected a list of rows, got %s", rows)
@@ -176,10 +176,10 @@ func (p *Plan) checkRows(rows *yaml.Value) {
 	}
 }
 
-// checkReference reports a name that no earlier check has.
-func (p *Plan) checkReference(name yaml.Text) {
-	if !p.checkNames[name.Value] {
+// validateEarlierCheck reports a name that no earlier check has.
+func (p *Plan) validateEarlierCheck(name yaml.Text) {
+	if !p.namedChecks[name.Value] {
 		p.Problemf(name.At, "%s (given by as: in an earlier check)",
-			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.checkNames))))
+			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.namedChecks))))
 	}
 }

@@ -12,8 +12,8 @@ import (
 var sqlTexts = regexp.MustCompile(
 	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
 
-// checkFact reports a fact that can't be read, or that does not have exactly one query.
-func (s *System) checkFact(problems *problemList, entry yaml.Entry[Fact]) {
+// validateFact reports a fact that can't be read, or that does not have exactly one query.
+func (s *System) validateFact(problems *problemList, entry yaml.Entry[Fact]) {
 	fact := entry.Value
 	if len(fact.Redis) > 0 {
 		if fact.Database.Value != "" {
@@ -24,7 +24,7 @@ func (s *System) checkFact(problems *problemList, entry yaml.Entry[Fact]) {
 		}
 		return
 	}
-	s.checkDatabase(problems, fact.At, fact.Database)
+	s.validateDatabaseName(problems, fact.At, fact.Database)
 	if fact.SQL == "" {
 		return // the decoder has reported it
 	}

@@ -69,15 +69,15 @@ func (s *System) validateBuilds(problems *problemList) {
 				entry.Name, s.MutationsFolder())
 		}
 		entry.Value.Install.validate(problems)
-		checkEnvironment(problems, entry.Value.Env, s.programPlaceholders(&Program{}))
+		validateEnvironment(problems, entry.Value.Env, s.programPlaceholders(&Program{}))
 		if entry.Value.Install == nil && entry.Value.Env.Len() == 0 {
 			problems.addf(entry.At, "variant %s changes nothing: give install or env", entry.Name)
 		}
 	}
 }
 
-// checkVariant reports an unknown variant.
-func (s *System) checkVariant(problems *problemList, name yaml.Text) {
+// validateVariant reports an unknown variant.
+func (s *System) validateVariant(problems *problemList, name yaml.Text) {
 	if name.Value != "" && !slices.Contains(s.VariantNames(), name.Value) {
 		problems.addf(name.At, "%s", yaml.Unknown("variant", name.Value, s.VariantNames()))
 	}

@@ -67,7 +67,7 @@ func Load(steps []yaml.Kind, paths ...string) (*Suite, error) {
 			return nil, err
 		}
 	}
-	loader.checkFailures()
+	loader.validateScenarioNames()
 	if err := loader.problems.err(); err != nil {
 		return nil, err
 	}

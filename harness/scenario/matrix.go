@@ -25,7 +25,7 @@ const maxCases = 256
 func cases(document *yaml.Document, problems *problemList) []matrixCase {
 	matrix := child(document.Root(), "matrix")
 	if matrix == nil || matrix.Kind != yaml.MappingNode {
-		checkMatrixPlaceholders(document, document.Root(), nil, problems)
+		validateMatrixPlaceholders(document, document.Root(), nil, problems)
 		return []matrixCase{{document: document}}
 	}
 	combinations := []map[string]*yaml.Node{{}}
@@ -53,7 +53,7 @@ func cases(document *yaml.Document, problems *problemList) []matrixCase {
 	result := make([]matrixCase, 0, len(combinations))
 	for _, combination := range combinations {
 		root := substitute(document.Root(), combination)
-		checkMatrixPlaceholders(document, root, names, problems)
+		validateMatrixPlaceholders(document, root, names, problems)
 		result = append(result, matrixCase{
 			name: caseName(names, combination, labels), document: document.WithRoot(root),
 		})
@@ -142,8 +142,8 @@ func substitute(node *yaml.Node, combination map[string]*yaml.Node) *yaml.Node {
 	return &copied
 }
 
-// checkMatrixPlaceholders reports placeholders for parameters that the matrix does not have.
-func checkMatrixPlaceholders(
+// validateMatrixPlaceholders reports placeholders for parameters that the matrix does not have.
+func validateMatrixPlaceholders(
 	document *yaml.Document, node *yaml.Node, names []string, problems *problemList,
 ) {
 	for _, name := range Placeholders(node.Value) {
@@ -152,6 +152,6 @@ func checkMatrixPlaceholders(
 		}
 	}
 	for _, inner := range node.Content {
-		checkMatrixPlaceholders(document, inner, names, problems)
+		validateMatrixPlaceholders(document, inner, names, problems)
 	}
 }

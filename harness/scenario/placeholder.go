@@ -84,8 +84,8 @@ func (p *Program) UsesPlaceholder(name string) bool {
 
 var portName = regexp.MustCompile(`^port\.[A-Za-z][A-Za-z0-9_]*$`)
 
-// checkPlaceholders reports the unknown placeholders of a text.
-func checkPlaceholders(problems *problemList, at yaml.Position, text string, known []string) {
+// validatePlaceholders reports the unknown placeholders of a text.
+func validatePlaceholders(problems *problemList, at yaml.Position, text string, known []string) {
 	for _, name := range Placeholders(text) {
 		if portName.MatchString(name) {
 			continue

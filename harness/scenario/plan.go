@@ -26,9 +26,9 @@ type Plan struct {
 	firstPass   *needs             // the result of an earlier plan of the same steps, which knows the later ones
 	workers     map[string]*Worker // the latest incarnation of each
 	held        map[fault.Address]bool
-	checkNames  map[string]bool // names of checks (as)
+	namedChecks map[string]bool // names of checks (as)
 	state       map[any]any     // see State
-	finalChecks []func()        // see AtEnd
+	atEnd       []func()        // see AtEnd
 	checks      int
 	stateChecks int // checks of anything but a worker's output
 }
@@ -37,7 +37,7 @@ func newPlan(s *Scenario, decoded bool, firstPass *needs) *Plan {
 	return &Plan{
 		Scenario: s, System: s.System, Decoded: decoded, problems: &problemList{}, warnings: &problemList{},
 		needs: newNeeds(), firstPass: firstPass, workers: map[string]*Worker{}, held: map[fault.Address]bool{},
-		checkNames: map[string]bool{}, state: map[any]any{},
+		namedChecks: map[string]bool{}, state: map[any]any{},
 	}
 }
 
@@ -49,7 +49,7 @@ func (s *Scenario) validate(problems *problemList, decoded bool) {
 		if !known {
 			problems.addf(script.At, "%s", yaml.Unknown("call", script.Name, s.System.CallNames()))
 		} else if decoded {
-			problems.add(CheckScript(call, script.Value))
+			problems.add(ValidateScript(call, script.Value))
 		}
 	}
 	problems.add(s.plan(decoded))
@@ -112,8 +112,8 @@ func (p *Plan) finish() {
 				"release, kill or another fault", name, breakpoint.Address.Event)
 		}
 	}
-	for _, end := range p.finalChecks {
-		end()
+	for _, validate := range p.atEnd {
+		validate()
 	}
 	s := p.Scenario
 	switch {
@@ -123,7 +123,7 @@ func (p *Plan) finish() {
 		p.Problemf(s.At, "only a worker's output is checked: "+
 			"add a check of a fact, a journal, a file or how a worker ended")
 	}
-	p.System.checkVariant(p.problems, s.Variant)
+	p.System.validateVariant(p.problems, s.Variant)
 	if s.Variant.Value != "" && len(s.MustFail) == 0 && !p.needs.exposes && !p.needs.expectsError {
 		p.Problemf(s.Variant.At, "variant %s, but nothing shows that it was in effect: "+
 			"add exposes: to the check that shows its damage, or let a step or an ended check "+
@@ -141,8 +141,8 @@ func (p *Plan) Warnf(at yaml.Position, format string, arguments ...any) {
 	p.warnings.addf(at, format, arguments...)
 }
 
-// AtEnd calls the check after all steps are planned, unless a part of the file could not be decoded.
-func (p *Plan) AtEnd(check func()) { p.finalChecks = append(p.finalChecks, check) }
+// AtEnd calls validate after all steps are planned, unless a part of the file could not be decoded.
+func (p *Plan) AtEnd(validate func()) { p.atEnd = append(p.atEnd, validate) }
 
 // State returns the plan's only value of type T. Steps use it to pass something to later steps. At first, it is T's
 // zero value.
@@ -154,19 +154,19 @@ func State[T any](p *Plan) *T {
 	return p.state[key].(*T)
 }
 
-// CheckEvent reports a name that can't be an event of the system. An empty name is fine.
-func (p *Plan) CheckEvent(name yaml.Text) {
+// ValidateEvent reports a name that can't be an event of the system. An empty name is fine.
+func (p *Plan) ValidateEvent(name yaml.Text) {
 	if name.Value == "" {
 		return
 	}
 	p.needs.events[name.Value] = true
-	if err := p.System.checkEvent(name.Value); err != nil {
+	if err := p.System.validateEventName(name.Value); err != nil {
 		p.Problemf(name.At, "%v", err)
 	}
 }
 
-// CheckFact reports a fact that the system does not have.
-func (p *Plan) CheckFact(name yaml.Text) {
+// ValidateFact reports a fact that the system does not have.
+func (p *Plan) ValidateFact(name yaml.Text) {
 	if names := p.System.Facts.Names(); !slices.Contains(names, name.Value) {
 		p.Problemf(name.At, "%s", yaml.Unknown("fact", name.Value, names))
 	}
@@ -175,7 +175,7 @@ func (p *Plan) CheckFact(name yaml.Text) {
 // Database returns the name of the database that a step means. It reports an unknown database, and a missing name
 // if the system has several.
 func (p *Plan) Database(at yaml.Position, name yaml.Text) string {
-	p.System.checkDatabase(p.problems, at, name)
+	p.System.validateDatabaseName(p.problems, at, name)
 	return p.System.DatabaseOf(name)
 }
 
@@ -187,8 +187,8 @@ func (p *Plan) MarkStarted(
 		p.undecodedStart = true
 		return
 	}
-	if known, ok := p.System.checkProgram(p.problems, program); ok {
-		known.checkArguments(p.problems, at, program.Value, args)
+	if known, ok := p.System.findProgram(p.problems, program); ok {
+		known.validateArgs(p.problems, at, program.Value, args)
 		if known.Sidecar {
 			p.Problemf(program.At, "program %s is a sidecar, so it is already running", program.Value)
 		}
@@ -225,8 +225,8 @@ func (p *Plan) NeedServer(database string, standby bool) {
 
 // NameCheck notes the name of a check. Later checks can compare with its value.
 func (p *Plan) NameCheck(at yaml.Position, name string) {
-	if p.checkNames[name] {
+	if p.namedChecks[name] {
 		p.Problemf(at, "a second check is called %q", name)
 	}
-	p.checkNames[name] = true
+	p.namedChecks[name] = true
 }

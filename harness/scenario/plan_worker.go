@@ -304,8 +304,8 @@ func (p *Plan) Databases(worker yaml.Text) []string {
 	return p.System.Databases.Names()
 }
 
-// CheckReachable reports an event in a database that the worker's program does not use. Such an event never comes.
-func (p *Plan) CheckReachable(worker, event yaml.Text) {
+// ValidateReachable reports an event in a database that the worker's program does not use. Such an event never comes.
+func (p *Plan) ValidateReachable(worker, event yaml.Text) {
 	planned := p.workers[worker.Value]
 	if planned == nil {
 		return

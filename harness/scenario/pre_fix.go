@@ -27,9 +27,9 @@ func (s *System) validatePreFix(problems *problemList) {
 	}
 }
 
-// checkPreFix reports unknown scenarios under pre_fix, and those that already run against a variant. All scenarios
+// validatePreFixScenarios reports unknown scenarios under pre_fix, and those that already run against a variant. All scenarios
 // of the system must be loaded.
-func (l *loader) checkPreFix(system *System) {
+func (l *loader) validatePreFixScenarios(system *System) {
 	var names []string
 	for _, s := range l.suite.Scenarios {
 		if s.System == system && s.Variant.Value == "" {

@@ -18,8 +18,8 @@ var assignment = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*=`)
 // operators are words that only a shell understands.
 var operators = []string{"&&", "||", "|", ">", ">>", "<"}
 
-// checkStart reports a missing folder, and a command that can't be started.
-func (s *System) checkStart(problems *problemList, name string, program *Program) {
+// validateCommand reports a missing folder, and a command that can't be started.
+func (s *System) validateCommand(problems *problemList, name string, program *Program) {
 	if folder := program.Folder; folder.Value != "" {
 		if info, err := os.Stat(s.Path(folder.Value)); err != nil || !info.IsDir() {
 			problems.addf(folder.At, "program %s: no folder %s (relative to %s)", name, folder.Value, s.Folder)

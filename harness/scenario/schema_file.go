@@ -13,8 +13,8 @@ var nonSQLFormats = []struct{ magic, name, remedy string }{
 	{"\xff\xfe", "UTF-16, as PowerShell writes it", "write it again: pg_dump --file=schema.sql"},
 }
 
-// checkSchema returns an error if a file is not SQL text.
-func checkSchema(content []byte) error {
+// validateSQLFile returns an error if a file is not SQL text.
+func validateSQLFile(content []byte) error {
 	for _, format := range nonSQLFormats {
 		if bytes.HasPrefix(content, []byte(format.magic)) {
 			return fmt.Errorf("it is %s: %s", format.name, format.remedy)

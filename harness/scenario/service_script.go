@@ -6,9 +6,9 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// CheckScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request can
+// ValidateScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request can
 // reach, and impossible answers.
-func CheckScript(call Call, script []Entry) yaml.Problems {
+func ValidateScript(call Call, script []Entry) yaml.Problems {
 	var problems problemList
 	for i := range script {
 		entry := &script[i]
@@ -20,7 +20,7 @@ func CheckScript(call Call, script []Entry) yaml.Problems {
 				script[first].At.Line)
 		}
 		if !call.IsRead() {
-			problems.checkAcceptance(entry)
+			problems.validateAcceptance(entry)
 		} else if entry.Accept != nil {
 			problems.addf(entry.At, "this call only reads: leave accept out")
 		}
@@ -29,15 +29,15 @@ func CheckScript(call Call, script []Entry) yaml.Problems {
 			if entry.Accept != nil && !*entry.Accept {
 				names = slices.DeleteFunc(names, func(name string) bool { return name == "id" || name == "replayed" })
 			}
-			problems.checkAnswer(entry.Answer, names)
+			problems.validateAnswer(entry.Answer, names)
 		}
 	}
 	return problems.list
 }
 
-// checkAcceptance reports an entry that does not say whether the service did what it was asked for. An error status
+// validateAcceptance reports an entry that does not say whether the service did what it was asked for. An error status
 // alone does not say that: a service can fail before or after it does the work.
-func (p *problemList) checkAcceptance(entry *Entry) {
+func (p *problemList) validateAcceptance(entry *Entry) {
 	answers := entry.Answer == nil || entry.Answer.Silence == ""
 	status, hasBody := 0, false
 	if entry.Answer != nil {

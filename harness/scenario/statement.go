@@ -31,8 +31,8 @@ var shortLabels = map[string]string{
 	"truncate table": "truncate", "lock table": "lock", "update only": "update",
 }
 
-// CheckLabel returns an error if no SQL statement can have the label.
-func CheckLabel(label string) error {
+// ValidateLabel returns an error if no SQL statement can have the label.
+func ValidateLabel(label string) error {
 	words := strings.Fields(strings.ToLower(label))
 	if len(words) == 0 {
 		return errors.New("the label is empty")
@@ -47,23 +47,23 @@ func CheckLabel(label string) error {
 		}
 	}
 	if verb, ok := strings.CutPrefix(words[0], "with-"); ok {
-		return checkVerb("verb after with- in a label", verb, afterWith)
+		return validateVerb("verb after with- in a label", verb, afterWith)
 	}
-	return checkVerb("verb of a label", words[0], append([]string{"with"}, sqlCommands...))
+	return validateVerb("verb of a label", words[0], append([]string{"with"}, sqlCommands...))
 }
 
-// checkVerb returns an error if the verb is not valid. What names it in the message.
-func checkVerb(what, verb string, valid []string) error {
+// validateVerb returns an error if the verb is not valid. What names it in the message.
+func validateVerb(what, verb string, valid []string) error {
 	if slices.Contains(valid, verb) {
 		return nil
 	}
 	return errors.New(yaml.Unknown(what, verb, valid))
 }
 
-// checkStatement reports an event whose label no statement can have.
-func (e *NamedEvent) checkStatement(problems *problemList, name string) {
+// validateStatement reports an event whose label no statement can have.
+func (e *NamedEvent) validateStatement(problems *problemList, name string) {
 	if e.Label != "" {
-		if err := CheckLabel(e.Label); err != nil {
+		if err := ValidateLabel(e.Label); err != nil {
 			problems.addf(e.At, "event %s can never happen: %v", name, err)
 		}
 	}

@@ -76,7 +76,7 @@ func (s *System) validate(problems *problemList) {
 		s.validateDatabase(problems, entry)
 	}
 	for _, entry := range s.Services.Entries {
-		problems.add(CheckService(entry.Value))
+		problems.add(ValidateService(entry.Value))
 	}
 	for _, entry := range s.Programs.Entries {
 		s.validateProgram(problems, entry)
@@ -85,7 +85,7 @@ func (s *System) validate(problems *problemList) {
 		s.validateEvent(problems, entry)
 	}
 	for _, entry := range s.Facts.Entries {
-		s.checkFact(problems, entry)
+		s.validateFact(problems, entry)
 	}
 	s.validateRedis(problems)
 	s.validateBuilds(problems)
@@ -99,23 +99,23 @@ func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Databa
 		if errors.Is(err, fs.ErrNotExist) {
 			err = fmt.Errorf("no file %s (relative to %s)", file.Value, s.Folder)
 		} else if err == nil {
-			err = checkSchema(content)
+			err = validateSQLFile(content)
 		}
 		if err != nil {
 			problems.addf(file.At, "schema of database %s: %v", entry.Name, err)
 		}
 	}
 	for _, name := range database.Setup {
-		if program, known := s.checkProgram(problems, name); known {
-			program.checkArguments(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
-			s.checkSetup(problems, entry.Name, name, program)
+		if program, known := s.findProgram(problems, name); known {
+			program.validateArgs(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
+			s.validateSetup(problems, entry.Name, name, program)
 		}
 	}
 }
 
-// checkSetup reports placeholders that have no value yet while a program sets up a database. There are no services
+// validateSetup reports placeholders that have no value yet while a program sets up a database. There are no services
 // and no other databases then.
-func (s *System) checkSetup(problems *problemList, database string, name yaml.Text, program *Program) {
+func (s *System) validateSetup(problems *problemList, database string, name yaml.Text, program *Program) {
 	for _, known := range s.programPlaceholders(program) {
 		source, _, dotted := strings.Cut(known, ".")
 		hasValue := source == database || source == "args" || !dotted && known != ScratchName
@@ -128,7 +128,7 @@ func (s *System) checkSetup(problems *problemList, database string, name yaml.Te
 
 func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program]) {
 	program := entry.Value
-	s.checkStart(problems, entry.Name, &program)
+	s.validateCommand(problems, entry.Name, &program)
 	if program.Build != nil && len(program.Command) > 0 {
 		if built := path.Base(program.Build.Go.Value); program.Command[0].Value != built {
 			problems.addf(program.Command[0].At, "the command must begin with the built program: "+
@@ -137,9 +137,9 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 	}
 	known := s.programPlaceholders(&program)
 	for _, word := range program.Command {
-		checkPlaceholders(problems, word.At, word.Value, known)
+		validatePlaceholders(problems, word.At, word.Value, known)
 	}
-	checkEnvironment(problems, program.Env, known)
+	validateEnvironment(problems, program.Env, known)
 	for _, argument := range program.Args.Entries {
 		if value := argument.Value.Default; value != nil {
 			if _, err := argument.Value.text(*value); err != nil {
@@ -149,7 +149,7 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 	}
 	if program.Databases != nil {
 		for _, database := range *program.Databases {
-			s.checkDatabase(problems, database.At, database)
+			s.validateDatabaseName(problems, database.At, database)
 		}
 	}
 	if program.Ready != nil {
@@ -164,9 +164,9 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 	}
 }
 
-func checkEnvironment(problems *problemList, env yaml.Map[yaml.Text], known []string) {
+func validateEnvironment(problems *problemList, env yaml.Map[yaml.Text], known []string) {
 	for _, variable := range env.Entries {
-		checkPlaceholders(problems, variable.Value.At, variable.Value.Value, known)
+		validatePlaceholders(problems, variable.Value.At, variable.Value.Value, known)
 		if variable.Name == "" || strings.Contains(variable.Name, "=") {
 			problems.addf(variable.At, "%q is not a valid variable name", variable.Name)
 		}
@@ -180,7 +180,7 @@ func (s *System) validateReady(problems *problemList, ready *Ready, known []stri
 	if ready.Event != "" && !slices.Contains(s.eventNames(), ready.Event) {
 		problems.addf(ready.At, "%v", s.unknownEvent(ready.Event))
 	}
-	checkPlaceholders(problems, ready.HTTP.At, ready.HTTP.Value, known)
+	validatePlaceholders(problems, ready.HTTP.At, ready.HTTP.Value, known)
 	if url := ready.HTTP.Value; url != "" && !strings.HasPrefix(url, "${") && !strings.HasPrefix(url, "http") {
 		problems.addf(ready.HTTP.At, "%q is not a URL: write http://%s", url, url)
 	}
@@ -188,12 +188,12 @@ func (s *System) validateReady(problems *problemList, ready *Ready, known []stri
 
 func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEvent]) {
 	event := entry.Value
-	s.checkDatabase(problems, event.At, event.Database)
+	s.validateDatabaseName(problems, event.At, event.Database)
 	if event.Contains == "" && event.Label == "" && len(event.Params.Names()) == 0 {
 		problems.addf(event.At,
 			"event %s matches everything: give contains, label or params", entry.Name)
 	}
-	event.checkStatement(problems, entry.Name)
+	event.validateStatement(problems, entry.Name)
 	for _, parameter := range event.Params.Entries {
 		number, err := strconv.Atoi(parameter.Name)
 		if err != nil || number < 1 {
@@ -212,8 +212,8 @@ func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEven
 	}
 }
 
-// checkProgram returns a program, and reports an unknown one.
-func (s *System) checkProgram(problems *problemList, name yaml.Text) (*Program, bool) {
+// findProgram returns a program, and reports an unknown one.
+func (s *System) findProgram(problems *problemList, name yaml.Text) (*Program, bool) {
 	program, known := s.Programs.Get(name.Value)
 	if !known {
 		problems.addf(name.At, "%s", yaml.Unknown("program", name.Value, s.Programs.Names()))
@@ -221,8 +221,8 @@ func (s *System) checkProgram(problems *problemList, name yaml.Text) (*Program, 
 	return &program, known
 }
 
-// checkDatabase reports an unknown database, and a missing name if the system does not have exactly one.
-func (s *System) checkDatabase(problems *problemList, at yaml.Position, name yaml.Text) {
+// validateDatabaseName reports an unknown database, and a missing name if the system does not have exactly one.
+func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, name yaml.Text) {
 	names := s.Databases.Names()
 	switch {
 	case name.Value == "" && len(names) == 0:

@@ -91,9 +91,9 @@ func (s *Scenario) variantCases() []*Scenario {
 	return variantCases
 }
 
-// checkFailures reports unknown scenarios under pre_fix and under a variant's fails. It checks only systems whose
+// validateScenarioNames reports unknown scenarios under pre_fix and under a variant's fails. It checks only systems whose
 // whole folder was loaded.
-func (l *loader) checkFailures() {
+func (l *loader) validateScenarioNames() {
 	for _, system := range l.suite.Systems {
 		if !slices.ContainsFunc(l.folders, func(folder string) bool {
 			relative, err := filepath.Rel(folder, system.Folder)
@@ -101,7 +101,7 @@ func (l *loader) checkFailures() {
 		}) {
 			continue
 		}
-		l.checkPreFix(system)
+		l.validatePreFixScenarios(system)
 		var names []string
 		for _, s := range l.suite.Scenarios {
 			if s.System == system && len(s.MustFail) == 0 {

@@ -30,7 +30,7 @@ func (*Await) Doc() string {
 
 // Plan checks the comparison.
 func (s *Await) Plan(p *scenario.Plan) {
-	p.CheckComparison(s.At, &s.Subject, &s.Comparison)
+	p.ValidateComparison(s.At, &s.Subject, &s.Comparison)
 	if s.Within > 0 {
 		p.MarkEndsByFact()
 	}

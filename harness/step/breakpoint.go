@@ -37,7 +37,7 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	for _, name := range s.Worker {
 		p.MustNotBeScheduled(name)
 	}
-	p.CheckEvent(s.Event)
+	p.ValidateEvent(s.Event)
 	exit, phase := s.Event.Value == fault.ExitName, fault.Phase(s.Phase)
 	if exit && phase == fault.Request {
 		p.Problemf(s.At, "an exit has no request phase: leave phase out")
@@ -66,7 +66,7 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	s.breakpoint = p.AddBreakpoint(s.At, s.Worker, fault.Address{
 		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty,
 	})
-	p.CheckReachable(s.Worker[0], s.Event)
+	p.ValidateReachable(s.Worker[0], s.Event)
 }
 
 // planCommit reports a COMMIT that could be in the wrong database.

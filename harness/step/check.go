@@ -46,10 +46,10 @@ func (s *Check) Plan(p *scenario.Plan) {
 	if s.Ended != nil && s.Ended.Exit != nil {
 		p.ExpectExit(s.At, *s.Ended.Exit, s.Worker)
 	}
-	p.CheckComparison(s.At, &s.Subject, &s.Comparison)
+	p.ValidateComparison(s.At, &s.Subject, &s.Comparison)
 	s.lint(p)
 	if s.Of.Value != "" {
-		p.CheckFact(s.Of)
+		p.ValidateFact(s.Of)
 	}
 	if s.As != "" {
 		p.NameCheck(s.At, s.As)

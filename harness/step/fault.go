@@ -56,12 +56,12 @@ func (c *Cut) Plan(p *scenario.Plan) {
 		c.Fault.Plan(p)
 		return
 	}
-	p.CheckEvent(c.Event)
+	p.ValidateEvent(c.Event)
 	if p.LiveWorker(c.Worker) == nil {
 		return
 	}
 	p.MustNotBeScheduled(c.Worker)
-	p.CheckReachable(c.Worker, c.Event)
+	p.ValidateReachable(c.Worker, c.Event)
 	if c.kind = p.Kind; c.Times > 0 {
 		p.Problemf(c.At, "worker %s is not held at %s, so there is only one connection to %s: leave times out, or put "+
 			"a breakpoint before this fault", c.Worker.Value, c.Event.Value, p.Kind)

@@ -26,7 +26,7 @@ func (*Note) Doc() string {
 }
 
 // Plan checks that the system has the fact.
-func (s *Note) Plan(p *scenario.Plan) { p.CheckFact(s.Fact) }
+func (s *Note) Plan(p *scenario.Plan) { p.ValidateFact(s.Fact) }
 
 // Do reads the fact and prints its rows.
 func (s *Note) Do(ctx context.Context, on *fixture.Fixture) ([]report.Entry, error) {

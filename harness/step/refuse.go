@@ -43,7 +43,7 @@ func (s *Refuse) endingWorker() yaml.Text {
 // Plan checks, after all steps are planned, that the worker can still connect, and that the event can still come.
 func (s *Refuse) Plan(p *scenario.Plan) {
 	database := p.Database(s.At, s.Database)
-	p.CheckEvent(s.Until.Event)
+	p.ValidateEvent(s.Until.Event)
 	// Copy Alive now: later steps change it.
 	atRefusal, hadEnded := map[string]*scenario.Worker{}, map[string]bool{}
 	for _, name := range p.WorkerNames() {

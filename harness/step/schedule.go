@@ -102,8 +102,8 @@ func (e ScheduleEntry) plan(p *scenario.Plan) {
 		p.Problemf(e.Before.At, "before can't be exit. Leave before out to let the worker go on by one query or call, "+
 			"or write after: exit")
 	}
-	p.CheckEvent(e.Before)
-	p.CheckEvent(e.After)
+	p.ValidateEvent(e.Before)
+	p.ValidateEvent(e.After)
 }
 
 // planWorker checks that the worker can go on. It notes in ended whether this entry lets the worker end.
@@ -118,7 +118,7 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 	ended[name.Value] = e.After.Value == fault.ExitName
 	for _, event := range []yaml.Text{e.Before, e.After} {
 		if event.Value != "" {
-			p.CheckReachable(name, event)
+			p.ValidateReachable(name, event)
 		}
 	}
 	if program, _ := p.System.Programs.Get(worker.Program); program.Ready != nil && program.Ready.Line == "" {

@@ -25,7 +25,7 @@ func (*Signal) Doc() string { return "Send a signal to a worker, as its deployme
 func (s *Signal) Plan(p *scenario.Plan) {
 	p.MustNotBeScheduled(s.Worker)
 	p.RunnableWorker(s.Worker)
-	p.CheckSignal(s.Name)
+	p.ValidateSignal(s.Name)
 	p.MarkSignalled(s.Worker)
 	if worker := p.Worker(s.Worker.Value); worker != nil {
 		s.hasBreakpoint = len(worker.Held) > 0

@@ -65,8 +65,8 @@ func TestLabels(t *testing.T) {
 		if seen.Hidden {
 			got += " hidden"
 		}
-		if err := errors.Join(scenario.CheckLabel(seen.Label),
-			scenario.CheckLabel(seen.Command)); err != nil {
+		if err := errors.Join(scenario.ValidateLabel(seen.Label),
+			scenario.ValidateLabel(seen.Command)); err != nil {
 			t.Errorf("%s: a scenario could not name it: %v", text, err)
 		}
 		if got != expected {

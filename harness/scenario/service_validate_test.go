@@ -26,7 +26,7 @@ func TestBuiltInServicesAreValid(t *testing.T) {
 	for _, name := range scenario.ReadyMadeNames() {
 		t.Run(name, func(t *testing.T) {
 			service := scenario.ReadyMade(name)
-			expectProblems(t, scenario.CheckService(service))
+			expectProblems(t, scenario.ValidateService(service))
 			if len(service.Host) == 0 || service.Calls.Len() == 0 {
 				t.Error("a service has a host, and calls")
 			}

@@ -10,14 +10,14 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// CheckService returns the mistakes of a service that the decoder can't find.
-func CheckService(service Service) yaml.Problems {
+// ValidateService returns the mistakes of a service that the decoder can't find.
+func ValidateService(service Service) yaml.Problems {
 	var problems problemList
 	if service.Log != "" {
-		problems.checkPath(service.At, service.Log)
+		problems.validatePath(service.At, service.Log)
 	}
 	if service.Key != nil {
-		problems.checkHeader(service.Key.At, service.Key.Header)
+		problems.validateHeader(service.Key.At, service.Key.Header)
 	}
 	taken := map[string]string{} // by method and path: the call that takes all such requests
 	for _, entry := range service.Calls.Entries {
@@ -27,7 +27,7 @@ func CheckService(service Service) yaml.Problems {
 			problems.addf(entry.At, "call %s has no path: give it one, such as post: /%s", entry.Name, entry.Name)
 		}
 		for _, path := range paths {
-			problems.checkPath(call.At, path)
+			problems.validatePath(call.At, path)
 			endpoint := method + " " + path
 			if first, ok := taken[endpoint]; ok {
 				problems.addf(entry.At, "%s is unreachable: %s matches every %s", entry.Name, first, endpoint)
@@ -36,24 +36,24 @@ func CheckService(service Service) yaml.Problems {
 				taken[endpoint] = entry.Name
 			}
 		}
-		problems.checkCall(&call)
+		problems.validateCall(&call)
 	}
 	return problems.list
 }
 
-func (p *problemList) checkCall(call *Call) {
+func (p *problemList) validateCall(call *Call) {
 	for _, header := range call.Headers {
-		p.checkHeader(call.At, header)
+		p.validateHeader(call.At, header)
 	}
 	if call.Key != nil {
-		p.checkHeader(call.Key.At, call.Key.Header)
+		p.validateHeader(call.Key.At, call.Key.Header)
 	}
 	if call.Answer != nil && call.Answer.Silence == "" {
-		p.checkAnswer(call.Answer, answerPlaceholders())
+		p.validateAnswer(call.Answer, answerPlaceholders())
 	}
 }
 
-func (p *problemList) checkHeader(at yaml.Position, name string) {
+func (p *problemList) validateHeader(at yaml.Position, name string) {
 	if !isToken(name) {
 		p.addf(at, "%q is not a valid header name", name)
 	}
@@ -62,7 +62,7 @@ func (p *problemList) checkHeader(at yaml.Position, name string) {
 // pathWildcard matches the parts of a path that can vary: {NAME} and *.
 var pathWildcard = regexp.MustCompile(`\{[^}/]*\}|\*`)
 
-func (p *problemList) checkPath(at yaml.Position, path string) {
+func (p *problemList) validatePath(at yaml.Position, path string) {
 	plain := pathWildcard.ReplaceAllString(path, "x")
 	parsed, err := url.ParseRequestURI(plain)
 	if !strings.HasPrefix(path, "/") || err != nil || parsed.Path != plain {
@@ -87,19 +87,19 @@ const FieldPrefix = "call."
 // answerPlaceholders returns the other placeholders of an answer. See Answer.
 func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
 
-// checkAnswer reports the mistakes of an answer that is not Hang or Reset. Names are the placeholders that it can use.
-func (p *problemList) checkAnswer(answer *Answer, names []string) {
+// validateAnswer reports the mistakes of an answer that is not Hang or Reset. Names are the placeholders that it can use.
+func (p *problemList) validateAnswer(answer *Answer, names []string) {
 	at := answer.At
 	status := int(answer.Status)
 	if status != 0 && !answer.Status.IsGRPC() && (status < 200 || status > 599) { // below, none is final (RFC 9110, 15.2)
 		p.addf(at, "answer: status %d is not between 200 and 599", status)
 	}
-	p.checkHeaders(answer, names)
+	p.validateHeaders(answer, names)
 	body, isString := answer.Body.Data.(string)
 	if HasNoBody(status) && answer.Body.Given() && (!isString || body != "") {
 		p.addf(at, "answer: status %d never has a body", status)
 	}
-	p.checkBodyPlaceholders(answer.Body, names)
+	p.validateBodyPlaceholders(answer.Body, names)
 	for _, part := range []struct {
 		name  string
 		bytes *int
@@ -114,7 +114,7 @@ func (p *problemList) checkAnswer(answer *Answer, names []string) {
 	}
 }
 
-func (p *problemList) checkHeaders(answer *Answer, names []string) {
+func (p *problemList) validateHeaders(answer *Answer, names []string) {
 	for _, header := range answer.Headers.Entries {
 		switch canonical := http.CanonicalHeaderKey(header.Name); {
 		case !isToken(header.Name):
@@ -124,12 +124,12 @@ func (p *problemList) checkHeaders(answer *Answer, names []string) {
 		case strings.ContainsAny(header.Value, "\r\n\x00"):
 			p.addf(header.At, "answer: header %s contains a line break", header.Name)
 		}
-		p.checkBodyPlaceholders(yaml.Value{At: header.At, Data: header.Value}, names)
+		p.validateBodyPlaceholders(yaml.Value{At: header.At, Data: header.Value}, names)
 	}
 }
 
-// checkBodyPlaceholders reports unknown placeholders in a body.
-func (p *problemList) checkBodyPlaceholders(body yaml.Value, names []string) {
+// validateBodyPlaceholders reports unknown placeholders in a body.
+func (p *problemList) validateBodyPlaceholders(body yaml.Value, names []string) {
 	switch data := body.Data.(type) {
 	case string:
 		for _, name := range Placeholders(data) {
@@ -139,11 +139,11 @@ func (p *problemList) checkBodyPlaceholders(body yaml.Value, names []string) {
 		}
 	case []yaml.Value:
 		for _, item := range data {
-			p.checkBodyPlaceholders(item, names)
+			p.validateBodyPlaceholders(item, names)
 		}
 	case yaml.Map[yaml.Value]:
 		for _, field := range data.Entries {
-			p.checkBodyPlaceholders(field.Value, names)
+			p.validateBodyPlaceholders(field.Value, names)
 		}
 	}
 }
