@@ -25,7 +25,6 @@ var renamed = map[reflect.Type]string{
 	reflect.TypeFor[scenario.Scenario](): "scenario file",
 	reflect.TypeFor[scenario.Mutation](): "mutation file",
 	reflect.TypeFor[scenario.Unfailed](): "list of unfailed checks",
-	reflect.TypeFor[scenario.Entry]():    "script entry",
 }
 
 var innerCapital = regexp.MustCompile(`([a-z])([A-Z])`)

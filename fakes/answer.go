@@ -44,7 +44,7 @@ func mustMarshal(value any) []byte {
 
 // answer makes the answer to a call. The script's answer changes the usual answer of system.yaml. If the script refuses
 // the call, it replaces the usual answer, which may report things that were not done.
-func (s *Service) answer(call call, entry *scenario.Entry, accepted acceptance) answer {
+func (s *Service) answer(call call, entry *scenario.ScriptEntry, accepted acceptance) answer {
 	base, scripted := &scenario.Answer{}, &scenario.Answer{}
 	if call.definition.Answer != nil {
 		base = call.definition.Answer
@@ -52,12 +52,12 @@ func (s *Service) answer(call call, entry *scenario.Entry, accepted acceptance) 
 	if entry != nil && entry.Answer != nil {
 		scripted = entry.Answer
 	}
-	if status := int(scripted.Status); scripted.Silence == "" && status != 0 && !scenario.IsSuccess(status) {
+	if status := int(scripted.Status); scripted.NoReply == "" && status != 0 && !scenario.IsSuccess(status) {
 		refused := refusal(status, http.StatusText(status))
 		base = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
 	}
-	if scripted.Silence != "" || base.Silence != "" {
-		return answer{silence: cmp.Or(scripted.Silence, base.Silence)}
+	if scripted.NoReply != "" || base.NoReply != "" {
+		return answer{silence: cmp.Or(scripted.NoReply, base.NoReply)}
 	}
 	values := s.placeholdersFor(call, accepted)
 	result := answer{status: http.StatusOK, headers: map[string]string{}}

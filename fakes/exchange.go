@@ -12,7 +12,7 @@ import (
 type exchange struct {
 	gatedCall
 	call  call
-	entry *scenario.Entry // of the script; nil if the script has none for this call
+	entry *scenario.ScriptEntry // of the script; nil if the script has none for this call
 }
 
 // serve handles one request: a call, or a read of the service's log.

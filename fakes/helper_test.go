@@ -93,7 +93,7 @@ func newTestService(t *testing.T, name, defined, script string, policy fault.Pol
 		policy = holdNothing{}
 	}
 	var service scenario.Service
-	var entries yaml.Map[[]scenario.Entry]
+	var entries yaml.Map[[]scenario.ScriptEntry]
 	problems := yaml.Load("system.yaml", []byte(defined), &service)
 	problems = append(problems, scenario.ValidateService(service)...)
 	if script != "" {

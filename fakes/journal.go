@@ -34,10 +34,10 @@ func (s *Service) Table(call string) check.Table {
 }
 
 // Unused returns the entries of the script that have matched no call so far.
-func (s *Service) Unused() []scenario.Entry {
+func (s *Service) Unused() []scenario.ScriptEntry {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	var unused []scenario.Entry
+	var unused []scenario.ScriptEntry
 	for _, call := range slices.Sorted(maps.Keys(s.script)) {
 		for i := range s.script[call] {
 			if entry := &s.script[call][i]; !s.used[entry] {
@@ -50,7 +50,7 @@ func (s *Service) Unused() []scenario.Entry {
 
 // record writes a call into the journal. It returns the number of the new record, and the entry of the script that
 // matches the call, or nil. One lock covers both, so that the journal and the script count calls in the same order.
-func (s *Service) record(caller workerID, call call) (int, *scenario.Entry) {
+func (s *Service) record(caller workerID, call call) (int, *scenario.ScriptEntry) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.kinds[call.kind]++

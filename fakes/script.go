@@ -27,7 +27,7 @@ func (c call) selections() []selection {
 
 // findEntry counts a call, and returns the first entry of the script that fits. It returns nil
 // if none fits. The caller holds the mutex.
-func (s *Service) findEntry(call call) *scenario.Entry {
+func (s *Service) findEntry(call call) *scenario.ScriptEntry {
 	for _, selection := range call.selections() {
 		s.counts[selection]++
 	}

@@ -18,7 +18,7 @@ var ErrClosed = errors.New("the service is closed")
 
 // Script says what happens to a service's calls in one scenario. Its keys are the names of the calls in system.yaml. A
 // call that matches no entry is accepted, and gets its usual answer.
-type Script map[string][]scenario.Entry
+type Script map[string][]scenario.ScriptEntry
 
 // Service is the fake of one service in one run. All its methods are safe for concurrent use.
 type Service struct {
@@ -33,9 +33,9 @@ type Service struct {
 	journal     []Record
 	kinds       map[RecordKind]int
 	counts      map[selection]int
-	used        map[*scenario.Entry]bool // entries of the script that matched a call
-	lastIDs     map[string]int           // the number in the last new id, by the text before it
-	acceptances map[string]acceptance    // by idempotency key
+	used        map[*scenario.ScriptEntry]bool // entries of the script that matched a call
+	lastIDs     map[string]int                 // the number in the last new id, by the text before it
+	acceptances map[string]acceptance          // by idempotency key
 	idsByRef    map[string][]string
 	objects     map[string]map[string]any // the fields that were answered last, by id
 	servers     map[workerID]*Server
@@ -56,7 +56,7 @@ type endpoint struct {
 func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
 	s := &Service{
 		name: name, logPath: definition.Log, procedures: definition.Proto.Methods, script: script, gate: gate,
-		kinds: map[RecordKind]int{}, counts: map[selection]int{}, used: map[*scenario.Entry]bool{},
+		kinds: map[RecordKind]int{}, counts: map[selection]int{}, used: map[*scenario.ScriptEntry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
 		objects: map[string]map[string]any{}, servers: map[workerID]*Server{}, changed: make(chan struct{}),
 	}

@@ -7,7 +7,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// The silent answers of a service.
+// The answers that send no reply.
 const (
 	Hang  = "hang"  // no reply, until the caller hangs up
 	Reset = "reset" // the connection is reset
@@ -23,13 +23,13 @@ func (a *Answer) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 		return
 	}
 	a.At = dec.PositionOf(node)
-	silences := []string{Hang, Reset}
-	if !slices.Contains(silences, node.Value) {
+	words := []string{Hang, Reset}
+	if !slices.Contains(words, node.Value) {
 		dec.Problem(node, "%s; or a mapping such as {status: 200}",
-			yaml.Unknown("answer", node.Value, silences))
+			yaml.Unknown("answer", node.Value, words))
 		return
 	}
-	a.Silence = node.Value
+	a.NoReply = node.Value
 }
 
 // StrictSchema describes an answer.

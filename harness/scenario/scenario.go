@@ -15,20 +15,20 @@ const defaultDeadline = 30 * time.Second
 
 // Scenario is one scenario file. If the file has a matrix, each combination of its values is a Scenario.
 type Scenario struct {
-	At         yaml.Position          `key:"-"`
-	ID         yaml.Text              `key:"scenario,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The scenario's short name, unique in its system."`
-	Title      string                 `key:"title,required" doc:"One line: what happens, and what must be true then."`
-	SystemName yaml.Text              `key:"system,required" doc:"The system's name."`
-	Variant    yaml.Text              `key:"variant" doc:"The variant that a negative control runs against."`
-	Clock      string                 `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
-	Deadline   time.Duration          `key:"deadline" doc:"Time limit for each step. Default: 30s."`
-	Tags       []yaml.Text            `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
-	Limits     []string               `key:"limits" doc:"What the scenario does not prove."`
-	Matrix     yaml.Map[[]yaml.Value] `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
-	Services   yaml.Map[[]Entry]      `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
-	Ends       string                 `key:"ends" enum:"now" doc:"Check without waiting until the workers are at rest."`
-	Steps      []Step                 `key:"steps,required" doc:"The steps, in order."`
-	Expect     []Step                 `key:"expect" doc:"Checks at the end, read in one snapshot."`
+	At         yaml.Position           `key:"-"`
+	ID         yaml.Text               `key:"scenario,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The scenario's short name, unique in its system."`
+	Title      string                  `key:"title,required" doc:"One line: what happens, and what must be true then."`
+	SystemName yaml.Text               `key:"system,required" doc:"The system's name."`
+	Variant    yaml.Text               `key:"variant" doc:"The variant that a negative control runs against."`
+	Clock      string                  `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
+	Deadline   time.Duration           `key:"deadline" doc:"Time limit for each step. Default: 30s."`
+	Tags       []yaml.Text             `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
+	Limits     []string                `key:"limits" doc:"What the scenario does not prove."`
+	Matrix     yaml.Map[[]yaml.Value]  `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
+	Services   yaml.Map[[]ScriptEntry] `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
+	Ends       string                  `key:"ends" enum:"now" doc:"Check without waiting until the workers are at rest."`
+	Steps      []Step                  `key:"steps,required" doc:"The steps, in order."`
+	Expect     []Step                  `key:"expect" doc:"Checks at the end, read in one snapshot."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`

@@ -32,7 +32,7 @@ type Call struct {
 	Says    Strings              `key:"says" doc:"How reports describe it, such as [charges, charged]."`
 }
 
-// Key says which header carries the idempotency key, and how a repeated key is answered. A file gives the header's
+// Key says which header carries the idempotency key, and how a repeated key is treated. A file gives the header's
 // name, or a mapping.
 type Key struct {
 	At      yaml.Position `key:"-"`
@@ -41,7 +41,7 @@ type Key struct {
 	Reused  int           `key:"reused" min:"200" max:"499" doc:"The status when a key is reused with a different request. 2xx accepts it as a repeat. Default: 422."`
 }
 
-// Answer is what a caller gets: an answer, silence or a reset. Its headers and its body can use these placeholders:
+// Answer tells a fake how to reply, or not to reply. Its headers and its body can use these placeholders:
 //
 //	${id}         the id of what the call did
 //	${replayed}   true if the call's key was known, else false
@@ -51,8 +51,8 @@ type Key struct {
 //	${call.NAME}  a field of the call
 type Answer struct {
 	At yaml.Position `key:"-"`
-	// Silence is Hang or Reset. It is empty if there is an answer.
-	Silence  string           `key:"-"`
+	// NoReply is Hang or Reset. It is empty if the fake replies.
+	NoReply  string           `key:"-"`
 	Status   Status           `key:"status" doc:"HTTP status, or gRPC status such as UNAVAILABLE. Default: 200."`
 	Headers  yaml.Map[string] `key:"headers" doc:"Headers, such as Retry-After."`
 	Body     yaml.Value       `key:"body" doc:"A string is the whole body. A mapping changes fields of the default answer."`
@@ -60,9 +60,9 @@ type Answer struct {
 	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Send nothing more after this many bytes of the body."`
 }
 
-// Entry is one entry of a call's script: which requests it matches, and what happens to them. The first entry that fits
-// a request counts. If none fits, the request is accepted and gets the usual answer.
-type Entry struct {
+// ScriptEntry is one entry of a call's script: which requests it matches, and what happens to them. The first entry
+// that matches applies. If none does, the request is accepted and gets the usual answer.
+type ScriptEntry struct {
 	At      yaml.Position `key:"-"`
 	Request int           `key:"request" min:"1" doc:"The nth such call, from 1. Default: all."`
 	Key     string        `key:"key" doc:"Calls with this idempotency key."`

@@ -8,14 +8,14 @@ import (
 
 // ValidateScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request can
 // reach, and impossible answers.
-func ValidateScript(call Call, script []Entry) yaml.Problems {
+func ValidateScript(call Call, script []ScriptEntry) yaml.Problems {
 	var problems problemList
 	for i := range script {
 		entry := &script[i]
 		if entry.Key != "" && call.Key == nil {
 			problems.addf(entry.At, "the call has no key: give it one in system.yaml, such as key: Idempotency-Key")
 		}
-		if first := slices.IndexFunc(script[:i], func(earlier Entry) bool { return earlier.covers(entry) }); first >= 0 {
+		if first := slices.IndexFunc(script[:i], func(earlier ScriptEntry) bool { return earlier.covers(entry) }); first >= 0 {
 			problems.addf(entry.At, "no call can reach this entry: the entry at line %d matches them all",
 				script[first].At.Line)
 		}
@@ -24,7 +24,7 @@ func ValidateScript(call Call, script []Entry) yaml.Problems {
 		} else if entry.Accept != nil {
 			problems.addf(entry.At, "this call only reads: leave accept out")
 		}
-		if entry.Answer != nil && entry.Answer.Silence == "" {
+		if entry.Answer != nil && entry.Answer.NoReply == "" {
 			names := answerPlaceholders()
 			if entry.Accept != nil && !*entry.Accept {
 				names = slices.DeleteFunc(names, func(name string) bool { return name == "id" || name == "replayed" })
@@ -37,25 +37,25 @@ func ValidateScript(call Call, script []Entry) yaml.Problems {
 
 // validateAcceptance reports an entry that does not say whether the service did what it was asked for. An error status
 // alone does not say that: a service can fail before or after it does the work.
-func (p *problemList) validateAcceptance(entry *Entry) {
-	answers := entry.Answer == nil || entry.Answer.Silence == ""
+func (p *problemList) validateAcceptance(entry *ScriptEntry) {
+	replies := entry.Answer == nil || entry.Answer.NoReply == ""
 	status, hasBody := 0, false
 	if entry.Answer != nil {
 		status, hasBody = int(entry.Answer.Status), entry.Answer.Body.Given()
 	}
 	refuses := status != 0 && !IsSuccess(status)
 	switch {
-	case entry.Accept == nil && answers && refuses:
+	case entry.Accept == nil && replies && refuses:
 		p.addf(entry.At, "set accept: true or accept: false: status %v does not tell whether the "+
 			"service carried out the call", entry.Answer.Status.Value())
-	case entry.Accept != nil && !*entry.Accept && answers && !refuses && !hasBody:
+	case entry.Accept != nil && !*entry.Accept && replies && !refuses && !hasBody:
 		p.addf(entry.At, "accept: false needs an answer: an error status, a body, "+
 			"hang or reset")
 	}
 }
 
 // covers returns true if this entry takes all requests that a later entry is for.
-func (e Entry) covers(later *Entry) bool {
+func (e ScriptEntry) covers(later *ScriptEntry) bool {
 	if e.Request != 0 {
 		// The nth request of all and the nth one with a ref are different requests.
 		return e.Request == later.Request && e.Key == later.Key && e.Ref == later.Ref

@@ -48,7 +48,7 @@ func (p *problemList) validateCall(call *Call) {
 	if call.Key != nil {
 		p.validateHeader(call.Key.At, call.Key.Header)
 	}
-	if call.Answer != nil && call.Answer.Silence == "" {
+	if call.Answer != nil && call.Answer.NoReply == "" {
 		p.validateAnswer(call.Answer, answerPlaceholders())
 	}
 }
