@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lostreply/harness/yaml"
@@ -182,4 +183,17 @@ func (p *Plan) validateEarlierCheck(name yaml.Text) {
 		p.Problemf(name.At, "%s (given by as: in an earlier check)",
 			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.namedChecks))))
 	}
+}
+
+// validateEnded reports an end that no process can have, such as a misspelt signal.
+func (p *Plan) validateEnded(ended *Ended) {
+	_, err := strconv.Atoi(ended.Signal)
+	if ended.Signal != "" && err != nil {
+		p.validateSignalName(ended.At, ended.Signal)
+	}
+}
+
+// expectsOutput returns true if the comparison expects a line to be there.
+func (c *Comparison) expectsOutput() bool {
+	return c.Line != nil && !c.AllowsZero()
 }

@@ -1,7 +1,10 @@
 package scenario
 
 import (
+	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 
 	"lostreply/harness/yaml"
 )
@@ -30,4 +33,33 @@ func warnTruncatedText(warnings *problemList, file string, node *yaml.Node) {
 	for _, inner := range node.Content {
 		warnTruncatedText(warnings, file, inner)
 	}
+}
+
+// operators are words that only a shell understands.
+var operators = []string{"&&", "||", "|", ">", ">>", "<"}
+
+// Lint returns warnings about what is valid, but probably not meant, or will fail on this machine.
+func (s *System) Lint() yaml.Problems {
+	var warnings problemList
+	for _, entry := range s.Programs.Entries {
+		command := entry.Value.Command[0]
+		switch needed := s.RequirementsOf(&entry.Value, "").Commands; {
+		case s.findsCommand(&entry.Value) || slices.Contains(needed, command.Value):
+		case strings.Contains(command.Value, "/"):
+			warnings.addf(command.At, "program %s: no program %s, relative to its working folder %s",
+				entry.Name, command.Value, filepath.Clean(s.Path(entry.Value.Folder.Value)))
+		default:
+			warnings.addf(command.At, "program %s: no command %s in PATH: install it; with "+
+				"needs: {commands: [%s]}, scenarios are skipped where it is missing",
+				entry.Name, command.Value, command.Value)
+		}
+		for _, word := range entry.Value.Command {
+			if slices.Contains(operators, word.Value) {
+				warnings.addf(word.At, "program %s: %s needs a shell, but the command runs without one: "+
+					"write [sh, -c, \"… %s …\"]", entry.Name, word.Value, word.Value)
+			}
+		}
+	}
+	warnTruncatedText(&warnings, s.File, s.document)
+	return warnings.list.Sorted()
 }

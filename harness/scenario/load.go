@@ -3,7 +3,6 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -101,61 +100,6 @@ func (l *loader) loadPath(path string) error {
 	return nil
 }
 
-// similarFileHint returns the end of the message for a missing file. It names a file with a similar name, if there is
-// one.
-func similarFileHint(path string) string {
-	entries, err := os.ReadDir(filepath.Dir(path))
-	if err != nil {
-		return ""
-	}
-	var names []string
-	for _, entry := range entries {
-		names = append(names, entry.Name())
-	}
-	if near, ok := yaml.Nearest(filepath.Base(path), names); ok {
-		return fmt.Sprintf("; did you mean %s?", filepath.Join(filepath.Dir(path), near))
-	}
-	return ""
-}
-
-// scenarioFiles returns the scenario files below a folder, in natural order.
-func scenarioFiles(folder string) ([]string, error) {
-	var files []string
-	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		name := entry.Name()
-		if entry.IsDir() {
-			if path != folder && isIgnoredFolder(name) {
-				return filepath.SkipDir
-			}
-			return nil
-		}
-		if isYAML(name) && name != SystemFile {
-			files = append(files, path)
-		}
-		return nil
-	})
-	slices.SortStableFunc(files, naturalOrder)
-	return files, err
-}
-
-// isIgnoredFolder returns true for folders that are never searched for scenarios.
-func isIgnoredFolder(folder string) bool {
-	switch folder {
-	case "node_modules", mutationsFolder, oldMutationsFolder, evidenceFolder:
-		return true
-	default:
-		return strings.HasPrefix(folder, ".")
-	}
-}
-
-func isYAML(name string) bool {
-	extension := filepath.Ext(name)
-	return extension == ".yaml" || extension == ".yml"
-}
-
 // loadFile loads a scenario file, unless it is already loaded.
 func (l *loader) loadFile(path string) {
 	if l.loaded[absolute(path)] {
@@ -168,14 +112,6 @@ func (l *loader) loadFile(path string) {
 		return
 	}
 	l.loadText(path, source)
-}
-
-// absolute returns the absolute path, or the path itself if that can't be found out.
-func absolute(path string) string {
-	if abs, err := filepath.Abs(path); err == nil {
-		return abs
-	}
-	return path
 }
 
 // LoadText reads a scenario from text that is in no file yet. Path is where the file would be. If the text has
@@ -303,31 +239,6 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 		l.problems.addf(name.At, "no %s in the scenario's folder or in one above", SystemFile)
 	}
 	return nil
-}
-
-// resolveLink returns the file that a link leads to, because paths in a system file are relative to that. Other files
-// are returned as they are.
-func resolveLink(file string) string {
-	if target, err := os.Readlink(file); err == nil {
-		if !filepath.IsAbs(target) {
-			target = filepath.Join(filepath.Dir(file), target)
-		}
-		return target
-	}
-	return file
-}
-
-// relative returns a path relative to the working directory, if it is below that.
-func relative(path string) string {
-	workDir, err := os.Getwd()
-	if err != nil {
-		return path
-	}
-	rel, err := filepath.Rel(workDir, path)
-	if err != nil || strings.HasPrefix(rel, "..") {
-		return path
-	}
-	return rel
 }
 
 // loadSystem loads a system file once. It returns nil if the file can't be parsed.

@@ -2,6 +2,9 @@ package scenario
 
 import (
 	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
 
 	"lostreply/harness/fault"
 	"lostreply/harness/yaml"
@@ -229,4 +232,22 @@ func (p *Plan) NameCheck(at yaml.Position, name string) {
 		p.Problemf(at, "a second check is called %q", name)
 	}
 	p.namedChecks[name] = true
+}
+
+// ValidateSignal reports a signal that a step can't send. KILL, STOP and CONT have their own steps.
+func (p *Plan) ValidateSignal(name yaml.Text) {
+	stepBySignal := map[string]string{"KILL": "kill", "STOP": "stop", "CONT": "continue"}
+	if step := stepBySignal[strings.TrimPrefix(name.Value, "SIG")]; step != "" {
+		p.Problemf(name.At, "%s has its own step: write %s: {worker: …}",
+			name.Value, step)
+		return
+	}
+	p.validateSignalName(name.At, name.Value)
+}
+
+// validateSignalName reports a name that no signal has.
+func (p *Plan) validateSignalName(at yaml.Position, name string) {
+	if unix.SignalNum("SIG"+name) == 0 {
+		p.Problemf(at, "unknown signal %q: write it without SIG, such as TERM", name)
+	}
 }

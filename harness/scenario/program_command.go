@@ -6,17 +6,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
-
-	"lostreply/harness/yaml"
 )
 
 // assignment matches the way in which a shell sets a variable for one command.
 var assignment = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*=`)
-
-// operators are words that only a shell understands.
-var operators = []string{"&&", "||", "|", ">", ">>", "<"}
 
 // validateCommand reports a missing folder, and a command that can't be started.
 func (s *System) validateCommand(problems *problemList, name string, program *Program) {
@@ -67,32 +61,6 @@ func (s *System) findsCommand(program *Program) bool {
 	}
 	_, err := exec.LookPath(word)
 	return err == nil
-}
-
-// Lint returns warnings about what is valid, but probably not meant, or will fail on this machine.
-func (s *System) Lint() yaml.Problems {
-	var warnings problemList
-	for _, entry := range s.Programs.Entries {
-		command := entry.Value.Command[0]
-		switch needed := s.RequirementsOf(&entry.Value, "").Commands; {
-		case s.findsCommand(&entry.Value) || slices.Contains(needed, command.Value):
-		case strings.Contains(command.Value, "/"):
-			warnings.addf(command.At, "program %s: no program %s, relative to its working folder %s",
-				entry.Name, command.Value, filepath.Clean(s.Path(entry.Value.Folder.Value)))
-		default:
-			warnings.addf(command.At, "program %s: no command %s in PATH: install it; with "+
-				"needs: {commands: [%s]}, scenarios are skipped where it is missing",
-				entry.Name, command.Value, command.Value)
-		}
-		for _, word := range entry.Value.Command {
-			if slices.Contains(operators, word.Value) {
-				warnings.addf(word.At, "program %s: %s needs a shell, but the command runs without one: "+
-					"write [sh, -c, \"… %s …\"]", entry.Name, word.Value, word.Value)
-			}
-		}
-	}
-	warnTruncatedText(&warnings, s.File, s.document)
-	return warnings.list.Sorted()
 }
 
 // ModuleRoot returns the absolute path of the Go module that a folder belongs to.

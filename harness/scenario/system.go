@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"path/filepath"
+
 	"lostreply/harness/yaml"
 )
 
@@ -108,4 +110,47 @@ type Fact struct {
 	Database yaml.Text     `key:"database" doc:"The database. Default: the only one."`
 	SQL      string        `key:"sql" one:"query" min:"1" doc:"The query. Use order by: rows are compared in order."`
 	Redis    Command       `key:"redis" one:"query" doc:"Instead, a Redis command that reads, such as LLEN jobs."`
+}
+
+// OnlyDatabase returns the name of the only database, or an empty string if there are several or none.
+func (s *System) OnlyDatabase() string {
+	if names := s.Databases.Names(); len(names) == 1 {
+		return names[0]
+	}
+	return ""
+}
+
+// DatabaseOf returns the database that a step means: the named one, or the only one.
+func (s *System) DatabaseOf(name yaml.Text) string {
+	if name.Value != "" {
+		return name.Value
+	}
+	return s.OnlyDatabase()
+}
+
+// Path resolves a path in the system file, which is relative to the file's folder.
+func (s *System) Path(relative string) string {
+	if filepath.IsAbs(relative) {
+		return relative
+	}
+	return filepath.Join(s.Folder, relative)
+}
+
+// The folders beside a system file that hold no scenarios.
+const (
+	mutationsFolder = "mutations"
+	evidenceFolder  = "evidence"
+)
+
+// MutationsFolder returns the path of the folder with the system's mutations.
+func (s *System) MutationsFolder() string {
+	return s.Path(mutationsFolder)
+}
+
+// EvidenceFolder returns the path of the folder with the system's evidence.
+func (s *System) EvidenceFolder() string {
+	if s.Evidence != "" {
+		return s.Path(s.Evidence)
+	}
+	return s.Path(evidenceFolder)
 }

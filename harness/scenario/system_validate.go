@@ -1,70 +1,19 @@
 package scenario
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"lostreply/harness/fault"
 	"lostreply/harness/yaml"
-)
-
-// PeerEventName returns the name of the events for calls from other programs to this one. That is the program's name.
-// It returns an empty string if a named event already has that name.
-func (s *System) PeerEventName(program string) string {
-	if slices.Contains(s.Events.Names(), program) {
-		return ""
-	}
-	return program
-}
-
-// OnlyDatabase returns the name of the only database, or an empty string if there are several or none.
-func (s *System) OnlyDatabase() string {
-	if names := s.Databases.Names(); len(names) == 1 {
-		return names[0]
-	}
-	return ""
-}
-
-// DatabaseOf returns the database that a step means: the named one, or the only one.
-func (s *System) DatabaseOf(name yaml.Text) string {
-	if name.Value != "" {
-		return name.Value
-	}
-	return s.OnlyDatabase()
-}
-
-// Path resolves a path in the system file, which is relative to the file's folder.
-func (s *System) Path(relative string) string {
-	if filepath.IsAbs(relative) {
-		return relative
-	}
-	return filepath.Join(s.Folder, relative)
-}
-
-// MutationsFolder returns the path of the folder with the system's mutations.
-func (s *System) MutationsFolder() string {
-	return s.Path(mutationsFolder)
-}
-
-// EvidenceFolder returns the path of the folder with the system's evidence.
-func (s *System) EvidenceFolder() string {
-	if s.Evidence != "" {
-		return s.Path(s.Evidence)
-	}
-	return s.Path(evidenceFolder)
-}
-
-// The folders beside a system file that hold no scenarios.
-const (
-	mutationsFolder = "mutations"
-	evidenceFolder  = "evidence"
 )
 
 // validate reports the mistakes of a system file that the decoder can't find.
@@ -232,4 +181,63 @@ func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, n
 	case name.Value != "" && !slices.Contains(names, name.Value):
 		problems.addf(name.At, "%s", yaml.Unknown("database", name.Value, names))
 	}
+}
+
+// sqlTexts matches the parts of a query in which a semicolon does not end a statement: strings, quoted names and
+// comments.
+var sqlTexts = regexp.MustCompile(
+	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
+
+// validateFact reports a fact that can't be read, or that does not have exactly one query.
+func (s *System) validateFact(problems *problemList, entry yaml.Entry[Fact]) {
+	fact := entry.Value
+	if len(fact.Redis) > 0 {
+		if fact.Database.Value != "" {
+			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
+		}
+		if s.Redis == nil {
+			problems.addf(fact.At, "fact %s is read from Redis, but the system has none: add redis: {} to it", entry.Name)
+		}
+		return
+	}
+	s.validateDatabaseName(problems, fact.At, fact.Database)
+	if fact.SQL == "" {
+		return // the decoder has reported it
+	}
+	code := sqlTexts.ReplaceAllStringFunc(fact.SQL, func(part string) string {
+		if strings.HasPrefix(part, "--") || strings.HasPrefix(part, "/*") {
+			return " "
+		}
+		return "text"
+	})
+	statements := 0
+	for _, statement := range strings.Split(code, ";") {
+		if strings.TrimSpace(statement) != "" {
+			statements++
+		}
+	}
+	switch {
+	case statements == 0:
+		problems.addf(fact.At, "fact %s has no query: add one, such as select …", entry.Name)
+	case statements > 1:
+		problems.addf(fact.At, "fact %s has %d statements: write one fact for each", entry.Name, statements)
+	}
+}
+
+// nonSQLFormats lists file formats that users mistake for SQL text.
+var nonSQLFormats = []struct{ magic, name, remedy string }{
+	{"PGDMP", "a dump in PostgreSQL's own format",
+		"write it as text: pg_restore --file=schema.sql FILE, or pg_dump --schema-only > schema.sql"},
+	{"\x1f\x8b", "compressed", "unpack it with gunzip, or write it as text: pg_dump --schema-only > schema.sql"},
+	{"\xff\xfe", "UTF-16, as PowerShell writes it", "write it again: pg_dump --file=schema.sql"},
+}
+
+// validateSQLFile returns an error if a file is not SQL text.
+func validateSQLFile(content []byte) error {
+	for _, format := range nonSQLFormats {
+		if bytes.HasPrefix(content, []byte(format.magic)) {
+			return fmt.Errorf("it is %s: %s", format.name, format.remedy)
+		}
+	}
+	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"lostreply/harness/yaml"
 )
 
 // proseKeys are the keys that don't change what a scenario does or checks.

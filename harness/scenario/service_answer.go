@@ -1,8 +1,10 @@
 package scenario
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"lostreply/harness/yaml"
 )
@@ -66,4 +68,58 @@ func IsSuccess(status int) bool { return status >= 200 && status <= 299 }
 // HasNoBody returns true for the HTTP statuses whose replies never have a body (RFC 9110, section 6.4.1).
 func HasNoBody(status int) bool {
 	return status == http.StatusNoContent || status == http.StatusNotModified
+}
+
+// Status is the status of an answer. It is an HTTP status, or a gRPC status below 100, which files give by name.
+type Status int
+
+// grpcStatuses are the names of the gRPC statuses by number (https://grpc.io/docs/guides/status-codes).
+var grpcStatuses = []string{
+	"OK", "CANCELLED", "UNKNOWN", "INVALID_ARGUMENT", "DEADLINE_EXCEEDED", "NOT_FOUND", "ALREADY_EXISTS",
+	"PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "ABORTED", "OUT_OF_RANGE", "UNIMPLEMENTED",
+	"INTERNAL", "UNAVAILABLE", "DATA_LOSS", "UNAUTHENTICATED",
+}
+
+// grpcErrors returns the gRPC statuses that a file can give: all but OK, which is the default.
+func grpcErrors() []string { return grpcStatuses[1:] }
+
+// DecodeStrict reads a number, or a name of gRPC.
+func (s *Status) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if number := slices.Index(grpcErrors(), node.Value); number >= 0 {
+		*s = Status(number + 1)
+		return
+	}
+	var number int
+	if _, err := strconv.Atoi(node.Value); err != nil && node.Kind == yaml.ScalarNode {
+		dec.Problem(node, "%s; or an HTTP status, such as 503", yaml.Unknown("status", node.Value, grpcErrors()))
+	} else if dec.Decode(node, &number) {
+		*s = Status(number)
+	}
+}
+
+// StrictSchema describes a number or a name.
+func (Status) StrictSchema(*yaml.Generator) map[string]any {
+	return map[string]any{"oneOf": []any{
+		map[string]any{"type": "integer"},
+		map[string]any{"type": "string", "enum": grpcErrors()},
+	}}
+}
+
+// IsGRPC returns true for a gRPC status, and false for an HTTP status.
+func (s Status) IsGRPC() bool { return s > 0 && int(s) < len(grpcStatuses) }
+
+// Value returns the status as users write it: a name for gRPC, a number for HTTP.
+func (s Status) Value() any {
+	if s.IsGRPC() {
+		return grpcStatuses[s]
+	}
+	return int(s)
+}
+
+// Refusal returns the status as users write it, or an empty string if the status does not refuse the call.
+func (s Status) Refusal() string {
+	if s.IsGRPC() || s >= http.StatusBadRequest {
+		return fmt.Sprint(s.Value())
+	}
+	return ""
 }

@@ -33,11 +33,6 @@ func (p *Plan) ExpectOutput(workers Names) {
 	}
 }
 
-// expectsOutput returns true if the comparison expects a line to be there.
-func (c *Comparison) expectsOutput() bool {
-	return c.Line != nil && !c.AllowsZero()
-}
-
 // UnexplainedExit returns the error status that steps expect of this incarnation of a worker. Found is false if they
 // expect none, or if a step says what the worker prints then.
 func (s *Scenario) UnexplainedExit(id WorkerID) (expected ExpectedExit, found bool) {

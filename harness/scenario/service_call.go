@@ -1,14 +1,10 @@
 package scenario
 
 import (
-	"errors"
 	"net/http"
 	"regexp"
 	"slices"
 	"strings"
-
-	"lostreply/harness/fault"
-	"lostreply/harness/yaml"
 )
 
 // CallName returns the full name of a service's call, such as stripe.pay.
@@ -82,63 +78,4 @@ func (c *Call) Patterns() []*regexp.Regexp {
 		patterns[i] = regexp.MustCompile("^" + pattern + "$")
 	}
 	return patterns
-}
-
-// eventNames returns the names of events that the system defines. A breakpoint can also name a label, such as "update
-// orders".
-func (s *System) eventNames() []string {
-	return slices.Concat([]string{fault.CommitName, fault.ExitName}, s.CallNames(), s.Events.Names(), s.Programs.Names())
-}
-
-// KeepsConnection returns true if a worker can keep the connection of an event. It can't after its exit, and after
-// a mail.
-func (s *System) KeepsConnection(event string) bool {
-	return event != fault.ExitName && !strings.HasPrefix(event, MailName+".")
-}
-
-// IsStatementLabel returns true if an event's name is the label of a statement, such as "update orders" or "do".
-// Other names have no space.
-func IsStatementLabel(event string) bool {
-	return event != fault.CommitName && (strings.Contains(event, " ") || slices.Contains(sqlCommands, event))
-}
-
-// isLabel returns true if an event's name is the label of a statement, such as "update orders", or of a query to
-// another server, such as "lpush".
-func (s *System) isLabel(event string) bool {
-	return IsStatementLabel(event) ||
-		s.hasOtherServers() && !strings.Contains(event, ".") && !slices.Contains(s.eventNames(), event)
-}
-
-// hasOtherServers returns true if workers may talk to a server other than PostgreSQL. Each protocol has labels of its
-// own, so their form can't be checked.
-func (s *System) hasOtherServers() bool {
-	return s.Redis != nil || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
-		return program.Value.Sidecar && len(program.Value.Host) > 0
-	})
-}
-
-// validateEventName returns an error if no event can have the name.
-func (s *System) validateEventName(name string) error {
-	switch {
-	case slices.Contains(s.eventNames(), name):
-		return nil
-	case IsStatementLabel(name) && !s.hasOtherServers():
-		return ValidateLabel(name)
-	case s.isLabel(name):
-		return nil
-	}
-	return errors.New(s.unknownEvent(name))
-}
-
-// unknownEvent returns the message for an unknown event. If the name is that of a service, it lists the service's
-// calls.
-func (s *System) unknownEvent(name string) string {
-	if service, known := s.Services.Get(name); known && service.Calls.Len() > 0 {
-		calls := make([]string, 0, service.Calls.Len())
-		for _, call := range service.Calls.Names() {
-			calls = append(calls, CallName(name, call))
-		}
-		return "which call of " + name + "? " + strings.Join(calls, ", ")
-	}
-	return yaml.Unknown("event", name, s.eventNames())
 }

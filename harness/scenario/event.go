@@ -1,0 +1,139 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lostreply/harness/fault"
+	"lostreply/harness/yaml"
+)
+
+// eventNames returns the names of events that the system defines. A breakpoint can also name a label, such as "update
+// orders".
+func (s *System) eventNames() []string {
+	return slices.Concat([]string{fault.CommitName, fault.ExitName}, s.CallNames(), s.Events.Names(), s.Programs.Names())
+}
+
+// PeerEventName returns the name of the events for calls from other programs to this one. That is the program's name.
+// It returns an empty string if a named event already has that name.
+func (s *System) PeerEventName(program string) string {
+	if slices.Contains(s.Events.Names(), program) {
+		return ""
+	}
+	return program
+}
+
+// KeepsConnection returns true if a worker can keep the connection of an event. It can't after its exit, and after
+// a mail.
+func (s *System) KeepsConnection(event string) bool {
+	return event != fault.ExitName && !strings.HasPrefix(event, MailName+".")
+}
+
+// IsStatementLabel returns true if an event's name is the label of a statement, such as "update orders" or "do".
+// Other names have no space.
+func IsStatementLabel(event string) bool {
+	return event != fault.CommitName && (strings.Contains(event, " ") || slices.Contains(sqlCommands, event))
+}
+
+// isLabel returns true if an event's name is the label of a statement, such as "update orders", or of a query to
+// another server, such as "lpush".
+func (s *System) isLabel(event string) bool {
+	return IsStatementLabel(event) ||
+		s.hasOtherServers() && !strings.Contains(event, ".") && !slices.Contains(s.eventNames(), event)
+}
+
+// hasOtherServers returns true if workers may talk to a server other than PostgreSQL. Each protocol has labels of its
+// own, so their form can't be checked.
+func (s *System) hasOtherServers() bool {
+	return s.Redis != nil || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
+		return program.Value.Sidecar && len(program.Value.Host) > 0
+	})
+}
+
+// validateEventName returns an error if no event can have the name.
+func (s *System) validateEventName(name string) error {
+	switch {
+	case slices.Contains(s.eventNames(), name):
+		return nil
+	case IsStatementLabel(name) && !s.hasOtherServers():
+		return ValidateLabel(name)
+	case s.isLabel(name):
+		return nil
+	}
+	return errors.New(s.unknownEvent(name))
+}
+
+// unknownEvent returns the message for an unknown event. If the name is that of a service, it lists the service's
+// calls.
+func (s *System) unknownEvent(name string) string {
+	if service, known := s.Services.Get(name); known && service.Calls.Len() > 0 {
+		calls := make([]string, 0, service.Calls.Len())
+		for _, call := range service.Calls.Names() {
+			calls = append(calls, CallName(name, call))
+		}
+		return "which call of " + name + "? " + strings.Join(calls, ", ")
+	}
+	return yaml.Unknown("event", name, s.eventNames())
+}
+
+// sqlCommands are the first words of PostgreSQL's statements (its documentation, "SQL Commands"), without those in
+// commandAliases, and without "with".
+var sqlCommands = strings.Fields(`
+	alter analyze begin call checkpoint close cluster comment commit copy create deallocate declare
+	delete discard do drop execute explain fetch grant import insert listen load lock merge move
+	notify prepare reassign refresh reindex release reset revoke rollback savepoint security select
+	set show table truncate unlisten update vacuum values`)
+
+// commandAliases maps first words to those that labels use instead.
+var commandAliases = map[string]string{
+	"abort": "rollback", "end": "commit", "start": "begin",
+}
+
+// afterWith are the commands that can follow WITH. A label joins the two, as in "with-insert booking".
+var afterWith = strings.Fields("delete insert merge select update values")
+
+// shortLabels maps the first two words of statements to those of their labels, which are shorter.
+var shortLabels = map[string]string{
+	"delete from": "delete", "insert into": "insert", "merge into": "merge", "select from": "select",
+	"truncate table": "truncate", "lock table": "lock", "update only": "update",
+}
+
+// ValidateLabel returns an error if no SQL statement can have the label.
+func ValidateLabel(label string) error {
+	words := strings.Fields(strings.ToLower(label))
+	if len(words) == 0 {
+		return errors.New("the label is empty")
+	}
+	if other, known := commandAliases[words[0]]; known {
+		return fmt.Errorf("no statement has the label %s: it is called %s", words[0], other)
+	}
+	if len(words) > 2 {
+		if verb, ok := shortLabels[words[0]+" "+words[1]]; ok {
+			return fmt.Errorf("no statement has the label %q: it is called %q",
+				strings.Join(words, " "), verb+" "+strings.Join(words[2:], " "))
+		}
+	}
+	if verb, ok := strings.CutPrefix(words[0], "with-"); ok {
+		return validateVerb("verb after with- in a label", verb, afterWith)
+	}
+	return validateVerb("verb of a label", words[0], append([]string{"with"}, sqlCommands...))
+}
+
+// validateVerb returns an error if the verb is not valid. What names it in the message.
+func validateVerb(what, verb string, valid []string) error {
+	if slices.Contains(valid, verb) {
+		return nil
+	}
+	return errors.New(yaml.Unknown(what, verb, valid))
+}
+
+// validateStatement reports an event whose label no statement can have.
+func (e *NamedEvent) validateStatement(problems *problemList, name string) {
+	if e.Label != "" {
+		if err := ValidateLabel(e.Label); err != nil {
+			problems.addf(e.At, "event %s can never happen: %v", name, err)
+		}
+	}
+}
