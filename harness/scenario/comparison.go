@@ -61,30 +61,24 @@ func (s *Subject) kind() string {
 
 // kinds returns the keys that are given, sorted.
 func (c *Comparison) kinds() []string {
-	var kinds []string
-	for _, kind := range []struct {
-		name  string
-		given bool
-	}{
-		{"changed_since", c.ChangedSince.Value != ""},
-		{"column", c.Column != nil},
-		{"count", c.Count != nil},
-		{"ended", c.Ended != nil},
-		{"event", c.Event.Value != ""},
-		{"line", c.Line != nil},
-		{"matches", c.Matches != nil},
-		{"row", c.Row != nil},
-		{"rows", c.Rows != nil},
-		{"set", c.Set != nil},
-		{"unchanged_since", c.UnchangedSince.Value != ""},
-	} {
-		if kind.given {
-			kinds = append(kinds, kind.name)
-		}
+	given := map[string]bool{
+		"changed_since":   c.ChangedSince.Value != "",
+		"column":          c.Column != nil,
+		"count":           c.Count != nil,
+		"ended":           c.Ended != nil,
+		"event":           c.Event.Value != "",
+		"line":            c.Line != nil,
+		"matches":         c.Matches != nil,
+		"row":             c.Row != nil,
+		"rows":            c.Rows != nil,
+		"set":             c.Set != nil,
+		"unchanged_since": c.UnchangedSince.Value != "",
 	}
-	return kinds
+	maps.DeleteFunc(given, func(_ string, isGiven bool) bool { return !isGiven })
+	return slices.Sorted(maps.Keys(given))
 }
 
+// comparisonsFor lists the comparisons for a worker, or for any other subject, in messages.
 func comparisonsFor(worker bool) string {
 	if worker {
 		return "ended, event with count, line (also with count)"
@@ -97,6 +91,7 @@ func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison
 	p.validateSubject(subject)
 	kinds := comparison.kinds()
 	isWorker := len(subject.Worker) > 0
+	countsForWorker := isWorker && len(kinds) == 2 && kinds[0] == "count" && (kinds[1] == "event" || kinds[1] == "line")
 	switch {
 	case len(kinds) == 0:
 		p.Problemf(at, "nothing is compared: give one of %s", comparisonsFor(isWorker))
@@ -104,16 +99,15 @@ func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison
 	case slices.Equal(kinds, []string{"event"}):
 		p.Problemf(at, "event needs count: how often the event must occur")
 		return
-	case len(kinds) > 1 && !(isWorker && slices.Contains([]string{"count line", "count event"}, strings.Join(kinds, " "))):
-		p.Problemf(at, "more than one comparison (%s): write one check for each",
-			strings.Join(kinds, ", "))
+	case len(kinds) > 1 && !countsForWorker:
+		p.Problemf(at, "more than one comparison (%s): write one check for each", strings.Join(kinds, ", "))
 		return
 	}
-	workerKind := slices.Contains([]string{"ended", "event", "line"}, kinds[len(kinds)-1])
-	if kind := subject.kind(); kind != "" && isWorker != workerKind {
+	needsWorker := comparison.Ended != nil || comparison.Event.Value != "" || comparison.Line != nil
+	if kind := subject.kind(); kind != "" && isWorker != needsWorker {
 		p.Problemf(at, "%s can't be compared by %s: give one of %s", kind, kinds[0], comparisonsFor(isWorker))
 	}
-	if comparison.expectsOutput() {
+	if comparison.Line != nil && !comparison.AllowsZero() {
 		p.ExpectOutput(subject.Worker)
 	}
 	if comparison.Matches != nil {
@@ -148,10 +142,7 @@ func (p *Plan) validateSubject(subject *Subject) {
 		p.ValidateFact(subject.Fact)
 	}
 	if subject.Journal.Value != "" {
-		names := slices.Concat(p.System.Services.Names(), p.System.CallNames())
-		if !slices.Contains(names, subject.Journal.Value) {
-			p.Problemf(subject.Journal.At, "%s", yaml.Unknown("service", subject.Journal.Value, names))
-		}
+		p.problems.mustBeOneOf("service", subject.Journal, slices.Concat(p.System.Services.Names(), p.System.CallNames()))
 	}
 	for _, name := range subject.Worker {
 		p.startedWorker(name)
@@ -191,9 +182,4 @@ func (p *Plan) validateEnded(ended *Ended) {
 	if ended.Signal != "" && err != nil {
 		p.validateSignalName(ended.At, ended.Signal)
 	}
-}
-
-// expectsOutput returns true if the comparison expects a line to be there.
-func (c *Comparison) expectsOutput() bool {
-	return c.Line != nil && !c.AllowsZero()
 }

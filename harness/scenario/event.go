@@ -25,8 +25,7 @@ func (s *System) PeerEventName(program string) string {
 	return program
 }
 
-// KeepsConnection returns true if a worker can keep the connection of an event. It can't after its exit, and after
-// a mail.
+// KeepsConnection returns true if an event's connection can stay open afterwards: not for an exit or a mail.
 func (s *System) KeepsConnection(event string) bool {
 	return event != fault.ExitName && !strings.HasPrefix(event, MailName+".")
 }
@@ -87,9 +86,7 @@ var sqlCommands = strings.Fields(`
 	set show table truncate unlisten update vacuum values`)
 
 // commandAliases maps first words to those that labels use instead.
-var commandAliases = map[string]string{
-	"abort": "rollback", "end": "commit", "start": "begin",
-}
+var commandAliases = map[string]string{"abort": "rollback", "end": "commit", "start": "begin"}
 
 // afterWith are the commands that can follow WITH. A label joins the two, as in "with-insert booking".
 var afterWith = strings.Fields("delete insert merge select update values")
@@ -127,13 +124,4 @@ func validateVerb(what, verb string, valid []string) error {
 		return nil
 	}
 	return errors.New(yaml.Unknown(what, verb, valid))
-}
-
-// validateStatement reports an event whose label no statement can have.
-func (e *NamedEvent) validateStatement(problems *problemList, name string) {
-	if e.Label != "" {
-		if err := ValidateLabel(e.Label); err != nil {
-			problems.addf(e.At, "event %s can never happen: %v", name, err)
-		}
-	}
 }

@@ -25,7 +25,7 @@ type Needs struct {
 // Requirements is what a program needs: what must be on the machine, and what lostreply installs.
 type Requirements struct {
 	Commands []string
-	// Interpreter is true if a Python interpreter is needed. Python are the modules that it must have.
+	// Interpreter is true if a Python interpreter is needed. Python lists the modules that it must have.
 	Interpreter bool
 	Python      []string
 	// Packages maps npm packages to their versions.
@@ -33,7 +33,7 @@ type Requirements struct {
 }
 
 // RequirementsOf returns what a program needs with a variant. If several name a package, the variant's version
-// counts, then the program's, then the system's.
+// wins, then the program's, then the system's.
 func (s *System) RequirementsOf(program *Program, variant string) Requirements {
 	required := Requirements{Packages: map[string]string{}}
 	for _, needs := range []*Needs{s.Needs, program.Needs} {
@@ -43,8 +43,8 @@ func (s *System) RequirementsOf(program *Program, variant string) Requirements {
 		}
 	}
 	required.Interpreter = len(required.Python) > 0 || program.UsesPlaceholder(PythonName)
-	build, _ := s.Variants.Get(variant)
-	for _, install := range []*Install{s.Install, program.Install, build.Install} {
+	changed, _ := s.Variants.Get(variant)
+	for _, install := range []*Install{s.Install, program.Install, changed.Install} {
 		if install == nil {
 			continue
 		}
@@ -106,8 +106,8 @@ func (n *Needs) validate(problems *problemList) {
 	}
 }
 
-// validateBuilds reports the mistakes under needs, install and variants.
-func (s *System) validateBuilds(problems *problemList) {
+// validateRequirements reports the mistakes under needs, install and variants.
+func (s *System) validateRequirements(problems *problemList) {
 	s.Needs.validate(problems)
 	s.Install.validate(problems)
 	mutations := s.mutationNames()
@@ -121,20 +121,12 @@ func (s *System) validateBuilds(problems *problemList) {
 				entry.Name)
 		}
 		if slices.Contains(mutations, entry.Name) {
-			problems.addf(entry.At, "%s is already the name of a mutation: %s",
-				entry.Name, s.MutationsFolder())
+			problems.addf(entry.At, "%s is already the name of a mutation: %s", entry.Name, s.MutationsFolder())
 		}
 		entry.Value.Install.validate(problems)
 		validateEnvironment(problems, entry.Value.Env, s.programPlaceholders(&Program{}))
 		if entry.Value.Install == nil && entry.Value.Env.Len() == 0 {
 			problems.addf(entry.At, "variant %s changes nothing: give install or env", entry.Name)
 		}
-	}
-}
-
-// validateVariant reports an unknown variant.
-func (s *System) validateVariant(problems *problemList, name yaml.Text) {
-	if name.Value != "" && !slices.Contains(s.VariantNames(), name.Value) {
-		problems.addf(name.At, "%s", yaml.Unknown("variant", name.Value, s.VariantNames()))
 	}
 }

@@ -15,7 +15,7 @@ func Lint(s *Scenario) yaml.Problems {
 		return nil // the scenario that it copies has the same warnings
 	}
 	warnings := problemList{list: s.warnings}
-	warnTruncatedText(&warnings, s.File, s.Document)
+	warnTruncatedText(&warnings, s.File, s.document)
 	return warnings.list.Sorted()
 }
 
@@ -35,8 +35,8 @@ func warnTruncatedText(warnings *problemList, file string, node *yaml.Node) {
 	}
 }
 
-// operators are words that only a shell understands.
-var operators = []string{"&&", "||", "|", ">", ">>", "<"}
+// shellOperators are words that only a shell understands.
+var shellOperators = []string{"&&", "||", "|", ">", ">>", "<"}
 
 // Lint returns warnings about what is valid, but probably not meant, or will fail on this machine.
 func (s *System) Lint() yaml.Problems {
@@ -44,7 +44,7 @@ func (s *System) Lint() yaml.Problems {
 	for _, entry := range s.Programs.Entries {
 		command := entry.Value.Command[0]
 		switch needed := s.RequirementsOf(&entry.Value, "").Commands; {
-		case s.findsCommand(&entry.Value) || slices.Contains(needed, command.Value):
+		case s.commandMayExist(&entry.Value) || slices.Contains(needed, command.Value):
 		case strings.Contains(command.Value, "/"):
 			warnings.addf(command.At, "program %s: no program %s, relative to its working folder %s",
 				entry.Name, command.Value, filepath.Clean(s.Path(entry.Value.Folder.Value)))
@@ -54,7 +54,7 @@ func (s *System) Lint() yaml.Problems {
 				entry.Name, command.Value, command.Value)
 		}
 		for _, word := range entry.Value.Command {
-			if slices.Contains(operators, word.Value) {
+			if slices.Contains(shellOperators, word.Value) {
 				warnings.addf(word.At, "program %s: %s needs a shell, but the command runs without one: "+
 					"write [sh, -c, \"… %s …\"]", entry.Name, word.Value, word.Value)
 			}

@@ -36,7 +36,7 @@ func LoadSystem(path string) (*System, error) {
 	if _, err := os.Stat(file); err != nil {
 		return nil, fmt.Errorf("%w in %s", ErrNoSystem, path)
 	}
-	loader := &loader{systems: map[string]*System{}, suite: &Suite{}}
+	loader := newLoader(nil)
 	system := loader.loadSystem(file)
 	return system, loader.problems.err()
 }
@@ -53,14 +53,17 @@ type loader struct {
 	upgrader    *upgrader                // if set, files in an old form are rewritten, and scenarios aren't loaded
 }
 
+func newLoader(steps []yaml.Kind) *loader {
+	return &loader{
+		steps: steps, suite: &Suite{},
+		systems: map[string]*System{}, positions: map[string]yaml.Position{}, loaded: map[string]bool{},
+	}
+}
+
 // Load reads scenario files, and folders of them, with their system files. Steps are the kinds of steps: step.All.
 // If any file has mistakes, the error is yaml.Problems with all of them.
 func Load(steps []yaml.Kind, paths ...string) (*Suite, error) {
-	loader := &loader{
-		steps:   steps,
-		systems: map[string]*System{}, suite: &Suite{}, positions: map[string]yaml.Position{},
-		loaded: map[string]bool{},
-	}
+	loader := newLoader(steps)
 	for _, path := range paths {
 		if err := loader.loadPath(filepath.Clean(path)); err != nil {
 			return nil, err
@@ -116,10 +119,9 @@ func (l *loader) loadFile(path string) {
 
 // LoadText reads a scenario from text that is in no file yet. Path is where the file would be. If the text has
 // mistakes, the error is yaml.Problems.
-func LoadText(
-	steps []yaml.Kind, path string, text []byte, system *System,
-) (*Scenario, error) {
-	loader := &loader{steps: steps, suite: &Suite{}, positions: map[string]yaml.Position{}, fixedSystem: system}
+func LoadText(steps []yaml.Kind, path string, text []byte, system *System) (*Scenario, error) {
+	loader := newLoader(steps)
+	loader.fixedSystem = system
 	loader.loadText(path, text)
 	if err := loader.problems.err(); err != nil {
 		return nil, err
@@ -138,7 +140,7 @@ func (l *loader) loadText(path string, source []byte) {
 			"not a scenario: it has none of the keys %s; %s", strings.Join(requiredKeys, ", "), foreignYAMLHint)
 		return
 	}
-	if document == nil && !strings.Contains(string(source), requiredKeys[0]+":") {
+	if document == nil && !strings.Contains(string(source), "scenario:") {
 		for _, problem := range problems {
 			l.problems.addf(problem.At, "%s. If it is not a scenario: %s", problem.Message, foreignYAMLHint)
 		}
@@ -149,25 +151,21 @@ func (l *loader) loadText(path string, source []byte) {
 		return
 	}
 	if l.upgrader != nil {
-		if system := child(document.Root(), "system"); len(problems) == 0 && system != nil {
-			if loaded := l.systemOf(path, yaml.Text{Value: system.Value}); loaded != nil {
-				l.upgrader.rewriteFile(path, source, loaded.document)
-			}
+		if len(problems) == 0 {
+			l.upgradeScenario(document, source)
 		}
 		return
 	}
-	if l.problems.isOld(document) {
-		if system := child(document.Root(), "system"); system != nil { // lint --fix needs it, so report its mistakes
-			l.systemOf(path, yaml.Text{Value: system.Value, At: document.PositionOf(system)})
-		}
+	if l.problems.reportOldForm(document) {
+		l.systemNamedIn(document) // lint --fix needs it, so report its mistakes
 		return
 	}
-	for _, matrixCase := range cases(document, &l.problems) {
+	for _, matrixCase := range matrixCases(document, &l.problems) {
 		l.loadScenario(path, matrixCase, strings.Split(string(source), "\n"))
 	}
 }
 
-// requiredKeys are required keys. A file with none of them is probably another program's.
+// requiredKeys are the keys that every scenario has. A file with none of them is probably another program's.
 var requiredKeys = []string{"scenario", "title", "system", "steps"}
 
 // foreignYAMLHint is the advice if another program's YAML file is among the scenarios. lostreply doesn't just ignore
@@ -183,21 +181,19 @@ func isScenario(document *yaml.Document) bool {
 	})
 }
 
-// loadScenario decodes and checks one scenario, which is one case of the file's matrix.
+// loadScenario decodes and validates one scenario, which is one case of the file's matrix.
 func (l *loader) loadScenario(path string, one matrixCase, source []string) {
-	scenario := &Scenario{File: path, Case: one.name}
-	scenario.Source, scenario.Document = source, one.document.Root()
+	scenario := &Scenario{File: path, Case: one.name, Source: source, document: one.document.Root()}
 	problems := yaml.Decode(one.document, scenario, l.steps...)
 	l.problems.add(problems)
 	scenario.System = l.systemOf(path, scenario.SystemName)
 	if scenario.System == nil {
 		return
 	}
-	scenario.Version = versionOf(scenario.Document, scenario.System.document)
+	scenario.Version = versionOf(scenario.document, scenario.System.document)
 	key := scenario.System.File + "\x00" + scenario.Name()
 	if first, taken := l.positions[key]; taken {
-		l.problems.addf(scenario.ID.At, "a second scenario is called %s: the first is at %s",
-			scenario.Name(), first)
+		l.problems.addf(scenario.ID.At, "a second scenario is called %s: the first is at %s", scenario.Name(), first)
 	} else {
 		l.positions[key] = scenario.ID.At
 	}
@@ -211,13 +207,13 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	if l.fixedSystem != nil {
 		return l.fixedSystem
 	}
-	absolute, err := filepath.Abs(path)
+	abs, err := filepath.Abs(path)
 	if err != nil {
 		l.problems.addf(name.At, "can't locate %s: %v", path, err)
 		return nil
 	}
-	var seen []string
-	for folder := filepath.Dir(absolute); ; folder = filepath.Dir(folder) {
+	var otherNames []string
+	for folder := filepath.Dir(abs); ; folder = filepath.Dir(folder) {
 		file := filepath.Join(folder, SystemFile)
 		if _, err := os.Stat(file); err == nil {
 			file = resolveLink(file)
@@ -225,16 +221,16 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 			if system == nil || system.Name.Value == name.Value {
 				return system
 			}
-			seen = append(seen, system.Name.Value)
+			otherNames = append(otherNames, system.Name.Value)
 		}
 		if folder == filepath.Dir(folder) {
 			break
 		}
 	}
 	switch {
-	case len(seen) > 0 && name.Value == "": // the decoder has reported it
-	case len(seen) > 0:
-		l.problems.addf(name.At, "%s", yaml.Unknown("system", name.Value, seen))
+	case len(otherNames) > 0 && name.Value == "": // the decoder has reported it
+	case len(otherNames) > 0:
+		l.problems.addf(name.At, "%s", yaml.Unknown("system", name.Value, otherNames))
 	default:
 		l.problems.addf(name.At, "no %s in the scenario's folder or in one above", SystemFile)
 	}
@@ -260,7 +256,7 @@ func (l *loader) loadSystem(file string) *System {
 	if l.upgrader != nil {
 		l.upgrader.rewriteFile(file, source, document.Root())
 		l.upgrader.rewriteMutations(filepath.Dir(file), document.Root())
-	} else if l.problems.isOld(document) || l.problems.hasOldFolder(file) {
+	} else if l.problems.reportOldForm(document) || l.problems.reportOldFolder(file) {
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}

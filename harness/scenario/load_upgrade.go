@@ -14,12 +14,28 @@ import (
 // Upgrade rewrites files in an old form. The paths are those for Load. It returns the rewritten files, each with
 // advice if a check was lost. Files that can't be read are left to Load, which reports them.
 func Upgrade(paths ...string) ([]string, error) {
-	fix := &upgrader{}
-	loader := &loader{systems: map[string]*System{}, suite: &Suite{}, loaded: map[string]bool{}, upgrader: fix}
+	loader := newLoader(nil)
+	loader.upgrader = &upgrader{}
 	for _, path := range paths {
 		_ = loader.loadPath(filepath.Clean(path)) // Load reports the error
 	}
-	return fix.files, errors.Join(fix.errs...)
+	return loader.upgrader.files, errors.Join(loader.upgrader.errs...)
+}
+
+// upgradeScenario rewrites a scenario file, and its system file before it.
+func (l *loader) upgradeScenario(document *yaml.Document, source []byte) {
+	if system := l.systemNamedIn(document); system != nil {
+		l.upgrader.rewriteFile(document.File(), source, system.document)
+	}
+}
+
+// systemNamedIn loads the system of a scenario that is not decoded. It returns nil if there is none.
+func (l *loader) systemNamedIn(document *yaml.Document) *System {
+	name := child(document.Root(), "system")
+	if name == nil {
+		return nil
+	}
+	return l.systemOf(document.File(), yaml.Text{Value: name.Value, At: document.PositionOf(name)})
 }
 
 // upgrader rewrites the files that a loader finds, and collects the results.
@@ -29,7 +45,7 @@ type upgrader struct {
 }
 
 // rewriteFile rewrites a file if it is in an old form. System is the root of its system file.
-func (f *upgrader) rewriteFile(path string, source []byte, system *yaml.Node) {
+func (u *upgrader) rewriteFile(path string, source []byte, system *yaml.Node) {
 	rewritten, err := upgrade.Rewrite(source, system)
 	if err == nil && bytes.Equal(rewritten, source) {
 		return
@@ -38,7 +54,7 @@ func (f *upgrader) rewriteFile(path string, source []byte, system *yaml.Node) {
 		err = writeAtomically(path, rewritten)
 	}
 	if err != nil {
-		f.errs = append(f.errs, fmt.Errorf("rewrite %s: %w", path, err))
+		u.errs = append(u.errs, fmt.Errorf("rewrite %s: %w", path, err))
 		return
 	}
 	for _, service := range upgrade.NoLongerRefused(source) {
@@ -49,28 +65,28 @@ func (f *upgrader) rewriteFile(path string, source []byte, system *yaml.Node) {
 		path += "\n  a check with `polls` used to retry while the workers ran, but now runs once: put " +
 			"`wait: {worker: …, rest: true}` before it"
 	}
-	f.files = append(f.files, path)
+	u.files = append(u.files, path)
 }
 
 // oldMutationsFolder is the name that mutationsFolder used to have.
 const oldMutationsFolder = "defects"
 
 // rewriteMutations rewrites the mutations of the system in a folder.
-func (f *upgrader) rewriteMutations(folder string, system *yaml.Node) {
+func (u *upgrader) rewriteMutations(folder string, system *yaml.Node) {
 	newFolder := filepath.Join(folder, mutationsFolder)
 	if err := os.Rename(filepath.Join(folder, oldMutationsFolder), newFolder); err != nil && !os.IsNotExist(err) {
-		f.errs = append(f.errs, err)
+		u.errs = append(u.errs, err)
 	}
 	files, _ := filepath.Glob(filepath.Join(newFolder, "*.yaml"))
 	for _, file := range files {
 		if source, err := os.ReadFile(file); err == nil {
-			f.rewriteFile(file, source, system)
+			u.rewriteFile(file, source, system)
 		}
 	}
 }
 
-// hasOldFolder reports mutations in the old folder. Otherwise, `variants` would silently skip them.
-func (p *problemList) hasOldFolder(systemFile string) bool {
+// reportOldFolder reports mutations in the old folder, which `variants` would skip. It returns true if it did.
+func (p *problemList) reportOldFolder(systemFile string) bool {
 	folder := filepath.Dir(systemFile)
 	if _, err := os.Stat(filepath.Join(folder, oldMutationsFolder)); err != nil {
 		return false
@@ -80,7 +96,7 @@ func (p *problemList) hasOldFolder(systemFile string) bool {
 	return true
 }
 
-// writeAtomically writes a file atomically: if it fails, the old content stays. The file keeps its permissions.
+// writeAtomically keeps the old content if it fails. The file keeps its permissions.
 func writeAtomically(path string, content []byte) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
@@ -102,8 +118,8 @@ func writeAtomically(path string, content []byte) error {
 	return os.Rename(temp.Name(), path)
 }
 
-// isOld returns true for a file in an old form, and reports that. The caller then skips all other checks of the file.
-func (p *problemList) isOld(document *yaml.Document) bool {
+// reportOldForm reports a file in an old form, and returns true for it. The caller then validates no more of the file.
+func (p *problemList) reportOldForm(document *yaml.Document) bool {
 	node, change := upgrade.Needed(document.Root())
 	if node == nil {
 		return false

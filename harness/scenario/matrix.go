@@ -21,8 +21,8 @@ const matrixPrefix = "matrix."
 // maxCases is the greatest number of combinations. More are probably a mistake.
 const maxCases = 256
 
-// cases returns a case for each combination of the matrix. A scenario without a matrix has one case without a name.
-func cases(document *yaml.Document, problems *problemList) []matrixCase {
+// matrixCases returns a case for each combination of the matrix. Without a matrix, there is one case with no name.
+func matrixCases(document *yaml.Document, problems *problemList) []matrixCase {
 	matrix := child(document.Root(), "matrix")
 	if matrix == nil || matrix.Kind != yaml.MappingNode {
 		validateMatrixPlaceholders(document, document.Root(), nil, problems)
@@ -62,9 +62,7 @@ func cases(document *yaml.Document, problems *problemList) []matrixCase {
 }
 
 // product extends each combination by each value of one more parameter.
-func product(
-	combinations []map[string]*yaml.Node, name string, values []*yaml.Node,
-) []map[string]*yaml.Node {
+func product(combinations []map[string]*yaml.Node, name string, values []*yaml.Node) []map[string]*yaml.Node {
 	var all []map[string]*yaml.Node
 	for _, combination := range combinations {
 		for _, value := range values {
@@ -77,7 +75,7 @@ func product(
 }
 
 // labelValues notes how each value of a parameter appears in the names of cases. That is its text, or its number from 1
-// if it is a list, a mapping or longer than a line. If two values have the same label, label returns the second
+// if it is a list, a mapping or longer than a line. If two values have the same label, it returns the second
 // one, because their cases would have the same name.
 func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 	taken := map[string]bool{}
@@ -95,9 +93,7 @@ func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 }
 
 // caseName returns the name of a case, such as "reply=hang,kind=http".
-func caseName(
-	names []string, combination map[string]*yaml.Node, labels map[*yaml.Node]string,
-) string {
+func caseName(names []string, combination map[string]*yaml.Node, labels map[*yaml.Node]string) string {
 	parts := make([]string, 0, len(names))
 	for _, name := range names {
 		parts = append(parts, fmt.Sprintf("%s=%s", name, labels[combination[name]]))
@@ -143,9 +139,7 @@ func substitute(node *yaml.Node, combination map[string]*yaml.Node) *yaml.Node {
 }
 
 // validateMatrixPlaceholders reports placeholders for parameters that the matrix does not have.
-func validateMatrixPlaceholders(
-	document *yaml.Document, node *yaml.Node, names []string, problems *problemList,
-) {
+func validateMatrixPlaceholders(document *yaml.Document, node *yaml.Node, names []string, problems *problemList) {
 	for _, name := range Placeholders(node.Value) {
 		if parameter, ok := strings.CutPrefix(name, matrixPrefix); ok {
 			problems.addf(document.PositionOf(node), "%s", yaml.Unknown("matrix parameter", parameter, names))

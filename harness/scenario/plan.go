@@ -25,8 +25,8 @@ type Plan struct {
 
 	problems    *problemList
 	warnings    *problemList // for lint
-	needs       *needs
-	firstPass   *needs             // the result of an earlier plan of the same steps, which knows the later ones
+	result      *planResult
+	firstPass   *planResult        // of an earlier pass over the same steps, so it knows the later steps
 	workers     map[string]*Worker // the latest incarnation of each
 	held        map[fault.Address]bool
 	namedChecks map[string]bool // names of checks (as)
@@ -36,10 +36,10 @@ type Plan struct {
 	stateChecks int // checks of anything but a worker's output
 }
 
-func newPlan(s *Scenario, decoded bool, firstPass *needs) *Plan {
+func newPlan(s *Scenario, decoded bool, firstPass *planResult) *Plan {
 	return &Plan{
 		Scenario: s, System: s.System, Decoded: decoded, problems: &problemList{}, warnings: &problemList{},
-		needs: newNeeds(), firstPass: firstPass, workers: map[string]*Worker{}, held: map[fault.Address]bool{},
+		result: newPlanResult(), firstPass: firstPass, workers: map[string]*Worker{}, held: map[fault.Address]bool{},
 		namedChecks: map[string]bool{}, state: map[any]any{},
 	}
 }
@@ -61,19 +61,19 @@ func (s *Scenario) validate(problems *problemList, decoded bool) {
 // Prepare plans the steps of a scenario that lostreply has made itself. It ignores mistakes.
 func (s *Scenario) Prepare() { s.plan(false) }
 
-// plan plans the steps, and returns their mistakes. If a worker is scheduled, it plans them twice: only a step
-// after the worker's start says so.
+// plan plans the steps, and returns their mistakes. If a worker is scheduled, it plans them twice: the worker's start
+// must know that, but only a later step says so.
 func (s *Scenario) plan(decoded bool) yaml.Problems {
-	p := newPlan(s, decoded, &needs{})
+	p := newPlan(s, decoded, &planResult{})
 	p.planSteps()
-	if slices.ContainsFunc(p.needs.incarnations, func(worker *Worker) bool { return worker.Scheduled }) {
-		p = newPlan(s, decoded, p.needs)
+	if slices.ContainsFunc(p.result.incarnations, func(worker *Worker) bool { return worker.Scheduled }) {
+		p = newPlan(s, decoded, p.result)
 		p.planSteps()
 	}
 	if decoded {
 		p.finish()
 	}
-	s.needs, s.warnings = p.needs, p.warnings.list
+	s.planned, s.warnings = p.result, p.warnings.list
 	return p.problems.list
 }
 
@@ -94,24 +94,25 @@ func (p *Plan) planSteps() {
 var passiveSteps = map[string]bool{"wait": true, "check": true, "await": true, "note": true}
 
 func (p *Plan) planStep(step Step) {
-	if step.Action != nil {
-		p.Kind = step.Kind
-		if !passiveSteps[step.Kind] {
-			for _, worker := range p.needs.incarnations {
-				worker.Awaited = false
-			}
-			p.needs.endsByFact = false
-		}
-		step.Action.Plan(p)
-		p.markConcurrent(nil)
+	if step.Action == nil { // the decoder has reported it
+		return
 	}
+	p.Kind = step.Kind
+	if !passiveSteps[step.Kind] {
+		for _, worker := range p.result.incarnations {
+			worker.Awaited = false
+		}
+		p.result.endsByFact = false
+	}
+	step.Action.Plan(p)
+	p.markConcurrent(nil)
 }
 
 // finish reports the mistakes that are only known after all steps.
 func (p *Plan) finish() {
 	for _, name := range p.WorkerNames() {
 		for _, breakpoint := range p.workers[name].Held {
-			p.Problemf(breakpoint.At, "nothing acts on this breakpoint of worker %s at %s: follow it with "+
+			p.Problemf(breakpoint.At, "worker %s stays held at %s: follow this breakpoint with "+
 				"release, kill or another fault", name, breakpoint.Address.Event)
 		}
 	}
@@ -126,8 +127,11 @@ func (p *Plan) finish() {
 		p.Problemf(s.At, "only a worker's output is checked: "+
 			"add a check of a fact, a journal, a file or how a worker ended")
 	}
-	p.System.validateVariant(p.problems, s.Variant)
-	if s.Variant.Value != "" && len(s.MustFail) == 0 && !p.needs.exposes && !p.needs.expectsError {
+	if s.Variant.Value == "" {
+		return
+	}
+	p.problems.mustBeOneOf("variant", s.Variant, p.System.VariantNames())
+	if len(s.MustFail) == 0 && !p.result.exposes && !p.result.expectsError {
 		p.Problemf(s.Variant.At, "variant %s, but nothing shows that it was in effect: "+
 			"add exposes: to the check that shows its damage, or let a step or an ended check "+
 			"expect the exit status that it causes", s.Variant.Value)
@@ -162,7 +166,7 @@ func (p *Plan) ValidateEvent(name yaml.Text) {
 	if name.Value == "" {
 		return
 	}
-	p.needs.events[name.Value] = true
+	p.result.events[name.Value] = true
 	if err := p.System.validateEventName(name.Value); err != nil {
 		p.Problemf(name.At, "%v", err)
 	}
@@ -170,9 +174,7 @@ func (p *Plan) ValidateEvent(name yaml.Text) {
 
 // ValidateFact reports a fact that the system does not have.
 func (p *Plan) ValidateFact(name yaml.Text) {
-	if names := p.System.Facts.Names(); !slices.Contains(names, name.Value) {
-		p.Problemf(name.At, "%s", yaml.Unknown("fact", name.Value, names))
-	}
+	p.problems.mustBeOneOf("fact", name, p.System.Facts.Names())
 }
 
 // Database returns the name of the database that a step means. It reports an unknown database, and a missing name
@@ -196,7 +198,7 @@ func (p *Plan) MarkStarted(
 			p.Problemf(program.At, "program %s is a sidecar, so it is already running", program.Value)
 		}
 	}
-	p.needs.programs[program.Value] = true
+	p.result.programs[program.Value] = true
 	as = as.Or(program)
 	for i, name := range as {
 		if slices.Contains(as[:i].Values(), name.Value) {
@@ -218,12 +220,12 @@ func (p *Plan) CountCheck(outputOnly bool) {
 }
 
 // MarkExposed notes that a check shows the damage that the scenario's variant does.
-func (p *Plan) MarkExposed() { p.needs.exposes = true }
+func (p *Plan) MarkExposed() { p.result.exposes = true }
 
 // NeedServer notes that a step crashes or restarts the server of a database, so no other scenario may share it.
 // Standby is true if a second server must be there to take over.
 func (p *Plan) NeedServer(database string, standby bool) {
-	p.needs.servers[database] = p.needs.servers[database] || standby
+	p.result.servers[database] = p.result.servers[database] || standby
 }
 
 // NameCheck notes the name of a check. Later checks can compare with its value.
@@ -238,8 +240,7 @@ func (p *Plan) NameCheck(at yaml.Position, name string) {
 func (p *Plan) ValidateSignal(name yaml.Text) {
 	stepBySignal := map[string]string{"KILL": "kill", "STOP": "stop", "CONT": "continue"}
 	if step := stepBySignal[strings.TrimPrefix(name.Value, "SIG")]; step != "" {
-		p.Problemf(name.At, "%s has its own step: write %s: {worker: …}",
-			name.Value, step)
+		p.Problemf(name.At, "%s has its own step: write %s: {worker: …}", name.Value, step)
 		return
 	}
 	p.validateSignalName(name.At, name.Value)

@@ -11,8 +11,8 @@ import (
 type Breakpoint struct {
 	At      yaml.Position
 	Address fault.Address
-	// Rivals are the same event of other workers. Whichever comes first is held. Its worker has the name in Address from
-	// then on.
+	// Rivals are the same event of the other workers in a race. Whichever comes first is held, and its worker
+	// takes the name in Address.
 	Rivals []fault.Address
 }
 
@@ -42,7 +42,7 @@ func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Addres
 		return nil
 	}
 	p.held[breakpoint.Address] = true
-	p.needs.breakpoints = append(p.needs.breakpoints, breakpoint)
+	p.result.breakpoints = append(p.result.breakpoints, breakpoint)
 	worker.Held = append(worker.Held, breakpoint)
 	worker.breakpoints++
 	if address.Event != fault.ExitName {
@@ -51,7 +51,7 @@ func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Addres
 	return breakpoint
 }
 
-// markRace lets workers race for a breakpoint. It returns false if it has reported one that can't take another's name.
+// markRace lets workers race for a breakpoint. It reports workers that can't swap names, and then returns false.
 func (p *Plan) markRace(names Names) bool {
 	first := p.workers[names[0].Value]
 	for i, name := range names {
@@ -68,8 +68,8 @@ func (p *Plan) markRace(names Names) bool {
 				"step, with as: [%[1]s, %[2]s]", names[0].Value, name.Value)
 			return false
 		case worker.actedOn:
-			p.Problemf(name.At, "this breakpoint decides which worker is %[1]s, but an earlier step names %[1]s already: put this "+
-				"breakpoint first, or hold one worker by its name", name.Value)
+			p.Problemf(name.At, "this breakpoint decides which worker is %[1]s, but an earlier step names "+
+				"%[1]s already: put this breakpoint first, or hold one worker by its name", name.Value)
 			return false
 		}
 		worker.raced = true
@@ -77,7 +77,7 @@ func (p *Plan) markRace(names Names) bool {
 	return true
 }
 
-// IsHeld returns true if an event of a worker is held, and no step has acted on it yet.
+// IsHeld returns true if an event of a worker is held, and no step has released or dropped it yet.
 func (p *Plan) IsHeld(name, event yaml.Text) bool {
 	worker := p.workers[name.Value]
 	return worker != nil && slices.ContainsFunc(worker.Held, func(breakpoint *Breakpoint) bool {
@@ -85,7 +85,7 @@ func (p *Plan) IsHeld(name, event yaml.Text) bool {
 	})
 }
 
-// TakeBreakpoint returns the breakpoint that a step acts on, and removes it, because only one step can act on a
+// TakeBreakpoint returns the breakpoint that a step applies to. It removes it, because only one step can apply to a
 // breakpoint. Without an event, it is the worker's only breakpoint. If there is no such breakpoint, or several,
 // TakeBreakpoint reports that and returns nil.
 func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoint {
@@ -107,8 +107,7 @@ func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoi
 		p.Problemf(at, "worker %s is not held: put a breakpoint before this fault", name.Value)
 		return nil
 	case len(matching) > 1:
-		p.Problemf(at, "worker %s is held %d times: choose one with event",
-			name.Value, len(matching))
+		p.Problemf(at, "worker %s is held %d times: choose one with event", name.Value, len(matching))
 		return nil
 	}
 	breakpoint := worker.Held[matching[0]]

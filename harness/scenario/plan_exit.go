@@ -16,7 +16,7 @@ func (p *Plan) ExpectExit(at yaml.Position, status int, workers Names) {
 	if status == 0 {
 		return
 	}
-	p.needs.expectsError = true
+	p.result.expectsError = true
 	for _, name := range workers {
 		if worker := p.workers[name.Value]; worker != nil && worker.expectedExit == nil {
 			worker.expectedExit = &ExpectedExit{At: at, Status: status}
@@ -24,7 +24,7 @@ func (p *Plan) ExpectExit(at yaml.Position, status int, workers Names) {
 	}
 }
 
-// ExpectOutput notes that a step expects workers to print a text. It explains why a worker fails.
+// ExpectOutput notes that a step expects workers to print a text. If one ends with an error, the text shows why.
 func (p *Plan) ExpectOutput(workers Names) {
 	for _, name := range workers {
 		if worker := p.workers[name.Value]; worker != nil {
@@ -36,7 +36,7 @@ func (p *Plan) ExpectOutput(workers Names) {
 // UnexplainedExit returns the error status that steps expect of this incarnation of a worker. Found is false if they
 // expect none, or if a step says what the worker prints then.
 func (s *Scenario) UnexplainedExit(id WorkerID) (expected ExpectedExit, found bool) {
-	worker := s.needs.worker(id)
+	worker := s.planned.worker(id)
 	if worker.expectedExit == nil || worker.explained {
 		return ExpectedExit{}, false
 	}

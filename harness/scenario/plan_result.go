@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// needs is what all steps of a scenario together need, and what they say about its workers.
-type needs struct {
+// planResult is what a Plan has learnt from all steps. The scenario keeps it for the run.
+type planResult struct {
 	incarnations []*Worker // every incarnation of every worker, in the order of the steps that start them
 	breakpoints  []*Breakpoint
 	programs     map[string]bool
@@ -14,16 +14,18 @@ type needs struct {
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
 	endsByFact   bool            // the last step waited for a fact that shows the work is done
 
-	exposes, expectsError bool
+	// Either shows that a negative control ran against its variant.
+	exposes      bool // a check has the key exposes
+	expectsError bool // a step expects an exit status other than 0
 }
 
-func newNeeds() *needs {
-	return &needs{programs: map[string]bool{}, events: map[string]bool{}, servers: map[string]bool{}}
+func newPlanResult() *planResult {
+	return &planResult{programs: map[string]bool{}, events: map[string]bool{}, servers: map[string]bool{}}
 }
 
 // worker returns an incarnation of a worker, or an empty Worker if no step starts it.
-func (n *needs) worker(id WorkerID) Worker {
-	for _, worker := range n.incarnations {
+func (r *planResult) worker(id WorkerID) Worker {
+	for _, worker := range r.incarnations {
 		if worker.WorkerID == id {
 			return *worker
 		}
@@ -33,23 +35,23 @@ func (n *needs) worker(id WorkerID) Worker {
 
 // WorkerIDs returns every incarnation of every worker, in the order of the steps that start them.
 func (s *Scenario) WorkerIDs() []WorkerID {
-	incarnations := make([]WorkerID, len(s.needs.incarnations))
-	for i, worker := range s.needs.incarnations {
+	incarnations := make([]WorkerID, len(s.planned.incarnations))
+	for i, worker := range s.planned.incarnations {
 		incarnations[i] = worker.WorkerID
 	}
 	return incarnations
 }
 
 // Breakpoints returns all breakpoints of the scenario, in the order of its steps.
-func (s *Scenario) Breakpoints() []*Breakpoint { return s.needs.breakpoints }
+func (s *Scenario) Breakpoints() []*Breakpoint { return s.planned.breakpoints }
 
 // Uses returns true if a step names the event.
-func (s *Scenario) Uses(event string) bool { return s.needs.events[event] }
+func (s *Scenario) Uses(event string) bool { return s.planned.events[event] }
 
 // Labels returns the events that steps name by their label, such as "update orders".
 func (s *Scenario) Labels() []string {
 	var labels []string
-	for _, event := range slices.Sorted(maps.Keys(s.needs.events)) {
+	for _, event := range slices.Sorted(maps.Keys(s.planned.events)) {
 		if s.System.isLabel(event) {
 			labels = append(labels, event)
 		}
@@ -58,37 +60,37 @@ func (s *Scenario) Labels() []string {
 }
 
 // IsScheduled returns true if schedule steps say when this incarnation of a worker goes on.
-func (s *Scenario) IsScheduled(id WorkerID) bool { return s.needs.worker(id).Scheduled }
+func (s *Scenario) IsScheduled(id WorkerID) bool { return s.planned.worker(id).Scheduled }
 
 // RunsInContainer returns true if this incarnation of a worker must be the first process of a container, because it
 // gets a signal.
-func (s *Scenario) RunsInContainer(id WorkerID) bool { return s.needs.worker(id).inContainer }
+func (s *Scenario) RunsInContainer(id WorkerID) bool { return s.planned.worker(id).inContainer }
 
 // NeedsContainer returns true if any worker must be the first process of a container.
 func (s *Scenario) NeedsContainer() bool {
-	return slices.ContainsFunc(s.needs.incarnations, func(worker *Worker) bool { return worker.inContainer })
+	return slices.ContainsFunc(s.planned.incarnations, func(worker *Worker) bool { return worker.inContainer })
 }
 
 // Competes returns true if this incarnation of a worker runs beside others without a breakpoint, or races with them for
 // one. The order of its events can then differ from run to run.
 func (s *Scenario) Competes(id WorkerID) bool {
-	worker := s.needs.worker(id)
+	worker := s.planned.worker(id)
 	return worker.concurrent && worker.breakpoints == 0 || worker.raced
 }
 
 // MustRest returns true if the expectations wait until this incarnation of a worker has nothing more to do. It goes on
 // after the last step, and something was done since a step last waited for it.
 func (s *Scenario) MustRest(id WorkerID) bool {
-	worker := s.needs.worker(id)
-	return s.KeepsRunning(id) && !s.needs.endsByFact && (!worker.Awaited || worker.Serves)
+	worker := s.planned.worker(id)
+	return s.KeepsRunning(id) && !s.planned.endsByFact && (!worker.Awaited || worker.Serves)
 }
 
 // EndsByFact returns true if the last step waited for a fact that shows the work is done, instead of for rest.
-func (s *Scenario) EndsByFact() bool { return s.needs.endsByFact }
+func (s *Scenario) EndsByFact() bool { return s.planned.endsByFact }
 
 // KeepsRunning returns true if this incarnation of a worker can do more after the last step.
 func (s *Scenario) KeepsRunning(id WorkerID) bool {
-	worker := s.needs.worker(id)
+	worker := s.planned.worker(id)
 	return s.Ends == "" && worker.RunsFreely()
 }
 
@@ -102,34 +104,34 @@ func (s *Scenario) AffectsAllWorkers() bool {
 // Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests. It then
 // does only what it is asked for.
 func (s *Scenario) Serves(id WorkerID) bool {
-	worker := s.needs.worker(id)
+	worker := s.planned.worker(id)
 	return worker.Serves && worker.RunsFreely()
 }
 
 // MayFail returns true if this incarnation of a worker may end with an error: a step checks or causes its end, or the
 // worker is started again.
 func (s *Scenario) MayFail(id WorkerID) bool {
-	worker := s.needs.worker(id)
+	worker := s.planned.worker(id)
 	return !worker.Alive || worker.ExitReleased || worker.ExitChecked || worker.Grace > 0 || worker.restarted
 }
 
 // NeedsServerFor returns true if a step crashes or restarts the server of this database. No other scenario may
 // share it then.
 func (s *Scenario) NeedsServerFor(database string) bool {
-	_, needed := s.needs.servers[database]
+	_, needed := s.planned.servers[database]
 	return needed
 }
 
 // NeedsOwnServer returns true if a step crashes or restarts any server.
-func (s *Scenario) NeedsOwnServer() bool { return len(s.needs.servers) > 0 }
+func (s *Scenario) NeedsOwnServer() bool { return len(s.planned.servers) > 0 }
 
 // HasStandby returns true if a step lets the standby of this database take over.
-func (s *Scenario) HasStandby(database string) bool { return s.needs.servers[database] }
+func (s *Scenario) HasStandby(database string) bool { return s.planned.servers[database] }
 
 // ProgramsUsed returns the sorted names of the programs that the scenario starts, including sidecars and those that
 // set up databases.
 func (s *Scenario) ProgramsUsed() []string {
-	used := maps.Clone(s.needs.programs)
+	used := maps.Clone(s.planned.programs)
 	for _, program := range s.System.Programs.Entries {
 		if program.Value.Sidecar {
 			used[program.Name] = true

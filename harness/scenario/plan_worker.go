@@ -34,7 +34,7 @@ type Worker struct {
 	Serves bool
 	// Awaited is true if a step has waited for it, and no later step has done anything.
 	Awaited bool
-	// Held are its breakpoints on which no step has acted yet.
+	// Held are its breakpoints whose events no step has released or dropped yet.
 	Held []*Breakpoint
 	// Printed are parts of lines for which steps have waited.
 	Printed []string
@@ -48,7 +48,7 @@ type Worker struct {
 	concurrent   bool          // it ran freely beside another worker
 	breakpoints  int           // the number of all its breakpoints
 	expectedExit *ExpectedExit // nil if it must end with 0
-	explained    bool          // a step says what it prints, or held it before its end
+	explained    bool          // a step says what it prints, or holds it, so we know why it fails
 	inContainer  bool          // it gets a signal as the first process of a container
 	lastSchedule yaml.Position // of the last schedule step that names it, unless it is killed later
 }
@@ -73,14 +73,14 @@ func (p *Plan) start(at yaml.Position, name yaml.Text, program string, keepsRunn
 		WorkerID: id, Program: program, Alive: keepsRunning, Scheduled: p.firstPass.worker(id).Scheduled, at: at,
 	}
 	p.workers[name.Value] = worker
-	p.needs.incarnations = append(p.needs.incarnations, worker)
+	p.result.incarnations = append(p.result.incarnations, worker)
 }
 
 // markConcurrent marks the workers that run freely at the same time, because the order of their events can differ from
 // run to run. It includes startedTogether, the workers that one step has just started.
 func (p *Plan) markConcurrent(startedTogether []string) {
 	var free []*Worker
-	for _, worker := range p.needs.incarnations {
+	for _, worker := range p.result.incarnations {
 		runs := worker.Alive && !worker.Stopped && len(worker.Held) == 0
 		runs = runs || slices.Contains(startedTogether, worker.Worker)
 		if !worker.restarted && !worker.Scheduled && runs {
@@ -137,7 +137,7 @@ func (p *Plan) RunnableWorker(name yaml.Text) *Worker {
 }
 
 // MarkEndsByFact notes that a step waits for a fact that shows the work is done.
-func (p *Plan) MarkEndsByFact() { p.needs.endsByFact = true }
+func (p *Plan) MarkEndsByFact() { p.result.endsByFact = true }
 
 // MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the current step can't.
 func (p *Plan) MustNotBeScheduled(name yaml.Text) {
@@ -155,7 +155,7 @@ func (p *Plan) MarkSignalled(name yaml.Text) {
 		return
 	}
 	if program, _ := p.System.Programs.Get(worker.Program); program.Container == nil || *program.Container {
-		for _, other := range p.needs.incarnations { // it may be any of those with which it raced
+		for _, other := range p.result.incarnations { // it may be any of those with which it raced
 			other.inContainer = other.inContainer || other == worker || worker.raced && other.at == worker.at
 		}
 	}

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 
 	"lostreply/harness/yaml"
 )
@@ -23,6 +24,13 @@ func (p *problemList) add(others yaml.Problems) {
 		if problem.At != (yaml.Position{}) || len(p.list) == 0 {
 			p.list = append(p.list, problem)
 		}
+	}
+}
+
+// mustBeOneOf reports a name that is not among the valid ones. What says which kind of name it is, such as "fact".
+func (p *problemList) mustBeOneOf(what string, name yaml.Text, valid []string) {
+	if !slices.Contains(valid, name.Value) {
+		p.addf(name.At, "%s", yaml.Unknown(what, name.Value, valid))
 	}
 }
 

@@ -14,23 +14,16 @@ import (
 // argumentTypes returns the types that an argument of a program can have.
 func argumentTypes() []string { return []string{"boolean", "duration", "integer", "string"} }
 
-// argumentMapping is an argument in the form of a mapping.
-type argumentMapping struct {
-	At       yaml.Position `key:"-"`
-	Type     string        `key:"type,required" enum:"boolean,duration,integer,string" doc:"The argument's type."`
-	Optional bool          `key:"optional" doc:"It may be left out."`
-	Default  *yaml.Value   `key:"default" doc:"Its value when it is left out."`
-}
+// argumentMapping is an Argument without its methods, so the decoder reads it as a mapping.
+type argumentMapping Argument
 
 // DecodeStrict reads an argument: its type alone, or a mapping.
 func (a *Argument) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
-	a.At = dec.PositionOf(node)
 	if node.Kind != yaml.ScalarNode {
-		var mapping argumentMapping
-		dec.Decode(node, &mapping)
-		a.Type, a.Optional, a.Default = mapping.Type, mapping.Optional, mapping.Default
+		dec.Decode(node, (*argumentMapping)(a))
 		return
 	}
+	a.At = dec.PositionOf(node)
 	dec.Decode(node, &a.Type)
 	if a.Type != "" && !slices.Contains(argumentTypes(), a.Type) {
 		dec.Problem(node, "%s", yaml.Unknown("type of an argument", a.Type, argumentTypes()))
@@ -73,9 +66,7 @@ func (a Argument) text(value yaml.Value) (string, error) {
 
 // Arguments returns the values of a program's arguments, and their names in the order in which the program lists them.
 // Arguments without a value are left out.
-func (p *Program) Arguments(given yaml.Map[yaml.Value]) (
-	names []string, values map[string]string,
-) {
+func (p *Program) Arguments(given yaml.Map[yaml.Value]) (names []string, values map[string]string) {
 	values = map[string]string{}
 	for _, argument := range p.Args.Entries {
 		value, present := given.Get(argument.Name)
@@ -96,17 +87,14 @@ func (p *Program) Arguments(given yaml.Map[yaml.Value]) (
 }
 
 // validateArgs reports unknown and missing arguments, and values of the wrong type.
-func (p *Program) validateArgs(
-	problems *problemList, at yaml.Position, program string, given yaml.Map[yaml.Value],
-) {
+func (p *Program) validateArgs(problems *problemList, at yaml.Position, program string, given yaml.Map[yaml.Value]) {
 	misspelt := map[string]bool{} // arguments whose name is probably misspelt, so that they aren't reported as missing too
 	for _, entry := range given.Entries {
 		argument, known := p.Args.Get(entry.Name)
 		if !known {
 			nearest, _ := yaml.Nearest(entry.Name, p.Args.Names())
 			misspelt[nearest] = true
-			problems.addf(entry.At, "%s", yaml.Unknown("argument of program "+program,
-				entry.Name, p.Args.Names()))
+			problems.addf(entry.At, "%s", yaml.Unknown("argument of program "+program, entry.Name, p.Args.Names()))
 			continue
 		}
 		if _, err := argument.text(entry.Value); err != nil {
@@ -117,8 +105,7 @@ func (p *Program) validateArgs(
 		_, present := given.Get(entry.Name)
 		needed := entry.Value.Default == nil && !entry.Value.Optional
 		if !present && needed && !misspelt[entry.Name] {
-			problems.addf(at, "missing argument %q of program %s (%s)",
-				entry.Name, program, entry.Value.Type)
+			problems.addf(at, "missing argument %q of program %s (%s)", entry.Name, program, entry.Value.Type)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func (s *System) validateCommand(problems *problemList, name string, program *Pr
 	case assignment.MatchString(first.Value):
 		problems.addf(first.At, "the command begins with a variable, which only a shell would set: "+
 			"take it out, and write env: {%s: %q}", variable, value)
-	case len(words) != 1 && !s.findsCommand(program):
+	case len(words) != 1 && !s.commandMayExist(program):
 		for _, word := range program.Command[1:] {
 			words = append(words, word.Value)
 		}
@@ -50,8 +50,8 @@ func (s *System) validateCommand(problems *problemList, name string, program *Pr
 	}
 }
 
-// findsCommand returns false if the first word of the command is certainly no program on this machine.
-func (s *System) findsCommand(program *Program) bool {
+// commandMayExist returns false only if the first word of the command is certainly not a program on this machine.
+func (s *System) commandMayExist(program *Program) bool {
 	word := program.Command[0].Value
 	if _, ownPath := program.Env.Get("PATH"); ownPath || program.Build != nil || len(Placeholders(word)) > 0 {
 		return true
@@ -73,7 +73,7 @@ func ModuleRoot(folder string) (string, error) {
 		if _, err := os.Stat(filepath.Join(at, "go.mod")); err == nil {
 			return at, nil
 		}
-		if strings.HasSuffix(at, string(filepath.Separator)) || at == filepath.Dir(at) {
+		if at == filepath.Dir(at) {
 			return "", fmt.Errorf("no go.mod in %s or above", folder)
 		}
 	}

@@ -37,23 +37,22 @@ type Scenario struct {
 	File string `key:"-"`
 	// Case names the combination of the matrix, such as "reply=hang". It is empty without a matrix.
 	Case string `key:"-"`
-	// Source are the lines of the file.
+	// Source holds the lines of the file.
 	Source []string `key:"-"`
-	// Document is the file's outermost mapping, with the parameters of the matrix put in.
-	Document *yaml.Node `key:"-"`
 	// Version is a hash of what the scenario does and checks. See versionOf.
 	Version string `key:"-"`
-	// MustFail are the names of the checks that must fail. It is set if the scenario is a copy that runs against a
+	// MustFail are the titles of the checks that must fail. It is set if the scenario is a copy that runs against a
 	// variant (see variantCases). All other checks must pass.
 	MustFail []string `key:"-"`
-	// DiscoveryOnly is true if nothing is checked, and lostreply only learns where workers look for work.
+	// DiscoveryOnly is true if nothing is checked, and lostreply only learns which tables workers poll.
 	DiscoveryOnly bool `key:"-"`
 	// Heartbeats are the statements that programs send even without a job, by program and label.
 	Heartbeats map[string]bool `key:"-"`
 	// System is the system that the scenario is for.
 	System *System `key:"-"`
 
-	needs    *needs
+	planned  *planResult
+	document *yaml.Node    // the outermost mapping, with the values of the matrix put in
 	warnings yaml.Problems // for lint
 }
 

@@ -83,7 +83,7 @@ var grpcStatuses = []string{
 // grpcErrors returns the gRPC statuses that a file can give: all but OK, which is the default.
 func grpcErrors() []string { return grpcStatuses[1:] }
 
-// DecodeStrict reads a number, or a name of gRPC.
+// DecodeStrict reads an HTTP status, or the name of a gRPC status.
 func (s *Status) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	if number := slices.Index(grpcErrors(), node.Value); number >= 0 {
 		*s = Status(number + 1)

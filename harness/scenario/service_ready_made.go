@@ -74,32 +74,32 @@ func (s *System) completeServices(problems *problemList) {
 }
 
 // inherit completes the service from a ready-made service. The service's own calls come first.
-func (s *Service) inherit(preset Service) {
+func (s *Service) inherit(base Service) {
 	if len(s.Host) == 0 {
-		s.Host = preset.Host
+		s.Host = base.Host
 	}
-	preset.shareKey()
-	for _, call := range preset.Calls.Entries {
+	base.shareKey()
+	for _, call := range base.Calls.Entries {
 		s.addCall(call)
 	}
 	if s.Key == nil {
-		s.Key = preset.Key
+		s.Key = base.Key
 	}
 }
 
 // addCall adds a ready-made call. If the service has a call of the same name without a path, the two are merged,
-// and the service's values count. If the service's call has a path, it replaces the ready-made one.
-func (s *Service) addCall(preset yaml.Entry[Call]) {
-	index := slices.IndexFunc(s.Calls.Entries, func(call yaml.Entry[Call]) bool { return call.Name == preset.Name })
+// and the service's values win. If the service's call has a path, it replaces the ready-made one.
+func (s *Service) addCall(base yaml.Entry[Call]) {
+	index := slices.IndexFunc(s.Calls.Entries, func(call yaml.Entry[Call]) bool { return call.Name == base.Name })
 	if index < 0 {
-		s.Calls.Entries = append(s.Calls.Entries, preset)
+		s.Calls.Entries = append(s.Calls.Entries, base)
 		return
 	}
 	custom := &s.Calls.Entries[index].Value
 	if method, _ := custom.Method(); method != "" {
 		return
 	}
-	merged := preset.Value
+	merged := base.Value
 	merged.At, merged.Key, merged.Answer = custom.At, cmp.Or(custom.Key, merged.Key), cmp.Or(custom.Answer, merged.Answer)
 	merged.Ref, merged.ID = cmp.Or(custom.Ref, merged.Ref), cmp.Or(custom.ID, merged.ID)
 	if len(custom.Headers) > 0 {

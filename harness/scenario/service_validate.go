@@ -91,7 +91,7 @@ func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "c
 func (p *problemList) validateAnswer(answer *Answer, names []string) {
 	at := answer.At
 	status := int(answer.Status)
-	if status != 0 && !answer.Status.IsGRPC() && (status < 200 || status > 599) { // below, none is final (RFC 9110, 15.2)
+	if status != 0 && !answer.Status.IsGRPC() && (status < 200 || status > 599) { // 1xx is not a final reply
 		p.addf(at, "answer: status %d is not between 200 and 599", status)
 	}
 	p.validateHeaders(answer, names)

@@ -6,7 +6,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// The clocks a system's databases can have.
+// How the databases' clock can run.
 const (
 	ClockFrozen = "frozen" // only `advance` moves it
 	ClockMoving = "moving" // runs, and `advance` moves it further
@@ -79,10 +79,10 @@ type Build struct {
 
 // Argument is an argument of a program. A file gives its type, or a mapping.
 type Argument struct {
-	At       yaml.Position
-	Type     string
-	Optional bool
-	Default  *yaml.Value
+	At       yaml.Position `key:"-"`
+	Type     string        `key:"type,required" enum:"boolean,duration,integer,string" doc:"The argument's type."`
+	Optional bool          `key:"optional" doc:"It may be left out."`
+	Default  *yaml.Value   `key:"default" doc:"Its value when it is left out."`
 }
 
 // Ready says when a started worker is ready. Exactly one field is set.

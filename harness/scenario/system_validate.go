@@ -18,7 +18,7 @@ import (
 
 // validate reports the mistakes of a system file that the decoder can't find.
 func (s *System) validate(problems *problemList) {
-	if len(s.Programs.Names()) == 0 && s.decoded {
+	if s.Programs.Len() == 0 && s.decoded {
 		problems.addf(s.At, "the system has no program")
 	}
 	for _, entry := range s.Databases.Entries {
@@ -37,8 +37,10 @@ func (s *System) validate(problems *problemList) {
 		s.validateFact(problems, entry)
 	}
 	s.validateRedis(problems)
-	s.validateBuilds(problems)
-	s.validatePreFix(problems)
+	s.validateRequirements(problems)
+	for _, entry := range s.PreFix.Entries {
+		problems.mustBeOneOf("variant", entry.Value, s.VariantNames())
+	}
 }
 
 func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Database]) {
@@ -138,16 +140,16 @@ func (s *System) validateReady(problems *problemList, ready *Ready, known []stri
 func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEvent]) {
 	event := entry.Value
 	s.validateDatabaseName(problems, event.At, event.Database)
-	if event.Contains == "" && event.Label == "" && len(event.Params.Names()) == 0 {
-		problems.addf(event.At,
-			"event %s matches everything: give contains, label or params", entry.Name)
+	if event.Contains == "" && event.Label == "" && event.Params.Len() == 0 {
+		problems.addf(event.At, "event %s matches everything: give contains, label or params", entry.Name)
 	}
-	event.validateStatement(problems, entry.Name)
+	if err := ValidateLabel(event.Label); event.Label != "" && err != nil {
+		problems.addf(event.At, "event %s can never happen: %v", entry.Name, err)
+	}
 	for _, parameter := range event.Params.Entries {
 		number, err := strconv.Atoi(parameter.Name)
 		if err != nil || number < 1 {
-			problems.addf(parameter.At, "a parameter is given by its number, from 1; got %q",
-				parameter.Name)
+			problems.addf(parameter.At, "a parameter is given by its number, from 1; got %q", parameter.Name)
 		}
 		switch parameter.Value.Data.(type) {
 		case string, int64:
@@ -164,9 +166,7 @@ func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEven
 // findProgram returns a program, and reports an unknown one.
 func (s *System) findProgram(problems *problemList, name yaml.Text) (*Program, bool) {
 	program, known := s.Programs.Get(name.Value)
-	if !known {
-		problems.addf(name.At, "%s", yaml.Unknown("program", name.Value, s.Programs.Names()))
-	}
+	problems.mustBeOneOf("program", name, s.Programs.Names())
 	return &program, known
 }
 
@@ -178,14 +178,14 @@ func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, n
 		problems.addf(at, "system %s has no database", s.Name.Value)
 	case name.Value == "" && len(names) > 1:
 		problems.addf(at, "which database? name one of: %s", strings.Join(names, ", "))
-	case name.Value != "" && !slices.Contains(names, name.Value):
-		problems.addf(name.At, "%s", yaml.Unknown("database", name.Value, names))
+	case name.Value != "":
+		problems.mustBeOneOf("database", name, names)
 	}
 }
 
-// sqlTexts matches the parts of a query in which a semicolon does not end a statement: strings, quoted names and
+// quotedOrComment matches the parts of a query in which a semicolon does not end a statement: strings, quoted names and
 // comments.
-var sqlTexts = regexp.MustCompile(
+var quotedOrComment = regexp.MustCompile(
 	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
 
 // validateFact reports a fact that can't be read, or that does not have exactly one query.
@@ -204,7 +204,7 @@ func (s *System) validateFact(problems *problemList, entry yaml.Entry[Fact]) {
 	if fact.SQL == "" {
 		return // the decoder has reported it
 	}
-	code := sqlTexts.ReplaceAllStringFunc(fact.SQL, func(part string) string {
+	code := quotedOrComment.ReplaceAllStringFunc(fact.SQL, func(part string) string {
 		if strings.HasPrefix(part, "--") || strings.HasPrefix(part, "/*") {
 			return " "
 		}

@@ -68,8 +68,8 @@ func (s *System) mutationNames() []string {
 	return names
 }
 
-// variantCases returns a copy of the scenario for each variant whose fails name it in system.yaml. The copy runs
-// against the variant, and the named checks must fail.
+// variantCases returns a copy of the scenario for each variant in system.yaml that names it under fails. The copy
+// runs against the variant, and the named checks must fail.
 func (s *Scenario) variantCases() []*Scenario {
 	var variantCases []*Scenario
 	for _, entry := range s.System.Variants.Entries {
@@ -91,8 +91,8 @@ func (s *Scenario) variantCases() []*Scenario {
 	return variantCases
 }
 
-// validateScenarioNames reports unknown scenarios under pre_fix and under a variant's fails. It checks only systems whose
-// whole folder was loaded.
+// validateScenarioNames reports unknown scenarios under pre_fix and under a variant's fails. It skips a system
+// unless its whole folder was loaded.
 func (l *loader) validateScenarioNames() {
 	for _, system := range l.suite.Systems {
 		if !slices.ContainsFunc(l.folders, func(folder string) bool {
@@ -110,11 +110,37 @@ func (l *loader) validateScenarioNames() {
 		}
 		for _, entry := range system.Variants.Entries {
 			for _, failure := range entry.Value.Fails {
-				if name := failure.Scenario; !slices.Contains(names, name.Value) {
-					l.problems.addf(name.At, "%s",
-						yaml.Unknown("scenario", name.Value, slices.Compact(names)))
-				}
+				l.problems.mustBeOneOf("scenario", failure.Scenario, names)
 			}
+		}
+	}
+}
+
+// PreFix returns a copy of the scenario that runs against the bug it was written for (pre_fix in
+// system.yaml). It returns nil if the system file names none.
+func (s *Scenario) PreFix() *Scenario {
+	variant, ok := s.System.PreFix.Get(s.ID.Value)
+	if !ok || len(s.MustFail) > 0 {
+		return nil
+	}
+	preFix := *s
+	preFix.Variant = variant
+	return &preFix
+}
+
+// validatePreFixScenarios reports unknown scenarios under pre_fix, and those that already run against a variant. All scenarios
+// of the system must be loaded.
+func (l *loader) validatePreFixScenarios(system *System) {
+	var names []string
+	for _, s := range l.suite.Scenarios {
+		if s.System == system && s.Variant.Value == "" {
+			names = append(names, s.ID.Value)
+		}
+	}
+	for _, entry := range system.PreFix.Entries {
+		if !slices.Contains(names, entry.Name) {
+			l.problems.addf(entry.At, "pre_fix: %s (only scenarios without a variant count)",
+				yaml.Unknown("scenario", entry.Name, names))
 		}
 	}
 }
