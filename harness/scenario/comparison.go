@@ -29,10 +29,10 @@ type Comparison struct {
 	Set            *[]yaml.Value         `key:"set" doc:"The values of one column, in any order."`
 	Count          *Count                `key:"count" doc:"The number of rows, or a journal's counts: {effects: 1}. Bounds are {min: 1, max: 2}."`
 	Matches        *string               `key:"matches" doc:"Regular expression (RE2) for each value of a column."`
-	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"The value must equal that of this earlier check."`
-	ChangedSince   yaml.Text             `key:"changed_since" doc:"The value must differ from that of this earlier check."`
+	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"Must equal what the check with this as: name read."`
+	ChangedSince   yaml.Text             `key:"changed_since" doc:"Must differ from what the check with this as: name read."`
 	Ended          *Ended                `key:"ended" doc:"How a worker ended."`
-	Event          yaml.Text             `key:"event" doc:"An event of the worker, with count."`
+	Event          yaml.Text             `key:"event" doc:"An event of the worker. count says how often."`
 	Line           *string               `key:"line" min:"1" doc:"Part of a line that the worker printed."`
 }
 
@@ -41,7 +41,7 @@ type Ended struct {
 	At     yaml.Position `key:"-"`
 	Signal string        `key:"signal" one:"end" min:"1" doc:"Name of the signal, such as KILL."`
 	Exit   *int          `key:"exit" one:"end" min:"0" max:"255" doc:"Exit status."`
-	Any    bool          `key:"any" one:"end" doc:"However it ended."`
+	Any    bool          `key:"any" one:"end" doc:"Any end will do."`
 }
 
 // kind names the subject in messages. It is empty if the subject is missing, which the decoder reports.

@@ -20,7 +20,7 @@ type Mutation struct {
 	Edit   *Edit         `key:"edit" one:"change" doc:"The change to the source."`
 	Edits  []Edit        `key:"edits" one:"change" min:"1" doc:"Several changes, in this order."`
 	Fails  []Failure     `key:"fails,required" min:"1" doc:"Checks that must fail with it."`
-	Also   []yaml.Text   `key:"also" doc:"More scenarios that variants runs against it. * stands for any text."`
+	Also   []yaml.Text   `key:"also" doc:"More scenarios for the command variants. * stands for any text."`
 }
 
 // Edit replaces one place in the source code. The old text must be there exactly once.
@@ -28,7 +28,7 @@ type Edit struct {
 	At       yaml.Position `key:"-"`
 	Package  yaml.Text     `key:"package,required" doc:"The package, from the module's root: ./dispatcher."`
 	Function yaml.Text     `key:"function,required" doc:"The function, such as (*Store).finish, or a const, var or type."`
-	Code     Replacement   `key:"code,required" doc:"Go code, or SQL in it. White space doesn't matter."`
+	Code     Replacement   `key:"code,required" doc:"The change to its code. White space doesn't matter."`
 }
 
 // Replacement is what an edit looks for and what it puts there.
@@ -60,7 +60,7 @@ const UnfailedFile = "unfailed.yaml"
 // Unfailed is the content of an UnfailedFile.
 type Unfailed struct {
 	At      yaml.Position `key:"-"`
-	Excuses []Excuse      `key:"unfailed,required" min:"1" doc:"The checks."`
+	Excuses []Excuse      `key:"unfailed,required" min:"1" doc:"Checks that no variant makes fail."`
 }
 
 // Excuse says why no variant makes some checks fail.
@@ -68,7 +68,7 @@ type Excuse struct {
 	At       yaml.Position `key:"-"`
 	Scenario Names         `key:"scenario,required" doc:"The scenarios. * stands for any text."`
 	Check    Names         `key:"check,required" doc:"The checks' titles. * stands for any text."`
-	Why      yaml.Text     `key:"why,required" min:"1" doc:"Why no mutation makes them fail."`
+	Why      yaml.Text     `key:"why,required" min:"1" doc:"Why no variant makes them fail."`
 }
 
 // LoadUnfailed reads the UnfailedFile of a system. A missing file gives an empty list. If the file has mistakes,

@@ -12,7 +12,7 @@ const RedisName = "redis"
 // Redis is the Redis server of a system.
 type Redis struct {
 	At     yaml.Position `key:"-"`
-	Places Places        `key:"at" doc:"Where programs find it. Needed if its port is neither 6379 nor 6380."`
+	Places Places        `key:"at" doc:"Its address. Needed unless its port is 6379 or 6380."`
 }
 
 // Command is a Redis command. A file gives one text, or a list of words if one of them has a space.

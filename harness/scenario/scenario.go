@@ -25,13 +25,13 @@ type Scenario struct {
 	Variant    yaml.Text               `key:"variant" doc:"The variant that a negative control runs against."`
 	Clock      string                  `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
 	Deadline   time.Duration           `key:"deadline" doc:"Time limit for each step. Default: 30s."`
-	Tags       []yaml.Text             `key:"tags" doc:"A scenario tagged slow runs only if you name its path or tag."`
+	Tags       []yaml.Text             `key:"tags" doc:"For --tag. A scenario tagged slow runs only if you name its path or tag."`
 	Limits     []string                `key:"limits" doc:"What the scenario does not prove."`
 	Matrix     yaml.Map[[]yaml.Value]  `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
-	Services   yaml.Map[[]ScriptEntry] `key:"services" doc:"Overrides the answers to calls, such as stripe.pay."`
-	Ends       string                  `key:"ends" enum:"now" doc:"Check without waiting until the workers are at rest."`
+	Services   yaml.Map[[]ScriptEntry] `key:"services" doc:"Scripts of answers for calls, such as stripe.pay."`
+	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
 	Steps      []Step                  `key:"steps,required" doc:"The steps, in order."`
-	Expect     []Step                  `key:"expect" doc:"Checks at the end, read in one snapshot."`
+	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`

@@ -8,10 +8,10 @@ import (
 type Service struct {
 	At    yaml.Position  `key:"-"`
 	Host  Places         `key:"host" doc:"Where programs call it."`
-	Key   *Key           `key:"key" doc:"The idempotency key of all calls but reads."`
+	Key   *Key           `key:"key" doc:"The idempotency key of all calls except GETs."`
 	Calls yaml.Map[Call] `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
 	Proto Proto          `key:"proto" doc:"The .proto file of a gRPC service."`
-	Log   string         `key:"log" doc:"Path at which a program can read the journal, as JSON."`
+	Log   string         `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
 }
 
 // Call is one endpoint of a service: which requests it is for, and what it answers. A call without a path changes the
@@ -24,12 +24,12 @@ type Call struct {
 	Patch   Strings              `key:"patch" most:"method" doc:"The same, for a PATCH."`
 	Delete  Strings              `key:"delete" most:"method" doc:"The same, for a DELETE."`
 	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
-	Headers Strings              `key:"headers" doc:"Required headers. Without them, the call gets a 400 and the scenario fails."`
+	Headers Strings              `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
 	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
-	Ref     string               `key:"ref" doc:"The field or header that groups calls, such as order_id. Default: id."`
-	ID      string               `key:"id" doc:"Prefix of the ids in its replies. Default: SERVICE-msg-."`
+	Ref     string               `key:"ref" doc:"The field or header that tells calls apart, such as order_id. Default: id."`
+	ID      string               `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
 	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
-	Says    Strings              `key:"says" doc:"How reports describe it, such as [charges, charged]."`
+	Says    Strings              `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
 }
 
 // Key says which header carries the idempotency key, and how a repeated key is treated. A file gives the header's
@@ -38,7 +38,7 @@ type Key struct {
 	At      yaml.Position `key:"-"`
 	Header  string        `key:"header,required" doc:"Name of the header."`
 	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
-	Reused  int           `key:"reused" min:"200" max:"499" doc:"The status when a key is reused with a different request. 2xx accepts it as a repeat. Default: 422."`
+	Reused  int           `key:"reused" min:"200" max:"499" doc:"Status for a known key with a different request. 2xx makes it a replay. Default: 422."`
 }
 
 // Answer tells a fake how to reply, or not to reply. Its headers and its body can use these placeholders:
@@ -57,16 +57,16 @@ type Answer struct {
 	Headers  yaml.Map[string] `key:"headers" doc:"Headers, such as Retry-After."`
 	Body     yaml.Value       `key:"body" doc:"A string is the whole body. A mapping changes fields of the default answer."`
 	Truncate *int             `key:"truncate" most:"cut" min:"0" doc:"Close the connection after this many bytes of the body."`
-	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Send nothing more after this many bytes of the body."`
+	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Hang after this many bytes of the body."`
 }
 
 // ScriptEntry is one entry of a call's script: which requests it matches, and what happens to them. The first entry
 // that matches applies. If none does, the request is accepted and gets the usual answer.
 type ScriptEntry struct {
 	At      yaml.Position `key:"-"`
-	Request int           `key:"request" min:"1" doc:"The nth such call, from 1. Default: all."`
-	Key     string        `key:"key" doc:"Calls with this idempotency key."`
-	Ref     string        `key:"ref" doc:"Calls about this ref."`
+	Request int           `key:"request" min:"1" doc:"Only the nth matching call, from 1. Default: all."`
+	Key     string        `key:"key" doc:"Only calls with this idempotency key."`
+	Ref     string        `key:"ref" doc:"Only calls with this ref."`
 	Accept  *bool         `key:"accept" doc:"Whether the service carries out the call. Required if the status is not 2xx. Default: true."`
 	Answer  *Answer       `key:"answer" doc:"What the caller gets. Default: the call's usual answer."`
 }

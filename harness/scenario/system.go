@@ -24,16 +24,16 @@ type System struct {
 	Postgres  int                  `key:"postgres" min:"14" max:"18" doc:"The version of PostgreSQL, 14 to 18. Default: 16."`
 	Clock     string               `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: moving."`
 	Databases yaml.Map[Database]   `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
-	Redis     *Redis               `key:"redis" doc:"A Redis server, empty for each scenario. {} is enough."`
+	Redis     *Redis               `key:"redis" doc:"An empty Redis server for each scenario. {} is enough."`
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
-	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands of the system."`
-	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Names for statements."`
-	Facts     yaml.Map[Fact]       `key:"facts" doc:"Queries that checks use."`
-	Evidence  string               `key:"evidence" doc:"Folder of the evidence. Default: evidence."`
-	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"Maps a scenario to the mutation that restores its bug. Both runs get evidence."`
-	Install   *Install             `key:"install" doc:"Packages that the programs need."`
-	Needs     *Needs               `key:"needs" doc:"What must be on the machine."`
-	Ignore    Places               `key:"ignore" doc:"Hosts without a fake. Calls to them are refused, and don't fail the scenario."`
+	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
+	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Your own names for SQL statements."`
+	Facts     yaml.Map[Fact]       `key:"facts" doc:"Named queries for checks."`
+	Evidence  string               `key:"evidence" doc:"Folder of the golden files. Default: evidence."`
+	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"For each scenario, the variant that has its bug. Evidence covers both runs."`
+	Install   *Install             `key:"install" doc:"Packages that lostreply installs."`
+	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
+	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
 	// File is the path of the system file, and Folder is its folder.
@@ -47,10 +47,10 @@ type System struct {
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {
 	At        yaml.Position `key:"-"`
-	Schema    Names         `key:"schema" doc:"SQL files that make the schema, in this order: your own or a dump."`
-	Setup     []yaml.Text   `key:"setup" doc:"Programs that make the schema, such as your migrations, in this order."`
-	Ignore    []string      `key:"ignore" doc:"Statements that are not events, such as pings."`
-	Places    Places        `key:"at" doc:"Where programs find it. Needed if a program uses several."`
+	Schema    Names         `key:"schema" doc:"SQL files or dumps that make the tables, in order."`
+	Setup     []yaml.Text   `key:"setup" doc:"Programs that make the tables, such as migrations, in order."`
+	Ignore    []string      `key:"ignore" doc:"Statements that give no events, such as select 1."`
+	Places    Places        `key:"at" doc:"Its address. Needed if a program uses several databases."`
 	Superuser bool          `key:"superuser" doc:"Log in as a superuser, not as the database's owner."`
 }
 
@@ -63,11 +63,11 @@ type Program struct {
 	Env       yaml.Map[yaml.Text] `key:"env" doc:"More environment variables."`
 	Databases *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
 	Folder    yaml.Text           `key:"folder" doc:"Where it runs. Default: this file's folder."`
-	Install   *Install            `key:"install" doc:"Extra packages for this program."`
-	Needs     *Needs              `key:"needs" doc:"Extra requirements of this program."`
-	Ready     *Ready              `key:"ready" doc:"What start waits for. Default: nothing; for a sidecar, until it listens on a port."`
-	Container *bool               `key:"container" doc:"Whether it runs in a container in production. Default: true. With false, signals reach all its processes, as with systemd."`
-	Host      Places              `key:"host" doc:"Its name for the other programs, such as billing for http://billing:3000."`
+	Install   *Install            `key:"install" doc:"More packages for this program."`
+	Needs     *Needs              `key:"needs" doc:"More that this program needs."`
+	Ready     *Ready              `key:"ready" doc:"What the start step waits for. Default: nothing, or listens for a sidecar."`
+	Container *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
+	Host      Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
 	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario, and has no events."`
 }
 
@@ -100,8 +100,8 @@ type NamedEvent struct {
 	At       yaml.Position        `key:"-"`
 	Database yaml.Text            `key:"database" doc:"The database. Default: the only one."`
 	Contains string               `key:"contains" doc:"Part of the statement. White space and case don't matter."`
-	Label    string               `key:"label" doc:"What -v calls the statement, such as update delivery_task; or its command alone: update."`
-	Params   yaml.Map[yaml.Value] `key:"params" doc:"Bound parameters by number, from 1."`
+	Label    string               `key:"label" doc:"Its verb and table, such as update orders, or only the verb."`
+	Params   yaml.Map[yaml.Value] `key:"params" doc:"Values of its parameters: {\"1\": paid} for $1."`
 }
 
 // Fact is a query that checks use to read a database or Redis.
@@ -109,7 +109,7 @@ type Fact struct {
 	At       yaml.Position `key:"-"`
 	Database yaml.Text     `key:"database" doc:"The database. Default: the only one."`
 	SQL      string        `key:"sql" one:"query" min:"1" doc:"The query. Use order by: rows are compared in order."`
-	Redis    Command       `key:"redis" one:"query" doc:"Instead, a Redis command that reads, such as LLEN jobs."`
+	Redis    Command       `key:"redis" one:"query" doc:"A Redis command that reads, such as LLEN jobs."`
 }
 
 // OnlyDatabase returns the name of the only database, or an empty string if there are several or none.

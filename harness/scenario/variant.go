@@ -14,7 +14,7 @@ import (
 type Variant struct {
 	At      yaml.Position       `key:"-"`
 	Title   string              `key:"title" doc:"One line: what is different."`
-	Install *Install            `key:"install" doc:"Versions to install instead of the system's."`
+	Install *Install            `key:"install" doc:"Versions that replace the system's."`
 	Env     yaml.Map[yaml.Text] `key:"env" doc:"More environment variables for each program."`
 	Fails   []Failure           `key:"fails" doc:"Checks that must fail with this variant."`
 }
