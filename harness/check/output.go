@@ -68,15 +68,12 @@ func containsWords(line, text string) bool {
 		at += from
 		before, _ := utf8.DecodeLastRuneInString(line[:at])
 		first, _ := utf8.DecodeRuneInString(text)
-		last, size := utf8.DecodeLastRuneInString(text)
+		last, _ := utf8.DecodeLastRuneInString(text)
 		after, _ := utf8.DecodeRuneInString(line[at+len(text):])
 		if !(isWordRune(before) && isWordRune(first)) && !(isWordRune(last) && isWordRune(after)) {
 			return true
 		}
-		from = at + max(1, len(text)-size)
-		if from > len(line) {
-			return false
-		}
+		from = at + 1 // the next match may overlap this one
 	}
 }
 

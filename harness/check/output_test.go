@@ -32,6 +32,9 @@ FAIL b prints (expected="attempt=1", actual="W b CLAIMED task=1 attempt=12 actio
 		{"the word after its beginning", "ab", []string{"abc ab"}, `
 ok   b prints (expected=ab, actual="abc ab")
 `},
+		{"the words overlap a part of a word", "1 1 1", []string{"21 1 1 1"}, `
+ok   b prints (expected="1 1 1", actual="21 1 1 1")
+`},
 		{"no output", "RESULT SENT", nil, `
 FAIL b prints (expected="RESULT SENT", actual=no output)
 `},
