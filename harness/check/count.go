@@ -69,7 +69,8 @@ func judgeCount(title string, expected ExpectedCount, table Table) Line {
 		}
 		known = append(known, actual.Name)
 	}
-	return inconclusiveLine(title, expected.Number.String(), "no such count", yaml.Unknown("count", expected.Name, known))
+	why := yaml.Unknown("count", expected.Name, known)
+	return inconclusiveLine(title, expected.Number.String(), "no such count", why)
 }
 
 // compareCount is the result for a count, with the rows if it is wrong.

@@ -88,7 +88,7 @@ func (p *Program) Arguments(given yaml.Map[yaml.Value]) (names []string, values 
 
 // validateArgs reports unknown and missing arguments, and values of the wrong type.
 func (p *Program) validateArgs(problems *problemList, at yaml.Position, program string, given yaml.Map[yaml.Value]) {
-	misspelt := map[string]bool{} // arguments whose name is probably misspelt, so that they aren't reported as missing too
+	misspelt := map[string]bool{} // so that these aren't also reported as missing
 	for _, entry := range given.Entries {
 		argument, known := p.Args.Get(entry.Name)
 		if !known {

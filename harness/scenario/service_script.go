@@ -6,8 +6,8 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// ValidateScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request can
-// reach, and impossible answers.
+// ValidateScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request
+// can reach, and impossible answers.
 func ValidateScript(call Call, script []ScriptEntry) yaml.Problems {
 	var problems problemList
 	for i := range script {
@@ -15,7 +15,7 @@ func ValidateScript(call Call, script []ScriptEntry) yaml.Problems {
 		if entry.Key != "" && call.Key == nil {
 			problems.addf(entry.At, "the call has no key: give it one in system.yaml, such as key: Idempotency-Key")
 		}
-		if first := slices.IndexFunc(script[:i], func(earlier ScriptEntry) bool { return earlier.covers(entry) }); first >= 0 {
+		if first := slices.IndexFunc(script[:i], entry.coveredBy); first >= 0 {
 			problems.addf(entry.At, "no call can reach this entry: the entry at line %d matches them all",
 				script[first].At.Line)
 		}
@@ -54,11 +54,11 @@ func (p *problemList) validateAcceptance(entry *ScriptEntry) {
 	}
 }
 
-// covers returns true if this entry takes all requests that a later entry is for.
-func (e ScriptEntry) covers(later *ScriptEntry) bool {
-	if e.Request != 0 {
+// coveredBy returns true if an earlier entry takes all requests that this one is for.
+func (e *ScriptEntry) coveredBy(earlier ScriptEntry) bool {
+	if earlier.Request != 0 {
 		// The nth request of all and the nth one with a ref are different requests.
-		return e.Request == later.Request && e.Key == later.Key && e.Ref == later.Ref
+		return earlier.Request == e.Request && earlier.Key == e.Key && earlier.Ref == e.Ref
 	}
-	return (e.Key == "" || e.Key == later.Key) && (e.Ref == "" || e.Ref == later.Ref)
+	return (earlier.Key == "" || earlier.Key == e.Key) && (earlier.Ref == "" || earlier.Ref == e.Ref)
 }

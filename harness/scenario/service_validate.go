@@ -87,7 +87,7 @@ const FieldPrefix = "call."
 // answerPlaceholders returns the other placeholders of an answer. See Answer.
 func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
 
-// validateAnswer reports the mistakes of an answer that is not Hang or Reset. Names are the placeholders that it can use.
+// validateAnswer reports the mistakes of an answer that is not Hang or Reset. Names are its valid placeholders.
 func (p *problemList) validateAnswer(answer *Answer, names []string) {
 	at := answer.At
 	status := int(answer.Status)

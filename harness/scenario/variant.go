@@ -128,8 +128,8 @@ func (s *Scenario) PreFix() *Scenario {
 	return &preFix
 }
 
-// validatePreFixScenarios reports unknown scenarios under pre_fix, and those that already run against a variant. All scenarios
-// of the system must be loaded.
+// validatePreFixScenarios reports unknown scenarios under pre_fix, and those that already run against a variant. All
+// scenarios of the system must be loaded.
 func (l *loader) validatePreFixScenarios(system *System) {
 	var names []string
 	for _, s := range l.suite.Scenarios {

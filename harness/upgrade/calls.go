@@ -113,8 +113,8 @@ var (
 	beforeComment = regexp.MustCompile(` +# `)
 )
 
-// realignComments restores the spaces before comments in lines that have not changed otherwise, because the comments may be
-// aligned.
+// realignComments restores the spaces before comments in lines that have not changed otherwise, because the comments
+// may be aligned.
 func realignComments(text string, before []string) string {
 	known := map[string]string{}
 	for _, line := range before {
@@ -127,8 +127,8 @@ func realignComments(text string, before []string) string {
 	return lines.String()
 }
 
-// convertSection rewrites the channels of a section. If the section is on one line, the result includes its key. Left is
-// true if the result has a channel.
+// convertSection rewrites the channels of a section. If the section is on one line, the result includes its key. Left
+// is true if the result has a channel.
 func convertSection(section string, indent, indentBy int, definitions *yaml.Node) (text string, left bool, err error) {
 	root, err := rootOf([]byte(section))
 	if err != nil {

@@ -42,8 +42,8 @@ func keysAt(paths ...string) func(*yaml.Node) []*yaml.Node {
 func withMatrixValues(root *yaml.Node, nodes []*yaml.Node) []*yaml.Node {
 	given, steps := &yaml.Node{Content: nodes}, &yaml.Node{Content: find(root, "services|steps|expect")}
 	for _, node := range given.Content {
-		if values := matrixValues(root, node); values != nil && countUses(steps, node.Value) == countUses(given, node.Value) {
-			nodes = append(nodes, values...)
+		if countUses(steps, node.Value) == countUses(given, node.Value) {
+			nodes = append(nodes, matrixValues(root, node)...)
 		}
 	}
 	return nodes

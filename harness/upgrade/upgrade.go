@@ -13,7 +13,7 @@ type change struct {
 	rewrite func(source string, root, system *yaml.Node) (string, error)
 }
 
-// changes lists each change of the language, the oldest first. Delete one when nobody has such files any more.
+// changes lists each change of the language, in the order to apply. Delete one when nobody has such files any more.
 var changes = []change{
 	{"channels have calls now", firstOldChannel, convertChannels},
 	{"`recover` is gone: `try` needs none", recoverKey, removeRecover},
