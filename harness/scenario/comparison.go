@@ -29,8 +29,8 @@ type Comparison struct {
 	Set            *[]yaml.Value         `key:"set" doc:"The values of one column, in any order."`
 	Count          *Count                `key:"count" doc:"The number of rows, or a journal's counts: {effects: 1}. Bounds are {min: 1, max: 2}."`
 	Matches        *string               `key:"matches" doc:"Regular expression (RE2) for each value of a column."`
-	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"Must equal what the check with this as: name read."`
-	ChangedSince   yaml.Text             `key:"changed_since" doc:"Must differ from what the check with this as: name read."`
+	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"Must be the same as at the earlier check with as: NAME."`
+	ChangedSince   yaml.Text             `key:"changed_since" doc:"Must have changed since the earlier check with as: NAME."`
 	Ended          *Ended                `key:"ended" doc:"How a worker ended."`
 	Event          yaml.Text             `key:"event" doc:"An event of the worker. count says how often."`
 	Line           *string               `key:"line" min:"1" doc:"Part of a line that the worker printed."`

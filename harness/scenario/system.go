@@ -64,8 +64,8 @@ type Program struct {
 	Databases *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
 	Folder    yaml.Text           `key:"folder" doc:"Where it runs. Default: this file's folder."`
 	Install   *Install            `key:"install" doc:"More packages for this program."`
-	Needs     *Needs              `key:"needs" doc:"More that this program needs."`
-	Ready     *Ready              `key:"ready" doc:"What the start step waits for. Default: nothing, or listens for a sidecar."`
+	Needs     *Needs              `key:"needs" doc:"What only this program needs."`
+	Ready     *Ready              `key:"ready" doc:"What the start step waits for. Default: nothing; for a sidecar, an open port."`
 	Container *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
 	Host      Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
 	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario, and has no events."`
