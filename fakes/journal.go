@@ -51,7 +51,7 @@ func (s *Service) writeJournal(w http.ResponseWriter) {
 
 // record writes a call into the journal. It returns the number of the new record, and the entry of the script that
 // matches the call, or nil. One lock covers both, so that the journal and the script count calls in the same order.
-func (s *Service) record(caller workerID, call call) (int, *scenario.Entry) {
+func (s *Service) record(caller workerID, call call) (int, *scenario.ScriptEntry) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.countsByKind[call.kind]++

@@ -44,7 +44,7 @@ func mustMarshal(value any) []byte {
 
 // makeReply starts with the default reply, applies the answer in system.yaml, and then the script's answer. If the
 // script refuses the call, the answer in system.yaml is left out: it may report things that were not done.
-func (s *Service) makeReply(call call, entry *scenario.Entry, accepted acceptance) reply {
+func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acceptance) reply {
 	base, scripted := &scenario.Answer{}, &scenario.Answer{}
 	if call.definition.Answer != nil {
 		base = call.definition.Answer
@@ -52,12 +52,12 @@ func (s *Service) makeReply(call call, entry *scenario.Entry, accepted acceptanc
 	if entry != nil && entry.Answer != nil {
 		scripted = entry.Answer
 	}
-	if status := int(scripted.Status); scripted.Silence == "" && status != 0 && !scenario.IsSuccess(status) {
+	if status := int(scripted.Status); scripted.NoReply == "" && status != 0 && !scenario.IsSuccess(status) {
 		refused := refusal(status, http.StatusText(status))
 		base = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
 	}
-	if scripted.Silence != "" || base.Silence != "" {
-		return reply{noReply: cmp.Or(scripted.Silence, base.Silence)}
+	if scripted.NoReply != "" || base.NoReply != "" {
+		return reply{noReply: cmp.Or(scripted.NoReply, base.NoReply)}
 	}
 	values := s.placeholdersFor(call, accepted)
 	result := reply{status: http.StatusOK, headers: map[string]string{}}

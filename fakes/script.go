@@ -9,7 +9,7 @@ import (
 
 // Script says what happens to a service's calls in one scenario. Its keys are the names of the calls in system.yaml. A
 // call that matches no entry is accepted, and gets its usual answer.
-type Script map[string][]scenario.Entry
+type Script map[string][]scenario.ScriptEntry
 
 // selection stands for the calls that an entry of a script counts: all calls with a name, or only those with a key, a
 // ref or both.
@@ -29,7 +29,7 @@ func (s *Service) countForScript(call call) {
 }
 
 // findEntry returns the first entry of the script that fits a call, or nil. The caller holds the mutex.
-func (s *Service) findEntry(call call) *scenario.Entry {
+func (s *Service) findEntry(call call) *scenario.ScriptEntry {
 	script := s.script[call.name]
 	for i := range script {
 		entry := &script[i]
@@ -42,10 +42,10 @@ func (s *Service) findEntry(call call) *scenario.Entry {
 }
 
 // Unused returns the entries of the script that have matched no call so far.
-func (s *Service) Unused() []scenario.Entry {
+func (s *Service) Unused() []scenario.ScriptEntry {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	var unused []scenario.Entry
+	var unused []scenario.ScriptEntry
 	for _, call := range slices.Sorted(maps.Keys(s.script)) {
 		for i := range s.script[call] {
 			if entry := &s.script[call][i]; !s.used[entry] {

@@ -29,9 +29,9 @@ type Service struct {
 	journal         []Record
 	countsByKind    map[RecordKind]int
 	countsForScript map[selection]int
-	used            map[*scenario.Entry]bool // entries of the script that matched a call
-	lastIDs         map[string]int           // the number in the last new id, by its prefix
-	acceptances     map[string]acceptance    // by idempotency key
+	used            map[*scenario.ScriptEntry]bool // entries of the script that matched a call
+	lastIDs         map[string]int                 // the number in the last new id, by its prefix
+	acceptances     map[string]acceptance          // by idempotency key
 	idsByRef        map[string][]string
 	objects         map[string]map[string]any // the fields of the last reply, by id
 	servers         map[workerID]*Server
@@ -47,11 +47,11 @@ type endpoint struct {
 }
 
 // New makes a service that replies as system.yaml and the script say, and whose calls pass the gate. The definition and
-// the script must be valid: see scenario.CheckService and scenario.CheckScript. The service must be closed.
+// the script must be valid: see scenario.ValidateService and scenario.ValidateScript. The service must be closed.
 func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
 	s := &Service{
 		name: name, logPath: definition.Log, procedures: definition.Proto.Methods, script: script, gate: gate,
-		countsByKind: map[RecordKind]int{}, countsForScript: map[selection]int{}, used: map[*scenario.Entry]bool{},
+		countsByKind: map[RecordKind]int{}, countsForScript: map[selection]int{}, used: map[*scenario.ScriptEntry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
 		objects: map[string]map[string]any{}, servers: map[workerID]*Server{},
 	}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lostreply/harness/yaml"
@@ -28,10 +29,10 @@ type Comparison struct {
 	Set            *[]yaml.Value         `key:"set" doc:"The values of one column, in any order."`
 	Count          *Count                `key:"count" doc:"The number of rows, or a journal's counts: {effects: 1}. Bounds are {min: 1, max: 2}."`
 	Matches        *string               `key:"matches" doc:"Regular expression (RE2) for each value of a column."`
-	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"The value must equal that of this earlier check."`
-	ChangedSince   yaml.Text             `key:"changed_since" doc:"The value must differ from that of this earlier check."`
+	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"Must be the same as at the earlier check with as: NAME."`
+	ChangedSince   yaml.Text             `key:"changed_since" doc:"Must have changed since the earlier check with as: NAME."`
 	Ended          *Ended                `key:"ended" doc:"How a worker ended."`
-	Event          yaml.Text             `key:"event" doc:"An event of the worker, with count."`
+	Event          yaml.Text             `key:"event" doc:"An event of the worker. count says how often."`
 	Line           *string               `key:"line" min:"1" doc:"Part of a line that the worker printed."`
 }
 
@@ -40,7 +41,7 @@ type Ended struct {
 	At     yaml.Position `key:"-"`
 	Signal string        `key:"signal" one:"end" min:"1" doc:"Name of the signal, such as KILL."`
 	Exit   *int          `key:"exit" one:"end" min:"0" max:"255" doc:"Exit status."`
-	Any    bool          `key:"any" one:"end" doc:"However it ended."`
+	Any    bool          `key:"any" one:"end" doc:"Any end will do."`
 }
 
 // kind names the subject in messages. It is empty if the subject is missing, which the decoder reports.
@@ -60,30 +61,24 @@ func (s *Subject) kind() string {
 
 // kinds returns the keys that are given, sorted.
 func (c *Comparison) kinds() []string {
-	var kinds []string
-	for _, kind := range []struct {
-		name  string
-		given bool
-	}{
-		{"changed_since", c.ChangedSince.Value != ""},
-		{"column", c.Column != nil},
-		{"count", c.Count != nil},
-		{"ended", c.Ended != nil},
-		{"event", c.Event.Value != ""},
-		{"line", c.Line != nil},
-		{"matches", c.Matches != nil},
-		{"row", c.Row != nil},
-		{"rows", c.Rows != nil},
-		{"set", c.Set != nil},
-		{"unchanged_since", c.UnchangedSince.Value != ""},
-	} {
-		if kind.given {
-			kinds = append(kinds, kind.name)
-		}
+	given := map[string]bool{
+		"changed_since":   c.ChangedSince.Value != "",
+		"column":          c.Column != nil,
+		"count":           c.Count != nil,
+		"ended":           c.Ended != nil,
+		"event":           c.Event.Value != "",
+		"line":            c.Line != nil,
+		"matches":         c.Matches != nil,
+		"row":             c.Row != nil,
+		"rows":            c.Rows != nil,
+		"set":             c.Set != nil,
+		"unchanged_since": c.UnchangedSince.Value != "",
 	}
-	return kinds
+	maps.DeleteFunc(given, func(_ string, isGiven bool) bool { return !isGiven })
+	return slices.Sorted(maps.Keys(given))
 }
 
+// comparisonsFor lists the comparisons for a worker, or for any other subject, in messages.
 func comparisonsFor(worker bool) string {
 	if worker {
 		return "ended, event with count, line (also with count)"
@@ -91,11 +86,12 @@ func comparisonsFor(worker bool) string {
 	return "changed_since, column, count, matches, row, rows, set, unchanged_since"
 }
 
-// CheckComparison reports the mistakes of a subject and its comparison.
-func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
-	p.checkSubject(subject)
+// ValidateComparison reports the mistakes of a subject and its comparison.
+func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
+	p.validateSubject(subject)
 	kinds := comparison.kinds()
 	isWorker := len(subject.Worker) > 0
+	countsForWorker := isWorker && len(kinds) == 2 && kinds[0] == "count" && (kinds[1] == "event" || kinds[1] == "line")
 	switch {
 	case len(kinds) == 0:
 		p.Problemf(at, "nothing is compared: give one of %s", comparisonsFor(isWorker))
@@ -103,16 +99,15 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 	case slices.Equal(kinds, []string{"event"}):
 		p.Problemf(at, "event needs count: how often the event must occur")
 		return
-	case len(kinds) > 1 && !(isWorker && slices.Contains([]string{"count line", "count event"}, strings.Join(kinds, " "))):
-		p.Problemf(at, "more than one comparison (%s): write one check for each",
-			strings.Join(kinds, ", "))
+	case len(kinds) > 1 && !countsForWorker:
+		p.Problemf(at, "more than one comparison (%s): write one check for each", strings.Join(kinds, ", "))
 		return
 	}
-	workerKind := slices.Contains([]string{"ended", "event", "line"}, kinds[len(kinds)-1])
-	if kind := subject.kind(); kind != "" && isWorker != workerKind {
+	needsWorker := comparison.Ended != nil || comparison.Event.Value != "" || comparison.Line != nil
+	if kind := subject.kind(); kind != "" && isWorker != needsWorker {
 		p.Problemf(at, "%s can't be compared by %s: give one of %s", kind, kinds[0], comparisonsFor(isWorker))
 	}
-	if comparison.expectsOutput() {
+	if comparison.Line != nil && !comparison.AllowsZero() {
 		p.ExpectOutput(subject.Worker)
 	}
 	if comparison.Matches != nil {
@@ -121,7 +116,7 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		}
 	}
 	if comparison.Ended != nil {
-		p.checkEnded(comparison.Ended)
+		p.validateEnded(comparison.Ended)
 		for _, name := range subject.Worker {
 			if worker := p.Worker(name.Value); worker != nil {
 				worker.ExitChecked = true
@@ -132,25 +127,22 @@ func (p *Plan) CheckComparison(at yaml.Position, subject *Subject, comparison *C
 		p.Problemf(at, "count of %s is a number; only a journal has counts by name", subject.kind())
 	}
 	if comparison.Rows != nil {
-		p.checkRows(comparison.Rows)
+		p.validateRows(comparison.Rows)
 	}
-	p.CheckEvent(comparison.Event)
+	p.ValidateEvent(comparison.Event)
 	for _, earlier := range []yaml.Text{comparison.UnchangedSince, comparison.ChangedSince} {
 		if earlier.Value != "" {
-			p.checkReference(earlier)
+			p.validateEarlierCheck(earlier)
 		}
 	}
 }
 
-func (p *Plan) checkSubject(subject *Subject) {
+func (p *Plan) validateSubject(subject *Subject) {
 	if subject.Fact.Value != "" {
-		p.CheckFact(subject.Fact)
+		p.ValidateFact(subject.Fact)
 	}
 	if subject.Journal.Value != "" {
-		names := slices.Concat(p.System.Services.Names(), p.System.CallNames())
-		if !slices.Contains(names, subject.Journal.Value) {
-			p.Problemf(subject.Journal.At, "%s", yaml.Unknown("service", subject.Journal.Value, names))
-		}
+		p.problems.mustBeOneOf("service", subject.Journal, slices.Concat(p.System.Services.Names(), p.System.CallNames()))
 	}
 	for _, name := range subject.Worker {
 		p.startedWorker(name)
@@ -161,8 +153,8 @@ func (p *Plan) checkSubject(subject *Subject) {
 	}
 }
 
-// checkRows reports a value that is not a list of rows.
-func (p *Plan) checkRows(rows *yaml.Value) {
+// validateRows reports a value that is not a list of rows.
+func (p *Plan) validateRows(rows *yaml.Value) {
 	list, isList := rows.Data.([]yaml.Value)
 	if !isList {
 		p.Problemf(rows.At, "rows: expected a list of rows, got %s", rows)
@@ -176,10 +168,18 @@ func (p *Plan) checkRows(rows *yaml.Value) {
 	}
 }
 
-// checkReference reports a name that no earlier check has.
-func (p *Plan) checkReference(name yaml.Text) {
-	if !p.checkNames[name.Value] {
+// validateEarlierCheck reports a name that no earlier check has.
+func (p *Plan) validateEarlierCheck(name yaml.Text) {
+	if !p.namedChecks[name.Value] {
 		p.Problemf(name.At, "%s (given by as: in an earlier check)",
-			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.checkNames))))
+			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.namedChecks))))
+	}
+}
+
+// validateEnded reports an end that no process can have, such as a misspelt signal.
+func (p *Plan) validateEnded(ended *Ended) {
+	_, err := strconv.Atoi(ended.Signal)
+	if ended.Signal != "" && err != nil {
+		p.validateSignalName(ended.At, ended.Signal)
 	}
 }

@@ -3,7 +3,6 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,7 +36,7 @@ func LoadSystem(path string) (*System, error) {
 	if _, err := os.Stat(file); err != nil {
 		return nil, fmt.Errorf("%w in %s", ErrNoSystem, path)
 	}
-	loader := &loader{systems: map[string]*System{}, suite: &Suite{}}
+	loader := newLoader(nil)
 	system := loader.loadSystem(file)
 	return system, loader.problems.err()
 }
@@ -54,20 +53,23 @@ type loader struct {
 	upgrader    *upgrader                // if set, files in an old form are rewritten, and scenarios aren't loaded
 }
 
+func newLoader(steps []yaml.Kind) *loader {
+	return &loader{
+		steps: steps, suite: &Suite{},
+		systems: map[string]*System{}, positions: map[string]yaml.Position{}, loaded: map[string]bool{},
+	}
+}
+
 // Load reads scenario files, and folders of them, with their system files. Steps are the kinds of steps: step.All.
 // If any file has mistakes, the error is yaml.Problems with all of them.
 func Load(steps []yaml.Kind, paths ...string) (*Suite, error) {
-	loader := &loader{
-		steps:   steps,
-		systems: map[string]*System{}, suite: &Suite{}, positions: map[string]yaml.Position{},
-		loaded: map[string]bool{},
-	}
+	loader := newLoader(steps)
 	for _, path := range paths {
 		if err := loader.loadPath(filepath.Clean(path)); err != nil {
 			return nil, err
 		}
 	}
-	loader.checkFailures()
+	loader.validateScenarioNames()
 	if err := loader.problems.err(); err != nil {
 		return nil, err
 	}
@@ -101,61 +103,6 @@ func (l *loader) loadPath(path string) error {
 	return nil
 }
 
-// similarFileHint returns the end of the message for a missing file. It names a file with a similar name, if there is
-// one.
-func similarFileHint(path string) string {
-	entries, err := os.ReadDir(filepath.Dir(path))
-	if err != nil {
-		return ""
-	}
-	var names []string
-	for _, entry := range entries {
-		names = append(names, entry.Name())
-	}
-	if near, ok := yaml.Nearest(filepath.Base(path), names); ok {
-		return fmt.Sprintf("; did you mean %s?", filepath.Join(filepath.Dir(path), near))
-	}
-	return ""
-}
-
-// scenarioFiles returns the scenario files below a folder, in natural order.
-func scenarioFiles(folder string) ([]string, error) {
-	var files []string
-	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		name := entry.Name()
-		if entry.IsDir() {
-			if path != folder && isIgnoredFolder(name) {
-				return filepath.SkipDir
-			}
-			return nil
-		}
-		if isYAML(name) && name != SystemFile {
-			files = append(files, path)
-		}
-		return nil
-	})
-	slices.SortStableFunc(files, naturalOrder)
-	return files, err
-}
-
-// isIgnoredFolder returns true for folders that are never searched for scenarios.
-func isIgnoredFolder(folder string) bool {
-	switch folder {
-	case "node_modules", mutationsFolder, oldMutationsFolder, evidenceFolder:
-		return true
-	default:
-		return strings.HasPrefix(folder, ".")
-	}
-}
-
-func isYAML(name string) bool {
-	extension := filepath.Ext(name)
-	return extension == ".yaml" || extension == ".yml"
-}
-
 // loadFile loads a scenario file, unless it is already loaded.
 func (l *loader) loadFile(path string) {
 	if l.loaded[absolute(path)] {
@@ -164,26 +111,17 @@ func (l *loader) loadFile(path string) {
 	l.loaded[absolute(path)] = true
 	source, err := os.ReadFile(path)
 	if err != nil {
-		l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1}, "can't be read: %v", err)
+		l.problems.addf(yaml.StartOf(path), "can't be read: %v", err)
 		return
 	}
 	l.loadText(path, source)
 }
 
-// absolute returns the absolute path, or the path itself if that can't be found out.
-func absolute(path string) string {
-	if abs, err := filepath.Abs(path); err == nil {
-		return abs
-	}
-	return path
-}
-
 // LoadText reads a scenario from text that is in no file yet. Path is where the file would be. If the text has
 // mistakes, the error is yaml.Problems.
-func LoadText(
-	steps []yaml.Kind, path string, text []byte, system *System,
-) (*Scenario, error) {
-	loader := &loader{steps: steps, suite: &Suite{}, positions: map[string]yaml.Position{}, fixedSystem: system}
+func LoadText(steps []yaml.Kind, path string, text []byte, system *System) (*Scenario, error) {
+	loader := newLoader(steps)
+	loader.fixedSystem = system
 	loader.loadText(path, text)
 	if err := loader.problems.err(); err != nil {
 		return nil, err
@@ -196,47 +134,38 @@ func LoadText(
 
 // loadText loads the scenarios in a file's text: one, or one for each case of the matrix.
 func (l *loader) loadText(path string, source []byte) {
-	document, err := yaml.Parse(path, source)
+	document, problems := yaml.Parse(path, source)
 	if document != nil && !isScenario(document) {
-		l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1},
+		l.problems.addf(yaml.StartOf(path),
 			"not a scenario: it has none of the keys %s; %s", strings.Join(requiredKeys, ", "), foreignYAMLHint)
 		return
 	}
-	var problems yaml.Problems
-	if document == nil && errors.As(err, &problems) &&
-		!strings.Contains(string(source), requiredKeys[0]+":") {
+	if document == nil && !strings.Contains(string(source), "scenario:") {
 		for _, problem := range problems {
 			l.problems.addf(problem.At, "%s. If it is not a scenario: %s", problem.Message, foreignYAMLHint)
 		}
 		return
 	}
-	if err != nil {
-		l.parseFailure(path, err)
-	}
+	l.problems.add(problems)
 	if document == nil {
 		return
 	}
 	if l.upgrader != nil {
-		if system := child(document.Root(), "system"); err == nil && system != nil {
-			if loaded := l.systemOf(path, yaml.Text{Value: system.Value}); loaded != nil {
-				l.upgrader.rewriteFile(path, source, loaded.document)
-			}
+		if len(problems) == 0 {
+			l.upgradeScenario(document, source)
 		}
 		return
 	}
-	if l.problems.isOld(document) {
-		if system := child(document.Root(), "system"); system != nil { // lint --fix needs it, so report its mistakes
-			at := yaml.Position{File: path, Line: system.Line, Column: system.Column}
-			l.systemOf(path, yaml.Text{Value: system.Value, At: at})
-		}
+	if l.problems.reportOldForm(document) {
+		l.systemNamedIn(document) // lint --fix needs it, so report its mistakes
 		return
 	}
-	for _, matrixCase := range cases(document, &l.problems) {
+	for _, matrixCase := range matrixCases(document, &l.problems) {
 		l.loadScenario(path, matrixCase, strings.Split(string(source), "\n"))
 	}
 }
 
-// requiredKeys are required keys. A file with none of them is probably another program's.
+// requiredKeys are the keys that every scenario has. A file with none of them is probably another program's.
 var requiredKeys = []string{"scenario", "title", "system", "steps"}
 
 // foreignYAMLHint is the advice if another program's YAML file is among the scenarios. lostreply doesn't just ignore
@@ -252,31 +181,19 @@ func isScenario(document *yaml.Document) bool {
 	})
 }
 
-// parseFailure reports the error of yaml.Parse.
-func (l *loader) parseFailure(path string, err error) {
-	var problems yaml.Problems
-	if errors.As(err, &problems) {
-		l.problems.add(problems)
-		return
-	}
-	l.problems.addf(yaml.Position{File: path, Line: 1, Column: 1}, "%v", err)
-}
-
-// loadScenario decodes and checks one scenario, which is one case of the file's matrix.
+// loadScenario decodes and validates one scenario, which is one case of the file's matrix.
 func (l *loader) loadScenario(path string, one matrixCase, source []string) {
-	scenario := &Scenario{File: path, Case: one.name}
-	scenario.Source, scenario.Document = source, one.document.Root()
+	scenario := &Scenario{File: path, Case: one.name, Source: source, document: one.document.Root()}
 	problems := yaml.Decode(one.document, scenario, l.steps...)
 	l.problems.add(problems)
 	scenario.System = l.systemOf(path, scenario.SystemName)
 	if scenario.System == nil {
 		return
 	}
-	scenario.Version = versionOf(scenario.Document, scenario.System.document)
+	scenario.Version = versionOf(scenario.document, scenario.System.document)
 	key := scenario.System.File + "\x00" + scenario.Name()
 	if first, taken := l.positions[key]; taken {
-		l.problems.addf(scenario.ID.At, "a second scenario is called %s: the first is at %s",
-			scenario.Name(), first)
+		l.problems.addf(scenario.ID.At, "a second scenario is called %s: the first is at %s", scenario.Name(), first)
 	} else {
 		l.positions[key] = scenario.ID.At
 	}
@@ -290,13 +207,13 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	if l.fixedSystem != nil {
 		return l.fixedSystem
 	}
-	absolute, err := filepath.Abs(path)
+	abs, err := filepath.Abs(path)
 	if err != nil {
 		l.problems.addf(name.At, "can't locate %s: %v", path, err)
 		return nil
 	}
-	var seen []string
-	for folder := filepath.Dir(absolute); ; folder = filepath.Dir(folder) {
+	var otherNames []string
+	for folder := filepath.Dir(abs); ; folder = filepath.Dir(folder) {
 		file := filepath.Join(folder, SystemFile)
 		if _, err := os.Stat(file); err == nil {
 			file = resolveLink(file)
@@ -304,45 +221,20 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 			if system == nil || system.Name.Value == name.Value {
 				return system
 			}
-			seen = append(seen, system.Name.Value)
+			otherNames = append(otherNames, system.Name.Value)
 		}
 		if folder == filepath.Dir(folder) {
 			break
 		}
 	}
 	switch {
-	case len(seen) > 0 && name.Value == "": // the decoder has reported it
-	case len(seen) > 0:
-		l.problems.addf(name.At, "%s", yaml.Unknown("system", name.Value, seen))
+	case len(otherNames) > 0 && name.Value == "": // the decoder has reported it
+	case len(otherNames) > 0:
+		l.problems.addf(name.At, "%s", yaml.Unknown("system", name.Value, otherNames))
 	default:
 		l.problems.addf(name.At, "no %s in the scenario's folder or in one above", SystemFile)
 	}
 	return nil
-}
-
-// resolveLink returns the file that a link leads to, because paths in a system file are relative to that. Other files
-// are returned as they are.
-func resolveLink(file string) string {
-	if target, err := os.Readlink(file); err == nil {
-		if !filepath.IsAbs(target) {
-			target = filepath.Join(filepath.Dir(file), target)
-		}
-		return target
-	}
-	return file
-}
-
-// relative returns a path relative to the working directory, if it is below that.
-func relative(path string) string {
-	workDir, err := os.Getwd()
-	if err != nil {
-		return path
-	}
-	rel, err := filepath.Rel(workDir, path)
-	if err != nil || strings.HasPrefix(rel, "..") {
-		return path
-	}
-	return rel
 }
 
 // loadSystem loads a system file once. It returns nil if the file can't be parsed.
@@ -353,22 +245,22 @@ func (l *loader) loadSystem(file string) *System {
 	l.systems[file] = nil
 	source, err := os.ReadFile(file)
 	if err != nil {
-		l.problems.addf(yaml.Position{File: file, Line: 1, Column: 1}, "can't be read: %v", err)
+		l.problems.addf(yaml.StartOf(file), "can't be read: %v", err)
 		return nil
 	}
-	document, err := yaml.Parse(file, source)
-	if err != nil {
-		l.parseFailure(file, err)
+	document, problems := yaml.Parse(file, source)
+	if len(problems) > 0 {
+		l.problems.add(problems)
 		return nil
 	}
 	if l.upgrader != nil {
 		l.upgrader.rewriteFile(file, source, document.Root())
 		l.upgrader.rewriteMutations(filepath.Dir(file), document.Root())
-	} else if l.problems.isOld(document) || l.problems.hasOldFolder(file) {
+	} else if l.problems.reportOldForm(document) || l.problems.reportOldFolder(file) {
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}
-	problems := yaml.Decode(document, system)
+	problems = yaml.Decode(document, system)
 	l.problems.add(problems)
 	system.decoded = len(problems) == 0
 	system.completeServices(&l.problems)

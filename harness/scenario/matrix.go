@@ -21,11 +21,11 @@ const matrixPrefix = "matrix."
 // maxCases is the greatest number of combinations. More are probably a mistake.
 const maxCases = 256
 
-// cases returns a case for each combination of the matrix. A scenario without a matrix has one case without a name.
-func cases(document *yaml.Document, problems *problemList) []matrixCase {
+// matrixCases returns a case for each combination of the matrix. Without a matrix, there is one case with no name.
+func matrixCases(document *yaml.Document, problems *problemList) []matrixCase {
 	matrix := child(document.Root(), "matrix")
 	if matrix == nil || matrix.Kind != yaml.MappingNode {
-		checkMatrixPlaceholders(document, document.Root(), nil, problems)
+		validateMatrixPlaceholders(document, document.Root(), nil, problems)
 		return []matrixCase{{document: document}}
 	}
 	combinations := []map[string]*yaml.Node{{}}
@@ -33,14 +33,14 @@ func cases(document *yaml.Document, problems *problemList) []matrixCase {
 	var names []string
 	for i := 0; i+1 < len(matrix.Content); i += 2 {
 		name, values := matrix.Content[i].Value, matrix.Content[i+1]
-		at := yaml.Position{File: document.File(), Line: values.Line, Column: values.Column}
+		at := document.PositionOf(values)
 		if values.Kind != yaml.SequenceNode || len(values.Content) == 0 {
 			problems.addf(at, "matrix parameter %s: expected a list of values", name)
 			return nil
 		}
 		if duplicate := labelValues(values.Content, labels); duplicate != nil {
-			at.Line, at.Column = duplicate.Line, duplicate.Column
-			problems.addf(at, "matrix parameter %s: a second value is called %s", name, labels[duplicate])
+			problems.addf(document.PositionOf(duplicate), "matrix parameter %s: a second value is called %s",
+				name, labels[duplicate])
 			return nil
 		}
 		names = append(names, name)
@@ -53,7 +53,7 @@ func cases(document *yaml.Document, problems *problemList) []matrixCase {
 	result := make([]matrixCase, 0, len(combinations))
 	for _, combination := range combinations {
 		root := substitute(document.Root(), combination)
-		checkMatrixPlaceholders(document, root, names, problems)
+		validateMatrixPlaceholders(document, root, names, problems)
 		result = append(result, matrixCase{
 			name: caseName(names, combination, labels), document: document.WithRoot(root),
 		})
@@ -62,9 +62,7 @@ func cases(document *yaml.Document, problems *problemList) []matrixCase {
 }
 
 // product extends each combination by each value of one more parameter.
-func product(
-	combinations []map[string]*yaml.Node, name string, values []*yaml.Node,
-) []map[string]*yaml.Node {
+func product(combinations []map[string]*yaml.Node, name string, values []*yaml.Node) []map[string]*yaml.Node {
 	var all []map[string]*yaml.Node
 	for _, combination := range combinations {
 		for _, value := range values {
@@ -77,7 +75,7 @@ func product(
 }
 
 // labelValues notes how each value of a parameter appears in the names of cases. That is its text, or its number from 1
-// if it is a list, a mapping or longer than a line. If two values have the same label, label returns the second
+// if it is a list, a mapping or longer than a line. If two values have the same label, it returns the second
 // one, because their cases would have the same name.
 func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 	taken := map[string]bool{}
@@ -95,9 +93,7 @@ func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 }
 
 // caseName returns the name of a case, such as "reply=hang,kind=http".
-func caseName(
-	names []string, combination map[string]*yaml.Node, labels map[*yaml.Node]string,
-) string {
+func caseName(names []string, combination map[string]*yaml.Node, labels map[*yaml.Node]string) string {
 	parts := make([]string, 0, len(names))
 	for _, name := range names {
 		parts = append(parts, fmt.Sprintf("%s=%s", name, labels[combination[name]]))
@@ -142,17 +138,14 @@ func substitute(node *yaml.Node, combination map[string]*yaml.Node) *yaml.Node {
 	return &copied
 }
 
-// checkMatrixPlaceholders reports placeholders for parameters that the matrix does not have.
-func checkMatrixPlaceholders(
-	document *yaml.Document, node *yaml.Node, names []string, problems *problemList,
-) {
+// validateMatrixPlaceholders reports placeholders for parameters that the matrix does not have.
+func validateMatrixPlaceholders(document *yaml.Document, node *yaml.Node, names []string, problems *problemList) {
 	for _, name := range Placeholders(node.Value) {
 		if parameter, ok := strings.CutPrefix(name, matrixPrefix); ok {
-			at := yaml.Position{File: document.File(), Line: node.Line, Column: node.Column}
-			problems.addf(at, "%s", yaml.Unknown("matrix parameter", parameter, names))
+			problems.addf(document.PositionOf(node), "%s", yaml.Unknown("matrix parameter", parameter, names))
 		}
 	}
 	for _, inner := range node.Content {
-		checkMatrixPlaceholders(document, inner, names, problems)
+		validateMatrixPlaceholders(document, inner, names, problems)
 	}
 }

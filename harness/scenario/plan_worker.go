@@ -34,7 +34,7 @@ type Worker struct {
 	Serves bool
 	// Awaited is true if a step has waited for it, and no later step has done anything.
 	Awaited bool
-	// Held are its breakpoints on which no step has acted yet.
+	// Held are its breakpoints whose events no step has released or dropped yet.
 	Held []*Breakpoint
 	// Printed are parts of lines for which steps have waited.
 	Printed []string
@@ -48,18 +48,9 @@ type Worker struct {
 	concurrent   bool          // it ran freely beside another worker
 	breakpoints  int           // the number of all its breakpoints
 	expectedExit *ExpectedExit // nil if it must end with 0
-	explained    bool          // a step says what it prints, or held it before its end
+	explained    bool          // a step says what it prints, or holds it, so we know why it fails
 	inContainer  bool          // it gets a signal as the first process of a container
 	lastSchedule yaml.Position // of the last schedule step that names it, unless it is killed later
-}
-
-// Breakpoint is an event that a step holds. All breakpoints are set before the first worker starts.
-type Breakpoint struct {
-	At      yaml.Position
-	Address fault.Address
-	// Rivals are the same event of other workers. Whichever comes first is held. Its worker has the name in Address from
-	// then on.
-	Rivals []fault.Address
 }
 
 // RunsFreely returns true if the worker runs, and is not held, stopped or scheduled.
@@ -82,14 +73,14 @@ func (p *Plan) start(at yaml.Position, name yaml.Text, program string, keepsRunn
 		WorkerID: id, Program: program, Alive: keepsRunning, Scheduled: p.firstPass.worker(id).Scheduled, at: at,
 	}
 	p.workers[name.Value] = worker
-	p.needs.incarnations = append(p.needs.incarnations, worker)
+	p.result.incarnations = append(p.result.incarnations, worker)
 }
 
 // markConcurrent marks the workers that run freely at the same time, because the order of their events can differ from
 // run to run. It includes startedTogether, the workers that one step has just started.
 func (p *Plan) markConcurrent(startedTogether []string) {
 	var free []*Worker
-	for _, worker := range p.needs.incarnations {
+	for _, worker := range p.result.incarnations {
 		runs := worker.Alive && !worker.Stopped && len(worker.Held) == 0
 		runs = runs || slices.Contains(startedTogether, worker.Worker)
 		if !worker.restarted && !worker.Scheduled && runs {
@@ -146,7 +137,7 @@ func (p *Plan) RunnableWorker(name yaml.Text) *Worker {
 }
 
 // MarkEndsByFact notes that a step waits for a fact that shows the work is done.
-func (p *Plan) MarkEndsByFact() { p.needs.endsByFact = true }
+func (p *Plan) MarkEndsByFact() { p.result.endsByFact = true }
 
 // MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the current step can't.
 func (p *Plan) MustNotBeScheduled(name yaml.Text) {
@@ -154,106 +145,6 @@ func (p *Plan) MustNotBeScheduled(name yaml.Text) {
 		p.Problemf(name.At, "worker %s is scheduled, so %s can't act on it: use the schedule's "+
 			"order, or kill", name.Value, p.Kind)
 	}
-}
-
-// AddBreakpoint adds a breakpoint for an event of a started worker, or of whichever of several comes first, and
-// completes its address with the worker. If the event is already held, AddBreakpoint reports that and returns nil.
-func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Address) *Breakpoint {
-	if len(names) > 1 && !p.markRace(names) {
-		return nil
-	}
-	breakpoint := &Breakpoint{At: at}
-	for _, name := range names {
-		worker := p.startedWorker(name)
-		if worker == nil {
-			return nil
-		}
-		address.Worker, address.Incarnation = name.Value, worker.Incarnation
-		breakpoint.Rivals = append(breakpoint.Rivals, address)
-	}
-	breakpoint.Address, breakpoint.Rivals = breakpoint.Rivals[0], breakpoint.Rivals[1:]
-	worker := p.workers[names[0].Value]
-	if p.held[breakpoint.Address] {
-		remedy := "give nth"
-		if address.Empty {
-			remedy = "one breakpoint is enough"
-		}
-		p.Problemf(at, "%s is held twice: %s", breakpoint.Address, remedy)
-		return nil
-	}
-	p.held[breakpoint.Address] = true
-	p.needs.breakpoints = append(p.needs.breakpoints, breakpoint)
-	worker.Held = append(worker.Held, breakpoint)
-	worker.breakpoints++
-	if address.Event != fault.ExitName {
-		worker.explained = true
-	}
-	return breakpoint
-}
-
-// markRace lets workers race for a breakpoint. It returns false if it has reported one that can't take another's name.
-func (p *Plan) markRace(names Names) bool {
-	first := p.workers[names[0].Value]
-	for i, name := range names {
-		worker := p.workers[name.Value]
-		switch {
-		case worker == nil:
-			p.startedWorker(name) // reports it
-			return false
-		case slices.Contains(names[:i].Values(), name.Value):
-			p.Problemf(name.At, "worker %s is named twice", name.Value)
-			return false
-		case worker.at != first.at:
-			p.Problemf(name.At, "workers %s and %s may differ, so they can't swap names: start them in one "+
-				"step, with as: [%[1]s, %[2]s]", names[0].Value, name.Value)
-			return false
-		case worker.actedOn:
-			p.Problemf(name.At, "this breakpoint decides which worker is %[1]s, but an earlier step names %[1]s already: put this "+
-				"breakpoint first, or hold one worker by its name", name.Value)
-			return false
-		}
-		worker.raced = true
-	}
-	return true
-}
-
-// IsHeld returns true if an event of a worker is held, and no step has acted on it yet.
-func (p *Plan) IsHeld(name, event yaml.Text) bool {
-	worker := p.workers[name.Value]
-	return worker != nil && slices.ContainsFunc(worker.Held, func(breakpoint *Breakpoint) bool {
-		return breakpoint.Address.Event == event.Value
-	})
-}
-
-// TakeBreakpoint returns the breakpoint that a step acts on, and removes it, because only one step can act on a
-// breakpoint. Without an event, it is the worker's only breakpoint. If there is no such breakpoint, or several,
-// TakeBreakpoint reports that and returns nil.
-func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoint {
-	worker := p.startedWorker(name)
-	if worker == nil {
-		return nil
-	}
-	var matching []int
-	for i, breakpoint := range worker.Held {
-		if event.Value == "" || event.Value == breakpoint.Address.Event {
-			matching = append(matching, i)
-		}
-	}
-	switch {
-	case len(matching) == 0 && event.Value != "":
-		p.Problemf(at, "worker %s is not held at %s: put a breakpoint before this fault", name.Value, event.Value)
-		return nil
-	case len(matching) == 0:
-		p.Problemf(at, "worker %s is not held: put a breakpoint before this fault", name.Value)
-		return nil
-	case len(matching) > 1:
-		p.Problemf(at, "worker %s is held %d times: choose one with event",
-			name.Value, len(matching))
-		return nil
-	}
-	breakpoint := worker.Held[matching[0]]
-	worker.Held = slices.Delete(worker.Held, matching[0], matching[0]+1)
-	return breakpoint
 }
 
 // MarkSignalled notes that a worker gets a signal that it can handle. Signals have other effects in a container, so
@@ -264,7 +155,7 @@ func (p *Plan) MarkSignalled(name yaml.Text) {
 		return
 	}
 	if program, _ := p.System.Programs.Get(worker.Program); program.Container == nil || *program.Container {
-		for _, other := range p.needs.incarnations { // it may be any of those with which it raced
+		for _, other := range p.result.incarnations { // it may be any of those with which it raced
 			other.inContainer = other.inContainer || other == worker || worker.raced && other.at == worker.at
 		}
 	}
@@ -304,8 +195,8 @@ func (p *Plan) Databases(worker yaml.Text) []string {
 	return p.System.Databases.Names()
 }
 
-// CheckReachable reports an event in a database that the worker's program does not use. Such an event never comes.
-func (p *Plan) CheckReachable(worker, event yaml.Text) {
+// ValidateReachable reports an event in a database that the worker's program does not use. Such an event never comes.
+func (p *Plan) ValidateReachable(worker, event yaml.Text) {
 	planned := p.workers[worker.Value]
 	if planned == nil {
 		return

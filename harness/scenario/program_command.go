@@ -6,20 +6,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
-
-	"lostreply/harness/yaml"
 )
 
 // assignment matches the way in which a shell sets a variable for one command.
 var assignment = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*=`)
 
-// operators are words that only a shell understands.
-var operators = []string{"&&", "||", "|", ">", ">>", "<"}
-
-// checkStart reports a missing folder, and a command that can't be started.
-func (s *System) checkStart(problems *problemList, name string, program *Program) {
+// validateCommand reports a missing folder, and a command that can't be started.
+func (s *System) validateCommand(problems *problemList, name string, program *Program) {
 	if folder := program.Folder; folder.Value != "" {
 		if info, err := os.Stat(s.Path(folder.Value)); err != nil || !info.IsDir() {
 			problems.addf(folder.At, "program %s: no folder %s (relative to %s)", name, folder.Value, s.Folder)
@@ -47,7 +41,7 @@ func (s *System) checkStart(problems *problemList, name string, program *Program
 	case assignment.MatchString(first.Value):
 		problems.addf(first.At, "the command begins with a variable, which only a shell would set: "+
 			"take it out, and write env: {%s: %q}", variable, value)
-	case len(words) != 1 && !s.findsCommand(program):
+	case len(words) != 1 && !s.commandMayExist(program):
 		for _, word := range program.Command[1:] {
 			words = append(words, word.Value)
 		}
@@ -56,8 +50,8 @@ func (s *System) checkStart(problems *problemList, name string, program *Program
 	}
 }
 
-// findsCommand returns false if the first word of the command is certainly no program on this machine.
-func (s *System) findsCommand(program *Program) bool {
+// commandMayExist returns false only if the first word of the command is certainly not a program on this machine.
+func (s *System) commandMayExist(program *Program) bool {
 	word := program.Command[0].Value
 	if _, ownPath := program.Env.Get("PATH"); ownPath || program.Build != nil || len(Placeholders(word)) > 0 {
 		return true
@@ -67,32 +61,6 @@ func (s *System) findsCommand(program *Program) bool {
 	}
 	_, err := exec.LookPath(word)
 	return err == nil
-}
-
-// Lint returns warnings about what is valid, but probably not meant, or will fail on this machine.
-func (s *System) Lint() yaml.Problems {
-	var warnings problemList
-	for _, entry := range s.Programs.Entries {
-		command := entry.Value.Command[0]
-		switch needed := s.RequirementsOf(&entry.Value, "").Commands; {
-		case s.findsCommand(&entry.Value) || slices.Contains(needed, command.Value):
-		case strings.Contains(command.Value, "/"):
-			warnings.addf(command.At, "program %s: no program %s, relative to its working folder %s",
-				entry.Name, command.Value, filepath.Clean(s.Path(entry.Value.Folder.Value)))
-		default:
-			warnings.addf(command.At, "program %s: no command %s in PATH: install it; with "+
-				"needs: {commands: [%s]}, scenarios are skipped where it is missing",
-				entry.Name, command.Value, command.Value)
-		}
-		for _, word := range entry.Value.Command {
-			if slices.Contains(operators, word.Value) {
-				warnings.addf(word.At, "program %s: %s needs a shell, but the command runs without one: "+
-					"write [sh, -c, \"… %s …\"]", entry.Name, word.Value, word.Value)
-			}
-		}
-	}
-	warnTruncatedText(&warnings, s.File, s.document)
-	return warnings.list.Sorted()
 }
 
 // ModuleRoot returns the absolute path of the Go module that a folder belongs to.
@@ -105,7 +73,7 @@ func ModuleRoot(folder string) (string, error) {
 		if _, err := os.Stat(filepath.Join(at, "go.mod")); err == nil {
 			return at, nil
 		}
-		if strings.HasSuffix(at, string(filepath.Separator)) || at == filepath.Dir(at) {
+		if at == filepath.Dir(at) {
 			return "", fmt.Errorf("no go.mod in %s or above", folder)
 		}
 	}

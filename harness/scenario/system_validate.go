@@ -1,12 +1,13 @@
 package scenario
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,68 +16,16 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// PeerEventName returns the name of the events for calls from other programs to this one. That is the program's name.
-// It returns an empty string if a named event already has that name.
-func (s *System) PeerEventName(program string) string {
-	if slices.Contains(s.Events.Names(), program) {
-		return ""
-	}
-	return program
-}
-
-// OnlyDatabase returns the name of the only database, or an empty string if there are several or none.
-func (s *System) OnlyDatabase() string {
-	if names := s.Databases.Names(); len(names) == 1 {
-		return names[0]
-	}
-	return ""
-}
-
-// DatabaseOf returns the database that a step means: the named one, or the only one.
-func (s *System) DatabaseOf(name yaml.Text) string {
-	if name.Value != "" {
-		return name.Value
-	}
-	return s.OnlyDatabase()
-}
-
-// Path resolves a path in the system file, which is relative to the file's folder.
-func (s *System) Path(relative string) string {
-	if filepath.IsAbs(relative) {
-		return relative
-	}
-	return filepath.Join(s.Folder, relative)
-}
-
-// MutationsFolder returns the path of the folder with the system's mutations.
-func (s *System) MutationsFolder() string {
-	return s.Path(mutationsFolder)
-}
-
-// EvidenceFolder returns the path of the folder with the system's evidence.
-func (s *System) EvidenceFolder() string {
-	if s.Evidence != "" {
-		return s.Path(s.Evidence)
-	}
-	return s.Path(evidenceFolder)
-}
-
-// The folders beside a system file that hold no scenarios.
-const (
-	mutationsFolder = "mutations"
-	evidenceFolder  = "evidence"
-)
-
 // validate reports the mistakes of a system file that the decoder can't find.
 func (s *System) validate(problems *problemList) {
-	if len(s.Programs.Names()) == 0 && s.decoded {
+	if s.Programs.Len() == 0 && s.decoded {
 		problems.addf(s.At, "the system has no program")
 	}
 	for _, entry := range s.Databases.Entries {
 		s.validateDatabase(problems, entry)
 	}
 	for _, entry := range s.Services.Entries {
-		problems.add(CheckService(entry.Value))
+		problems.add(ValidateService(entry.Value))
 	}
 	for _, entry := range s.Programs.Entries {
 		s.validateProgram(problems, entry)
@@ -85,11 +34,13 @@ func (s *System) validate(problems *problemList) {
 		s.validateEvent(problems, entry)
 	}
 	for _, entry := range s.Facts.Entries {
-		s.checkFact(problems, entry)
+		s.validateFact(problems, entry)
 	}
 	s.validateRedis(problems)
-	s.validateBuilds(problems)
-	s.validatePreFix(problems)
+	s.validateRequirements(problems)
+	for _, entry := range s.PreFix.Entries {
+		problems.mustBeOneOf("variant", entry.Value, s.VariantNames())
+	}
 }
 
 func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Database]) {
@@ -99,23 +50,23 @@ func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Databa
 		if errors.Is(err, fs.ErrNotExist) {
 			err = fmt.Errorf("no file %s (relative to %s)", file.Value, s.Folder)
 		} else if err == nil {
-			err = checkSchema(content)
+			err = validateSQLFile(content)
 		}
 		if err != nil {
 			problems.addf(file.At, "schema of database %s: %v", entry.Name, err)
 		}
 	}
 	for _, name := range database.Setup {
-		if program, known := s.checkProgram(problems, name); known {
-			program.checkArguments(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
-			s.checkSetup(problems, entry.Name, name, program)
+		if program, known := s.findProgram(problems, name); known {
+			program.validateArgs(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
+			s.validateSetup(problems, entry.Name, name, program)
 		}
 	}
 }
 
-// checkSetup reports placeholders that have no value yet while a program sets up a database. There are no services
+// validateSetup reports placeholders that have no value yet while a program sets up a database. There are no services
 // and no other databases then.
-func (s *System) checkSetup(problems *problemList, database string, name yaml.Text, program *Program) {
+func (s *System) validateSetup(problems *problemList, database string, name yaml.Text, program *Program) {
 	for _, known := range s.programPlaceholders(program) {
 		source, _, dotted := strings.Cut(known, ".")
 		hasValue := source == database || source == "args" || !dotted && known != ScratchName
@@ -128,7 +79,7 @@ func (s *System) checkSetup(problems *problemList, database string, name yaml.Te
 
 func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program]) {
 	program := entry.Value
-	s.checkStart(problems, entry.Name, &program)
+	s.validateCommand(problems, entry.Name, &program)
 	if program.Build != nil && len(program.Command) > 0 {
 		if built := path.Base(program.Build.Go.Value); program.Command[0].Value != built {
 			problems.addf(program.Command[0].At, "the command must begin with the built program: "+
@@ -137,9 +88,9 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 	}
 	known := s.programPlaceholders(&program)
 	for _, word := range program.Command {
-		checkPlaceholders(problems, word.At, word.Value, known)
+		validatePlaceholders(problems, word.At, word.Value, known)
 	}
-	checkEnvironment(problems, program.Env, known)
+	validateEnvironment(problems, program.Env, known)
 	for _, argument := range program.Args.Entries {
 		if value := argument.Value.Default; value != nil {
 			if _, err := argument.Value.text(*value); err != nil {
@@ -149,7 +100,7 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 	}
 	if program.Databases != nil {
 		for _, database := range *program.Databases {
-			s.checkDatabase(problems, database.At, database)
+			s.validateDatabaseName(problems, database.At, database)
 		}
 	}
 	if program.Ready != nil {
@@ -164,9 +115,9 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 	}
 }
 
-func checkEnvironment(problems *problemList, env yaml.Map[yaml.Text], known []string) {
+func validateEnvironment(problems *problemList, env yaml.Map[yaml.Text], known []string) {
 	for _, variable := range env.Entries {
-		checkPlaceholders(problems, variable.Value.At, variable.Value.Value, known)
+		validatePlaceholders(problems, variable.Value.At, variable.Value.Value, known)
 		if variable.Name == "" || strings.Contains(variable.Name, "=") {
 			problems.addf(variable.At, "%q is not a valid variable name", variable.Name)
 		}
@@ -180,7 +131,7 @@ func (s *System) validateReady(problems *problemList, ready *Ready, known []stri
 	if ready.Event != "" && !slices.Contains(s.eventNames(), ready.Event) {
 		problems.addf(ready.At, "%v", s.unknownEvent(ready.Event))
 	}
-	checkPlaceholders(problems, ready.HTTP.At, ready.HTTP.Value, known)
+	validatePlaceholders(problems, ready.HTTP.At, ready.HTTP.Value, known)
 	if url := ready.HTTP.Value; url != "" && !strings.HasPrefix(url, "${") && !strings.HasPrefix(url, "http") {
 		problems.addf(ready.HTTP.At, "%q is not a URL: write http://%s", url, url)
 	}
@@ -188,17 +139,17 @@ func (s *System) validateReady(problems *problemList, ready *Ready, known []stri
 
 func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEvent]) {
 	event := entry.Value
-	s.checkDatabase(problems, event.At, event.Database)
-	if event.Contains == "" && event.Label == "" && len(event.Params.Names()) == 0 {
-		problems.addf(event.At,
-			"event %s matches everything: give contains, label or params", entry.Name)
+	s.validateDatabaseName(problems, event.At, event.Database)
+	if event.Contains == "" && event.Label == "" && event.Params.Len() == 0 {
+		problems.addf(event.At, "event %s matches everything: give contains, label or params", entry.Name)
 	}
-	event.checkStatement(problems, entry.Name)
+	if err := ValidateLabel(event.Label); event.Label != "" && err != nil {
+		problems.addf(event.At, "event %s can never happen: %v", entry.Name, err)
+	}
 	for _, parameter := range event.Params.Entries {
 		number, err := strconv.Atoi(parameter.Name)
 		if err != nil || number < 1 {
-			problems.addf(parameter.At, "a parameter is given by its number, from 1; got %q",
-				parameter.Name)
+			problems.addf(parameter.At, "a parameter is given by its number, from 1; got %q", parameter.Name)
 		}
 		switch parameter.Value.Data.(type) {
 		case string, int64:
@@ -212,24 +163,81 @@ func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEven
 	}
 }
 
-// checkProgram returns a program, and reports an unknown one.
-func (s *System) checkProgram(problems *problemList, name yaml.Text) (*Program, bool) {
+// findProgram returns a program, and reports an unknown one.
+func (s *System) findProgram(problems *problemList, name yaml.Text) (*Program, bool) {
 	program, known := s.Programs.Get(name.Value)
-	if !known {
-		problems.addf(name.At, "%s", yaml.Unknown("program", name.Value, s.Programs.Names()))
-	}
+	problems.mustBeOneOf("program", name, s.Programs.Names())
 	return &program, known
 }
 
-// checkDatabase reports an unknown database, and a missing name if the system does not have exactly one.
-func (s *System) checkDatabase(problems *problemList, at yaml.Position, name yaml.Text) {
+// validateDatabaseName reports an unknown database, and a missing name if the system does not have exactly one.
+func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, name yaml.Text) {
 	names := s.Databases.Names()
 	switch {
 	case name.Value == "" && len(names) == 0:
 		problems.addf(at, "system %s has no database", s.Name.Value)
 	case name.Value == "" && len(names) > 1:
 		problems.addf(at, "which database? name one of: %s", strings.Join(names, ", "))
-	case name.Value != "" && !slices.Contains(names, name.Value):
-		problems.addf(name.At, "%s", yaml.Unknown("database", name.Value, names))
+	case name.Value != "":
+		problems.mustBeOneOf("database", name, names)
 	}
+}
+
+// quotedOrComment matches the parts of a query in which a semicolon does not end a statement: strings, quoted names and
+// comments.
+var quotedOrComment = regexp.MustCompile(
+	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
+
+// validateFact reports a fact that can't be read, or that does not have exactly one query.
+func (s *System) validateFact(problems *problemList, entry yaml.Entry[Fact]) {
+	fact := entry.Value
+	if len(fact.Redis) > 0 {
+		if fact.Database.Value != "" {
+			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
+		}
+		if s.Redis == nil {
+			problems.addf(fact.At, "fact %s is read from Redis, but the system has none: add redis: {} to it", entry.Name)
+		}
+		return
+	}
+	s.validateDatabaseName(problems, fact.At, fact.Database)
+	if fact.SQL == "" {
+		return // the decoder has reported it
+	}
+	code := quotedOrComment.ReplaceAllStringFunc(fact.SQL, func(part string) string {
+		if strings.HasPrefix(part, "--") || strings.HasPrefix(part, "/*") {
+			return " "
+		}
+		return "text"
+	})
+	statements := 0
+	for _, statement := range strings.Split(code, ";") {
+		if strings.TrimSpace(statement) != "" {
+			statements++
+		}
+	}
+	switch {
+	case statements == 0:
+		problems.addf(fact.At, "fact %s has no query: add one, such as select …", entry.Name)
+	case statements > 1:
+		problems.addf(fact.At, "fact %s has %d statements: write one fact for each", entry.Name, statements)
+	}
+}
+
+// nonSQLFormats lists file formats that users mistake for SQL text.
+var nonSQLFormats = []struct{ magic, name, remedy string }{
+	{"PGDMP", "a dump in PostgreSQL's own format",
+		"write it as text: pg_restore --file=schema.sql FILE, or pg_dump --schema-only > schema.sql"},
+	{"\x1f\x8b", "compressed", "unpack it with gunzip, or write it as text: pg_dump --schema-only > schema.sql"},
+	{"\xff\xfe", "UTF-16, as PowerShell writes it", "write it again: pg_dump --file=schema.sql"},
+}
+
+// validateSQLFile returns an error if a file is not SQL text.
+func validateSQLFile(content []byte) error {
+	for _, format := range nonSQLFormats {
+		if bytes.HasPrefix(content, []byte(format.magic)) {
+			return fmt.Errorf("it is %s: %s", format.name, format.remedy)
+		}
+	}
+	return nil
 }

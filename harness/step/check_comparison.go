@@ -38,7 +38,7 @@ func comparisonOf(fx *fixture.Fixture, field string, comparison *scenario.Compar
 // count converts a number of rows, or the numbers of a journal by name.
 func count(expected *scenario.Count) check.Comparison {
 	if expected.ByName == nil {
-		return check.Size(expected.Amount)
+		return check.RowCount(expected.Amount)
 	}
 	var totals check.JournalCounts
 	for _, entry := range expected.ByName.Entries {

@@ -22,7 +22,7 @@ func evaluateWorkers(fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 	case step.Ended != nil:
 		for _, worker := range workers {
 			if step.Ended.Any {
-				lines = append(lines, check.CompareEnded(worker.Name, ending(worker)))
+				lines = append(lines, check.CompareAnyEnding(worker.Name, ending(worker)))
 			} else {
 				lines = append(lines, compareEnding(worker, wantedEnding(step.Ended)))
 			}
@@ -33,7 +33,7 @@ func evaluateWorkers(fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 		}
 	case step.Count != nil:
 		printed := linesOf(workers)
-		lines = append(lines, inconclusiveIfTruncated(printed, check.CompareClaimCount(
+		lines = append(lines, inconclusiveIfTruncated(printed, check.CompareOutputCount(
 			subjectName(&step.Subject), *step.Line, texts(printed), check.Amount(step.Count.Amount))))
 	default:
 		for _, worker := range workers {
@@ -78,7 +78,7 @@ func linesOf(workers []*fixture.Worker) []process.Line {
 // checkPrinted checks that a worker has printed a text.
 func checkPrinted(worker *fixture.Worker, text string) check.Line {
 	printed := worker.Lines()
-	line := check.CompareClaim(worker.Name, text, texts(printed))
+	line := check.CompareOutput(worker.Name, text, texts(printed))
 	if line.Verdict == check.Pass {
 		worker.MarkActive()
 		return line

@@ -1,0 +1,115 @@
+package check
+
+import (
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// CompareOutput checks whether a worker printed a line that contains a text as whole words: "attempt=1" is not in
+// "attempt=12". Lines are the worker's whole output.
+func CompareOutput(worker, text string, lines []string) Line {
+	title := joinTitle(worker, "prints")
+	if strings.TrimSpace(text) == "" {
+		return inconclusiveLine(title, Text(text), "", "an empty string matches every line")
+	}
+	for _, line := range lines {
+		if containsWords(line, text) {
+			found := newLine(title, true, Text(text), Text(line))
+			found.AboutOutput = true
+			return found
+		}
+	}
+	actual := "no output"
+	if nearest, ok := nearestLine(text, lines); ok {
+		actual = Text(nearest)
+	}
+	missing := newLine(title, false, Text(text), actual)
+	missing.AboutOutput = true
+	missing.Difference = lastLines(lines)
+	return missing
+}
+
+// CompareOutputCount checks how many lines contain a text as whole words. For example, if eight workers create the
+// same thing, only one may print that it did. Without any output, the result is inconclusive.
+func CompareOutputCount(workers, text string, lines []string, expected Amount) Line {
+	title := joinTitle(workers, "prints "+Text(text))
+	if strings.TrimSpace(text) == "" {
+		return inconclusiveLine(title, expected.String(), "", "an empty string matches every line")
+	}
+	if len(lines) == 0 {
+		line := inconclusiveLine(title, expected.String(), "no output", "there was no line to check")
+		line.AboutOutput = true
+		return line
+	}
+	var matching []string
+	for _, line := range lines {
+		if containsWords(line, text) {
+			matching = append(matching, line)
+		}
+	}
+	line := CompareAmount(title, expected, int64(len(matching)))
+	line.AboutOutput = true
+	if line.Verdict == Fail && len(matching) > 0 {
+		line.Difference = lastLines(matching)
+	} else if line.Verdict == Fail {
+		line.Difference = lastLines(lines)
+	}
+	return line
+}
+
+// containsWords reports whether the line contains the text as whole words.
+func containsWords(line, text string) bool {
+	for from := 0; ; {
+		at := strings.Index(line[from:], text)
+		if at < 0 {
+			return false
+		}
+		at += from
+		before, _ := utf8.DecodeLastRuneInString(line[:at])
+		first, _ := utf8.DecodeRuneInString(text)
+		last, _ := utf8.DecodeLastRuneInString(text)
+		after, _ := utf8.DecodeRuneInString(line[at+len(text):])
+		if !(isWordRune(before) && isWordRune(first)) && !(isWordRune(last) && isWordRune(after)) {
+			return true
+		}
+		from = at + 1 // the next match may overlap this one
+	}
+}
+
+func isWordRune(r rune) bool {
+	return r != utf8.RuneError && (r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r))
+}
+
+// nearestLine is the line that has the most words of the text. If several have the same number, it is the last of them.
+func nearestLine(text string, lines []string) (string, bool) {
+	words := strings.Fields(text)
+	best, bestCount := -1, -1
+	for i, line := range lines {
+		if strings.TrimSpace(line) == "" {
+			continue
+		}
+		count := 0
+		for _, word := range words {
+			if containsWords(line, word) {
+				count++
+			}
+		}
+		if count >= bestCount {
+			best, bestCount = i, count
+		}
+	}
+	if best < 0 {
+		return "", false
+	}
+	return lines[best], true
+}
+
+func lastLines(lines []string) []string {
+	const limit = 5
+	var last []string
+	for _, line := range lines[max(0, len(lines)-limit):] {
+		last = append(last, "printed: "+Shorten(Text(line)))
+	}
+	return last
+}
