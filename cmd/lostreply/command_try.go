@@ -21,19 +21,19 @@ import (
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
 type tryCommand struct {
-	Commands []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, such as 'npm run worker'; or several that belong together. Or a Procfile."`
-	Compose  []string          `help:"The command and the environment of a service in a Compose file." placeholder:"FILE:SERVICE"`
-	Setup    string            `help:"The command that makes the tables, such as 'npm run migrate'." placeholder:"COMMAND"`
-	Job      []string          `help:"SQL or a command that gives the worker something to do. Default: a row in the table in which it looks for work." placeholder:"SQL|COMMAND" sep:"none"`
-	Until    string            `help:"SQL that is true once the work is done, for a worker that never comes to rest." placeholder:"SQL"`
-	Answer   map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'"`
-	Once     bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to honour keys, such as Stripe."`
-	Most     int               `help:"Try at most N faults, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
-	Shard    string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
-	Out      string            `help:"The folder for the scenarios and the report." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose  bool              `short:"v" help:"List each fault that is tried."`
-	JSON     bool              `name:"json" help:"Print the findings as JSON, for a program or a coding agent."`
-	watch    bool              // run without faults, for record --write
+	Commands  []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, such as 'npm run worker'; or several that belong together. Or a Procfile."`
+	Compose   []string          `help:"The command and the environment of a service in a Compose file." placeholder:"FILE:SERVICE"`
+	Setup     string            `help:"The command that makes the tables, such as 'npm run migrate'." placeholder:"COMMAND"`
+	Job       []string          `help:"SQL or a command that gives the worker something to do. Default: a row in the table in which it looks for work." placeholder:"SQL|COMMAND" sep:"none"`
+	Until     string            `help:"SQL that is true once the work is done, for a worker that never comes to rest." placeholder:"SQL"`
+	Answer    map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'"`
+	Once      bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to honour keys, such as Stripe."`
+	MaxFaults int               `help:"Try at most N faults, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
+	Shard     string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
+	Out       string            `help:"The folder for the scenarios and the report." default:"lostreply-tests" placeholder:"DIR"`
+	Verbose   bool              `short:"v" help:"List each fault that is tried."`
+	JSON      bool              `name:"json" help:"Print the findings as JSON, for a program or a coding agent."`
+	watch     bool              // run without faults, for record --write
 }
 
 // Run is called by the command line.
@@ -63,7 +63,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	narrator := newNarrator(c.JSON)
 	found, err := try.Run(ctx, in, try.Options{
 		Programs: programs, Setup: scriptOr(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer, ExactlyOnce: c.Once,
-		Most: c.Most, Folder: c.Out, Shard: shard, Shards: shards, Watch: c.watch, List: c.Verbose,
+		MaxFaults: c.MaxFaults, Folder: c.Out, Shard: shard, Shards: shards, Watch: c.watch, List: c.Verbose,
 		Again: report.Again{Command: commandName()},
 		Say:   narrator.say, Found: narrator.found, Progress: narrator.progress,
 	})

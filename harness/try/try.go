@@ -41,8 +41,8 @@ type Options struct {
 	// ExactlyOnce also reports calls that are repeated with the same idempotency key, except at ready-made services:
 	// others may ignore keys.
 	ExactlyOnce bool
-	// Most limits the number of faults; 0 means no limit.
-	Most int
+	// MaxFaults limits the number of faults; 0 means no limit.
+	MaxFaults int
 	// List makes Run name each fault before it tries them.
 	List bool
 	// Watch makes Run write a scenario of what the worker does without a fault, and try nothing.
@@ -262,9 +262,9 @@ func (t *trial) plan(ctx context.Context, points []point) ([]plannedFault, error
 		all = append(all, t.lateCommitFault())
 	}
 	all = t.inShard(all)
-	if limit := cmp.Or(t.Most, len(all)); limit < len(all) {
-		t.say("trying %d of %d faults, the most harmful ones (--most 0 tries all)", limit, len(all))
-		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful faults (--most 0)", len(all)-limit))
+	if limit := cmp.Or(t.MaxFaults, len(all)); limit < len(all) {
+		t.say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
+		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful faults (--max-faults 0)", len(all)-limit))
 		all = all[:limit]
 	} else {
 		t.say("trying %d faults, such as crashes and lost replies", len(all))
