@@ -180,23 +180,23 @@ func printSummary(r try.Report, interrupted bool) {
 	if len(r.NotTested) > 0 {
 		fmt.Printf("   Not tested: %s\n", strings.Join(r.NotTested, ", "))
 	}
-	printDoubts(r.Inconclusive)
+	printInconclusive(r.Inconclusive)
 }
 
-// printDoubts prints each reason once, with the first fault that has it.
-func printDoubts(doubts []string) {
+// printInconclusive prints each reason once, with the first fault that has it.
+func printInconclusive(faults []string) {
 	times := map[string]int{} // by reason
-	for _, doubt := range doubts {
-		_, why, _ := strings.Cut(doubt, ": ")
+	for _, each := range faults {
+		_, why, _ := strings.Cut(each, ": ")
 		times[why]++
 	}
-	for _, doubt := range doubts {
-		what, why, _ := strings.Cut(doubt, ": ")
+	for _, each := range faults {
+		what, why, _ := strings.Cut(each, ": ")
 		if more := times[why] - 1; more > 0 {
 			what += fmt.Sprintf(" (and %d more)", more)
 		}
 		if times[why] > 0 {
-			fmt.Printf("   Can't tell: %s: %s\n", what, why)
+			fmt.Printf("   Inconclusive: %s: %s\n", what, why)
 		}
 		times[why] = 0
 	}
