@@ -42,6 +42,9 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if c.MaxFaults < 0 {
+		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
+	}
 	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true") // the fake fills them in as JSON
 	for call, body := range c.Answer {
 		if !json.Valid([]byte(filled.Replace(body))) {
