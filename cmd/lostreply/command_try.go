@@ -26,7 +26,7 @@ type tryCommand struct {
 	Setup     string            `help:"The command that makes the tables, such as 'npm run migrate'." placeholder:"COMMAND"`
 	Job       []string          `help:"SQL or a command that gives the worker something to do. Default: a row in the table in which it looks for work." placeholder:"SQL|COMMAND" sep:"none"`
 	Until     string            `help:"SQL that is true once the work is done, for a worker that never comes to rest." placeholder:"SQL"`
-	Answer    map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'"`
+	Answer    map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
 	Once      bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to honour keys, such as Stripe."`
 	MaxFaults int               `help:"Try at most N faults, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
 	Shard     string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
