@@ -9,10 +9,10 @@ import (
 
 // diffCommand shows what changed between two evidence files or folders.
 type diffCommand struct {
-	Old string `arg:"" help:"Evidence file, or folder of evidence. With html: a folder of saved results."`
+	Old string `arg:"" help:"An evidence file, or a folder of them. With --format html: a folder that 'run --out' wrote."`
 	New string `arg:"" help:"The file or folder to compare it with."`
 
-	Format string `enum:"text,html" default:"text" help:"text, or html: a page with two pictures of each scenario that changed. It compares folders that --out wrote."`
+	Format string `enum:"text,html" default:"text" help:"text lists the changed lines. html draws each changed scenario, before and after."`
 }
 
 // Run is called by the command line.

@@ -21,8 +21,8 @@ const summaryFile = "SUMMARY.md"
 type evidenceCommand struct {
 	selection `embed:""`
 	runFlags  `embed:""`
-	Write     bool   `help:"Write the evidence instead of comparing."`
-	Into      string `help:"Compare with, or write to, this folder instead of the systems' own." placeholder:"DIR" type:"path"`
+	Write     bool   `help:"Save the results as the new evidence, instead of comparing them."`
+	Into      string `help:"Use this folder instead of each system's evidence folder." placeholder:"DIR" type:"path"`
 }
 
 // evidenceRun is the progress of the command, and its results.

@@ -14,8 +14,8 @@ import (
 // lintCommand checks files without running anything.
 type lintCommand struct {
 	selection `embed:""`
-	Strict    bool `help:"Exit 1 when there are warnings."`
-	Fix       bool `help:"First rewrite files that use old syntax."`
+	Strict    bool `help:"Exit with status 1 if there are warnings."`
+	Fix       bool `help:"First update files that were written for an older lostreply."`
 }
 
 // Run is called by the command line.

@@ -15,11 +15,11 @@ import (
 
 // recordCommand runs programs once and prints their events.
 type recordCommand struct {
-	System   string   `arg:"" help:"A system by name, its folder or system.yaml, or a scenario file."`
-	Programs []string `name:"run" help:"A program and its arguments, in this order: 'create user=u1 event=e1'. Default: every program that needs no argument." placeholder:"'PROGRAM NAME=VALUE…'" sep:"none"`
-	SQL      []string `help:"SQL to run first, in the only database." placeholder:"TEXT" sep:"none"`
-	Write    bool     `help:"Write a system.yaml and a scenario without faults, as try does. Give the worker's command instead of a system: record --write 'npm run worker'."`
-	Setup    string   `help:"With --write: the command that makes the tables." placeholder:"COMMAND"`
+	System   string   `arg:"" help:"What to record: a system's name, its folder, its system.yaml, or a scenario file."`
+	Programs []string `name:"run" help:"Run this program with these arguments, such as 'create user=u1'. Repeat the flag to run several, in order. Default: every program that needs no arguments." placeholder:"'PROGRAM NAME=VALUE…'" sep:"none"`
+	SQL      []string `help:"Run this SQL first. The system must have only one database." placeholder:"SQL" sep:"none"`
+	Write    bool     `help:"Write a system.yaml, and a scenario without faults to start from. Give your worker's command instead of a system: record --write 'npm run worker'."`
+	Setup    string   `help:"With --write: the command that creates your tables." placeholder:"COMMAND"`
 }
 
 // Run is called by the command line.

@@ -16,10 +16,10 @@ import (
 
 // reportCommand writes a failing scenario as a page for the maintainers of a library.
 type reportCommand struct {
-	Name     string `arg:"" help:"A scenario's file, or its name."`
+	Name     string `arg:"" help:"The failing scenario: its file or its name."`
 	runFlags `embed:""`
-	Runs     int    `help:"How many times to run it, to see how often it fails." default:"5" placeholder:"N"`
-	Out      string `help:"The page's file. Default: the scenario's name, with .md." placeholder:"FILE" type:"path"`
+	Runs     int    `help:"Run it N times, to count how often it fails. Default: 5." default:"5" placeholder:"N"`
+	Out      string `help:"Write the report to this file. Default: SCENARIO.md." placeholder:"FILE" type:"path"`
 }
 
 // Run is called by the command line.

@@ -22,9 +22,9 @@ import (
 
 // runFlags are the flags of every command that runs scenarios.
 type runFlags struct {
-	Parallel    int    `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
-	Variant     string `help:"Run against this variant of the system, from its folder mutations or its system.yaml." placeholder:"NAME"`
-	Keep        bool   `help:"Keep the databases at the end, say how to connect, and wait for Ctrl-C. It needs a terminal."`
+	Parallel    int    `help:"Run N scenarios at once. Default: two for each CPU core." placeholder:"N"`
+	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations folder." placeholder:"NAME"`
+	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
 	saveResults bool   // the results are saved
 }
 
@@ -33,9 +33,9 @@ type runCommand struct {
 	selection   `embed:""`
 	runFlags    `embed:""`
 	outputFlags `embed:""`
-	Repeat      int  `help:"Run each scenario N times. All runs must have the same verdict for each check, and the same named events." default:"1" placeholder:"N"`
-	NoSkips     bool `help:"Exit 3 when a scenario was skipped."`
-	Verbose     bool `short:"v" help:"Print every event and what each worker printed."`
+	Repeat      int  `help:"Run each scenario N times. Fail if the runs differ in a check's verdict, or in their named events." default:"1" placeholder:"N"`
+	NoSkips     bool `help:"Exit with status 3 if a scenario is skipped."`
+	Verbose     bool `short:"v" help:"Print every event, and each worker's output."`
 }
 
 // Run is called by the command line.

@@ -12,8 +12,8 @@ import (
 type showCommand struct {
 	selection `embed:""`
 	runFlags  `embed:""`
-	Out       string `help:"The picture's file. Default: the scenario's name, with .svg." placeholder:"FILE" type:"path"`
-	Mermaid   bool   `help:"Print the picture as Mermaid instead. GitHub and GitLab draw it."`
+	Out       string `help:"Write the picture to this file. Default: SCENARIO.svg." placeholder:"FILE" type:"path"`
+	Mermaid   bool   `help:"Print the picture as Mermaid text, which GitHub and GitLab can draw."`
 }
 
 // Run is called by the command line. The exit status is 0 even if the scenario fails.

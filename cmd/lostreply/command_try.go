@@ -21,18 +21,18 @@ import (
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
 type tryCommand struct {
-	Commands  []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, such as 'npm run worker'; or several that belong together. Or a Procfile."`
-	Compose   []string          `help:"The command and the environment of a service in a Compose file." placeholder:"FILE:SERVICE"`
-	Setup     string            `help:"The command that makes the tables, such as 'npm run migrate'." placeholder:"COMMAND"`
-	Job       []string          `help:"SQL or a command that gives the worker something to do. Default: a row in the table in which it looks for work." placeholder:"SQL|COMMAND" sep:"none"`
-	Until     string            `help:"SQL that is true once the work is done, for a worker that never comes to rest." placeholder:"SQL"`
-	Answer    map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
-	Once      bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to honour keys, such as Stripe."`
-	MaxFaults int               `help:"Try at most N faults, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
-	Shard     string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
-	Out       string            `help:"The folder for the scenarios and the report." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose   bool              `short:"v" help:"List each fault that is tried."`
-	JSON      bool              `name:"json" help:"Print the findings as JSON, for a program or a coding agent."`
+	Commands  []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, or a Procfile."`
+	Compose   []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
+	Setup     string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
+	Job       []string          `help:"SQL or a command that gives the worker a job. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
+	Until     string            `help:"A query that is true once the job is done. You need it only if your worker keeps writing when it has no job." placeholder:"SQL"`
+	Answer    map[string]string `help:"The JSON with which a fake service replies to this call. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
+	Once      bool              `name:"exactly-once" help:"Report a repeated call even if it has the same idempotency key. Use this if a service ignores keys. It does not apply to ready-made fakes, such as Stripe."`
+	MaxFaults int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
+	Shard     string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out." placeholder:"I/N"`
+	Out       string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	Verbose   bool              `short:"v" help:"List the faults before trying them."`
+	JSON      bool              `name:"json" help:"Print the findings as JSON."`
 	watch     bool              // run without faults, for record --write
 }
 

@@ -14,11 +14,11 @@ import (
 
 // variantsCommand runs each variant against the scenarios that must catch it.
 type variantsCommand struct {
-	Targets  []string `arg:"" optional:"" name:"target" help:"Systems by name, scenario files, and folders of them. Default: scenarios."`
+	Targets  []string `arg:"" optional:"" name:"target" help:"Scenario files, folders, or names of systems. Default: the folder 'scenarios'."`
 	Match    string   `name:"run" help:"Only variants whose SYSTEM/NAME matches this regular expression." placeholder:"REGEX"`
 	Tag      []string `help:"Only scenarios with one of these tags, and the variants that they catch." placeholder:"TAG"`
-	Full     bool     `help:"Run every scenario of the system against each variant. It shows every check that a variant breaks, and wrong excuses."`
-	Parallel int      `help:"How many scenarios run at once. Default (or 0): twice the cores." placeholder:"N"`
+	Full     bool     `help:"Run all scenarios against each variant, not only those that it names. This finds every check that catches it, and needless entries in unfailed.yaml."`
+	Parallel int      `help:"Run N scenarios at once. Default: two for each CPU core." placeholder:"N"`
 	Out      string   `help:"Also write the table to variants.html in this folder." placeholder:"DIR" type:"path"`
 }
 

@@ -24,19 +24,31 @@ import (
 // commands is the command line: one field for each command word.
 type commands struct {
 	Try      tryCommand      `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
-	Run      runCommand      `cmd:"" default:"withargs" help:"Run scenarios: all, or these files and folders. This is the default."`
-	Show     showCommand     `cmd:"" help:"Run one scenario and draw what happened, as SVG or Mermaid."`
-	Report   reportCommand   `cmd:"" help:"Write a failing scenario as one Markdown page that can be run, for the maintainers of a library."`
+	Run      runCommand      `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
+	Show     showCommand     `cmd:"" help:"Run one scenario, and draw what happened."`
+	Report   reportCommand   `cmd:"" help:"Write a bug report: one Markdown page with a failing scenario and the files to run it."`
 	List     listCommand     `cmd:"" help:"List scenarios without running them."`
-	Lint     lintCommand     `cmd:"" help:"Check files without running anything."`
-	Schema   schemaCommand   `cmd:"" help:"Print the JSON Schema of files, or of the JSON report."`
-	Record   recordCommand   `cmd:"" help:"Run a system once, print its events, and propose names for them."`
-	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare their evidence with the committed files, or write it."`
-	Diff     diffCommand     `cmd:"" help:"Show what changed between two sets of evidence, verdicts first."`
-	Variants variantsCommand `cmd:"" help:"Run each variant, such as a mutation, against the checks that must catch it."`
+	Lint     lintCommand     `cmd:"" help:"Look for mistakes in the YAML files, without running anything."`
+	Schema   schemaCommand   `cmd:"" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
+	Record   recordCommand   `cmd:"" help:"Run programs once, and print their queries and calls, with the names that a scenario can use."`
+	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare the results with saved ones (golden files)."`
+	Diff     diffCommand     `cmd:"" help:"Show what changed between two saved results."`
+	Variants variantsCommand `cmd:"" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`
 
 	Version kong.VersionFlag `help:"Print the version."`
 }
+
+// description is the top of --help. Kong wraps it, except for indented lines.
+const description = `Tests whether your worker loses or repeats work when it crashes, or when a reply is lost.
+If you are new, start with the command try.
+
+Exit status:
+
+  0    everything passed
+  1    a check failed, or try found a problem
+  2    a mistake in the command line or in a file
+  3    inconclusive, or an error in lostreply
+  130  interrupted`
 
 // version is set by cmd/packages for a release.
 var version = "(built from a checkout)"
@@ -78,10 +90,7 @@ func execute(ctx context.Context, arguments []string) int {
 	parser, err := kong.New(&cli,
 		kong.Name(commandName()),
 		kong.Vars{"version": "lostreply " + version},
-		kong.Description("Fault injection for programs that keep work in PostgreSQL and deliver it "+
-			"elsewhere.\nThe default command is run. Exit status: 0 all passed; 1 a check "+
-			"failed; 2 usage or scenario error, nothing ran; 3 inconclusive, or an error "+
-			"in lostreply; 130 interrupted."),
+		kong.Description(description),
 		kong.UsageOnError(),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.KindMapper(reflect.Int, kong.MapperFunc(decodeInt)),

@@ -39,8 +39,8 @@ func workDirInRepo() string {
 
 // outputFlags are the flags for the formats and files of the results.
 type outputFlags struct {
-	Format []string `help:"The format of the results: text, junit, json, html or github. Several formats (junit,html) need --out, and text is printed." placeholder:"F"`
-	Out    string   `help:"Write results (JSON), histories (JSONL) and a file for each --format into this folder." placeholder:"DIR" type:"path"`
+	Format []string `help:"Print the results as text, junit, json, html or github. For several formats, such as junit,html, add --out." placeholder:"FORMAT"`
+	Out    string   `help:"Write a file for each --format into this folder. Also save each scenario's result (JSON) and events (JSONL)." placeholder:"DIR" type:"path"`
 }
 
 // reports writes the results of one run in all chosen formats.

@@ -31,10 +31,10 @@ func defaultFolders() []string {
 
 // selection are the flags and arguments that choose scenarios.
 type selection struct {
-	Paths []string `arg:"" optional:"" help:"Scenario files, folders of them, and systems by name. Default: the folders scenarios and lostreply-tests." type:"path"`
+	Paths []string `arg:"" optional:"" help:"Scenario files, folders, or names of systems. Default: the folders 'scenarios' and 'lostreply-tests'." type:"path"`
 	Match string   `name:"run" help:"Only scenarios whose name matches this regular expression." placeholder:"REGEX"`
 	Tag   []string `help:"Only scenarios with one of these tags." placeholder:"TAG"`
-	Shard string   `help:"Only the Ith of N parts, such as 1/3." placeholder:"I/N"`
+	Shard string   `help:"Split the scenarios into N parts, and take only part I, such as 1/3." placeholder:"I/N"`
 }
 
 // selected are the scenarios that a selection chose.
