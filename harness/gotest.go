@@ -92,8 +92,7 @@ func ambiguousNames(scenarios []*scenario.Scenario) map[string]bool {
 func reportToTest(t *testing.T, r report.Result) {
 	t.Helper()
 	var output strings.Builder
-	text := report.NewText(&output)
-	text.Verbose, text.Again = testing.Verbose(), report.Again{GoTest: t.Name()}
+	text := report.NewText(&output, report.Options{Verbose: testing.Verbose(), Rerun: report.Rerun{GoTest: t.Name()}})
 	text.Result(r)
 	switch {
 	case r.Skipped != "":

@@ -15,10 +15,9 @@ type diffCommand struct {
 	Format string `enum:"text,html" default:"text" help:"text lists the changed lines. html draws each changed scenario, before and after."`
 }
 
-// Run is called by the command line.
 func (c *diffCommand) Run() error {
 	if c.Format == "html" {
-		changed, err := report.Compare(os.Stdout, c.Old, c.New)
+		changed, err := report.CompareHTML(os.Stdout, c.Old, c.New)
 		switch {
 		case err != nil:
 			return usageError{err}

@@ -25,7 +25,7 @@ type evidenceCommand struct {
 	Into      string `help:"Use this folder instead of each system's evidence folder." placeholder:"DIR" type:"path"`
 }
 
-// evidenceRun is the progress of the command, and its results.
+// evidenceRun collects the results of the command evidence.
 type evidenceRun struct {
 	command *evidenceCommand
 	folders map[string]string             // of evidence, by scenario file
@@ -40,7 +40,6 @@ type evidenceRun struct {
 	errs    []error
 }
 
-// Run is called by the command line.
 func (c *evidenceCommand) Run(ctx context.Context) error {
 	chosen, err := c.load()
 	if err != nil {
@@ -50,13 +49,11 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if c.Write {
-		if err := ensureWritable(c.Into); err != nil {
-			return usageError{fmt.Errorf("--into %s: %w", c.Into, err)}
+		if err := ensureWritable("--into", c.Into); err != nil {
+			return err
 		}
 	}
-	run := &evidenceRun{
-		command: c, folders: c.folders(chosen.loaded), preFix: c.addPreFixRuns(&chosen),
-	}
+	run := &evidenceRun{command: c, folders: c.folders(chosen.loaded), preFix: c.addPreFixRuns(&chosen)}
 	reported, err := c.runScenarios(ctx, chosen, run.addResult)
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
@@ -65,7 +62,7 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if len(c.Paths) == 0 && c.Into == "" && c.Match == "" && len(c.Tag) == 0 && c.Shard == "" {
-		run.syncSummary()
+		run.syncSummary() // it lists all scenarios, so all must have run
 	}
 	if c.Into == "" {
 		run.findStale(chosen)
@@ -129,12 +126,11 @@ func (e *evidenceRun) addResult(r report.Result) {
 	}
 	failing := r.Verdict == check.Fail && preFix == nil && e.command.Into == ""
 	if r.Verdict == check.Inconclusive || failing {
-		text := report.NewText(os.Stdout)
-		text.Again = e.command.again()
+		rerun := e.command.rerun()
 		if preFix != nil {
-			text.Again.Variant = r.Variant
+			rerun.Variant = r.Variant
 		}
-		text.Result(r)
+		report.NewText(os.Stdout, report.Options{Rerun: rerun}).Result(r)
 	}
 	if r.Verdict == check.Inconclusive {
 		e.errs = append(e.errs, fmt.Errorf("%s is inconclusive: no evidence", r.Scenario))
@@ -161,7 +157,7 @@ func (e *evidenceRun) syncSummary() {
 		fmt.Printf("%s was not updated: some scenarios did not pass\n", summaryFile)
 		return
 	}
-	e.syncFile(summaryFile, "", report.Page(e.results), func(old, new []byte) []string {
+	e.syncFile(summaryFile, "", report.SummaryPage(e.results), func(old, new []byte) []string {
 		return check.Changes(strings.Split(string(old), "\n"), strings.Split(string(new), "\n"))
 	})
 }

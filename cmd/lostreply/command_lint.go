@@ -18,7 +18,6 @@ type lintCommand struct {
 	Fix       bool `help:"First update files that were written for an older lostreply."`
 }
 
-// Run is called by the command line.
 func (c *lintCommand) Run() error {
 	if c.Fix {
 		files, err := scenario.Upgrade(c.paths()...)

@@ -14,7 +14,6 @@ type listCommand struct {
 	selection `embed:""`
 }
 
-// Run is called by the command line.
 func (c *listCommand) Run() error {
 	chosen, err := c.load()
 	if err != nil {

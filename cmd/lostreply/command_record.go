@@ -22,11 +22,10 @@ type recordCommand struct {
 	Setup    string   `help:"With --write: the command that creates your tables." placeholder:"COMMAND"`
 }
 
-// Run is called by the command line.
 func (c *recordCommand) Run(ctx context.Context) (err error) {
 	if c.Write {
 		command := tryCommand{
-			Commands: []string{c.System}, Setup: c.Setup, Job: c.SQL, Out: "lostreply-tests", watch: true,
+			Commands: []string{c.System}, Setup: c.Setup, Job: c.SQL, Out: "lostreply-tests", recordOnly: true,
 		}
 		return command.Run(ctx)
 	}
@@ -42,9 +41,7 @@ func (c *recordCommand) Run(ctx context.Context) (err error) {
 		}
 		invocations = append(invocations, invocation)
 	}
-	shared, err := fixture.Open(fixture.Options{
-		Parallel: 1, Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
-	})
+	shared, err := fixture.Open(fixture.Options{Parallel: 1, Log: logToStderr})
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// reportCommand writes a failing scenario as a page for the maintainers of a library.
+// reportCommand writes a bug report: a failing scenario as a page for the maintainers of a library.
 type reportCommand struct {
 	Name     string `arg:"" help:"The failing scenario: its file or its name."`
 	runFlags `embed:""`
@@ -22,7 +22,6 @@ type reportCommand struct {
 	Out      string `help:"Write the report to this file. Default: SCENARIO.md." placeholder:"FILE" type:"path"`
 }
 
-// Run is called by the command line.
 func (c *reportCommand) Run(ctx context.Context) error {
 	if file := findScenarioFile(c.Name); file != "" {
 		c.Name = file
@@ -73,11 +72,11 @@ func (c *reportCommand) Run(ctx context.Context) error {
 }
 
 func buildBugReport(ctx context.Context, s *scenario.Scenario, failed report.Result) (bugreport.Page, error) {
-	others, err := selection{Paths: []string{s.System.Folder}}.load()
+	system, err := selection{Paths: []string{s.System.Folder}}.load()
 	if err != nil {
 		return bugreport.Page{}, err
 	}
-	files, err := bugreport.Gather(s, others.loaded)
+	files, err := bugreport.Gather(s, system.loaded)
 	if err != nil {
 		return bugreport.Page{}, err
 	}

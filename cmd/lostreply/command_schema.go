@@ -14,7 +14,6 @@ type schemaCommand struct {
 	Kind string `arg:"" optional:"" enum:"all,system,scenario,mutation,unfailed,report" default:"all" help:"The kind of YAML file: system, scenario, mutation, unfailed, or all (the default). Or report, for the output of --format json."`
 }
 
-// Run is called by the command line.
 func (c *schemaCommand) Run() error {
 	schema := report.Schema()
 	if c.Kind != "report" {

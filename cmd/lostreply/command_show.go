@@ -16,7 +16,7 @@ type showCommand struct {
 	Mermaid   bool   `help:"Print the picture as Mermaid text, which GitHub and GitLab can draw."`
 }
 
-// Run is called by the command line. The exit status is 0 even if the scenario fails.
+// Run exits with status 0 even if the scenario fails.
 func (c *showCommand) Run(ctx context.Context) error {
 	chosen, err := c.load()
 	if err == nil {

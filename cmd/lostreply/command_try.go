@@ -21,22 +21,21 @@ import (
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
 type tryCommand struct {
-	Commands  []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, or a Procfile."`
-	Compose   []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
-	Setup     string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
-	Job       []string          `help:"SQL or a command that gives the worker a job. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
-	Until     string            `help:"A query that is true once the job is done. You need it only if your worker keeps writing when it has no job." placeholder:"SQL"`
-	Answer    map[string]string `help:"The JSON with which a fake service replies to this call. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
-	Once      bool              `name:"exactly-once" help:"Report a repeated call even if it has the same idempotency key. Use this if a service ignores keys. It does not apply to ready-made fakes, such as Stripe."`
-	MaxFaults int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
-	Shard     string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out." placeholder:"I/N"`
-	Out       string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose   bool              `short:"v" help:"List the faults before trying them."`
-	JSON      bool              `name:"json" help:"Print the findings as JSON."`
-	watch     bool              // run without faults, for record --write
+	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, or a Procfile."`
+	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
+	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
+	Job         []string          `help:"SQL or a command that gives the worker a job. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
+	Until       string            `help:"A query that is true once the job is done. You need it only if your worker keeps writing when it has no job." placeholder:"SQL"`
+	Answer      map[string]string `help:"The JSON with which a fake service replies to this call. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
+	ExactlyOnce bool              `help:"Report a repeated call even if it has the same idempotency key. Use this if a service ignores keys. It does not apply to ready-made fakes, such as Stripe."`
+	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
+	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out." placeholder:"I/N"`
+	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	Verbose     bool              `short:"v" help:"List the faults before trying them."`
+	JSON        bool              `name:"json" help:"Print the findings as JSON."`
+	recordOnly  bool              // run without faults, for record --write
 }
 
-// Run is called by the command line.
 func (c *tryCommand) Run(ctx context.Context) (err error) {
 	shard, shards, err := parseShard(c.Shard)
 	if err != nil {
@@ -45,7 +44,8 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if c.MaxFaults < 0 {
 		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
 	}
-	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true") // the fake fills them in as JSON
+	// The fake replaces these placeholders by JSON values.
+	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true")
 	for call, body := range c.Answer {
 		if !json.Valid([]byte(filled.Replace(body))) {
 			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes",
@@ -56,43 +56,38 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	in, err := fixture.Open(fixture.Options{
-		Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
-	})
+	shared, err := fixture.Open(fixture.Options{Log: logToStderr})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, in.Close(context.WithoutCancel(ctx))) }()
+	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	narrator := newNarrator(c.JSON)
-	found, err := try.Run(ctx, in, try.Options{
-		Programs: programs, Setup: scriptOr(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer, ExactlyOnce: c.Once,
-		MaxFaults: c.MaxFaults, Folder: c.Out, Shard: shard, Shards: shards, Watch: c.watch, List: c.Verbose,
-		Again: report.Again{Command: commandName()},
-		Say:   narrator.say, Found: narrator.found, Progress: narrator.progress,
+	result, err := try.Run(ctx, shared, try.Options{
+		Programs: programs, Setup: expandNPMScript(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer,
+		ExactlyOnce: c.ExactlyOnce, MaxFaults: c.MaxFaults, Folder: c.Out, Shard: shard, Shards: shards,
+		RecordOnly: c.recordOnly, ListFaults: c.Verbose, Rerun: report.Rerun{Command: commandName()},
+		Say: narrator.say, Found: narrator.found, Progress: narrator.progress,
 	})
 	progress.show("")
 	if errors.As(err, new(try.NeedsInput)) {
 		return usageError{err}
 	}
-	if err != nil {
+	if err != nil || c.recordOnly {
 		return err
 	}
-	if c.watch {
-		return nil
-	}
 	if c.JSON {
-		if err := json.NewEncoder(os.Stdout).Encode(found); err != nil {
+		if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
 			return err
 		}
 	} else {
-		printSummary(found, ctx.Err() != nil)
+		printSummary(result, ctx.Err() != nil)
 	}
 	switch {
-	case len(found.Findings) > 0:
+	case len(result.Findings) > 0:
 		return status(exitFailed)
 	case ctx.Err() != nil:
 		return status(exitInterrupted)
-	case len(found.Inconclusive) > 0 || found.Tried == 0 && shards == 0: // a shard may get nothing to try
+	case len(result.Inconclusive) > 0 || result.Tried == 0 && shards == 0: // a shard may get nothing to try
 		return status(exitInconclusive)
 	}
 	return nil
@@ -105,9 +100,9 @@ type narrator struct {
 	quarters int // the last quarter of the faults for which a line was printed
 }
 
-func newNarrator(forProgram bool) *narrator {
+func newNarrator(asJSON bool) *narrator {
 	n := &narrator{out: os.Stdout, started: clock.Now()}
-	if forProgram {
+	if asJSON {
 		n.out = os.Stderr
 	}
 	return n
@@ -120,8 +115,8 @@ func (n *narrator) say(text string) {
 
 // progress shows how many faults have been tried. Without a terminal, it prints a line after each quarter of them, and
 // for each update after the last one.
-func (n *narrator) progress(done, planned int, now string) {
-	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, now)
+func (n *narrator) progress(done, planned int, activity string) {
+	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, activity)
 	if progress.width() > 0 {
 		progress.show(text)
 	} else if quarters := 4 * done / planned; quarters > n.quarters || done == planned {
@@ -149,7 +144,8 @@ func (n *narrator) found(f try.Finding) {
 func printSummary(r try.Report, interrupted bool) {
 	fmt.Println()
 	for _, each := range r.Findings {
-		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Faults, r.Tried, commandName(), each.File)
+		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Faults, r.Tried,
+			commandName(), each.File)
 	}
 	switch {
 	case len(r.Findings) > 0:
@@ -186,7 +182,7 @@ func printSummary(r try.Report, interrupted bool) {
 	printInconclusive(r.Inconclusive)
 }
 
-// printInconclusive prints each reason once, with the first fault that has it.
+// printInconclusive prints each reason once, with the first fault that has it. Each line is "FAULT: REASON".
 func printInconclusive(faults []string) {
 	times := map[string]int{} // by reason
 	for _, each := range faults {

@@ -22,7 +22,6 @@ type variantsCommand struct {
 	Out      string   `help:"Also write the table to variants.html in this folder." placeholder:"DIR" type:"path"`
 }
 
-// Run is called by the command line.
 func (c *variantsCommand) Run(ctx context.Context) error {
 	if err := checkParallel(c.Parallel); err != nil {
 		return err
@@ -31,12 +30,11 @@ func (c *variantsCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := ensureOutWritable(c.Out); err != nil {
-		return usageError{err}
+	if err := ensureWritable("--out", c.Out); err != nil {
+		return err
 	}
-	run := &variantsRun{plan: plan, tally: mutation.Tally{},
-		table: mutation.NewTable(os.Stdout, plan.variants)}
-	err = run.run(ctx, c)
+	run := &variantsRun{plan: plan, tally: mutation.Tally{}, table: mutation.NewTable(os.Stdout, plan.variants)}
+	err = run.run(ctx, parallelOrDefault(c.Parallel))
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
@@ -48,15 +46,13 @@ func (c *variantsCommand) Run(ctx context.Context) error {
 
 // finish prints the results of the checks, writes the page, and returns the exit status.
 func (r *variantsRun) finish(folder string) error {
-	account := r.coverage.Account(r.plan.excuses, r.plan.others, r.plan.complete && r.skipped == 0)
+	account := r.coverage.Account(r.plan.excuses, r.plan.notChosen, r.plan.complete && r.skipped == 0)
 	summary := mutation.Summary(r.tally, account)
 	fmt.Print(account.Listing(r.plan.complete))
 	fmt.Print(r.plan.note())
 	fmt.Println(summary)
 	if folder != "" {
-		page := mutation.Page{
-			Rows: r.rows, Account: account, Complete: r.plan.complete, Summary: summary,
-		}
+		page := mutation.Page{Rows: r.rows, Account: account, Complete: r.plan.complete, Summary: summary}
 		if err := writePage(filepath.Join(folder, "variants.html"), page); err != nil {
 			return err
 		}
@@ -72,9 +68,6 @@ func (r *variantsRun) finish(folder string) error {
 }
 
 func writePage(path string, page mutation.Page) (err error) {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return fmt.Errorf("write the page of variants: %w", err)
-	}
 	file, err := os.Create(path)
 	if err != nil {
 		return fmt.Errorf("write the page of variants: %w", err)
@@ -96,6 +89,6 @@ func (r *variantsRun) addCleanRun(run mutation.Run) {
 	r.cleanRuns++
 	if run.Result.Verdict != check.Pass {
 		fmt.Println("the unchanged system does not pass:")
-		report.NewText(os.Stdout).Result(run.Result)
+		report.NewText(os.Stdout, report.Options{}).Result(run.Result)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"lostreply/harness/report"
@@ -13,9 +14,7 @@ import (
 
 // syncFile writes one file, or compares it and prints the difference. source is the scenario file that the evidence
 // belongs to; empty for the summary page.
-func (e *evidenceRun) syncFile(
-	path, source string, fresh []byte, difference func(old, new []byte) []string,
-) {
+func (e *evidenceRun) syncFile(path, source string, fresh []byte, difference func(old, new []byte) []string) {
 	if e.command.Write {
 		err := os.MkdirAll(filepath.Dir(path), 0o755)
 		if err == nil {
@@ -104,4 +103,33 @@ func (e *evidenceRun) summary() string {
 		line += ": to accept the changes, add --write"
 	}
 	return line
+}
+
+// preFixSuffix ends the name of an evidence file from before a bug was fixed.
+const preFixSuffix = ".pre-fix.txt"
+
+// findStale finds committed evidence whose scenario was renamed or removed. It looks only at systems whose scenarios
+// are all loaded.
+func (e *evidenceRun) findStale(chosen selected) {
+	expected := map[string]bool{}
+	for _, s := range chosen.loaded {
+		path := filepath.Join(e.folders[s.File], report.FileName(s.Name()))
+		expected[path+".txt"] = true
+		if s.PreFix() != nil {
+			expected[path+preFixSuffix] = true
+		}
+	}
+	for _, system := range chosen.complete {
+		folder := system.EvidenceFolder()
+		entries, err := os.ReadDir(folder)
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			e.errs = append(e.errs, fmt.Errorf("look for stale evidence: %w", err))
+		}
+		for _, entry := range entries {
+			path := filepath.Join(folder, entry.Name())
+			if strings.HasSuffix(path, ".txt") && !entry.IsDir() && !expected[path] && !slices.Contains(e.stale, path) {
+				e.stale = append(e.stale, path)
+			}
+		}
+	}
 }

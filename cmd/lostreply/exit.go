@@ -22,13 +22,11 @@ const (
 // status is an exit status as an error. The cause has been printed already.
 type status int
 
-// Error names the status.
 func (s status) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
 
 // usageError is a mistake in the command line or in a file: nothing has run.
 type usageError struct{ error }
 
-// Unwrap gives the mistake itself.
 func (u usageError) Unwrap() error { return u.error }
 
 // reportError prints an error on standard error, and returns the exit status.
@@ -41,11 +39,8 @@ func reportError(err error) int {
 		return int(code)
 	}
 	fmt.Fprintln(os.Stderr, err)
-	var problems yaml.Problems
-	var usage usageError
 	switch {
-	case errors.As(err, &problems), errors.As(err, &usage),
-		errors.Is(err, scenario.ErrNothingSelected):
+	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)), errors.Is(err, scenario.ErrNothingSelected):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

@@ -1,4 +1,7 @@
 // Command lostreply loses replies and kills workers at exact points, and checks the result.
+//
+// Start at commands, below. Each command has a file command_NAME.go, and the larger ones have more files that begin
+// with NAME. Several commands share the flags in selection.go, run_flags.go and output_flags.go.
 package main
 
 import (
@@ -21,7 +24,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// commands is the command line: one field for each command word.
+// commands is the command line: one field for each command. Kong fills in its flags, and calls its method Run.
 type commands struct {
 	Try      tryCommand      `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
 	Run      runCommand      `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
@@ -91,12 +94,11 @@ func execute(ctx context.Context, arguments []string) int {
 		kong.Name(commandName()),
 		kong.Vars{"version": "lostreply " + version},
 		kong.Description(description),
-		kong.UsageOnError(),
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.KindMapper(reflect.Int, kong.MapperFunc(decodeInt)),
 	)
 	if err != nil {
-		return reportError(fmt.Errorf("the command line is malformed: %w", err))
+		return reportError(fmt.Errorf("the flags are defined wrongly, which is a bug in lostreply: %w", err))
 	}
 	if err := checkCommandTypo(parser, arguments); err != nil {
 		return reportError(err)

@@ -19,7 +19,7 @@ type repeats struct {
 	times int
 	show  func(report.Result)
 
-	seen                int
+	count               int             // of the runs so far
 	took                time.Duration   // by all runs together
 	distinct            []report.Result // one run for each combination of outcome and history
 	outcomes, histories map[string]bool
@@ -44,11 +44,11 @@ func (r *repeats) addResult(result report.Result) {
 		r.show(result)
 		return
 	}
-	if r.seen == 0 {
+	if r.count == 0 {
 		r.distinct, r.took, r.firstChecks, r.otherValues = nil, 0, nil, nil
 		r.outcomes, r.histories = map[string]bool{}, map[string]bool{}
 	}
-	r.seen++
+	r.count++
 	r.took += result.Duration
 	checkLines, history := splitEvidence(report.Evidence(result))
 	outcome := verdicts(result)
@@ -62,26 +62,26 @@ func (r *repeats) addResult(result report.Result) {
 		r.noteValues(checkLines)
 	}
 	r.outcomes[outcome], r.histories[history] = true, true
-	if r.seen == r.times {
+	if r.count == r.times {
 		r.flush()
 	}
 }
 
 // flush shows one run for each different result, and adds a check that there is only one.
 func (r *repeats) flush() {
-	if r.seen == 0 {
+	if r.count == 0 {
 		return
 	}
 	first := r.distinct[0]
-	first.Attempts, first.Duration = r.seen, r.took
+	first.Attempts, first.Duration = r.count, r.took
 	if first.Skipped == "" {
-		first.Entries = append(append([]report.Entry{}, first.Entries...), r.consistencyEntries(first)...)
+		first.Entries = slices.Concat(first.Entries, r.consistencyEntries(first))
 	}
 	r.show(first)
 	for _, other := range r.distinct[1:] {
 		r.show(other)
 	}
-	r.seen = 0
+	r.count = 0
 }
 
 // consistencyEntries is the check that all runs were the same, with notes.
@@ -91,7 +91,7 @@ func (r *repeats) consistencyEntries(first report.Result) []report.Entry {
 	}
 	line := check.Line{
 		Verdict: check.Pass, Title: "every run the same", Expected: tally(r.times, 1, 1),
-		Actual: tally(r.seen, len(r.outcomes), len(r.histories)),
+		Actual: tally(r.count, len(r.outcomes), len(r.histories)),
 	}
 	if line.Expected != line.Actual {
 		line.Verdict = check.Fail

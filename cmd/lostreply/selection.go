@@ -10,26 +10,11 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/bugreport"
 	"lostreply/harness/scenario"
-	"lostreply/harness/step"
 	"lostreply/harness/yaml"
 )
 
-// defaultFolders hold the scenarios that run when no path is given: the user's own, and those that `try` has written.
-func defaultFolders() []string {
-	const handWritten, generated = "scenarios", "lostreply-tests"
-	folders := slices.DeleteFunc([]string{handWritten, generated}, func(folder string) bool {
-		_, err := os.Stat(folder)
-		return err != nil
-	})
-	if len(folders) == 0 {
-		return []string{handWritten} // messages name it as the one that is missing
-	}
-	return folders
-}
-
-// selection are the flags and arguments that choose scenarios.
+// selection has the flags and arguments that choose scenarios.
 type selection struct {
 	Paths []string `arg:"" optional:"" help:"Scenario files, folders, or names of systems. Default: the folders 'scenarios' and 'lostreply-tests'." type:"path"`
 	Match string   `name:"run" help:"Only scenarios whose name matches this regular expression." placeholder:"REGEX"`
@@ -37,7 +22,7 @@ type selection struct {
 	Shard string   `help:"Split the scenarios into N parts, and take only part I, such as 1/3." placeholder:"I/N"`
 }
 
-// selected are the scenarios that a selection chose.
+// selected is what a selection chose.
 type selected struct {
 	scenarios []*scenario.Scenario
 	loaded    []*scenario.Scenario // all scenarios in the paths, before the flags choose
@@ -63,84 +48,38 @@ func (s selection) paths() []string {
 // like a pass.
 func (s selection) load() (selected, error) {
 	var chosen selected
-	var errs loadErrors
+	var errs []error
+	var problems yaml.Problems
 	if _, err := os.Stat(s.paths()[0]); err != nil && len(s.Paths) == 0 {
 		return selected{}, usageError{fmt.Errorf("there are no scenarios here yet. To write some, try a worker: %s try "+
 			"'npm run worker'", commandName())}
 	}
 	for _, path := range s.paths() {
 		path, suite, err := loadTarget(path)
-		if err != nil {
-			errs.add(err)
+		if inFiles := (yaml.Problems{}); errors.As(err, &inFiles) {
+			problems = append(problems, inFiles...)
+			continue
+		} else if err != nil {
+			errs = append(errs, err)
 			continue
 		}
-		explicit := len(s.Paths) > 0 && allSlow(suite.Scenarios)
+		askedForSlow := len(s.Paths) > 0 && allSlow(suite.Scenarios)
 		chosen.addSystems(suite.Systems)
 		chosen.addComplete(path, suite.Systems)
 		chosen.loaded = append(chosen.loaded, suite.Scenarios...)
 		for _, sc := range suite.Scenarios {
-			if !explicit && len(s.Tag) == 0 && sc.IsSlow() {
+			if !askedForSlow && len(s.Tag) == 0 && sc.IsSlow() {
 				chosen.leftOut = append(chosen.leftOut, sc.Name())
 				continue
 			}
 			chosen.scenarios = append(chosen.scenarios, sc)
 		}
 	}
-	if err := errs.err(); err != nil {
-		return selected{}, err
+	if err := errors.Join(append(errs, problems.Err())...); err != nil {
+		return selected{}, usageError{err}
 	}
 	chosen.tags = tagsOf(chosen.loaded)
 	return chosen, s.filter(&chosen)
-}
-
-// loadTarget loads a file or a folder. If that does not exist or has no scenario, it loads the system with this name.
-// It also returns the path that it loaded.
-func loadTarget(path string) (string, *scenario.Suite, error) {
-	if filepath.Ext(path) == ".md" {
-		scenario, err := bugreport.Unpack(path)
-		if err != nil {
-			return path, nil, err
-		}
-		path = scenario
-	}
-	suite, err := scenario.Load(step.All(), path)
-	_, statErr := os.Stat(path)
-	noScenarios := statErr != nil || errors.Is(err, scenario.ErrNothingSelected)
-	if err == nil || !noScenarios || filepath.Base(path) != path {
-		return path, suite, err
-	}
-	folder, name, resolveErr := resolveTarget(path)
-	if resolveErr != nil || name == "" {
-		if file := findScenarioFile(path); file != "" {
-			return path, nil, fmt.Errorf("no file or folder %s, but a scenario has that name: use --run %s, "+
-				"or %s", path, path, file)
-		}
-		return path, nil, errors.Join(err, resolveErr)
-	}
-	if suite, err = scenario.Load(step.All(), folder); err != nil {
-		return path, nil, err
-	}
-	suite.Scenarios = slices.DeleteFunc(suite.Scenarios, func(s *scenario.Scenario) bool {
-		return s.System.Name.Value != name // below a system's folder there may be others
-	})
-	suite.Systems = slices.DeleteFunc(suite.Systems, func(system *scenario.System) bool {
-		return system.Name.Value != name
-	})
-	return folder, suite, nil
-}
-
-// findScenarioFile is the file of the scenario with this name; empty if there is none.
-func findScenarioFile(name string) string {
-	suite, err := scenario.Load(step.All(), defaultFolders()...)
-	if err != nil {
-		return ""
-	}
-	for _, s := range suite.Scenarios {
-		if s.ID.Value == name {
-			return s.File
-		}
-	}
-	return ""
 }
 
 // addSystems adds systems that are not in the list yet.
@@ -168,40 +107,6 @@ func (c *selected) addComplete(path string, systems []*scenario.System) {
 	}
 }
 
-// loadErrors collects the errors of several paths, to report all at once.
-type loadErrors struct {
-	paths []error       // of paths that can't be loaded
-	files yaml.Problems // mistakes in files
-}
-
-func (m *loadErrors) add(err error) {
-	var problems yaml.Problems
-	if errors.As(err, &problems) {
-		m.files = append(m.files, problems...)
-		return
-	}
-	m.paths = append(m.paths, err)
-}
-
-func (m *loadErrors) err() error {
-	if err := errors.Join(append(slices.Clone(m.paths), m.files.Err())...); err != nil {
-		return usageError{err}
-	}
-	return nil
-}
-
-// relative shortens a path that is in the working folder.
-func relative(path string) string {
-	workDir, err := os.Getwd()
-	if err != nil {
-		return path
-	}
-	if short, inside := strings.CutPrefix(path, workDir+string(os.PathSeparator)); inside {
-		return short
-	}
-	return path
-}
-
 func hasAnyTag(s *scenario.Scenario, tags []string) bool {
 	return slices.ContainsFunc(tags, s.HasTag)
 }
@@ -213,7 +118,6 @@ func allSlow(scenarios []*scenario.Scenario) bool {
 // filter keeps the scenarios that the flags choose.
 func (s selection) filter(chosen *selected) error {
 	chosen.scenarios = distinct(chosen.scenarios)
-	tags := chosen.tags
 	if s.Match != "" {
 		pattern, err := regexp.Compile(s.Match)
 		if err != nil {
@@ -221,7 +125,7 @@ func (s selection) filter(chosen *selected) error {
 		}
 		chosen.keep(func(s *scenario.Scenario) bool { return pattern.MatchString(s.Name()) })
 	}
-	if err := s.checkTags(tags); err != nil {
+	if err := s.checkTags(chosen.tags); err != nil {
 		return err
 	}
 	if len(s.Tag) > 0 {
@@ -232,7 +136,7 @@ func (s selection) filter(chosen *selected) error {
 	}
 	if len(chosen.scenarios) == 0 {
 		return usageError{fmt.Errorf("%w selected, so nothing was tested%s%s",
-			scenario.ErrNothingSelected, leftOutNote(chosen.leftOut), s.tagNote(tags))}
+			scenario.ErrNothingSelected, leftOutNote(chosen.leftOut), s.tagNote(chosen.tags))}
 	}
 	return nil
 }
@@ -259,7 +163,7 @@ func tagsOf(scenarios []*scenario.Scenario) []string {
 	return slices.Compact(tags)
 }
 
-// distinct removes repeated scenarios.
+// distinct removes repeated scenarios: paths may overlap.
 func distinct(scenarios []*scenario.Scenario) []*scenario.Scenario {
 	seen := map[string]bool{}
 	var kept []*scenario.Scenario
@@ -274,13 +178,7 @@ func distinct(scenarios []*scenario.Scenario) []*scenario.Scenario {
 }
 
 func (c *selected) keep(wanted func(*scenario.Scenario) bool) {
-	var kept []*scenario.Scenario
-	for _, s := range c.scenarios {
-		if wanted(s) {
-			kept = append(kept, s)
-		}
-	}
-	c.scenarios = kept
+	c.scenarios = slices.DeleteFunc(c.scenarios, func(s *scenario.Scenario) bool { return !wanted(s) })
 }
 
 // shard keeps every Nth scenario, beginning with the Ith.

@@ -15,17 +15,17 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// variantsPlan is everything that the command runs.
+// variantsPlan is everything that the command variants runs.
 type variantsPlan struct {
 	variants []mutation.Variant
 	runs     [][]mutation.Run             // by variant
 	clean    []mutation.Run               // without a variant
-	controls []mutation.Run               // negative controls without a variant: checks that fail there can notice a bug
+	controls []mutation.Run               // negative controls without their bug: this shows that their checks can fail
 	excuses  map[string][]scenario.Excuse // by system
 	// complete is true if each check of the chosen scenarios must fail against a variant, or have an excuse.
 	complete bool
-	// others are the other scenarios of the systems.
-	others []*scenario.Scenario
+	// notChosen are the other scenarios of the systems.
+	notChosen []*scenario.Scenario
 }
 
 // plan loads and checks everything, before anything runs.
@@ -38,11 +38,9 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 	if err != nil {
 		return nil, usageError{fmt.Errorf("--run is not a regular expression: %w", err)}
 	}
-	plan := &variantsPlan{
-		excuses: map[string][]scenario.Excuse{}, complete: c.Match == "" && len(namedFiles) == 0,
-	}
+	plan := &variantsPlan{excuses: map[string][]scenario.Excuse{}, complete: c.Match == "" && len(namedFiles) == 0}
 	picked := c.pickScenarios(chosen.scenarios, namedFiles)
-	plan.others = slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool {
+	plan.notChosen = slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool {
 		return slices.Contains(picked, s) || len(s.MustFail) > 0
 	})
 	var problems yaml.Problems
@@ -137,7 +135,7 @@ func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map
 // note says which scenarios were left out, and how to include them.
 func (p *variantsPlan) note() string {
 	var leftOut []string
-	for _, s := range p.others {
+	for _, s := range p.notChosen {
 		if p.complete && s.IsSlow() {
 			leftOut = append(leftOut, s.Name())
 		}
@@ -172,12 +170,12 @@ func (c *variantsCommand) load() (selected, map[string]bool, error) {
 		isFile := err == nil && !info.IsDir() && filepath.Base(path) != scenario.SystemFile
 		loaded = append(loaded, suite.Scenarios...)
 		hasFile = hasFile || isFile
-		explicit := len(c.Targets) > 0 && (isFile || allSlow(suite.Scenarios))
+		askedForSlow := len(c.Targets) > 0 && (isFile || allSlow(suite.Scenarios))
 		for _, s := range suite.Scenarios {
 			if system != "" && s.System.Name.Value != system {
 				continue // below a system's folder there may be others
 			}
-			if hasAnyTag(s, c.Tag) || len(c.Tag) == 0 && (explicit || !s.IsSlow()) {
+			if hasAnyTag(s, c.Tag) || len(c.Tag) == 0 && (askedForSlow || !s.IsSlow()) {
 				folders = append(folders, s.System.Folder)
 				namedFiles[s.File] = true
 			}
@@ -214,40 +212,9 @@ func selectFolders(suite *scenario.Suite, folders []string) selected {
 	return chosen
 }
 
-// resolveTarget finds a target, which is the name of a system or a path. For a system, it returns the folder and the
-// name. The name of a system wins over a path, because the folder with the system's source often has the same name.
-func resolveTarget(target string) (path, name string, err error) {
-	_, statErr := os.Stat(target)
-	if statErr == nil && filepath.Base(target) != target {
-		return relative(target), "", nil
-	}
-	suite, err := scenario.Load(step.All(), defaultFolders()...)
-	if err != nil && statErr == nil {
-		return target, "", nil
-	}
-	if err != nil {
-		return "", "", usageError{
-			fmt.Errorf("%s: no such file or folder, and no system: %w", target, err)}
-	}
-	var names []string
-	for _, system := range suite.Systems {
-		if system.Name.Value == target {
-			return system.Folder, target, nil
-		}
-		names = append(names, system.Name.Value)
-	}
-	if statErr == nil {
-		return target, "", nil
-	}
-	return "", "", usageError{fmt.Errorf("%s: no such file or folder; %s", target,
-		yaml.Unknown("system", target, names))}
-}
-
 // variantsOf returns the variants that say which checks they break: a system's mutations, and some variants of its
 // system.yaml. It also returns the mutations by name.
-func variantsOf(
-	system *scenario.System,
-) (all []mutation.Variant, byName map[string]*scenario.Mutation, err error) {
+func variantsOf(system *scenario.System) (all []mutation.Variant, byName map[string]*scenario.Mutation, err error) {
 	for _, entry := range system.Variants.Entries {
 		if len(entry.Value.Fails) > 0 {
 			all = append(all, mutation.Variant{System: system, Name: entry.Name,

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,14 +17,14 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// variantsRun is the progress of the command, and its results.
+// variantsRun collects the results of the command variants.
 type variantsRun struct {
 	plan      *variantsPlan
 	table     *mutation.Table
 	rows      []mutation.Row
 	tally     mutation.Tally
 	coverage  mutation.Coverage
-	clean     check.Summary
+	clean     check.Summary // of the runs without a variant
 	cleanRuns int
 	skipped   int // scenarios that this machine can't run
 }
@@ -33,20 +33,13 @@ type variantsRun struct {
 type batch struct {
 	runs      []mutation.Run
 	buildErr  error
-	buildTime time.Duration // of the build
+	buildTime time.Duration
 	done      chan struct{}
 }
 
-// run runs everything on the same servers. It takes the results in order: first the runs without a variant,
-// then each variant.
-func (r *variantsRun) run(ctx context.Context, c *variantsCommand) (err error) {
-	parallel := c.Parallel
-	if parallel == 0 {
-		parallel = 2 * runtime.NumCPU()
-	}
-	shared, err := fixture.Open(fixture.Options{
-		Parallel: parallel, HideFacts: true, Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
-	})
+// run runs everything on the same servers: the clean runs, then each variant, then the negative controls.
+func (r *variantsRun) run(ctx context.Context, parallel int) (err error) {
+	shared, err := fixture.Open(fixture.Options{Parallel: parallel, HideFacts: true, Log: logToStderr})
 	if err != nil {
 		return err
 	}
@@ -62,13 +55,8 @@ func (r *variantsRun) run(ctx context.Context, c *variantsCommand) (err error) {
 	if err := shared.Prepare(ctx, scenariosOf(r.plan.clean)); err != nil {
 		return err
 	}
-	batches = append(batches, &batch{runs: r.plan.clean})
-	for _, runs := range r.plan.runs {
-		batches = append(batches, &batch{runs: runs})
-	}
-	batches = append(batches, &batch{runs: r.plan.controls})
-	for _, b := range batches {
-		b.done = make(chan struct{})
+	for _, runs := range slices.Concat([][]mutation.Run{r.plan.clean}, r.plan.runs, [][]mutation.Run{r.plan.controls}) {
+		batches = append(batches, &batch{runs: runs, done: make(chan struct{})})
 	}
 	go startBatches(ctx, shared, batches, parallel)
 	return r.collect(ctx, batches)

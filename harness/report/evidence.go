@@ -2,28 +2,22 @@ package report
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"lostreply/harness/fault"
 )
 
-// versionWord begins the line with the scenario's version.
-const versionWord = "version"
-
 // Evidence is the text of a result without anything that varies from run to run. It has the scenario, the checks, the
 // held events, and the named events of each worker. Equal runs give equal bytes, on any machine.
 func Evidence(r Result) []byte {
-	normaliser := newNormaliser()
 	var text strings.Builder
-	line := func(format string, arguments ...any) {
-		text.WriteString(normaliser.Text(fmt.Sprintf(format, arguments...)))
-		text.WriteByte('\n')
-	}
+	line := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
 	line("CASE %s :: %s", r.Scenario, r.Title)
 	line("system %s", r.System)
 	if r.Version != "" {
-		line(versionWord+" %s", r.Version)
+		line("version %s", r.Version)
 	}
 	if r.Variant != "" {
 		line("variant %s", r.Variant)
@@ -47,7 +41,27 @@ func Evidence(r Result) []byte {
 		}
 	}
 	line("VERDICT %s", r.Verdict)
-	return []byte(text.String())
+	return []byte(normalise(text.String()))
+}
+
+var (
+	uuidPattern    = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
+	timePattern    = regexp.MustCompile(`\d{4}-\d{2}-\d{2}[T ]\d{2}:\d{2}:\d{2}(\.\d+)?(Z|[+-]\d{2}(:?\d{2})?)?`)
+	addressPattern = regexp.MustCompile(`127\.0\.0\.1:\d+`)
+)
+
+// normalise replaces what differs between two equal runs. UUIDs become numbers, in the order in which they first
+// appear. Times and loopback addresses become a word.
+func normalise(text string) string {
+	numbers := map[string]int{}
+	text = uuidPattern.ReplaceAllStringFunc(text, func(id string) string {
+		if numbers[id] == 0 {
+			numbers[id] = len(numbers) + 1
+		}
+		return fmt.Sprintf("<id %d>", numbers[id])
+	})
+	text = timePattern.ReplaceAllString(text, "<time>")
+	return addressPattern.ReplaceAllString(text, "<address>")
 }
 
 // namedEvents lists a worker's events that have a name, without those that depend on time:

@@ -11,18 +11,18 @@ import (
 	"lostreply/harness/fault"
 )
 
-// eventsBefore is how many events before a failed check are shown.
-const eventsBefore = 12
+// maxEarlierEvents is how many events before a failed check are shown.
+const maxEarlierEvents = 12
 
-// eventsAfter is how many events after a failed check are shown for each worker.
-const eventsAfter = 3
+// maxLaterEvents is how many events after a failed check are shown for each worker.
+const maxLaterEvents = 3
 
 // linesPerWorker is how many of the last lines of each worker are shown.
 const linesPerWorker = 5
 
 // explanation is what a reader needs to see why an entry did not pass: the step as it is written, the difference, the
 // events around it, the facts at that moment, what workers printed last, and the command that runs it again.
-func explanation(r Result, entry Entry, again Again) []string {
+func explanation(r Result, entry Entry, rerun Rerun) []string {
 	lines := []string{entry.At}
 	if previous := previousFailure(r, entry); previous == nil || previous.At != entry.At {
 		for _, line := range entry.Step {
@@ -30,7 +30,7 @@ func explanation(r Result, entry Entry, again Again) []string {
 		}
 	}
 	lines = append(lines, details(r, entry)...)
-	return append(lines, "run it again: "+again.CommandFor(r))
+	return append(lines, "run it again: "+rerun.CommandFor(r))
 }
 
 // details is the explanation without the step and the command. It leaves out what the previous failure has already
@@ -39,11 +39,11 @@ func details(r Result, entry Entry) []string {
 	if entry.Kind != Check {
 		return entry.Context
 	}
-	lines := append([]string{}, check.Explain(entry.Line)...)
+	lines := slices.Clone(check.Explain(entry.Line))
 	previous := previousFailure(r, entry)
 	if previous == nil || previous.After != entry.After {
-		lines = append(lines, eventsByWorker(r.History, entry.After)...)
-		lines = append(lines, eventsSince(r, entry.After)...)
+		lines = append(lines, earlierEvents(r.History, entry.After)...)
+		lines = append(lines, laterEvents(r, entry.After)...)
 	}
 	if len(entry.Facts) > 0 {
 		lines = append(lines, "facts at that moment:")
@@ -75,9 +75,9 @@ func previousFailure(r Result, entry Entry) *Entry {
 	return nil
 }
 
-// eventsSince lists the first events after an entry, by worker. It leaves out empty polls, and workers whose last
+// laterEvents lists the first events after an entry, by worker. It leaves out empty polls, and workers whose last
 // events vary from run to run.
-func eventsSince(r Result, after int) []string {
+func laterEvents(r Result, after int) []string {
 	varies := map[string]bool{}
 	for _, worker := range r.Workers {
 		if worker.StillRunning || worker.Competes {
@@ -87,7 +87,7 @@ func eventsSince(r Result, after int) []string {
 	byWorker := map[string][]string{}
 	for _, e := range r.History[min(after, len(r.History)):] {
 		id := incarnationID(e.Worker, e.Incarnation)
-		if varies[id] || e.Idle || len(byWorker[id]) == eventsAfter {
+		if varies[id] || e.Idle || len(byWorker[id]) == maxLaterEvents {
 			continue
 		}
 		byWorker[id] = append(byWorker[id], briefEvent(e))
@@ -141,12 +141,12 @@ func splitPosition(at string) (file string, line int) {
 	return at[:colon], line
 }
 
-// eventsByWorker lists the last events before an entry. Each worker has its own line, because the order of events of
+// earlierEvents lists the last events before an entry. Each worker has its own line, because the order of events of
 // two workers varies from run to run.
-func eventsByWorker(history []fault.Event, after int) []string {
+func earlierEvents(history []fault.Event, after int) []string {
 	events := withoutRepeatedPolls(history[:min(after, len(history))])
 	byWorker := map[string][]string{}
-	for _, e := range events[max(0, len(events)-eventsBefore):] {
+	for _, e := range events[max(0, len(events)-maxEarlierEvents):] {
 		id := incarnationID(e.Worker, e.Incarnation)
 		byWorker[id] = append(byWorker[id], briefEvent(e))
 	}

@@ -3,7 +3,9 @@ package report
 import (
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"lostreply/harness/check"
@@ -13,17 +15,14 @@ import (
 // annotations writes text that also contains GitHub's workflow commands. GitHub shows each command as an annotation on
 // a line of the scenario.
 type annotations struct {
-	*Text
-	runner  io.Writer
-	workDir string
+	*textReport
+	runner io.Writer // gets the commands
 }
 
 // NewAnnotated writes text with annotations for GitHub Actions.
 func NewAnnotated(out io.Writer, options Options) Reporter {
-	text := NewText(out)
-	text.out = withoutCommands{out}
-	text.Verbose, text.Again = options.Verbose, options.Again
-	return &annotations{Text: text, runner: out, workDir: options.WorkDir}
+	text := &textReport{out: withoutCommands{out}, options: options, colours: out == os.Stdout}
+	return &annotations{textReport: text, runner: out}
 }
 
 // withoutCommands breaks up everything that GitHub's runner would execute as a command, because the text includes the
@@ -31,12 +30,12 @@ func NewAnnotated(out io.Writer, options Options) Reporter {
 type withoutCommands struct{ out io.Writer }
 
 // Write writes one line.
-func (u withoutCommands) Write(line []byte) (int, error) {
+func (w withoutCommands) Write(line []byte) (int, error) {
 	text := strings.ReplaceAll(string(line), "##[", "# #[")
 	if bare := strings.TrimLeft(text, " \t"); strings.HasPrefix(bare, "::") {
 		text = strings.Replace(text, "::", ": :", 1)
 	}
-	if _, err := io.WriteString(u.out, text); err != nil {
+	if _, err := io.WriteString(w.out, text); err != nil {
 		return 0, err
 	}
 	return len(line), nil
@@ -44,7 +43,7 @@ func (u withoutCommands) Write(line []byte) (int, error) {
 
 // Result prints one scenario, then its annotations.
 func (a *annotations) Result(r Result) {
-	a.Text.Result(r)
+	a.textReport.Result(r)
 	for _, line := range a.commands(r) {
 		fmt.Fprintln(a.runner, line)
 	}
@@ -55,7 +54,7 @@ func (a *annotations) Close(end End) error {
 	if end.Error != "" {
 		fmt.Fprintln(a.runner, workflowCommand("error", "", 0, "error in lostreply", end.Error))
 	}
-	return a.Text.Close(end)
+	return a.textReport.Close(end)
 }
 
 // commands returns the workflow commands for one result.
@@ -66,8 +65,8 @@ func (a *annotations) commands(r Result) []string {
 	}
 	var lines []string
 	for _, o := range notPassed(r) {
-		text := append(append([]string{o.describe()}, o.reasons()...), story.Text(r.Story())...)
-		text = append(text, "run it again: "+a.Again.CommandFor(r))
+		text := slices.Concat([]string{o.describe()}, o.reasons(), story.Text(r.Story()))
+		text = append(text, "run it again: "+a.options.Rerun.CommandFor(r))
 		file, line := splitPosition(o.entry.At)
 		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, o.name)
 		lines = append(lines,
@@ -81,7 +80,7 @@ func (a *annotations) file(name string) string {
 	if name == "" || filepath.IsAbs(name) {
 		return name
 	}
-	return filepath.Join(a.workDir, name)
+	return filepath.Join(a.options.WorkDir, name)
 }
 
 // workflowCommand is one command for GitHub's runner. See docs.github.com, "Workflow commands".
@@ -113,7 +112,6 @@ func newStepSummary(out io.Writer, options Options) Reporter {
 	return &stepSummary{out: out, options: options}
 }
 
-// Result adds one scenario.
 func (s *stepSummary) Result(r Result) {
 	s.summary = s.summary.Plus(Count(r))
 	s.results = append(s.results, r)
@@ -137,7 +135,6 @@ func (s *stepSummary) explain(page *strings.Builder) {
 	}
 }
 
-// Close writes the page.
 func (s *stepSummary) Close(end End) error {
 	var page strings.Builder
 	s.summary.NotRun = end.NotRun
@@ -168,21 +165,13 @@ func (s *stepSummary) Close(end End) error {
 
 // explanation is the short report of one result, cut to a length that leaves room for the others.
 func (s *stepSummary) explanation(r Result) string {
-	lines := append(ShortReport(r), "run it again: "+s.options.Again.CommandFor(r))
+	lines := append(ShortReport(r), "run it again: "+s.options.Rerun.CommandFor(r))
 	const maxBytes = 12_000
 	text := strings.Join(lines, "\n")
 	if len(text) > maxBytes {
 		text = strings.ToValidUTF8(text[:maxBytes], "") + "\n…"
 	}
 	return text
-}
-
-// verdictWord is the verdict in one word, or "skipped".
-func verdictWord(r Result) string {
-	if r.Skipped != "" {
-		return "skipped"
-	}
-	return r.Verdict.String()
 }
 
 // fenced makes a code block in Markdown. Its fence is longer than any fence in the text.

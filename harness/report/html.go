@@ -43,7 +43,7 @@ type htmlResult struct {
 	Passed, Total                        int
 	Took, Again                          string
 	Picture                              template.HTML
-	Exchanges                            string // see exchanges
+	Messages                             string // see packMessages
 	NotPassed, Others                    []htmlEntry
 	Limits                               []string
 	Printed                              []htmlOutput
@@ -64,11 +64,11 @@ type htmlLine struct{ Change, Text string }
 // htmlOutput is what a worker printed last.
 type htmlOutput struct{ Worker, Text string }
 
-func newHTML(out io.Writer, options Options) Reporter {
+// NewHTML writes one page with a picture of each scenario.
+func NewHTML(out io.Writer, options Options) Reporter {
 	return &htmlReport{out: out, options: options}
 }
 
-// Result adds one scenario.
 func (h *htmlReport) Result(r Result) {
 	h.summary = h.summary.Plus(Count(r))
 	view := htmlResult{
@@ -79,14 +79,14 @@ func (h *htmlReport) Result(r Result) {
 	}
 	if diagram := r.Picture(); len(diagram.Lines) > 0 {
 		diagram.Title, diagram.Failed, diagram.Passed = "", nil, 0 // the page shows them elsewhere
-		view.Picture, view.Exchanges = template.HTML(diagram.Inline()), exchanges(r)
+		view.Picture, view.Messages = template.HTML(diagram.Inline()), packMessages(r)
 	}
 	for _, worker := range r.Workers {
 		name := fmt.Sprintf("%s.%d, %s", worker.Name, worker.Incarnation, worker.Ending)
 		view.Printed = append(view.Printed, htmlOutput{name, strings.Join(worker.Lines, "\n")})
 	}
 	if r.Skipped == "" && r.Verdict != check.Pass {
-		view.Again = h.options.Again.CommandFor(r)
+		view.Again = h.options.Rerun.CommandFor(r)
 	}
 	for _, entry := range r.Entries {
 		item := htmlEntryOf(r, entry)
@@ -124,17 +124,17 @@ func htmlEntryOf(r Result, entry Entry) htmlEntry {
 	return item
 }
 
-// exchanges returns the requests and replies in full, by the sequence number of each event. They are compressed JSON in
-// Base64, which the page unpacks when somebody clicks on a line of the picture.
-func exchanges(r Result) string {
+// packMessages returns the requests and replies in full, by the sequence number of each event. They are compressed JSON
+// in Base64, which the page unpacks when somebody clicks on a line of the picture.
+func packMessages(r Result) string {
 	texts, requests := map[int]string{}, map[string]fault.Event{}
 	for _, e := range r.History {
-		exchange := fmt.Sprint(e.Worker, e.Incarnation, e.Kind, e.Label)
+		roundTrip := fmt.Sprint(e.Worker, e.Incarnation, e.Kind, e.Label)
 		if e.Phase == fault.Request {
-			requests[exchange], texts[e.Sequence] = e, e.Text
+			requests[roundTrip], texts[e.Sequence] = e, e.Text
 			continue
 		}
-		request := requests[exchange]
+		request := requests[roundTrip]
 		texts[e.Sequence] = strings.TrimSpace(request.Text + "\n\n" + e.Text)
 		texts[request.Sequence] = texts[e.Sequence]
 	}
@@ -150,7 +150,6 @@ func exchanges(r Result) string {
 	return base64.StdEncoding.EncodeToString(packed.Bytes())
 }
 
-// Close writes the page.
 func (h *htmlReport) Close(end End) error {
 	h.summary.NotRun = end.NotRun
 	page := htmlPage{

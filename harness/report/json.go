@@ -42,18 +42,14 @@ type jsonReport struct {
 }
 
 func newJSON(out io.Writer, options Options) Reporter {
-	return &jsonReport{out: out, options: options, document: document{
-		Format: jsonVersion, Results: []jsonResult{},
-	}}
+	return &jsonReport{out: out, options: options, document: document{Format: jsonVersion, Results: []jsonResult{}}}
 }
 
-// Result adds one scenario.
 func (j *jsonReport) Result(r Result) {
 	j.document.Summary = j.document.Summary.Plus(Count(r))
-	j.document.Results = append(j.document.Results, jsonResult{r, j.options.Again.CommandFor(r)})
+	j.document.Results = append(j.document.Results, jsonResult{r, j.options.Rerun.CommandFor(r)})
 }
 
-// Close writes the document.
 func (j *jsonReport) Close(end End) error {
 	doc := &j.document
 	doc.Summary.NotRun = end.NotRun

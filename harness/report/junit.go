@@ -34,7 +34,6 @@ func (j *junitXML) suite(name string) *junit.Testsuite {
 	return j.suites[at]
 }
 
-// Result adds a test case.
 func (j *junitXML) Result(r Result) {
 	testcase := junit.Testcase{
 		Name: r.Scenario, Classname: r.System, Time: seconds(r.Duration),
@@ -63,7 +62,7 @@ func (j *junitXML) problem(r Result, verdict check.Verdict) *junit.Result {
 			problem.Message, found = xmlText(o.statement()), true
 		}
 		fmt.Fprintln(&text, o.statement())
-		for _, line := range explanation(r, o.entry, j.options.Again) {
+		for _, line := range explanation(r, o.entry, j.options.Rerun) {
 			fmt.Fprintln(&text, "  "+line)
 		}
 	}
@@ -85,17 +84,13 @@ func (j *junitXML) Close(end End) error {
 	var runError *junit.Result
 	switch {
 	case end.Error != "":
-		runError = &junit.Result{
-			Type: "error", Message: "error in lostreply", Data: xmlText(end.Error),
-		}
+		runError = &junit.Result{Type: "error", Message: "error in lostreply", Data: xmlText(end.Error)}
 	case end.NotRun > 0:
 		message := fmt.Sprintf("scenarios that were selected but did not run: %d", end.NotRun)
 		runError = &junit.Result{Type: "not run", Message: message}
 	}
 	if runError != nil {
-		j.suite("lostreply").AddTestcase(junit.Testcase{
-			Name: "harness", Classname: "lostreply", Error: runError,
-		})
+		j.suite("lostreply").AddTestcase(junit.Testcase{Name: "harness", Classname: "lostreply", Error: runError})
 	}
 	suites := junit.Testsuites{Name: "lostreply", Time: seconds(end.Took)}
 	for _, suite := range j.suites {

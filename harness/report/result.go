@@ -1,3 +1,8 @@
+// Package report writes results: in the formats of --format, as evidence that is compared byte for byte, and as
+// SUMMARY.md. It runs nothing, so it can also print a saved result.
+//
+// Start with Result, below. format.go lists the formats, and each has a file of its own. They share outcome.go, which
+// words a failure in one line, and explain.go, which adds the details.
 package report
 
 import (
@@ -23,7 +28,7 @@ const (
 // Entry is one line of a result.
 type Entry struct {
 	Kind Kind `json:"kind"`
-	// Line is the result, if the entry is a check.
+	// Line is the comparison, if the entry is a check.
 	Line check.Line `json:"line,omitzero"`
 	// Text is the text of any other entry.
 	Text string `json:"text,omitempty"`
@@ -58,7 +63,7 @@ type Worker struct {
 	// Competes marks a worker that ran beside another one without a breakpoint. The order of its events varies, so they
 	// are not part of evidence.
 	Competes bool `json:"competes,omitempty"`
-	// Lines are the last lines that it printed.
+	// Lines are a heading, and then the last lines that it printed.
 	Lines []string `json:"lines,omitempty"`
 	// Output is everything that it printed, up to a limit. It is kept only if results are saved.
 	Output []string `json:"output,omitempty"`
@@ -85,7 +90,7 @@ type Result struct {
 	Steps []story.Step `json:"steps,omitempty"`
 	// Calls are the calls that arrived at services, in their order for each service.
 	Calls []story.Call `json:"calls,omitempty"`
-	// Attempts is how many times the scenario ran for this result. A failed scenario is never run again silently.
+	// Attempts is how many times the scenario ran: more than once only with --repeat.
 	Attempts int           `json:"attempts"`
 	Duration time.Duration `json:"duration_ns"`
 }

@@ -36,7 +36,7 @@ func (w Worker) ExitReason() string {
 	if len(w.Lines) < 2 || strings.TrimSpace(w.Lines[1]) == noOutput {
 		return ""
 	}
-	output := w.Lines[1:] // after the headline
+	output := w.Lines[1:] // after the heading
 	if at := slices.IndexFunc(output, errorLine.MatchString); at >= 0 {
 		return strings.TrimSpace(output[at])
 	}
@@ -58,7 +58,7 @@ func ShortReport(r Result) []string {
 	lines := storyLines(r)
 	var previous []string
 	for _, o := range notPassed(r) {
-		lines = append(lines, fmt.Sprintf("%-4s %s   %s", check.Line{Verdict: o.verdict}.Word(), o.describe(), o.entry.At))
+		lines = append(lines, fmt.Sprintf("%s %s   %s", o.word(), o.describe(), o.entry.At))
 		if why := o.reasons(); !slices.Equal(why, previous) {
 			previous = why
 			for _, line := range why {

@@ -1,5 +1,3 @@
-// Package report writes results: in the formats of --format, as evidence that is compared byte for byte, and as the
-// summary page. It runs nothing, so it can also print a saved result.
 package report
 
 import (
@@ -15,46 +13,22 @@ import (
 	"lostreply/harness/story"
 )
 
-// Text is the human-readable Reporter.
-type Text struct {
-	// Verbose prints every event, every worker and all notes.
-	Verbose bool
-	// Again makes the command that runs a scenario again.
-	Again Again
-
+type textReport struct {
 	out       io.Writer
+	options   Options
+	colours   bool
 	scenarios int
 	summary   check.Summary
 	failed    []string // a line for each scenario that did not pass
-	green     *color.Color
-	red       *color.Color
-	yellow    *color.Color
-	faint     *color.Color
 }
 
-// NewText makes a Text. It uses colours only at a terminal, and never if color.NoColor is set.
-func NewText(out io.Writer) *Text {
-	text := &Text{
-		out: out, green: color.New(color.FgGreen),
-		red: color.New(color.FgRed, color.Bold), yellow: color.New(color.FgYellow, color.Bold),
-		faint: color.New(color.Faint),
-	}
-	if out != os.Stdout { // color.NoColor only applies to standard output
-		for _, colour := range []*color.Color{text.green, text.red, text.yellow, text.faint} {
-			colour.DisableColor()
-		}
-	}
-	return text
-}
-
-func newText(out io.Writer, options Options) Reporter {
-	text := NewText(out)
-	text.Verbose, text.Again = options.Verbose, options.Again
-	return text
+// NewText writes text for people. It uses colours only at a terminal, and never if color.NoColor is set.
+func NewText(out io.Writer, options Options) Reporter {
+	return &textReport{out: out, options: options, colours: out == os.Stdout} // color.NoColor knows only standard output
 }
 
 // Result prints one scenario and counts its checks.
-func (t *Text) Result(r Result) {
+func (t *textReport) Result(r Result) {
 	t.scenarios++
 	t.summary = t.summary.Plus(Count(r))
 	fmt.Fprintf(t.out, "CASE %s :: %s\n", r.Scenario, r.Title)
@@ -65,13 +39,13 @@ func (t *Text) Result(r Result) {
 	if r.Verdict != check.Pass {
 		t.failed = append(t.failed, t.failureLine(r))
 	}
-	if r.Verdict != check.Pass && !t.Verbose {
-		t.printLines(ShortReport(r))
-		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.Again.CommandFor(r))
+	if r.Verdict != check.Pass && !t.options.Verbose {
+		t.printLines(ShortReport(r)...)
+		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.options.Rerun.CommandFor(r))
 		return
 	}
 	if r.Verdict != check.Pass {
-		t.printLines(storyLines(r))
+		t.printLines(storyLines(r)...)
 	}
 	for _, entry := range r.Entries {
 		t.printEntry(r, entry)
@@ -79,33 +53,37 @@ func (t *Text) Result(r Result) {
 	for _, limit := range r.Limits {
 		fmt.Fprintf(t.out, "  note not proved: %s\n", limit)
 	}
-	if t.Verbose {
+	if t.options.Verbose {
 		fmt.Fprintf(t.out, "  note %s\n", timingNote(r))
 		t.printHistory(r)
 	}
 }
 
-func (t *Text) printLines(lines []string) {
+func (t *textReport) printLines(lines ...string) {
 	for _, line := range lines {
 		fmt.Fprintf(t.out, "  %s\n", t.coloured(line))
 	}
 }
 
+// wordColours are the colours of the words that begin a line.
+var wordColours = map[string]*color.Color{
+	"ok":                          color.New(color.FgGreen),
+	"FAIL":                        color.New(color.FgRed, color.Bold),
+	strings.TrimSpace(story.Mark): color.New(color.FgRed, color.Bold),
+	"INCONCLUSIVE":                color.New(color.FgYellow, color.Bold),
+}
+
 // coloured gives the first word of a line its colour.
-func (t *Text) coloured(line string) string {
-	bare := strings.TrimLeft(line, " ")
-	word, rest, _ := strings.Cut(bare, " ")
-	colour := map[string]*color.Color{
-		strings.TrimSpace(story.Mark): t.red, "FAIL": t.red, "INCONCLUSIVE": t.yellow, "ok": t.green,
-	}[word]
-	if colour == nil {
+func (t *textReport) coloured(line string) string {
+	word, _, _ := strings.Cut(strings.TrimLeft(line, " "), " ")
+	if !t.colours || wordColours[word] == nil {
 		return line
 	}
-	return line[:len(line)-len(bare)] + colour.Sprint(word) + " " + rest
+	return strings.Replace(line, word, wordColours[word].Sprint(word), 1)
 }
 
 // failureLine says where a scenario failed first, and how to run it again.
-func (t *Text) failureLine(r Result) string {
+func (t *textReport) failureLine(r Result) string {
 	position := r.File
 	for _, o := range notPassed(r) {
 		if o.verdict == r.Verdict && o.entry.At != "" {
@@ -113,43 +91,26 @@ func (t *Text) failureLine(r Result) string {
 			break
 		}
 	}
-	word := t.paint(r.Verdict, check.Line{Verdict: r.Verdict}.Word())
-	return fmt.Sprintf("%s %s/%s at %s, run it again: %s", word, r.System, r.Scenario, position, t.Again.CommandFor(r))
+	return t.coloured(fmt.Sprintf("%s %s/%s at %s, run it again: %s",
+		check.Line{Verdict: r.Verdict}.Word(), r.System, r.Scenario, position, t.options.Rerun.CommandFor(r)))
 }
 
-func (t *Text) explain(r Result, entry Entry) {
-	for _, line := range explanation(r, entry, t.Again) {
-		fmt.Fprintf(t.out, "       %s\n", t.faint.Sprint(line))
-	}
-}
-
-func (t *Text) printEntry(r Result, entry Entry) {
-	switch entry.Kind {
-	case Check:
-		word := t.paint(entry.Line.Verdict, fmt.Sprintf("%-4s", entry.Line.Word()))
-		if entry.Line.Verdict == check.Pass {
-			fmt.Fprintf(t.out, "  %s %s\n", word, entry.Line.Statement())
-			return
-		}
-		fmt.Fprintf(t.out, "  %s %s\n", word, outcomeOf(entry).describe())
-		t.explain(r, entry)
-	case Held, Sent, Note:
+func (t *textReport) printEntry(r Result, entry Entry) {
+	if entry.Kind != Check && entry.Kind != Inconclusive {
 		fmt.Fprintf(t.out, "  %s %s\n", entry.Kind, entry.Text)
-	case Inconclusive:
-		word := t.paint(check.Inconclusive, "INCONCLUSIVE")
-		fmt.Fprintf(t.out, "  %s %s\n", word, entry.Text)
-		t.explain(r, entry)
+		return
 	}
-}
-
-func (t *Text) paint(verdict check.Verdict, word string) string {
-	switch verdict {
-	case check.Pass:
-		return t.green.Sprint(word)
-	case check.Fail:
-		return t.red.Sprint(word)
-	default:
-		return t.yellow.Sprint(word)
+	o := outcomeOf(entry)
+	if o.verdict == check.Pass {
+		t.printLines(o.word() + " " + entry.Line.Statement())
+		return
+	}
+	t.printLines(o.word() + " " + o.describe())
+	for _, line := range explanation(r, entry, t.options.Rerun) {
+		if t.colours {
+			line = color.New(color.Faint).Sprint(line)
+		}
+		fmt.Fprintf(t.out, "       %s\n", line)
 	}
 }
 
@@ -168,7 +129,7 @@ func briefEvent(e fault.Event) string {
 }
 
 // printHistory prints each worker and each event.
-func (t *Text) printHistory(r Result) {
+func (t *textReport) printHistory(r Result) {
 	for _, worker := range r.Workers {
 		ending := worker.Ending
 		if worker.StillRunning {
@@ -191,7 +152,7 @@ func (t *Text) printHistory(r Result) {
 }
 
 // Close prints the notes, a line for each scenario that did not pass, and the summary as the last line.
-func (t *Text) Close(end End) error {
+func (t *textReport) Close(end End) error {
 	for _, note := range end.Notes {
 		fmt.Fprintf(t.out, "note %s\n", note)
 	}

@@ -81,15 +81,11 @@ func (t *trial) draw() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("draw the findings: %w", err)
 	}
-	html, err := report.FormatNamed("html")
-	if err == nil {
-		page := html.New(file, report.Options{Again: t.Again})
-		for _, each := range t.findingRuns {
-			page.Result(each)
-		}
-		err = page.Close(report.End{Took: clock.Since(t.started)})
+	page := report.NewHTML(file, report.Options{Rerun: t.Rerun})
+	for _, each := range t.findingRuns {
+		page.Result(each)
 	}
-	return name, errors.Join(err, file.Close())
+	return name, errors.Join(page.Close(report.End{Took: clock.Since(t.started)}), file.Close())
 }
 
 // report sums up all outcomes, the worst first.

@@ -43,16 +43,16 @@ type Options struct {
 	ExactlyOnce bool
 	// MaxFaults limits the number of faults; 0 means no limit.
 	MaxFaults int
-	// List makes Run name each fault before it tries them.
-	List bool
-	// Watch makes Run write a scenario of what the worker does without a fault, and try nothing.
-	Watch bool
+	// ListFaults makes Run name each fault before it tries them.
+	ListFaults bool
+	// RecordOnly makes Run write a scenario of what the worker does without a fault, and try nothing.
+	RecordOnly bool
 	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
 	Shard, Shards int
 	// Folder is the folder for the scenarios and the report.
 	Folder string
-	// Again is the command that runs a scenario again, for the report.
-	Again report.Again
+	// Rerun is the command that runs a scenario again, for the report.
+	Rerun report.Rerun
 	// Say is called with each thing that Run has found out about the worker.
 	Say func(text string)
 	// Found is called for each finding as soon as it is confirmed. Its Times is still 0.
@@ -195,7 +195,7 @@ func Run(ctx context.Context, shared *fixture.Shared, options Options) (result R
 	if err := t.removeStaleScenarios(); err != nil {
 		return Report{}, err
 	}
-	if t.Watch {
+	if t.RecordOnly {
 		file, err := t.writeScenario(&outcome{normal: t.normal},
 			"# What the worker does when nothing goes wrong. Add a breakpoint and a kill to it.\n")
 		t.say("wrote %s and %s", t.current().File, file)
@@ -269,7 +269,7 @@ func (t *trial) plan(ctx context.Context, points []point) ([]plannedFault, error
 	} else {
 		t.say("trying %d faults, such as crashes and lost replies", len(all))
 	}
-	if t.List {
+	if t.ListFaults {
 		for _, each := range all {
 			t.say("  %s", each)
 		}

@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/check"
 )
 
-// FileName makes a file name of a scenario's name.
+// FileName makes a file name from a scenario's name.
 func FileName(scenario string) string {
 	return strings.NewReplacer("[", "_", "]", "", "=", "-", ",", "_", "/", "_").Replace(scenario)
 }
@@ -94,7 +94,7 @@ func checkComparable(old, new []byte) error {
 	if before != after {
 		return fmt.Errorf("evidence of two scenarios, %s and %s", before, after)
 	}
-	if oldVersion, newVersion := valueOf(old, versionWord), valueOf(new, versionWord); oldVersion != newVersion {
+	if oldVersion, newVersion := valueOf(old, "version"), valueOf(new, "version"); oldVersion != newVersion {
 		return fmt.Errorf("evidence of two versions of scenario %s, %s and %s: run both sides with one version of "+
 			"the scenario", before, oldVersion, newVersion)
 	}

@@ -20,12 +20,12 @@ func (f *runFlags) applyVariant(chosen *selected) error {
 	if f.Variant == "" {
 		return checkScenarioVariants(chosen.scenarios)
 	}
-	seen := map[*scenario.System]bool{}
+	checked := map[*scenario.System]bool{}
 	for _, s := range chosen.scenarios {
-		if seen[s.System] {
+		if checked[s.System] {
 			continue
 		}
-		seen[s.System] = true
+		checked[s.System] = true
 		names := s.System.VariantNames()
 		if slices.Contains(names, f.Variant) {
 			if err := checkVariant(s.System, f.Variant); err != nil {
@@ -40,8 +40,7 @@ func (f *runFlags) applyVariant(chosen *selected) error {
 		if near, ok := yaml.Nearest(f.Variant, names); ok {
 			hint = fmt.Sprintf("did you mean %s? %s", near, hint)
 		}
-		return usageError{fmt.Errorf("system %s has no variant %s: %s",
-			s.System.Name.Value, f.Variant, hint)}
+		return usageError{fmt.Errorf("system %s has no variant %s: %s", s.System.Name.Value, f.Variant, hint)}
 	}
 	chosen.keep(func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 })
 	return nil
@@ -62,27 +61,20 @@ func checkVariant(system *scenario.System, name string) error {
 	return nil
 }
 
-// checkScenarioVariants does the same for the variants that the scenarios name.
+// checkScenarioVariants checks the variants that the scenarios name, each once.
 func checkScenarioVariants(scenarios []*scenario.Scenario) error {
-	type build struct {
+	type use struct {
 		system  *scenario.System
 		variant string
 	}
-	seen := map[build]bool{}
+	seen := map[use]bool{}
 	var errs []error
 	for _, s := range scenarios {
-		key := build{s.System, s.Variant.Value}
+		key := use{s.System, s.Variant.Value}
 		if key.variant != "" && !seen[key] {
 			seen[key] = true
 			errs = append(errs, checkVariant(key.system, key.variant))
 		}
 	}
 	return errors.Join(errs...)
-}
-
-func checkParallel(parallel int) error {
-	if parallel < 0 {
-		return usageError{fmt.Errorf("--parallel %d: expected 1 or more", parallel)}
-	}
-	return nil
 }

@@ -27,7 +27,7 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 	var all []try.Program
 	for _, arg := range c.Commands {
 		if filepath.Base(arg) != "Procfile" {
-			all = append(all, try.Program{Name: programName(arg), Command: scriptOr(arg)})
+			all = append(all, try.Program{Name: programName(arg), Command: expandNPMScript(arg)})
 			continue
 		}
 		processes, err := readProcfile(arg)
@@ -53,6 +53,7 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
 			" try 'npm run worker'" + commandHint())
 	}
+	// Single words may be one command without its quotes: try node worker.js.
 	if len(c.Commands) > 1 && !strings.Contains(strings.Join(c.Commands, ""), " ") {
 		if _, err := exec.LookPath(c.Commands[1]); err != nil {
 			return nil, fmt.Errorf("%s is not a command: put the whole command in quotes, such as %s try '%s'", c.Commands[1],
@@ -64,23 +65,21 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 	}
 	taken := map[string]int{}
 	for i, program := range all {
-		if taken[program.Name]++; taken[program.Name] > 1 {
-			all[i].Name = fmt.Sprintf("%s_%d", program.Name, taken[program.Name])
-		}
+		all[i].Name = uniqueName(taken, program.Name)
 	}
 	return all, nil
 }
 
-// runners matches words that do not say what a command does, such as "npm run".
-var runners = regexp.MustCompile(`^(npm|pnpm|yarn|npx|run|exec|node|bun|deno|tsx|python3?|ruby|bundle|go|sh|bash|uv|poetry|env|` +
-	`manage\.py|-\S*|\S+=\S*)$`)
+// launcherWord matches words that do not say what a command does, such as "npm run".
+var launcherWord = regexp.MustCompile(`^(npm|pnpm|yarn|npx|run|exec|node|bun|deno|tsx|python3?|ruby|bundle|go|sh|` +
+	`bash|uv|poetry|env|manage\.py|-\S*|\S+=\S*)$`)
 
 // programName makes a name for a program from its command.
 func programName(command string) string {
 	for _, word := range strings.Fields(command) {
 		base := filepath.Base(word)
 		name := identifier(strings.TrimSuffix(base, filepath.Ext(base)))
-		if !runners.MatchString(word) && name != "" {
+		if !launcherWord.MatchString(word) && name != "" {
 			return name
 		}
 	}
@@ -97,9 +96,8 @@ func npmScripts() map[string]string {
 	return manifest.Scripts
 }
 
-// scriptOr turns the name of a script in package.json into the command that runs it. It leaves other commands as they
-// are.
-func scriptOr(command string) string {
+// expandNPMScript turns the name of a script in package.json into the command that runs it. Other commands stay.
+func expandNPMScript(command string) string {
 	if _, ok := npmScripts()[command]; ok {
 		return "npm run " + command
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -32,13 +33,13 @@ type sentStatement struct {
 	statement postgres.Statement
 }
 
-// collector collects the statements of all connections.
-type collector struct {
+// statementLog collects the statements of all connections.
+type statementLog struct {
 	mutex sync.Mutex
 	sent  []sentStatement
 }
 
-func (c *collector) add(database string, statement postgres.Statement) {
+func (c *statementLog) add(database string, statement postgres.Statement) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.sent = append(c.sent, sentStatement{database, statement})
@@ -46,7 +47,7 @@ func (c *collector) add(database string, statement postgres.Statement) {
 
 // recordScenario runs a scenario and records its events.
 func recordScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenario) recording {
-	statements := &collector{}
+	statements := &statementLog{}
 	r := harness.RunScenario(ctx, shared, s, harness.Hooks{Statement: statements.add})
 	return recording{Result: r, Events: eventsBlock(s.System, statements.sent)}
 }
@@ -66,8 +67,7 @@ func parseInvocation(system *scenario.System, text string) (invocation, error) {
 	}
 	program, known := system.Programs.Get(words[0])
 	if !known {
-		return invocation{}, fmt.Errorf("%s",
-			yaml.Unknown("program", words[0], system.Programs.Names()))
+		return invocation{}, errors.New(yaml.Unknown("program", words[0], system.Programs.Names()))
 	}
 	run := invocation{Program: words[0]}
 	for _, word := range words[1:] {
@@ -126,9 +126,7 @@ func recordSystem(
 
 // recordingScenario makes a scenario that runs the SQL and the programs.
 func recordingScenario(system *scenario.System, invocations []invocation, sql []string) *scenario.Scenario {
-	s := &scenario.Scenario{
-		ID: yaml.Text{Value: "record"}, Title: "a recording", System: system, File: system.File,
-	}
+	s := &scenario.Scenario{ID: yaml.Text{Value: "record"}, Title: "a recording", System: system, File: system.File}
 	for _, text := range sql {
 		s.Steps = append(s.Steps, scenario.Step{Kind: "sql", Action: &step.SQL{Run: text}})
 	}
@@ -137,9 +135,7 @@ func recordingScenario(system *scenario.System, invocations []invocation, sql []
 		name := yaml.Text{Value: invocation.Program}
 		workers = append(workers, name)
 		s.Steps = append(s.Steps,
-			scenario.Step{Kind: "start", Action: &step.Start{
-				Program: name, Args: invocation.Arguments,
-			}},
+			scenario.Step{Kind: "start", Action: &step.Start{Program: name, Args: invocation.Arguments}},
 			scenario.Step{Kind: "wait", Action: &step.Wait{Worker: scenario.Names{name}, Rest: true, Recording: true}})
 	}
 	if len(workers) > 1 { // a later program may have made work for an earlier one

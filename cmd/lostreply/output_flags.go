@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,25 +13,13 @@ import (
 	"lostreply/harness/report"
 )
 
-// githubFormat is text with annotations, and a step summary.
-const githubFormat = "github"
-
-// textFormat is the default format.
-const textFormat = "text"
-
-// stepSummaryVariable is the environment variable with the name of the file that GitHub shows below the step.
-const stepSummaryVariable = "GITHUB_STEP_SUMMARY"
-
-// workspaceVariable is the environment variable with the repository's folder on GitHub.
-const workspaceVariable = "GITHUB_WORKSPACE"
-
 // workDirInRepo is the working folder, relative to the repository on GitHub. It is empty anywhere else.
 func workDirInRepo() string {
 	workDir, err := os.Getwd()
 	if err != nil {
 		return ""
 	}
-	rel, err := filepath.Rel(os.Getenv(workspaceVariable), workDir)
+	rel, err := filepath.Rel(os.Getenv("GITHUB_WORKSPACE"), workDir)
 	if err != nil || !filepath.IsLocal(rel) {
 		return ""
 	}
@@ -67,16 +56,27 @@ func (o outputFlags) open(options report.Options) (*reports, error) {
 		return nil, usageError{fmt.Errorf("--format %s: several formats need a folder for "+
 			"their files: add --out DIR", strings.Join(o.Format, ","))}
 	}
-	if err := ensureOutWritable(o.Out); err != nil {
-		return nil, usageError{err}
+	if err := ensureWritable("--out", o.Out); err != nil {
+		return nil, err
 	}
 	options.WorkDir = workDirInRepo()
 	r := &reports{folder: o.Out}
-	r.addStdout(formats, o.Out == "", options)
-	err := r.addStepSummary(formats, options)
+	switch {
+	case slices.Contains(o.Format, "github"):
+		r.reporters = append(r.reporters, report.NewAnnotated(os.Stdout, options))
+	case o.Out == "" && len(formats) == 1:
+		r.reporters = append(r.reporters, formats[0].New(os.Stdout, options))
+	default:
+		r.reporters = append(r.reporters, report.NewText(os.Stdout, options))
+	}
+	stepSummary := os.Getenv("GITHUB_STEP_SUMMARY") // GitHub shows this file below the step
+	var err error
 	for _, format := range formats {
+		if format.Name == "github" && stepSummary != "" && err == nil {
+			err = r.addFile(stepSummary, os.O_APPEND, format, options)
+		}
 		if o.Out != "" && err == nil {
-			err = r.addFile(filepath.Join(o.Out, format.File), os.O_TRUNC, format.New, options)
+			err = r.addFile(filepath.Join(o.Out, format.File), os.O_TRUNC, format, options)
 		}
 	}
 	if err != nil {
@@ -85,22 +85,14 @@ func (o outputFlags) open(options report.Options) (*reports, error) {
 	return r, nil
 }
 
-// ensureOutWritable checks the folder of --out.
-func ensureOutWritable(folder string) error {
-	if err := ensureWritable(folder); err != nil {
-		return fmt.Errorf("--out %s: %w", folder, err)
-	}
-	return nil
-}
-
-// ensureWritable makes a folder, and checks that it can write files there. Call it before anything runs, so that no
-// result is lost. An empty name is fine: then, nothing is saved.
-func ensureWritable(folder string) error {
+// ensureWritable makes the folder of a flag, and checks that it can write there. Call it before anything runs, so that
+// no result is lost. An empty name is fine: then, nothing is saved.
+func ensureWritable(flag, folder string) error {
 	if folder == "" {
 		return nil
 	}
 	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return fmt.Errorf("can't create the folder: %w; name another", err)
+		return usageError{fmt.Errorf("%s %s: can't create the folder: %w; name another", flag, folder, err)}
 	}
 	probe, err := os.CreateTemp(folder, ".lostreply-*")
 	var pathErr *os.PathError
@@ -108,44 +100,12 @@ func ensureWritable(folder string) error {
 		err = pathErr.Err // without the name of the temporary file
 	}
 	if err != nil {
-		return fmt.Errorf("can't write there: %w; name another folder", err)
+		return usageError{fmt.Errorf("%s %s: can't write there: %w; name another folder", flag, folder, err)}
 	}
 	return errors.Join(probe.Close(), os.Remove(probe.Name()))
 }
 
-// addStdout chooses what goes to standard output. If there are no files and only one format, it is that format, or else
-// text. With the format github, it is always text with annotations.
-func (r *reports) addStdout(formats []report.Format, noFiles bool, options report.Options) {
-	names := []string{textFormat}
-	for _, format := range formats {
-		names = append(names, format.Name)
-	}
-	switch {
-	case slices.Contains(names, githubFormat):
-		r.reporters = append(r.reporters, report.NewAnnotated(os.Stdout, options))
-	case noFiles && len(formats) == 1:
-		r.reporters = append(r.reporters, formats[0].New(os.Stdout, options))
-	default:
-		text, _ := report.FormatNamed(textFormat)
-		r.reporters = append(r.reporters, text.New(os.Stdout, options))
-	}
-}
-
-// addStepSummary adds the page that GitHub shows below the step.
-func (r *reports) addStepSummary(formats []report.Format, options report.Options) error {
-	path := os.Getenv(stepSummaryVariable)
-	for _, format := range formats {
-		if format.Name == githubFormat && path != "" {
-			return r.addFile(path, os.O_APPEND, format.New, options)
-		}
-	}
-	return nil
-}
-
-func (r *reports) addFile(
-	path string, mode int, open func(io.Writer, report.Options) report.Reporter,
-	options report.Options,
-) error {
+func (r *reports) addFile(path string, mode int, format report.Format, options report.Options) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return usageError{fmt.Errorf("write a report: %w", err)}
 	}
@@ -154,7 +114,7 @@ func (r *reports) addFile(
 		return usageError{fmt.Errorf("write a report: %w", err)}
 	}
 	r.files = append(r.files, file)
-	r.reporters = append(r.reporters, open(file, options))
+	r.reporters = append(r.reporters, format.New(file, options))
 	return nil
 }
 
@@ -183,4 +143,25 @@ func (r *reports) closeFiles() error {
 		errs = append(errs, file.Close())
 	}
 	return errors.Join(errs...)
+}
+
+// saveResult writes a result as JSON, and its history as JSONL.
+func saveResult(folder string, r report.Result) error {
+	name := filepath.Join(folder, r.System, report.FileName(r.Scenario))
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return fmt.Errorf("save the result of %s: %w", r.Scenario, err)
+	}
+	data, err := json.MarshalIndent(r, "", "  ")
+	if err != nil {
+		return fmt.Errorf("save the result of %s: %w", r.Scenario, err)
+	}
+	var history strings.Builder
+	encoder := json.NewEncoder(&history)
+	for _, e := range r.History {
+		if err := encoder.Encode(e); err != nil {
+			return fmt.Errorf("save the history of %s: %w", r.Scenario, err)
+		}
+	}
+	err = os.WriteFile(name+".json", append(data, '\n'), 0o644)
+	return errors.Join(err, os.WriteFile(name+".history.jsonl", []byte(history.String()), 0o644))
 }

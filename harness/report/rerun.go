@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Again holds the parts of the command that reruns a scenario.
-type Again struct {
+// Rerun holds the parts of the command that runs a scenario again.
+type Rerun struct {
 	// Command starts lostreply in a shell, such as "./run.sh". Empty means "lostreply".
 	Command string
 	// Variant is the value of --variant; empty if the flag was not given.
@@ -23,23 +23,23 @@ type Again struct {
 
 // CommandFor is the command that runs only this scenario again. If the scenario has a matrix, it runs only the same
 // case.
-func (a Again) CommandFor(r Result) string {
-	if a.GoTest != "" {
-		return "go test -run " + ShellWord(testPattern(a.GoTest))
+func (c Rerun) CommandFor(r Result) string {
+	if c.GoTest != "" {
+		return "go test -run " + ShellWord(testPattern(c.GoTest))
 	}
 	var flags []string
-	if a.Variant != "" {
-		flags = append(flags, "--variant "+ShellWord(a.Variant))
+	if c.Variant != "" {
+		flags = append(flags, "--variant "+ShellWord(c.Variant))
 	}
-	if a.Repeat > 1 {
-		flags = append(flags, fmt.Sprintf("--repeat %d", a.Repeat))
+	if c.Repeat > 1 {
+		flags = append(flags, fmt.Sprintf("--repeat %d", c.Repeat))
 	}
 	if strings.HasSuffix(r.Scenario, "]") {
 		flags = append(flags, "--run "+ShellWord("^"+regexp.QuoteMeta(r.Scenario)+"$"))
 	}
-	words := []string{cmp.Or(a.Command, "lostreply")}
-	if a.Binaries != "" {
-		words = []string{"LOSTREPLY_POSTGRES_BIN=" + ShellWord(a.Binaries), words[0]}
+	words := []string{cmp.Or(c.Command, "lostreply")}
+	if c.Binaries != "" {
+		words = []string{"LOSTREPLY_POSTGRES_BIN=" + ShellWord(c.Binaries), words[0]}
 	}
 	if len(flags) > 0 {
 		words = append(append(words, "run"), flags...)

@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// suggestion is a label with its distinct statements.
-type suggestion struct {
+// statementGroup is the distinct statements that have one label.
+type statementGroup struct {
 	database   string
 	label      string
 	statements []fixedText
@@ -32,34 +32,34 @@ func fixedTextOf(statement postgres.Statement) fixedText {
 // eventsBlock writes an `events:` block for system.yaml with these statements. If several have the same label, it uses
 // a part of their text.
 func eventsBlock(system *scenario.System, sent []sentStatement) string {
-	suggestions := groupStatements(sent)
-	if len(suggestions) == 0 {
+	groups := groupStatements(sent)
+	if len(groups) == 0 {
 		return ""
 	}
 	var text strings.Builder
 	text.WriteString("events:\n")
 	taken := map[string]int{}
-	for _, s := range suggestions {
-		for _, statement := range s.statements {
-			name := uniqueName(taken, identifier(s.label))
+	for _, group := range groups {
+		for _, statement := range group.statements {
+			name := uniqueName(taken, identifier(group.label))
 			fmt.Fprintf(&text, "  %s: {", name)
 			if system.OnlyDatabase() == "" {
-				fmt.Fprintf(&text, "database: %s, ", s.database)
+				fmt.Fprintf(&text, "database: %s, ", group.database)
 			}
-			if len(s.statements) == 1 {
-				fmt.Fprintf(&text, "label: %s}\n", strconv.Quote(s.label))
+			if len(group.statements) == 1 {
+				fmt.Fprintf(&text, "label: %s}\n", strconv.Quote(group.label))
 				continue
 			}
-			fmt.Fprintf(&text, "contains: %s}\n", strconv.Quote(statement.uniquePiece(s.statements)))
+			fmt.Fprintf(&text, "contains: %s}\n", strconv.Quote(statement.uniquePiece(group.statements)))
 		}
 	}
 	return text.String()
 }
 
 // groupStatements groups statements by database and label.
-func groupStatements(sent []sentStatement) []*suggestion {
-	var suggestions []*suggestion
-	index := map[string]*suggestion{}
+func groupStatements(sent []sentStatement) []*statementGroup {
+	var groups []*statementGroup
+	index := map[string]*statementGroup{}
 	for _, s := range sent {
 		if isControlStatement(s.statement) {
 			continue
@@ -67,16 +67,16 @@ func groupStatements(sent []sentStatement) []*suggestion {
 		key := s.database + "\x00" + s.statement.Label
 		group := index[key]
 		if group == nil {
-			group = &suggestion{database: s.database, label: s.statement.Label}
+			group = &statementGroup{database: s.database, label: s.statement.Label}
 			index[key] = group
-			suggestions = append(suggestions, group)
+			groups = append(groups, group)
 		}
 		text := fixedTextOf(s.statement)
 		if !slices.ContainsFunc(group.statements, text.equals) {
 			group.statements = append(group.statements, text)
 		}
 	}
-	return suggestions
+	return groups
 }
 
 // isControlStatement reports whether a statement only controls a session or transaction. COMMIT is an event already,
@@ -110,16 +110,16 @@ func uniqueName(taken map[string]int, name string) string {
 // maxPieceBytes is how many bytes of a statement an event quotes at most.
 const maxPieceBytes = 60
 
-func (c fixedText) equals(other fixedText) bool { return slices.EqualFunc(c, other, strings.EqualFold) }
+func (f fixedText) equals(other fixedText) bool { return slices.EqualFunc(f, other, strings.EqualFold) }
 
 // uniquePiece returns the first piece of the statement that no other statement contains. If there is none, it returns
 // the text before the first value.
-func (c fixedText) uniquePiece(all []fixedText) string {
-	for _, text := range c {
+func (f fixedText) uniquePiece(all []fixedText) string {
+	for _, text := range f {
 		for from := 0; from < len(text); {
 			piece := strings.TrimSpace(strings.ToValidUTF8(
 				text[from:min(len(text), from+maxPieceBytes)], ""))
-			if !c.shares(piece, all) {
+			if !f.shares(piece, all) {
 				return piece
 			}
 			next := strings.IndexByte(text[from:], ' ')
@@ -129,13 +129,13 @@ func (c fixedText) uniquePiece(all []fixedText) string {
 			from += next + 1
 		}
 	}
-	return strings.TrimSpace(c[0])
+	return strings.TrimSpace(f[0])
 }
 
 // shares reports whether another statement contains the piece too.
-func (c fixedText) shares(piece string, all []fixedText) bool {
+func (f fixedText) shares(piece string, all []fixedText) bool {
 	piece = strings.ToLower(piece)
 	return slices.ContainsFunc(all, func(other fixedText) bool {
-		return !c.equals(other) && strings.Contains(strings.ToLower(strings.Join(other, "?")), piece)
+		return !f.equals(other) && strings.Contains(strings.ToLower(strings.Join(other, "?")), piece)
 	})
 }

@@ -31,9 +31,9 @@ type side struct {
 	Picture template.HTML
 }
 
-// Compare writes a page with two pictures of each scenario that changed, and returns how many changed. Old and new are
-// folders that `--out` wrote, or results in them.
-func Compare(out io.Writer, old, new string) (changed int, err error) {
+// CompareHTML writes a page with two pictures of each scenario that changed, and returns how many changed. Old and new
+// are folders that `--out` wrote, or results in them.
+func CompareHTML(out io.Writer, old, new string) (changed int, err error) {
 	before, err := loadResults(old)
 	if err != nil {
 		return 0, err

@@ -1,0 +1,87 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+
+	"golang.org/x/term"
+
+	"lostreply/harness"
+	"lostreply/harness/database"
+	"lostreply/harness/fixture"
+	"lostreply/harness/report"
+)
+
+// runFlags are the flags of every command that runs scenarios.
+type runFlags struct {
+	Parallel    int    `help:"Run N scenarios at once. Default: two for each CPU core." placeholder:"N"`
+	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations folder." placeholder:"NAME"`
+	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
+	saveResults bool   // --out saves the results, so they need each worker's whole output
+}
+
+// rerun describes the command that runs a scenario again with these flags.
+func (f *runFlags) rerun() report.Rerun {
+	return report.Rerun{Command: commandName(), Variant: f.Variant, Binaries: os.Getenv(database.DirectoryVariable)}
+}
+
+// runScenarios runs the scenarios, and calls onResult with each result. It returns the number of these calls.
+func (f *runFlags) runScenarios(
+	ctx context.Context, chosen selected, onResult func(report.Result),
+) (reported int, err error) {
+	parallel := parallelOrDefault(f.Parallel)
+	shared, err := fixture.Open(fixture.Options{
+		Variant: f.Variant, Parallel: parallel, KeepDatabases: f.Keep, SaveResults: f.saveResults,
+		Log: logToStderr,
+	})
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
+	if err := shared.Prepare(ctx, chosen.scenarios); err != nil {
+		if ctx.Err() != nil {
+			return 0, context.Canceled
+		}
+		return 0, err
+	}
+	view := &overview{total: len(chosen.scenarios)}
+	reported = harness.RunScenarios(ctx, shared, chosen.scenarios, parallel, view.update, onResult)
+	progress.show("")
+	if f.Keep {
+		waitForInterrupt(ctx, shared)
+	}
+	return reported, nil
+}
+
+// waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.
+func waitForInterrupt(ctx context.Context, shared *fixture.Shared) {
+	kept := shared.KeptDatabases()
+	switch {
+	case len(kept) == 0:
+		fmt.Fprintln(os.Stderr, "--keep: there is no database to keep")
+		return
+	case os.Getenv("CI") != "" || !term.IsTerminal(int(os.Stdin.Fd())):
+		fmt.Fprintln(os.Stderr, "--keep needs a terminal, to wait for Ctrl-C: the server stops when this run ends")
+		return
+	}
+	fmt.Fprintln(os.Stderr, "kept, until Ctrl-C:")
+	for _, line := range kept {
+		fmt.Fprintln(os.Stderr, "  "+line)
+	}
+	<-ctx.Done()
+}
+
+func checkParallel(parallel int) error {
+	if parallel < 0 {
+		return usageError{fmt.Errorf("--parallel %d: expected 1 or more", parallel)}
+	}
+	return nil
+}
+
+func parallelOrDefault(parallel int) int { return cmp.Or(parallel, 2*runtime.NumCPU()) }
+
+func logToStderr(line string) { fmt.Fprintln(os.Stderr, line) }
