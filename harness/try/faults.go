@@ -1,6 +1,12 @@
 package try
 
 import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
 	"lostreply/harness/fault"
 )
 
@@ -12,7 +18,7 @@ type faultType struct {
 	// callRank and writeRank rank the fault at a call and at a write. The lowest is tried first.
 	callRank, writeRank int
 	// steps writes the scenario's steps at the breakpoint; nil without a breakpoint.
-	steps func(write writer, a plannedFault)
+	steps func(w *scenarioWriter, worker string)
 	// callText describes the fault at a call or a Redis command, and writeText at a write to PostgreSQL.
 	callText, writeText string
 	// kills: the worker is killed, and started again.
@@ -22,9 +28,6 @@ type faultType struct {
 	// lateCommit: two more jobs are added while the worker runs.
 	lateCommit bool
 }
-
-// writer writes a line of a scenario.
-type writer func(format string, arguments ...any)
 
 // faultTypes returns all faults that are tried at a point. To add one, add it here.
 func faultTypes() []faultType {
@@ -40,18 +43,18 @@ func faultTypes() []faultType {
 	}
 }
 
-func killAndRestart(write writer, a plannedFault) {
-	write("  - kill: {worker: %s}", a.worker)
-	write("  - start: {program: %s}", a.worker)
+func killAndRestart(w *scenarioWriter, worker string) {
+	w.item("kill: {worker: %s}", worker)
+	w.start(worker, worker)
 }
 
-func sever(write writer, a plannedFault) { write("  - sever: {worker: %s}", a.worker) }
+func sever(w *scenarioWriter, worker string) { w.item("sever: {worker: %s}", worker) }
 
 // startSecondWorker lets a second worker run while the first one is held.
-func startSecondWorker(write writer, a plannedFault) {
-	write("  - start: {program: %s, as: %s}", a.worker, secondWorker(a.worker))
-	write("  - wait: {worker: %s, rest: true}", secondWorker(a.worker))
-	write("  - release: {worker: %s}", a.worker)
+func startSecondWorker(w *scenarioWriter, worker string) {
+	w.start(worker, secondWorker(worker))
+	w.waitFor(secondWorker(worker))
+	w.item("release: {worker: %s}", worker)
 }
 
 // secondWorker is the name of the second worker of a program.
@@ -62,12 +65,48 @@ func thirdWorker(worker string) string { return worker + "-3" }
 
 // isFault reports whether anything goes wrong. If not, the value still says how many workers and jobs there
 // are.
-func (a plannedFault) isFault() bool { return a.name != "" }
+func (f plannedFault) isFault() bool { return f.name != "" }
 
 // faultText describes what happens to the worker.
-func (a plannedFault) faultText() string {
-	if a.isCall || a.server != "" {
-		return a.callText
+func (f plannedFault) faultText() string {
+	if f.isCall || f.server != "" {
+		return f.callText
 	}
-	return a.writeText
+	return f.writeText
+}
+
+// plan chooses the faults, the most harmful first.
+func (t *trial) plan(ctx context.Context, points []point) ([]plannedFault, error) {
+	all := planFaults(points)
+	if ok, err := t.canCommitLate(ctx); err != nil {
+		return nil, err
+	} else if ok {
+		all = append(all, t.lateCommitFault())
+	}
+	all = t.inShard(all)
+	if limit := t.MaxFaults; limit > 0 && limit < len(all) {
+		t.say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
+		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful faults (--max-faults 0)", len(all)-limit))
+		all = all[:limit]
+	} else {
+		t.say("trying %d faults, such as crashes and lost replies", len(all))
+	}
+	if t.ListFaults {
+		for _, each := range all {
+			t.say("  %s", each)
+		}
+	}
+	return all, nil
+}
+
+// inShard returns the faults of the shard. It selects them by a hash, not by their position in the list: a worker with
+// several connections does things in another order on each machine.
+func (o Options) inShard(all []plannedFault) []plannedFault {
+	if o.Shards == 0 {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(f plannedFault) bool {
+		sum := sha256.Sum256(fmt.Append(nil, f.worker, f.event, f.nth, f.name))
+		return int(binary.BigEndian.Uint32(sum[:]))%o.Shards != o.Shard-1
+	})
 }

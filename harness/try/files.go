@@ -31,7 +31,8 @@ func checkFolder(folder string) error {
 }
 
 // signature matches the line with a checksum. It shows whether the user has changed a scenario.
-var signature = regexp.MustCompile("(?m)^# `lostreply try` may replace this file, unless you change it: ([0-9a-f]{8})\n")
+var signature = regexp.MustCompile(
+	"(?m)^# `lostreply try` may replace this file, unless you change it: ([0-9a-f]{8})\n")
 
 // signed adds the signature to a scenario, below a comment.
 func signed(comment, text string) string {
@@ -76,7 +77,7 @@ func (t *trial) removeStaleScenarios() error {
 		} else if len(rewritten) > 0 { // an older version of lostreply wrote it, so keep it
 			continue
 		}
-		s, err := scenario.LoadText(step.All(), file, text, t.current())
+		s, err := scenario.LoadText(step.All(), file, text, t.loadedSystem())
 		if err == nil && s.SystemName.Value == t.system.name {
 			continue
 		}
@@ -94,9 +95,9 @@ func (t *trial) restoreFolder(old []byte) {
 		return
 	}
 	if old != nil {
-		_ = os.WriteFile(t.current().File, old, 0o644) // an error here does no harm: the next try writes the file again
+		_ = os.WriteFile(t.loadedSystem().File, old, 0o644) // if it fails, the next try writes the file again
 		return
 	}
-	_ = os.Remove(t.current().File)
+	_ = os.Remove(t.loadedSystem().File)
 	_ = os.Remove(t.Folder) // unless it holds something else
 }

@@ -14,7 +14,9 @@ import (
 )
 
 // This file has two reasons why a fault is inconclusive. The others are that its runs end in different ways
-// (explore.go), it was interrupted, or its job waits for the worker's own clock (leases.go).
+// (inject.go), it was interrupted, or its job waits for the worker's own clock (leases.go).
+
+func inconclusiveBecause(reason string) verdict { return verdict{kind: inconclusive, reason: reason} }
 
 // whyUnfinished says why a run's final state proves nothing; empty if the programs came to rest.
 func (r *run) whyUnfinished() string {
@@ -37,7 +39,8 @@ func (t *trial) guessedReply(r *run, subject string) string {
 			if service == scenario.MailName || label == "" || t.Answers[label] != "" {
 				continue // SMTP's reads are part of sending a mail
 			}
-			inBaseline := slices.ContainsFunc(t.busy.calls[service], func(r fakes.Record) bool { return readLabel(r) == label })
+			sameRead := func(other fakes.Record) bool { return readLabel(other) == label }
+			inBaseline := slices.ContainsFunc(t.jobRun.calls[service], sameRead)
 			aboutSubject := service == subjectService && slices.ContainsFunc(r.calls[service], func(r fakes.Record) bool {
 				return r.Call == call && isAbout(record, r, service)
 			})
@@ -45,7 +48,7 @@ func (t *trial) guessedReply(r *run, subject string) string {
 				return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
 					"reply, add --answer '%s={\"FIELD\": ${count}}': FIELD is the field your worker reads, "+
 					"and ${count} is how often it was done",
-					t.current().ServiceName(service), label, label)
+					t.loadedSystem().ServiceName(service), label, label)
 			}
 		}
 	}
@@ -57,7 +60,7 @@ func readLabel(record fakes.Record) string {
 	if record.Kind != fakes.ReadRecord {
 		return ""
 	}
-	return record.Method + " " + idInPath.ReplaceAllString(record.Path, "/{id}$2")
+	return record.Method + " " + pathPattern(record.Path)
 }
 
 // isAbout reports whether a read asks about a call's effect: GET /charges is about POST /charges, and GET
@@ -68,13 +71,13 @@ func isAbout(read, call fakes.Record, service string) bool {
 		return true
 	}
 	readField, _ := sharedField(read, call)
-	return readField != "" && !slices.Contains(scenario.ReadyMadeNames(), service)
+	return readField != "" && !isReadyMade(service)
 }
 
 // commonValue matches values that many fields have: small numbers, and words such as "paid".
 var commonValue = regexp.MustCompile(`^(\d{0,5}|[A-Za-z]*)$`)
 
-// sharedField finds a value in a read's query string that is also a field of the call. For a vague value, the names
+// sharedField finds a value in a read's query string that is also a field of the call. For a common value, the names
 // must match too. It returns the value's name in the read and in the call; both are empty if there is none.
 func sharedField(read, call fakes.Record) (readField, callField string) {
 	for _, readField := range slices.Sorted(maps.Keys(read.Fields)) {

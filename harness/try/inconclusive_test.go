@@ -28,13 +28,13 @@ func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 	} {
 		get := fakes.Record{Kind: fakes.ReadRecord, Method: "GET", Path: each.path, Fields: each.asked}
 		r := run{calls: map[string][]fakes.Record{each.service: {get, post, get, post}}}
-		shop := &trial{loaded: &scenario.System{}, busy: r}
-		doubt := shop.guessedReply(&r, each.service+".email")
-		if (doubt != "") != each.inconclusive {
-			t.Errorf("it asks %s: inconclusive is %v, want %v", name, doubt != "", each.inconclusive)
+		shop := &trial{loaded: &scenario.System{}, jobRun: r}
+		reason := shop.guessedReply(&r, each.service+".email")
+		if (reason != "") != each.inconclusive {
+			t.Errorf("it asks %s: inconclusive is %v, want %v", name, reason != "", each.inconclusive)
 		}
-		if each.inconclusive && !strings.Contains(doubt, `--answer 'GET /messages={"FIELD": ${count}}'`) {
-			t.Errorf("it asks %s: %q does not say how to answer", name, doubt)
+		if each.inconclusive && !strings.Contains(reason, `--answer 'GET /messages={"FIELD": ${count}}'`) {
+			t.Errorf("it asks %s: %q does not say how to answer", name, reason)
 		}
 	}
 }

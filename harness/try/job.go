@@ -1,14 +1,9 @@
 package try
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
-
-	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
-	"lostreply/harness/story"
 )
 
 // job says how to give the worker something to do.
@@ -16,9 +11,7 @@ type job struct {
 	sql          []string // statements that add it
 	command      bool     // the program jobProgram adds it
 	sendsRequest bool     // this program sends a request to a worker, so the workers must run before it
-
-	// seeded: the setup has added the job. When the job is done, a second worker of each program starts.
-	seeded bool
+	seeded       bool     // the setup has added it; when it is done, a second worker of each program starts
 }
 
 // jobProgram and setupProgram are the programs in system.yaml that run --job and --setup.
@@ -43,76 +36,43 @@ func (t *trial) parseJob(text string) {
 	t.system.programs = append(t.system.programs, program{name: jobProgram, command: text + " || true"})
 }
 
-// findJob finds out where the worker looks for work. For a table, the job is a new row in it. A service gives the work
-// by itself, so there is no job to add.
-func (t *trial) findJob(quiet *run) error {
-	poll, service := quiet.polledCall()
-	if poll != "" && quiet.getsWorkFrom(poll) {
-		t.unit = unitOf(poll[strings.LastIndex(poll, "/")+1:])
-		t.say("your worker looks for work with %s at %s", poll, t.current().ServiceName(service))
+// findJob finds out what the worker polls. If it is a table, the job is a new row in it. If it is a service, the fake's
+// answer contains the job.
+func (t *trial) findJob(first *run) error {
+	poll, service := first.polledCall()
+	if poll != "" && first.getsWorkFrom(poll) {
+		t.jobNoun = rowNoun(poll[strings.LastIndex(poll, "/")+1:])
+		t.say("your worker looks for work with %s at %s", poll, t.loadedSystem().ServiceName(service))
 		return nil
 	}
-	tables := tablesOf(quiet.columns)
-	for _, table := range quiet.polledTables() {
-		if job := quiet.jobFor(table); job != "" {
+	tables := tablesOf(first.columns)
+	for _, table := range first.polledTables() {
+		if job := first.jobFlagFor(table); job != "" {
 			return needsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s", table, job)
 		}
 		if !slices.Contains(tables, table) {
 			continue
 		}
-		if t.beforeQuiet.complete && t.beforeQuiet.tables[table].Columns == nil {
+		if t.beforeNoJobRun.complete && t.beforeNoJobRun.tables[table].Columns == nil {
 			return needsInputf("your worker creates table %s only when it starts, so no row can be added before that.\n"+
 				"Say which command creates the table: --setup 'COMMAND'", table)
 		}
-		hasRows := func(table string) bool { return len(quiet.tables[table].Rows) > 0 }
-		t.table, t.unit = table, unitOf(table)
-		t.job.sql = insert(quiet.columns, table, hasRows, quiet.wantedValues(table))
+		hasRows := func(table string) bool { return len(first.tables[table].Rows) > 0 }
+		t.jobTable, t.jobNoun = table, rowNoun(table)
+		t.job.sql = insertStatements(first.columns, table, hasRows, first.wantedValues(table))
 		t.say("your worker looks for work in table %s, so lostreply adds a row", table)
 		return nil
 	}
 	if poll != "" {
-		return needsInputf("your worker looks for work with %s at %s, but the fake has none. Give an answer with some work:\n"+
-			"  --answer '%s={\"…\": […]}'", poll, t.current().ServiceName(service), poll)
+		return needsInputf("your worker looks for work with %s at %s, but the fake has none. "+
+			"Give an answer with some work:\n  --answer '%s={\"…\": […]}'",
+			poll, t.loadedSystem().ServiceName(service), poll)
 	}
 	if t.system.redis {
 		return needsInputf("your worker looks for work in Redis. Give a command that adds a job:  --job 'COMMAND'")
 	}
 	return needsInputf("lostreply saw no query that looks for work. Say how to add a job:\n" +
 		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
-}
-
-// polledCall returns the read that the workers repeated most, and its service. Both are empty if no read was repeated.
-func (r *run) polledCall() (call, service string) {
-	counts, most := map[string]int{}, 1
-	for _, e := range r.result.History {
-		if e.Kind != fault.Call || e.Phase != fault.Reply || !story.Reads(e.Label) || len(e.Names) == 0 {
-			continue
-		}
-		if counts[e.Label]++; counts[e.Label] > most {
-			most, call = counts[e.Label], e.Label
-			service, _, _ = strings.Cut(e.Names[0], ".")
-		}
-	}
-	return call, service
-}
-
-// getsWorkFrom reports whether the workers got work by polling with this call. If so, some action stopped while the
-// polls continued. A heartbeat would recur between them.
-func (r *run) getsWorkFrom(poll string) bool {
-	pollsSince := map[string]int{} // by action: how many polls followed it
-	for _, each := range pointsIn(r, &run{}) {
-		pollsSince[each.label] = 0
-	}
-	for _, e := range r.result.History {
-		if _, isAction := pollsSince[e.Label]; isAction {
-			pollsSince[e.Label] = 0
-		} else if e.Label == poll && e.Phase == fault.Reply {
-			for label := range pollsSince {
-				pollsSince[label]++
-			}
-		}
-	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(pollsSince)), func(count int) bool { return count > 1 })
 }
 
 // queues lists libraries that keep jobs in their own tables, and the --job that adds one. NAME stands for a kind of job
@@ -124,8 +84,8 @@ var queues = []struct{ schema, job, table, column string }{
 	{"gue_jobs", `'./enqueue.sh', a program of yours that inserts a job`, "", ""},
 }
 
-// jobFor is the --job that adds a job to a table of a library; empty for any other table.
-func (r *run) jobFor(table string) string {
+// jobFlagFor is the --job that adds a job to a table of a library; empty for any other table.
+func (r *run) jobFlagFor(table string) string {
 	for _, queue := range queues {
 		if !strings.HasPrefix(strings.ReplaceAll(table, `"`, ""), queue.schema) {
 			continue
@@ -138,19 +98,4 @@ func (r *run) jobFor(table string) string {
 		return queue.job
 	}
 	return ""
-}
-
-// wantedValues returns the values that a row must have for the worker to find it. They come from the statement that
-// found nothing most often in this table.
-func (r *run) wantedValues(table string) fixture.Conditions {
-	most, label := 0, ""
-	counts := map[string]int{}
-	for _, e := range r.result.History {
-		if namesTable(table, emptyPollTable(e)) {
-			if counts[e.Label]++; counts[e.Label] > most {
-				most, label = counts[e.Label], e.Label
-			}
-		}
-	}
-	return r.wants[label]
 }

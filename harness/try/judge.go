@@ -28,12 +28,12 @@ const (
 // verdict is what is wrong after a fault.
 type verdict struct {
 	kind    kind
-	subject string // the call or view that shows it
+	subject string // the call or fact that shows it
 	summary string // 1 order, 2 charges
-	doubt   string // why it is inconclusive
+	reason  string // why it is inconclusive
 }
 
-// hasWorkLeft reports whether work is left that a worker may still do.
+// hasWorkLeft reports whether more time could still turn the verdict into noProblem.
 func (v verdict) hasWorkLeft() bool { return v.kind == lost || v.kind == stuck }
 
 // cause is the same for runs of one fault that go wrong in the same way.
@@ -45,20 +45,20 @@ type outcome struct {
 	then followUp
 	run  run
 	verdict
-	normal baseline // the same run without the fault
-	broken []string // workers that ended with an error because of the fault
+	baseline baseline // the same run without the fault
+	broken   []string // workers that ended with an error because of the fault
 }
 
 // judge returns the verdict of a fault. Each rule overrides those above it. beforeAdvance holds the baseline's
 // expectations before time has passed.
 func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
-	v := t.compare(&o.run, o.event, o.normal.expected)
+	v := t.compare(&o.run, o.event, o.baseline.expected)
 	// The work finished so late that no cleanup has run yet.
 	if t.compare(&o.run, o.event, beforeAdvance).kind == noProblem {
 		v = verdict{}
 	}
 	if why := o.run.whyUnfinished(); why != "" {
-		v = verdict{kind: inconclusive, doubt: why}
+		v = inconclusiveBecause(why)
 	}
 	if o.doesHang() {
 		v = verdict{kind: hangs, summary: fmt.Sprintf("the %s hangs and never exits", o.worker)}
@@ -68,40 +68,42 @@ func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 	}
 	if v.kind != noProblem && v.kind != inconclusive {
 		if why := t.guessedReply(&o.run, v.subject); why != "" {
-			v = verdict{kind: inconclusive, doubt: why}
+			v = inconclusiveBecause(why)
 		}
 	}
 	return v
 }
 
-// compare says how a run differs from what is expected. It looks for a call that was made too often, then for a view
+// compare says how a run differs from what is expected. It looks for a call that was made too often, then for a fact
 // that differs, and then for a missing call. Faulted is the event that got the fault.
 func (t *trial) compare(r *run, faulted string, expected []expectation) verdict {
 	var missing expectation
-	wentThrough := false // the call that got the fault
+	faultedTookEffect := false
 	for _, each := range expected {
 		if each.call == "" {
 			continue
 		}
 		if effects := r.effects(each.call); effects > each.wantEffects {
-			return verdict{kind: twice, subject: each.call, summary: t.callSummary(each, counted(effects, t.noun(each.call)))}
+			got := counted(effects, t.callNoun(each.call))
+			return verdict{kind: twice, subject: each.call, summary: t.callSummary(each, got)}
 		} else if effects < each.wantEffects {
 			missing = each
 		} else if each.call == faulted {
-			wentThrough = true
+			faultedTookEffect = true
 		}
 	}
-	mayGiveUp := missing.call != "" && !wentThrough
+	// A worker may mark a job as failed only if the service has not done it.
+	mayGiveUp := missing.call != "" && !faultedTookEffect
 	key, failed := t.parkedJobKey(r)
 	if failed && mayGiveUp { // the job was not done, and the worker says so
 		return verdict{}
 	}
 	for _, each := range expected {
-		if each.call != "" || same(each.wantValues, each.view.values(r)) {
+		if each.call != "" || same(each.wantValues, each.fact.values(r)) {
 			continue
 		}
-		v := verdict{subject: each.view.name}
-		if each.view.column == "" {
+		v := verdict{subject: each.fact.name}
+		if each.fact.column == "" {
 			v.kind, v.summary = t.compareCount(r, each)
 		} else {
 			v.kind, v.summary = t.compareColumn(r, each, mayGiveUp)
@@ -112,13 +114,12 @@ func (t *trial) compare(r *run, faulted string, expected []expectation) verdict 
 		return v
 	}
 	if missing.call != "" {
-		got, to := "no "+t.noun(missing.call), ""
-		if call, _ := t.current().Call(missing.call); len(call.Says) == 0 { // the noun does not tell which call it is
-			service, _, _ := strings.Cut(missing.call, ".")
-			to = " to " + t.current().ServiceName(service)
+		got, to := "no "+t.callNoun(missing.call), ""
+		if call, _ := t.loadedSystem().Call(missing.call); len(call.Says) == 0 { // the noun is just "call"
+			to = " to " + t.loadedSystem().ServiceName(serviceOf(missing.call))
 		}
 		if missing.wantEffects > 1 {
-			got = counted(r.effects(missing.call), t.noun(missing.call))
+			got = counted(r.effects(missing.call), t.callNoun(missing.call))
 		}
 		return verdict{kind: lost, subject: missing.call, summary: t.callSummary(missing, got+to)}
 	}
@@ -136,24 +137,24 @@ func (t *trial) callSummary(e expectation, got string) string {
 
 // compareCount judges a wrong number of rows, tables or items.
 func (t *trial) compareCount(r *run, e expectation) (kind, string) {
-	v := e.view
-	before, got, want := countOf(v.values(&t.beforeBusy)), countOf(v.values(r)), countOf(e.wantValues)
+	f := e.fact
+	before, got, want := countOf(f.values(&t.beforeJobRun)), countOf(f.values(r)), countOf(e.wantValues)
 	noun := "row"
-	if v.command != "" {
+	if f.command != "" {
 		noun = "item"
 	}
-	summary := fmt.Sprintf("%s in %s, and not %d", counted(got, noun), v.table, want)
+	summary := fmt.Sprintf("%s in %s, and not %d", counted(got, noun), f.table, want)
 	switch {
 	case got < want && t.job.sendsRequest && !t.calledAny(r): // the client got an error or no reply: it can retry
 		return noProblem, ""
-	case got < want && v.table == "":
+	case got < want && f.table == "":
 		return lost, fmt.Sprintf("%s, and not %d", counted(got, "table"), want)
 	case got < want:
 		return lost, summary
-	case v.table == "":
+	case f.table == "":
 		return noProblem, ""
 	case before > want: // the worker removes it when the work is done
-		return stuck, fmt.Sprintf("%s not removed from %s", counted(got-want, noun), v.table)
+		return stuck, fmt.Sprintf("%s not removed from %s", counted(got-want, noun), f.table)
 	}
 	return twice, summary
 }
@@ -163,22 +164,22 @@ var failedStatus = regexp.MustCompile(`(?i)fail|error|dead|cancel|abandon|reject
 
 // compareColumn judges wrong values in a column.
 func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, string) {
-	v, got := e.view, e.view.values(r)
+	f, got := e.fact, e.fact.values(r)
 	text := check.Text(got)
 	if wrong := without(got, e.wantValues); len(wrong) == 1 {
 		text = check.Text(wrong[0])
 	}
 	switch {
-	case overshot(v.values(&t.beforeBusy), e.wantValues, got):
-		return twice, fmt.Sprintf("%s of %s is %s, and not %s", v.column, v.table, text, check.Text(e.wantValues[0]))
+	case overshot(f.values(&t.beforeJobRun), e.wantValues, got):
+		return twice, fmt.Sprintf("%s of %s is %s, and not %s", f.column, f.table, text, check.Text(e.wantValues[0]))
 	case failedStatus.MatchString(text) && mayGiveUp: // nothing was done, and the worker says so
 		return noProblem, ""
 	case failedStatus.MatchString(text):
-		return lost, fmt.Sprintf("%s, and the %s says %s", t.effectSummary(r), strings.TrimSuffix(v.table, "s"), text)
-	case v.table == t.table:
+		return lost, fmt.Sprintf("%s, and the %s says %s", t.effectSummary(r), strings.TrimSuffix(f.table, "s"), text)
+	case f.table == t.jobTable:
 		return stuck, fmt.Sprintf("%s stays %s", t.oneJob(), text)
 	}
-	return stuck, fmt.Sprintf("%s of %s stays %s", v.column, v.table, text)
+	return stuck, fmt.Sprintf("%s of %s stays %s", f.column, f.table, text)
 }
 
 // overshot reports whether a number, such as a balance, has overshot its expected change.
@@ -200,7 +201,7 @@ func overshot(before, want, got []any) bool {
 // doesHang reports whether the worker, which normally exits, keeps running and has changed nothing since the fault. It
 // may still have polled, reconnected, or been refused.
 func (o *outcome) doesHang() bool {
-	if !slices.Contains(o.normal.ended, o.worker) || o.kills || o.twoWorkers || o.lateCommit || !o.reached() {
+	if !slices.Contains(o.baseline.ended, o.worker) || o.kills || o.twoWorkers || o.lateCommit || !o.reached() {
 		return false
 	}
 	for _, worker := range o.run.result.Workers {
@@ -230,16 +231,16 @@ func (o *outcome) reached() bool {
 
 // calledAny reports whether a run made any expected call.
 func (t *trial) calledAny(r *run) bool {
-	return slices.ContainsFunc(t.normal.expected, func(e expectation) bool {
+	return slices.ContainsFunc(t.baseline.expected, func(e expectation) bool {
 		return e.call != "" && r.effects(e.call) > 0
 	})
 }
 
 // effectSummary describes what reached a service, such as 1 charge.
 func (t *trial) effectSummary(r *run) string {
-	for _, each := range t.normal.expected {
+	for _, each := range t.baseline.expected {
 		if each.call != "" {
-			return counted(r.effects(each.call), t.noun(each.call)) + " arrived"
+			return counted(r.effects(each.call), t.callNoun(each.call)) + " arrived"
 		}
 	}
 	return "it was done"

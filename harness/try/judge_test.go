@@ -17,7 +17,7 @@ var ordered = []fault.Event{
 }
 
 func lostReply(kind kind, after ...fault.Event) *outcome {
-	o := &outcome{verdict: verdict{kind: kind}, normal: baseline{ended: []string{"w"}}, plannedFault: plannedFault{
+	o := &outcome{verdict: verdict{kind: kind}, baseline: baseline{ended: []string{"w"}}, plannedFault: plannedFault{
 		point: point{worker: "w", event: "POST /orders", nth: 1}, faultType: faultType{phase: fault.Reply, steps: sever},
 	}}
 	o.run.result = report.Result{
@@ -38,12 +38,12 @@ func TestCompare(t *testing.T) {
 		}
 		return run{tables: map[string]check.Table{"orders": table}, calls: map[string][]fakes.Record{}}
 	}
-	state := view{name: "orders_state", table: "orders", column: "state"}
-	rows := view{name: "orders", table: "orders"}
-	shop := &trial{table: "orders", unit: "order", loaded: &scenario.System{}, beforeBusy: orders("new")}
-	shop.normal.expected = []expectation{
+	state := fact{name: "orders_state", table: "orders", column: "state"}
+	rows := fact{name: "orders", table: "orders"}
+	shop := &trial{jobTable: "orders", jobNoun: "order", loaded: &scenario.System{}, beforeJobRun: orders("new")}
+	shop.baseline.expected = []expectation{
 		{call: "shop.charge", wantEffects: 1},
-		{view: rows, wantValues: []any{int64(1)}}, {view: state, wantValues: []any{"paid"}},
+		{fact: rows, wantValues: []any{int64(1)}}, {fact: state, wantValues: []any{"paid"}},
 	}
 	states := func(all ...any) []any { return all }
 	for name, each := range map[string]struct {
@@ -51,19 +51,20 @@ func TestCompare(t *testing.T) {
 		states  []any
 		want    verdict
 	}{
-		"all is well":      {1, states("paid"), verdict{}},
-		"charged twice":    {2, states("paid"), verdict{twice, "shop.charge", "1 order, 2 calls", ""}},
-		"never charged":    {0, states("paid"), verdict{lost, "shop.charge", "1 order, no call to shop", ""}},
-		"never marked":     {1, states("new"), verdict{stuck, "orders_state", "1 order stays new", ""}},
-		"charged, says no": {1, states("failed"), verdict{lost, "orders_state", "1 call arrived, and the order says failed", ""}},
-		"failed, says so":  {0, states("failed"), verdict{subject: "orders_state"}},
-		"a row too many":   {1, states("paid", "paid"), verdict{twice, "orders", "2 rows in orders, and not 1", ""}},
+		"all is well":   {1, states("paid"), verdict{}},
+		"charged twice": {2, states("paid"), verdict{twice, "shop.charge", "1 order, 2 calls", ""}},
+		"never charged": {0, states("paid"), verdict{lost, "shop.charge", "1 order, no call to shop", ""}},
+		"never marked":  {1, states("new"), verdict{stuck, "orders_state", "1 order stays new", ""}},
+		"charged, says no": {1, states("failed"),
+			verdict{lost, "orders_state", "1 call arrived, and the order says failed", ""}},
+		"failed, says so": {0, states("failed"), verdict{subject: "orders_state"}},
+		"a row too many":  {1, states("paid", "paid"), verdict{twice, "orders", "2 rows in orders, and not 1", ""}},
 	} {
 		after := orders(each.states...)
 		for range each.charges {
 			after.calls["shop"] = append(after.calls["shop"], fakes.Record{Call: "charge", Accepted: true})
 		}
-		if got := shop.compare(&after, "shop.charge", shop.normal.expected); got != each.want {
+		if got := shop.compare(&after, "shop.charge", shop.baseline.expected); got != each.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, each.want)
 		}
 	}
@@ -71,35 +72,35 @@ func TestCompare(t *testing.T) {
 
 func TestImmediateRetryIsDetected(t *testing.T) {
 	t.Parallel()
-	looks := fault.Event{
+	emptyPoll := fault.Event{
 		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "select jobs", Idle: true,
 	}
 	fails := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "update jobs"}
-	if !lostReply(twice, looks, ordered[0]).isRepeatedAtOnce() {
-		t.Error("it repeats the call after a look for work: want at once")
+	if !lostReply(twice, emptyPoll, ordered[0]).isRepeatedAtOnce() {
+		t.Error("it repeats the call after an empty poll: want at once")
 	}
 	if lostReply(twice, fails, ordered[0]).isRepeatedAtOnce() {
 		t.Error("it repeats the call after it saved that it failed: want not at once")
 	}
-	onOne := lostReply(twice, fails, ordered[0])
-	for i := range onOne.run.result.History[:3] {
-		onOne.run.result.History[i].Session = 7
+	oneConnection := lostReply(twice, fails, ordered[0])
+	for i := range oneConnection.run.result.History[:3] {
+		oneConnection.run.result.History[i].Session = 7
 	}
-	if !onOne.isRepeatedAtOnce() {
+	if !oneConnection.isRepeatedAtOnce() {
 		t.Error("it had sent more over the connection that broke, and repeats the call: want at once")
 	}
 }
 
-func TestSilentWorkerThatNeverExitsCountsAsHung(t *testing.T) {
+func TestWorkerThatChangesNothingAndNeverExitsHangs(t *testing.T) {
 	t.Parallel()
 	reads := fault.Event{
 		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "select jobs", Access: fault.Reads,
 	}
-	wants := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "insert steps"}
-	refused := wants
+	inserts := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "insert steps"}
+	refused := inserts
 	refused.Phase, refused.ErrorCode = fault.Reply, "23505"
-	cleared := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply, Label: "exit"}
-	if !lostReply(noProblem, reads, wants, refused, cleared).doesHang() {
+	endedByLostreply := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply, Label: "exit"}
+	if !lostReply(noProblem, reads, inserts, refused, endedByLostreply).doesHang() {
 		t.Error("it only reads, is refused, and does not end: want that it hangs")
 	}
 	if lostReply(noProblem, ordered...).doesHang() {
@@ -125,17 +126,17 @@ func TestExactlyOnceTrustsTheKeysOfReadyMadeServices(t *testing.T) {
 
 func TestChargedButFailedJobIsLostEvenWithoutLaterCalls(t *testing.T) {
 	t.Parallel()
-	shop := &trial{table: "orders", unit: "order", loaded: &scenario.System{}}
-	shop.normal.expected = []expectation{
+	shop := &trial{jobTable: "orders", jobNoun: "order", loaded: &scenario.System{}}
+	shop.baseline.expected = []expectation{
 		{call: "shop.charge", wantEffects: 1}, {call: "shop.ship", wantEffects: 1},
-		{view: view{table: "orders", column: "state"}, wantValues: []any{"paid"}},
+		{fact: fact{table: "orders", column: "state"}, wantValues: []any{"paid"}},
 	}
-	o := &outcome{plannedFault: plannedFault{point: point{event: "shop.charge"}}, normal: shop.normal, run: run{
+	o := &outcome{plannedFault: plannedFault{point: point{event: "shop.charge"}}, baseline: shop.baseline, run: run{
 		complete: true,
 		tables:   map[string]check.Table{"orders": {Columns: []string{"state"}, Rows: [][]any{{"failed"}}}},
 		calls:    map[string][]fakes.Record{"shop": {{Call: "charge", Accepted: true}}},
 	}}
-	if got := shop.judge(o, shop.normal.expected); got.kind != lost {
+	if got := shop.judge(o, shop.baseline.expected); got.kind != lost {
 		t.Errorf("got %+v, want that the job is lost", got)
 	}
 }

@@ -27,7 +27,7 @@ func (t *trial) canCommitLate(ctx context.Context) (bool, error) {
 	if t.job.isEmpty() || t.job.sendsRequest || len(t.cronWorkers) > 0 {
 		return false, nil
 	}
-	threeJobs, err := t.baseline(ctx, extras{lateCommit: true})
+	threeJobs, err := t.baselineWith(ctx, extras{lateCommit: true})
 	if errors.As(err, new(NeedsInput)) {
 		return false, nil // for example, the second job would have the same name as the first
 	}
@@ -35,34 +35,51 @@ func (t *trial) canCommitLate(ctx context.Context) (bool, error) {
 	if t.job.command && t.commits == 0 {
 		return false, nil
 	}
-	differs := !slices.EqualFunc(threeJobs.expected, t.normal.expected, func(a, b expectation) bool {
+	differs := !slices.EqualFunc(threeJobs.expected, t.baseline.expected, func(a, b expectation) bool {
 		return a.text == b.text
 	})
 	return differs, err
 }
 
 // addTwoJobs adds two more jobs. If late is true, the first is committed after the second.
-func (t *trial) addTwoJobs(write writer, late bool, waitForRest func()) {
-	add := "  - run: {program: " + jobProgram + "}"
+func (t *trial) addTwoJobs(w *scenarioWriter, late bool) {
+	add := "run: {program: " + jobProgram + "}"
 	if !t.job.command {
-		add = "  - sql: {run: " + scalar(strings.Join(t.job.sql, ";\n")) + "}"
+		add = "sql: {run: " + scalar(strings.Join(t.job.sql, ";\n")) + "}"
 	}
 	switch {
 	case !late:
-		write("%s", add)
-		waitForRest()
-		write("%s", add)
+		w.item("%s", add)
+		w.waitForAll()
+		w.item("%s", add)
 	case t.job.command:
-		write("  - start: {program: %s, as: %s}", jobProgram, earlyName)
-		write("  - breakpoint: {worker: %s, event: %s, nth: %d, phase: request}", earlyName, fault.CommitName, t.commits)
-		write("  - start: {program: %s, as: %s}", jobProgram, secondWorker(earlyName))
-		write("  - wait: {worker: %s, rest: true}", secondWorker(earlyName))
-		waitForRest()
-		write("  - release: {worker: %s}", earlyName)
+		w.item("start: {program: %s, as: %s}", jobProgram, earlyName)
+		w.item("breakpoint: {worker: %s, event: %s, nth: %d, phase: request}", earlyName, fault.CommitName, t.commits)
+		w.item("start: {program: %s, as: %s}", jobProgram, secondWorker(earlyName))
+		w.waitFor(secondWorker(earlyName))
+		w.waitForAll()
+		w.item("release: {worker: %s}", earlyName)
 	default:
-		write("  - sql: {session: %s, run: %s}", earlyName, scalar("begin;\n"+strings.Join(t.job.sql, ";\n")))
-		write("%s", add)
-		waitForRest()
-		write("  - sql: {session: %s, run: commit}", earlyName)
+		w.item("sql: {session: %s, run: %s}", earlyName, scalar("begin;\n"+strings.Join(t.job.sql, ";\n")))
+		w.item("%s", add)
+		w.waitForAll()
+		w.item("sql: {session: %s, run: commit}", earlyName)
 	}
+}
+
+// jobCommits counts the commits of the --job command in its last run. In its first run, it may also make its tables.
+func jobCommits(history []fault.Event) (commits int) {
+	latest := 0
+	for _, e := range history {
+		if e.Worker != jobProgram {
+			continue
+		}
+		if e.Incarnation > latest {
+			latest, commits = e.Incarnation, 0
+		}
+		if e.Phase == fault.Reply && e.Has(fault.CommitName) && !e.Idle && !e.FailedOrAwaitsSync() {
+			commits++
+		}
+	}
+	return commits
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/scenario"
 )
 
 // NeedsInput is the error of Run when it can't find something out by itself. Its text says what the caller must add.
@@ -21,24 +20,24 @@ func needsInputf(format string, arguments ...any) error {
 
 // learn finds out which services the workers call, what gives the workers something to do, and what they then do.
 func (t *trial) learn(ctx context.Context) error {
-	first, err := t.watchAll(ctx, job{})
+	first, err := t.runAndAddFakes(ctx, job{})
 	if err != nil {
 		return err
 	}
 	for i := range t.system.programs {
 		p := &t.system.programs[i]
-		p.serves = slices.Contains(first.serving, p.name)
-		t.job.sendsRequest = t.job.sendsRequest || p.serves && t.job.command
+		p.listens = slices.Contains(first.listening, p.name)
+		t.job.sendsRequest = t.job.sendsRequest || p.listens && t.job.command
 	}
 	if err := t.saveSystem(); err != nil {
 		return err
 	}
-	t.beforeQuiet = t.watch(ctx, job{})
+	t.beforeNoJobRun = t.runWithoutFault(ctx, job{}) // starts no worker
 	if err := t.checkSeededJobs(ctx, &first); err != nil {
 		return err
 	}
 	if t.job.isEmpty() && first.ranOnce() {
-		t.unit, t.busy = "run", first
+		t.jobNoun, t.jobRun = "run", first
 		return nil
 	}
 	if t.job.isEmpty() {
@@ -47,14 +46,14 @@ func (t *trial) learn(ctx context.Context) error {
 		}
 	}
 	if t.job.isEmpty() { // the workers get their work from a service, so they already had some
-		t.busy = first
+		t.jobRun = first
 	} else {
-		t.findQuiet(ctx, first)
-		if t.busy, err = t.watchAll(ctx, t.job); err != nil {
+		t.learnHeartbeats(ctx, first)
+		if t.jobRun, err = t.runAndAddFakes(ctx, t.job); err != nil {
 			return err
 		}
 	}
-	t.cronWorkers = t.busy.ended()
+	t.cronWorkers = t.jobRun.ended()
 	return nil
 }
 
@@ -65,42 +64,41 @@ func (r *run) ranOnce() bool {
 			return false
 		}
 	}
-	return len(pointsIn(r, &run{})) > 0
+	return len(r.points(nil)) > 0
 }
 
 // maxHosts bounds how often a run is repeated because a program called a new service.
 const maxHosts = 20
 
-// watchAll reruns the workers until each service that they call has a fake.
-func (t *trial) watchAll(ctx context.Context, work job) (run, error) {
+// runAndAddFakes runs the workers again and again, until each service that they call has a fake.
+func (t *trial) runAndAddFakes(ctx context.Context, work job) (run, error) {
 	for range maxHosts {
-		r := t.watch(ctx, work, t.workers()...)
+		r := t.runWithoutFault(ctx, work, t.workers()...)
 		if ctx.Err() != nil {
 			return r, context.Cause(ctx)
 		}
 		if problem := r.problem(); problem != "" {
 			return r, needsInputf("%s%s", problem, t.rowAdvice(problem))
 		}
-		system := t.current()
+		system := t.loadedSystem()
 		if err := t.addNewServices(&r); err != nil {
 			return r, err
 		}
-		if t.current() == system {
+		if t.loadedSystem() == system {
 			if name, lines := r.firstFailure(); name != "" {
-				return r, needsInputf("%s ended with an error, although there was no fault:\n  %s%s", name, strings.Join(lines, "\n  "),
-					cmp.Or(t.setupAdvice(lines), t.answerAdvice(&r, name)))
+				return r, needsInputf("%s ended with an error, although there was no fault:\n  %s%s", name,
+					strings.Join(lines, "\n  "), cmp.Or(t.setupAdvice(lines), t.answerAdvice(&r, name)))
 			}
 			return r, t.checkUntil(&r, work)
 		}
 	}
-	return run{}, needsInputf("it called more than %d addresses", maxHosts)
+	return run{}, needsInputf("your worker calls more than %d hosts, which is too many for `try`", maxHosts)
 }
 
 // valuesClause matches the values in a statement that adds a row.
 var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*\))$`)
 
-// rowAdvice asks for a row if the database refused the one from insert: try can't guess what a constraint or a trigger
-// wants.
+// rowAdvice asks for a row if the database refused ours: try can't guess what a constraint or a trigger wants.
 func (t *trial) rowAdvice(problem string) string {
 	if len(t.Jobs) > 0 || len(t.job.sql) == 0 || !strings.HasPrefix(problem, "sql: ") {
 		return ""
@@ -109,8 +107,8 @@ func (t *trial) rowAdvice(problem string) string {
 	for _, each := range t.job.sql {
 		statements = append(statements, valuesClause.ReplaceAllString(each, " values (…)"))
 	}
-	return fmt.Sprintf("\nlostreply could not generate a row for table %s. Say how to add one:\n  --job \"%s\"", t.table,
-		strings.Join(statements, "; "))
+	return fmt.Sprintf("\nlostreply could not generate a row for table %s. Say how to add one:\n  --job \"%s\"",
+		t.jobTable, strings.Join(statements, "; "))
 }
 
 // noTable matches PostgreSQL's error for a table that does not exist.
@@ -129,12 +127,12 @@ func (t *trial) answerAdvice(r *run, worker string) string {
 		if e.Worker != worker || e.Kind != fault.Call || len(e.Names) == 0 {
 			continue
 		}
-		service, _, _ := strings.Cut(e.Names[0], ".")
-		if slices.Contains(scenario.ReadyMadeNames(), service) {
+		service := serviceOf(e.Names[0])
+		if isReadyMade(service) {
 			break
 		}
-		return fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the answer? Give them:\n"+
-			"  --answer '%s={\"…\": …}'", t.current().ServiceName(service), idInPath.ReplaceAllString(e.Label, "/{id}$2"))
+		return fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
+			"  --answer '%s={\"…\": …}'", t.loadedSystem().ServiceName(service), pathPattern(e.Label))
 	}
 	return ""
 }

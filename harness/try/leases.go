@@ -41,11 +41,11 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 				return err
 			}
 			if o == nil {
-				o = &outcome{verdict: verdict{kind: inconclusive, doubt: "it was interrupted before the retry with more time"}}
+				o = &outcome{verdict: inconclusiveBecause("it was interrupted before the retry with more time")}
 			}
 			if key, failed := t.parkedJobKey(&o.run); o.hasWorkLeft() && key != "" && !failed {
-				o.verdict = verdict{kind: inconclusive, doubt: "the job waits in the Redis key " + key + ". lostreply can't move " +
-					"your worker's own clock: shorten its retry delay or lease to under a minute for this test"}
+				o.verdict = inconclusiveBecause("the job waits in the Redis key " + key + ". lostreply can't move " +
+					"your worker's own clock: shorten its retry delay or lease to under a minute for this test")
 			}
 			for _, each := range sameState {
 				original := each.plannedFault
@@ -58,18 +58,18 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 	return group.Wait()
 }
 
-// stateOf returns a key for the state of all expected calls and views after a fault.
+// stateOf returns a key for the state of all expected calls and facts after a fault.
 func (t *trial) stateOf(o *outcome) string {
 	parkedIn, _ := t.parkedJobKey(&o.run)
 	state := fmt.Sprint(o.twoWorkers, o.lateCommit, o.then, parkedIn)
 	if !o.kills && o.then.restarts == 0 { // the worker keeps running, and remembers what happened
 		state += fmt.Sprint(o.point, o.faultType.name)
 	}
-	for _, each := range t.normal.expected {
+	for _, each := range t.baseline.expected {
 		if each.call != "" {
 			state += fmt.Sprint(" ", o.run.effects(each.call))
 		} else {
-			state += " " + check.Text(each.view.values(&o.run))
+			state += " " + check.Text(each.fact.values(&o.run))
 		}
 	}
 	return state
@@ -88,17 +88,17 @@ func (t *trial) mayStillWork(r *run) bool {
 		return false
 	}
 	return len(r.statements) == 0 || r.changedSinceAdvance() ||
-		slices.ContainsFunc(t.normal.expected, func(e expectation) bool {
-			return e.call == "" && !same(e.wantValues, e.view.values(r)) && !r.queriedAllTimestamps(e.view)
+		slices.ContainsFunc(t.baseline.expected, func(e expectation) bool {
+			return e.call == "" && !same(e.wantValues, e.fact.values(r)) && !r.queriedAllTimestamps(e.fact)
 		})
 }
 
-// queriedAllTimestamps reports whether workers have queried a view's rows by each of their timestamp columns since the
+// queriedAllTimestamps reports whether workers have queried a fact's rows by each of their timestamp columns since the
 // clock moved. Some libraries keep the timestamps in other tables, which track live workers. It is false for Redis,
 // where the conditions are unknown.
-func (r *run) queriedAllTimestamps(v view) bool {
-	return v.command == "" && r.queriedBy(v.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
-		return (c.table == v.table || bookkeepingTable.MatchString(c.table)) &&
+func (r *run) queriedAllTimestamps(f fact) bool {
+	return f.command == "" && r.queriedBy(f.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
+		return (c.table == f.table || bookkeepingTable.MatchString(c.table)) &&
 			r.hasTimestamps(c) && !r.queriedBy(c.table, c.name)
 	})
 }
@@ -108,7 +108,7 @@ func (r *run) queriedAllTimestamps(v view) bool {
 func (r *run) changedSinceAdvance() bool {
 	requests := map[string]fault.Event{}
 	return slices.ContainsFunc(r.result.History, func(e fault.Event) bool {
-		key := e.Worker + " " + e.Label
+		key := workerAndLabel(e)
 		if e.Phase == fault.Request {
 			requests[key] = e
 			return false

@@ -15,7 +15,7 @@ import (
 // point is an event at which a fault can hurt: a call with an effect, or a write.
 type point struct {
 	worker        string
-	event         string // as a scenario names it: stripe.pay, commit, or what a statement does, such as "update orders"
+	event         string // as a scenario names it: "stripe.pay", "commit" or "update orders"
 	label         string // for display: POST /v1/payment_intents
 	nth           int    // of the worker's events with this name, from 1
 	isCall        bool   // a call to a service; otherwise a write
@@ -26,15 +26,13 @@ type point struct {
 // maxPointsPerEvent limits the points for each event name: more would show nothing new.
 const maxPointsPerEvent = 2
 
-// pointsIn returns the points of a run with work, in order. It omits events that also occur without work, such as
-// heartbeats.
-func pointsIn(busy, quiet *run) []point {
-	heartbeats := quiet.heartbeats()
+// points returns the points of a run in order, except at heartbeats.
+func (r *run) points(heartbeats map[string]bool) []point {
 	var points []point
 	counts := map[string]int{}
 	requests := map[string]fault.Event{} // the last request, by worker and label
-	for _, e := range busy.result.History {
-		key := e.Worker + " " + e.Label
+	for _, e := range r.result.History {
+		key := workerAndLabel(e)
 		if e.Phase == fault.Request {
 			requests[key] = e
 			continue
@@ -99,16 +97,16 @@ type plannedFault struct {
 
 // eventsAfter returns the events of the worker's first incarnation after the fault. It omits other requests on the
 // broken connection: they come before the fault in some runs, and after it in others.
-func (a plannedFault) eventsAfter(history []fault.Event) []fault.Event {
+func (f plannedFault) eventsAfter(history []fault.Event) []fault.Event {
 	events := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
-		return e.Worker != a.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
+		return e.Worker != f.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
 	})
 	count := 0
 	for i, e := range events {
-		if e.Phase == a.phase && nameOfEvent(e) == a.event {
+		if e.Phase == f.phase && nameOfEvent(e) == f.event {
 			count++
 		}
-		if count == a.nth {
+		if count == f.nth {
 			return slices.DeleteFunc(events[i+1:], func(next fault.Event) bool {
 				return next.Session != 0 && next.Session == e.Session
 			})
@@ -119,35 +117,35 @@ func (a plannedFault) eventsAfter(history []fault.Event) []fault.Event {
 
 // isRepeatedNext reports whether the same request came again right after the fault. If so, a client library retried it
 // without the worker's knowledge. To resend a mail, the library first sends other SMTP commands.
-func (a plannedFault) isRepeatedNext(history []fault.Event) bool {
-	for _, e := range a.eventsAfter(history) {
+func (f plannedFault) isRepeatedNext(history []fault.Event) bool {
+	for _, e := range f.eventsAfter(history) {
 		if !story.Reads(e.Label) || !strings.HasPrefix(nameOfEvent(e), scenario.MailName+".") {
-			return nameOfEvent(e) == a.event && e.Phase == fault.Request
+			return nameOfEvent(e) == f.event && e.Phase == fault.Request
 		}
 	}
 	return false
 }
 
-func (a plannedFault) rank() int {
-	if a.isCall {
-		return a.callRank
+func (f plannedFault) rank() int {
+	if f.isCall {
+		return f.callRank
 	}
-	return a.writeRank
+	return f.writeRank
 }
 
 // String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
-func (a plannedFault) String() string {
-	where := a.worker
-	if a.event != "" {
-		where += ", at " + a.event
+func (f plannedFault) String() string {
+	where := f.worker
+	if f.event != "" {
+		where += ", at " + f.event
 	}
-	if a.isCall {
-		where = a.worker + ", at " + a.label
+	if f.isCall {
+		where = f.worker + ", at " + f.label
 	}
-	if a.nth > 1 {
-		where += fmt.Sprintf(" (number %d)", a.nth)
+	if f.nth > 1 {
+		where += fmt.Sprintf(" (number %d)", f.nth)
 	}
-	return where + ": " + a.faultText()
+	return where + ": " + f.faultText()
 }
 
 // planFaults returns the faults to try at each point, the most harmful first. Within a transaction, only a second
@@ -155,9 +153,9 @@ func (a plannedFault) String() string {
 func planFaults(points []point) []plannedFault {
 	var all []plannedFault
 	for _, each := range points {
-		for _, how := range faultTypes() {
-			if !each.inTransaction || how.twoWorkers {
-				all = append(all, plannedFault{each, how})
+		for _, faultType := range faultTypes() {
+			if !each.inTransaction || faultType.twoWorkers {
+				all = append(all, plannedFault{each, faultType})
 			}
 		}
 	}
@@ -171,11 +169,11 @@ func planFaults(points []point) []plannedFault {
 var schemaStatement = regexp.MustCompile(`^(create|alter|drop|comment|grant|revoke|do|set) ?`)
 
 // redundancy is higher for a fault that is unlikely to show anything new. Such faults are tried later.
-func (a plannedFault) redundancy() int {
+func (f plannedFault) redundancy() int {
 	switch {
-	case !a.isCall && schemaStatement.MatchString(a.event):
+	case !f.isCall && schemaStatement.MatchString(f.event):
 		return 2
-	case a.nth > 1:
+	case f.nth > 1:
 		return 1
 	}
 	return 0

@@ -12,26 +12,26 @@ import (
 // bookkeepingTable, such as logs and locks, are skipped too.
 var bookkeepingKey = regexp.MustCompile(`(?i)event|meta|metric|marker|stalled|limit|(^|:)id$`)
 
-// redisViews returns the keys that the worker changes in the same way in two runs: a list's length, or a string's
+// redisFacts returns the keys that the worker changes in the same way in two runs: a list's length, or a string's
 // value.
-func redisViews(before, after, repeat *run) []view {
-	var lengths, values []view
+func redisFacts(before, after, repeat *run) []fact {
+	var lengths, values []fact
 	for _, key := range after.keys {
 		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
 		if bookkeepingKey.MatchString(key.Name) || bookkeepingTable.MatchString(suffix) || !hasKey(repeat, key) {
 			continue
 		}
-		v := view{name: nameFrom(key.Name, "_"), table: key.Name, command: key.CountCommand}
+		f := fact{name: nameFrom(key.Name, "_"), table: key.Name, command: key.CountCommand}
 		if key.CountCommand == "" {
-			v.command, v.column = "GET", "get"
+			f.command, f.column = "GET", "get"
 		}
-		if !v.changes(before, after, repeat) {
+		if !f.changes(before, after, repeat) {
 			continue
 		}
-		if v.column == "" {
-			lengths = append(lengths, v)
+		if f.column == "" {
+			lengths = append(lengths, f)
 		} else {
-			values = append(values, v)
+			values = append(values, f)
 		}
 	}
 	return append(lengths, values...)
@@ -49,7 +49,7 @@ func hasKey(r *run, key fixture.Key) bool {
 func (t *trial) parkedJobKey(r *run) (name string, failed bool) {
 	for _, key := range r.keys {
 		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
-		if key.CountCommand != "ZCARD" || hasKey(&t.busy, key) || bookkeepingKey.MatchString(suffix) {
+		if key.CountCommand != "ZCARD" || hasKey(&t.jobRun, key) || bookkeepingKey.MatchString(suffix) {
 			continue
 		}
 		if !failedStatus.MatchString(key.Name) && suffix != "archived" { // asynq's word

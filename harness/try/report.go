@@ -40,14 +40,13 @@ func (t *trial) reportFinding(o *outcome) error {
 	return err
 }
 
-// withoutHeartbeats returns a run's history with its heartbeats marked as idle: the events that also occur without
-// work.
+// withoutHeartbeats returns a run's history with its heartbeats marked as idle, so that the story omits them.
 func (t *trial) withoutHeartbeats(result *report.Result) []fault.Event {
 	programs := map[string]string{}
 	for _, worker := range result.Workers {
 		programs[worker.Name] = worker.Program
 	}
-	heartbeats := t.quiet.heartbeats()
+	heartbeats := t.noJobRun.heartbeats()
 	history := slices.Clone(result.History) // nothing is removed: the steps refer to events by their index
 	for i, e := range history {
 		history[i].Idle = e.Idle || heartbeats[programs[e.Worker]+" "+e.Label]
@@ -57,11 +56,11 @@ func (t *trial) withoutHeartbeats(result *report.Result) []fault.Event {
 
 // story is the story of a run. Its main lines are those that show the finding.
 func (t *trial) story(o *outcome, result *report.Result) []story.Line {
-	at := slices.IndexFunc(t.views, func(v view) bool { return v.name == o.subject })
+	at := slices.IndexFunc(t.facts, func(f fact) bool { return f.name == o.subject })
 	isMain := map[int]bool{} // by the events' sequence
 	for _, e := range result.History {
 		table, writes := story.Writes(e.Label)
-		isMain[e.Sequence] = e.Has(o.subject) || at >= 0 && writes && table == t.views[at].table
+		isMain[e.Sequence] = e.Has(o.subject) || at >= 0 && writes && table == t.facts[at].table
 	}
 	lines := result.Story()
 	for i, each := range lines {
@@ -70,8 +69,8 @@ func (t *trial) story(o *outcome, result *report.Result) []story.Line {
 	return lines
 }
 
-// draw writes a page with a picture of each finding, and returns its file.
-func (t *trial) draw() (string, error) {
+// writePictures writes a page with a picture of each finding, and returns its file.
+func (t *trial) writePictures() (string, error) {
 	name := filepath.Join(t.Folder, "report.html")
 	if len(t.findingRuns) == 0 {
 		_ = os.Remove(name) // if an earlier try wrote one, it shows findings that are gone
@@ -99,7 +98,8 @@ func (t *trial) report(all []*outcome) (Report, error) {
 		case noProblem:
 			t.countRepeats(each, r.Repeats)
 		case inconclusive:
-			r.Inconclusive = append(r.Inconclusive, strings.Replace(each.plannedFault.String(), ": ", ", ", 1)+": "+each.doubt)
+			what := strings.Replace(each.plannedFault.String(), ": ", ", ", 1) // readers split at the first colon
+			r.Inconclusive = append(r.Inconclusive, what+": "+each.reason)
 		default:
 			finding := t.findings[each.findingKey()]
 			if finding.Faults++; finding.Faults == 1 {
@@ -110,7 +110,7 @@ func (t *trial) report(all []*outcome) (Report, error) {
 	for _, each := range findings {
 		r.Findings = append(r.Findings, *each)
 	}
-	if files, _ := filepath.Glob(t.fileOf("*")); len(files) == 1 && len(all) > 0 {
+	if files, _ := filepath.Glob(t.fileOf("*")); len(files) == 1 && len(all) > 0 { // only system.yaml
 		_, err := t.writeScenario(all[0], "# `try` found no problem here. Keep this test to catch one later.\n")
 		return r, err
 	}
@@ -125,8 +125,9 @@ func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 		if number > 1 {
 			name = fmt.Sprintf("%s-%d", name, number)
 		}
-		text, file := signed(comment, t.scenarioText(name, t.title(o), o.plannedFault, o.then, o.normal.expected)), t.fileOf(name)
-		if existing, err := os.ReadFile(file); err == nil && string(existing) != text && !t.mayReplace(file, existing, text) {
+		file := t.fileOf(name)
+		text := signed(comment, t.scenarioText(name, t.title(o), o.plannedFault, o.then, o.baseline.expected))
+		if old, err := os.ReadFile(file); err == nil && string(old) != text && !t.mayReplace(file, old, text) {
 			continue
 		}
 		t.written[file] = true
@@ -141,7 +142,7 @@ func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 func (t *trial) countRepeats(o *outcome, counts map[string]int) {
 	for service, records := range o.run.calls {
 		if slices.ContainsFunc(records, func(r fakes.Record) bool { return r.Replayed }) {
-			counts[t.current().ServiceName(service)]++
+			counts[t.loadedSystem().ServiceName(service)]++
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -17,7 +18,7 @@ type followUp struct {
 	restarts     int    // how often to restart the worker after it crashes by itself
 	advanceClock bool   // the clock moves past every lease and delay, and the programs do what is due then
 	newWorker    bool   // after that, another worker starts
-	awaited      string // after that, the call or view that a timer of a worker may still complete
+	awaited      string // after that, the call or fact that a timer of a worker may still complete
 	mustRun      bool   // at the end, no worker may have crashed
 	mustEnd      bool   // the worker must end by itself, and nothing else is waited for
 }
@@ -25,111 +26,146 @@ type followUp struct {
 // clockAdvances are applied one after the other: a retry may come after a minute, or after a day.
 var clockAdvances = []string{"1h", "25h"}
 
-// scenarioText is the scenario of a fault and what follows it.
-func (t *trial) scenarioText(name, title string, a plannedFault, then followUp, expected []expectation) string {
-	var text strings.Builder
-	write := func(format string, arguments ...any) {
-		fmt.Fprintln(&text, t.restOrUntil(fmt.Sprintf(format, arguments...)))
+// scenarioWriter writes the YAML of a scenario.
+type scenarioWriter struct {
+	strings.Builder
+	running    []string // the workers that it has started
+	awaitUntil string   // with --until, the step that replaces each wait for rest
+}
+
+// item writes a step or a check.
+func (w *scenarioWriter) item(format string, arguments ...any) {
+	fmt.Fprintf(w, "  - "+format+"\n", arguments...)
+}
+
+func (w *scenarioWriter) start(program, as string) {
+	if !slices.Contains(w.running, as) {
+		w.running = append(w.running, as)
 	}
-	write("scenario: %s\ntitle: %s\nsystem: %s\nsteps:", name, scalar(title), t.system.name)
+	if program == as {
+		w.item("start: {program: %s}", program)
+	} else {
+		w.item("start: {program: %s, as: %s}", program, as)
+	}
+}
+
+// waitFor waits until a worker, or a YAML list of workers, has nothing more to do.
+func (w *scenarioWriter) waitFor(workers string) {
+	w.item("%s", cmp.Or(w.awaitUntil, "wait: {worker: "+workers+", rest: true}"))
+}
+
+func (w *scenarioWriter) waitForAll() { w.waitFor("[" + strings.Join(w.running, ", ") + "]") }
+
+// scenarioText is the scenario of a fault and what follows it.
+func (t *trial) scenarioText(name, title string, f plannedFault, then followUp, expected []expectation) string {
+	w := &scenarioWriter{}
+	if t.Until != "" {
+		w.awaitUntil = fmt.Sprintf("await: {fact: %s, matches: %q, within: %s}",
+			allDone, isTrue, untilTimeout(t.jobRun.result.Duration))
+	}
+	worker := cmp.Or(f.worker, t.workers()[0].name)
+	fmt.Fprintf(w, "scenario: %s\ntitle: %s\nsystem: %s\nsteps:\n", name, scalar(title), t.system.name)
+	t.writeStart(w)
+	t.writeFault(w, worker, f, then.restarts)
+	t.writeFollowUp(w, worker, then, expected)
+	if then.mustEnd {
+		w.WriteString("ends: now\n")
+	}
+	w.WriteString("expect:\n")
+	if then.mustEnd {
+		w.item("check: {worker: %s, ended: {exit: 0}, within: %s}", worker, exitTimeout)
+	}
+	for _, each := range expected {
+		w.item("check: %s", each.text)
+	}
+	return w.String()
+}
+
+// writeStart adds the job, and starts the workers.
+func (t *trial) writeStart(w *scenarioWriter) {
 	for _, text := range t.job.sql {
-		write("  - sql: {run: %s}", scalar(text))
+		w.item("sql: {run: %s}", scalar(text))
 	}
 	if t.job.command && !t.job.sendsRequest {
-		write("  - run: {program: %s}", jobProgram)
+		w.item("run: {program: %s}", jobProgram)
 	}
-	var running []string
-	start := func(program, as string) {
-		running = append(running, as)
-		if program == as {
-			write("  - start: {program: %s}", program)
-		} else {
-			write("  - start: {program: %s, as: %s}", program, as)
-		}
-	}
-	waitForRest := func() { write("  - wait: {worker: [%s], rest: true}", strings.Join(running, ", ")) }
 	for _, each := range t.workers() {
-		start(each.name, each.name)
+		w.start(each.name, each.name)
 	}
 	if t.job.sendsRequest {
-		write("  - start: {program: %s}", jobProgram)
+		w.item("start: {program: %s}", jobProgram)
 	}
-	worker := cmp.Or(a.worker, t.workers()[0].name)
-	if a.steps != nil {
+}
+
+// writeFault injects the fault. For a baseline, it adds the same workers and jobs without one.
+func (t *trial) writeFault(w *scenarioWriter, worker string, f plannedFault, restarts int) {
+	if f.steps != nil {
 		nth := ""
-		if a.nth > 1 {
-			nth = ", nth: " + strconv.Itoa(a.nth)
+		if f.nth > 1 {
+			nth = ", nth: " + strconv.Itoa(f.nth)
 		}
-		write("  - breakpoint: {worker: %s, event: %s%s, phase: %s}", worker, scalar(a.event), nth, a.phase)
-		a.steps(write, a)
+		w.item("breakpoint: {worker: %s, event: %s%s, phase: %s}", worker, scalar(f.event), nth, f.phase)
+		f.steps(w, worker)
 	}
-	if a.lateCommit {
-		t.addTwoJobs(write, a.isFault(), waitForRest)
+	if f.lateCommit {
+		t.addTwoJobs(w, f.isFault())
 	}
-	for range then.restarts {
-		write("  - check: {worker: %s, ended: {any: true}, within: 30s}\n  - start: {program: %s}", worker, worker)
+	for range restarts {
+		w.item("check: {worker: %s, ended: {any: true}, within: 30s}", worker)
+		w.start(worker, worker)
 	}
-	if a.twoWorkers {
-		if a.isFault() { // its steps have started the second one
-			running = append(running, secondWorker(worker))
-		} else {
-			waitForRest()
-			start(worker, secondWorker(worker))
+	if f.twoWorkers {
+		if !f.isFault() { // otherwise, its steps have started the second one
+			w.waitForAll()
+			w.start(worker, secondWorker(worker))
 		}
-		waitForRest()
-		start(worker, thirdWorker(worker))
+		w.waitForAll()
+		w.start(worker, thirdWorker(worker))
 	}
+}
+
+// writeFollowUp gives the workers the chance to finish the work.
+func (t *trial) writeFollowUp(w *scenarioWriter, worker string, then followUp, expected []expectation) {
 	if then.advanceClock {
 		for i, by := range clockAdvances {
-			waitForRest()
+			w.waitForAll()
 			// With rows, it also works for a worker that uses its own clock.
-			write("  - advance: {by: %s, rows: true} # leases and retry delays of up to %[1]s are over", by)
+			w.item("advance: {by: %s, rows: true} # leases and retry delays of up to %[1]s are over", by)
 			for _, each := range t.cronWorkers { // as cron would
-				start(each, fmt.Sprintf("%s-later-%d", each, i+1))
+				w.start(each, fmt.Sprintf("%s-later-%d", each, i+1))
 			}
 		}
 	}
 	if then.newWorker { // libraries look for abandoned jobs at start-up, and rarely afterwards
-		waitForRest()
-		start(worker, worker+"-new")
+		w.waitForAll()
+		w.start(worker, worker+"-new")
 	}
 	if then.awaited != "" {
-		waitForRest() // the timers begin only when the program is up
-	}
-	for _, each := range expected {
-		if then.awaited != "" && each.name() == then.awaited {
-			write("  - check: %s, within: %s}", strings.TrimSuffix(each.text, "}"), longestTimer)
+		w.waitForAll() // the timers begin only when the program is up
+		for _, each := range expected {
+			if each.name() == then.awaited {
+				w.item("check: %s, within: %s}", strings.TrimSuffix(each.text, "}"), longestTimer)
+			}
 		}
 	}
 	if then.mustRun || t.Until != "" && !then.mustEnd {
-		waitForRest()
+		w.waitForAll()
 	}
-	if then.mustEnd {
-		write("ends: now")
-	}
-	write("expect:")
-	if then.mustEnd {
-		write("  - check: {worker: %s, ended: {exit: 0}, within: %s}", worker, exitTimeout)
-	}
-	for _, each := range expected {
-		write("  - check: %s", each.text)
-	}
-	return text.String()
 }
 
 // runFault runs a fault and what follows it. The programs may call a service that they never called before, such as
 // an alert hook. That call is refused, which no real service would do. So runFault adds a fake for the service, and
 // starts over.
-func (t *trial) runFault(ctx context.Context, a plannedFault, then followUp) (r run, err error) {
+func (t *trial) runFault(ctx context.Context, f plannedFault, then followUp) (r run, err error) {
 	const name = "tried"
-	text := t.scenarioText(name, "what is left", a, then, t.normal.expected)
+	text := t.scenarioText(name, "what is left", f, then, t.baseline.expected)
 	for range maxHosts {
-		system := t.current()
+		system := t.loadedSystem()
 		s, err := scenario.LoadText(step.All(), t.fileOf(name), []byte(text), system)
 		if err != nil {
 			return run{}, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
 		}
-		s.Deadline, s.Heartbeats = stepTimeout, t.quiet.heartbeats()
+		s.Deadline, s.Heartbeats = stepTimeout, t.noJobRun.heartbeats()
 		if then.awaited != "" {
 			s.Deadline += longestTimer
 		}
@@ -140,7 +176,7 @@ func (t *trial) runFault(ctx context.Context, a plannedFault, then followUp) (r 
 			r.whyNoFake = err.Error()
 			break
 		}
-		if t.current() == system {
+		if t.loadedSystem() == system {
 			break
 		}
 	}

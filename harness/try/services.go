@@ -15,8 +15,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// addNewServices adds a fake for each service that has none yet and was called. If it adds any, current returns another
-// system from now on. Several runs may find the same service at the same time.
+// addNewServices adds a fake for each service that has none yet and was called. If it adds any, loadedSystem returns
+// another system from now on. Several runs may find the same service at the same time.
 func (t *trial) addNewServices(r *run) error {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
@@ -32,7 +32,8 @@ func (t *trial) addNewServices(r *run) error {
 		case call.IsRedis():
 			t.system.redis = true
 		case call.Distrust != "":
-			return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s", address, call.Distrust)
+			return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s",
+				address, call.Distrust)
 		case call.Installs() != "":
 			return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
 				"Run `%s` first, and try again", call.Host, call.Installs())
@@ -91,21 +92,30 @@ func (t *trial) serviceNamed(name, host string) *service {
 // idInPath matches an id in a path: it differs from call to call.
 var idInPath = regexp.MustCompile(`/(\d+|[0-9a-fA-F]{8}-[0-9a-fA-F-]{27}|[A-Za-z]+[_-][A-Za-z0-9]{6,})(/|$)`)
 
+// pathPattern turns /charges/17 into /charges/{id}.
+func pathPattern(path string) string { return idInPath.ReplaceAllString(path, "/{id}$2") }
+
+// serviceOf returns stripe for the call stripe.pay.
+func serviceOf(call string) string {
+	service, _, _ := strings.Cut(call, ".")
+	return service
+}
+
+func isReadyMade(service string) bool { return slices.Contains(scenario.ReadyMadeNames(), service) }
+
 // defaultKeyHeader is the header in which most services expect an idempotency key:
 // https://datatracker.ietf.org/doc/draft-ietf-httpapi-idempotency-key-header.
 const defaultKeyHeader = "Idempotency-Key"
 
 // add adds a call to a service, unless the service has it.
 func (s *service) add(method, path, key string, answers map[string]string) {
-	if key == "" && method != http.MethodGet && method != http.MethodHead {
-		key = defaultKeyHeader // the worker may send a key in later calls
-	}
-	added := call{
-		name: fakes.CallNameFor(path), method: method, path: idInPath.ReplaceAllString(path, "/{id}$2"), key: key,
-	}
 	if s.find(method, path) != nil {
 		return
 	}
+	if key == "" && method != http.MethodGet && method != http.MethodHead {
+		key = defaultKeyHeader // the worker may send a key in later calls
+	}
+	added := call{name: fakes.CallNameFor(path), method: method, path: pathPattern(path), key: key}
 	added.answer = cmp.Or(answers[method+" "+added.path], answers[method+" "+path])
 	for number := 2; slices.ContainsFunc(s.calls, func(c call) bool { return c.name == added.name }); number++ {
 		added.name = fmt.Sprintf("%s_%d", fakes.CallNameFor(path), number)
@@ -115,7 +125,7 @@ func (s *service) add(method, path, key string, answers map[string]string) {
 
 // find returns a call of the service, or nil.
 func (s *service) find(method, path string) *call {
-	path = idInPath.ReplaceAllString(path, "/{id}$2")
+	path = pathPattern(path)
 	at := slices.IndexFunc(s.calls, func(c call) bool { return c.method == method && c.path == path })
 	if at < 0 {
 		return nil
@@ -151,5 +161,10 @@ func serviceNameOf(call fixture.RefusedConnection) string {
 	if net.ParseIP(call.Host) != nil || len(parts) == 1 {
 		return nameFrom(hostOf(call), "_")
 	}
-	return nameFrom(parts[max(0, len(parts)-2)], "_")
+	return nameFrom(parts[len(parts)-2], "_")
+}
+
+// isUnknown reports whether a fake did not know a call. A call that was cut off by a crash does not count.
+func isUnknown(call fakes.Record) bool {
+	return call.Kind == fakes.StrayRecord && call.Outcome != fakes.OutcomeIncomplete
 }

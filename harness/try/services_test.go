@@ -17,7 +17,7 @@ func TestAnAnswerIsForAPathWithOrWithoutItsID(t *testing.T) {
 	}
 }
 
-func TestAQuestionAndItsCallHaveTheSameRef(t *testing.T) {
+func TestAReadAndItsWriteHaveTheSameRef(t *testing.T) {
 	t.Parallel()
 	records := []fakes.Record{
 		{Kind: fakes.ReadRecord, Method: "GET", Path: "/messages", Fields: map[string]any{"tag": "receipt-1"}},

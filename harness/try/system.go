@@ -1,6 +1,7 @@
 package try
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -24,14 +25,14 @@ type system struct {
 	redis    bool // the programs use Redis
 	services []service
 	ignored  []string // addresses without a fake
-	facts    []fact
+	facts    []factEntry
 }
 
 // program is a program in system.yaml.
 type program struct {
 	name, command string
 	env           map[string]string
-	serves        bool // it listens on a port, and is ready when it does
+	listens       bool // it listens on a port, and is ready when it does
 }
 
 // service is a service that the programs call. Without calls, it is one that lostreply knows, such as Stripe.
@@ -46,17 +47,16 @@ type call struct {
 	answer                  string // the body, as JSON; if empty, the fake echoes the request's fields
 }
 
-// fact is a fact in system.yaml. Its source is "sql: …" or "redis: …".
-type fact struct{ name, source string }
+// factEntry is a fact as system.yaml has it. Its source is "sql: …" or "redis: …".
+type factEntry struct{ name, source string }
 
-// text is the content of system.yaml.
 func (s *system) text() string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
 	write("%s\nsystem: %s\n\nprograms:", generatedHeader, scalar(s.name))
 	for _, each := range s.programs {
 		extra := ""
-		if each.serves {
+		if each.listens {
 			extra = ", ready: {listens: true}, host: " + scalar(each.name)
 		}
 		write("  %s: {command: %s, folder: %s%s%s}",
@@ -173,4 +173,50 @@ func scalar(text string) string {
 		panic(err) // encoding a string can't fail
 	}
 	return strings.TrimSuffix(string(encoded), "\n")
+}
+
+// loadedSystem is the system as it is known now. It is replaced when the workers call a new service.
+func (t *trial) loadedSystem() *scenario.System {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	return t.loaded
+}
+
+// saveSystem writes system.yaml, and loads it.
+func (t *trial) saveSystem() (err error) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.loaded, err = t.system.save(t.Folder)
+	return err
+}
+
+// initSystem fills in the system from the options.
+func (t *trial) initSystem() error {
+	workDir, err := os.Getwd()
+	folder, absErr := filepath.Abs(t.Folder)
+	if err = cmp.Or(err, absErr); err == nil {
+		t.system.workDir, err = filepath.Rel(folder, workDir)
+	}
+	if err != nil {
+		return fmt.Errorf("locate the worker's folder: %w", err)
+	}
+	t.system.name = nameFrom(filepath.Base(workDir), "-")
+	if t.Setup != "" {
+		t.system.setup = true
+		t.system.programs = append(t.system.programs, program{name: setupProgram, command: t.Setup})
+	}
+	for _, each := range t.Programs {
+		t.system.programs = append(t.system.programs, program{name: each.Name, command: each.Command, env: each.Env})
+	}
+	for _, each := range t.Jobs {
+		t.parseJob(each)
+		t.jobNoun = "job"
+	}
+	for _, name := range scenario.ReadyMadeNames() {
+		t.system.services = append(t.system.services, service{name: name})
+	}
+	if t.Until != "" {
+		t.system.facts = []factEntry{{allDone, "sql: " + scalar(t.Until)}}
+	}
+	return nil
 }

@@ -3,7 +3,6 @@ package try
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -27,19 +26,6 @@ func untilTimeout(took time.Duration) time.Duration {
 	return (factor * took).Truncate(step) + step
 }
 
-// waitForRestStep matches a step that waits until workers rest.
-var waitForRestStep = regexp.MustCompile(`wait: \{worker: .*, rest: true\}`)
-
-// restOrUntil returns a step of a scenario. With --until, a wait for rest becomes a wait for that query.
-func (t *trial) restOrUntil(step string) string {
-	if t.Until == "" {
-		return step
-	}
-	await := fmt.Sprintf("await: {fact: %s, matches: %q, within: %s}",
-		allDone, isTrue, untilTimeout(t.busy.result.Duration))
-	return waitForRestStep.ReplaceAllLiteralString(step, await)
-}
-
 const (
 	// restlessAfter is how long a worker may repeat the same things without coming to rest, before try says so.
 	restlessAfter = 12 * time.Second
@@ -56,7 +42,7 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 			restless.Store(&repeated)
 			return true
 		}
-		t.sayRestless.Do(func() {
+		t.restlessNotice.Do(func() {
 			t.say("your worker repeats `%s`: waiting up to %.0f s for it to end or to look for work.\n"+
 				"       If it never does, give a query that is true once the work is done:  --until 'select …'",
 				repeated, stepTimeout.Seconds())
@@ -116,9 +102,9 @@ func (t *trial) checkUntil(r *run, work job) error {
 	return nil
 }
 
-// untilExample is an example of --until, for the table in which the workers look for work.
+// untilExample is an example of --until, for the table that the workers poll.
 func (t *trial) untilExample(r *run) string {
-	for _, table := range append([]string{t.table}, r.polledTables()...) {
+	for _, table := range append([]string{t.jobTable}, r.polledTables()...) {
 		at := slices.IndexFunc(r.columns, func(c column) bool { return c.table == table && c.isStatus() })
 		switch {
 		case at < 0:

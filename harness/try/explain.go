@@ -9,6 +9,7 @@ import (
 
 	"lostreply/harness/fault"
 	"lostreply/harness/scenario"
+	"lostreply/harness/story"
 )
 
 // isRepeatedAtOnce reports whether a call or a statement was done twice because it was repeated at once, after a lost
@@ -51,7 +52,7 @@ func (t *trial) scenarioName(o *outcome) string {
 	}
 	subject := cmp.Or(o.subject, o.worker)
 	if o.kind == noProblem {
-		subject = t.unit
+		subject = t.jobNoun
 	}
 	return nameFrom(subject, "-") + suffixes[o.kind] + o.nameQualifier()
 }
@@ -74,7 +75,7 @@ func (t *trial) title(o *outcome) string {
 func (t *trial) headline(o *outcome) string {
 	switch o.kind {
 	case twice:
-		if call, ok := t.current().Call(o.subject); ok && len(call.Says) == 2 {
+		if call, ok := t.loadedSystem().Call(o.subject); ok && len(call.Says) == 2 {
 			return strings.ToUpper(call.Says[1]) + " TWICE"
 		}
 		return "DONE TWICE"
@@ -91,9 +92,9 @@ const mailTwiceOrNever = "a mail server can't detect a repeat, so after a crash 
 
 // explain says why it went wrong, and what to change; empty if no rule applies.
 func (t *trial) explain(o *outcome) (why, fix string) {
-	unit := t.unit
-	if unit == "run" { // the advice is about the run's items: after a crash, the run itself is new
-		unit = "job"
+	job := t.jobNoun
+	if job == "run" { // the advice is about the run's items: after a crash, the run itself is new
+		job = "job"
 	}
 	if o.lateCommit && o.hasWorkLeft() {
 		return "a job gets its id before it is committed, and the worker looks only for higher ids than it has seen",
@@ -103,12 +104,12 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "the reply was lost, and a client library or a driver repeated the request at once",
 			"let it retry only idempotent requests: look for a setting, or a newer version"
 	}
-	service, _, _ := strings.Cut(o.subject, ".")
-	serviceName := t.current().ServiceName(service)
-	call, isCall := t.current().Call(o.subject)
+	service := serviceOf(o.subject)
+	serviceName := t.loadedSystem().ServiceName(service)
+	call, isCall := t.loadedSystem().Call(o.subject)
 	if o.kind == lost && isCall && o.event == o.subject && !o.kills && !o.twoWorkers {
 		return "the call failed, but the worker ignored the error",
-			"save the " + unit + " as done only if the call succeeds, and otherwise retry later"
+			"save the " + job + " as done only if the call succeeds, and otherwise retry later"
 	}
 	if o.kind == lost && o.server != "" && strings.Contains(o.event, "pop") && o.phase == fault.Reply {
 		return o.server + " removed the job when it handed it out, and the worker never got it",
@@ -119,11 +120,11 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 			"if a missing mail is worse than a second one, mark it as sent only after sending; if not, delete this test"
 	}
 	if o.kind == lost && isCall {
-		return "the " + unit + " is saved, but nothing in the database shows that the call is still pending",
+		return "the " + job + " is saved, but nothing in the database shows that the call is still pending",
 			"save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards"
 	}
 	if t.isStuckMidway(o) {
-		return "the " + unit + " is marked before the work is done, and nothing picks it up if the worker dies",
+		return "the " + job + " is marked before the work is done, and nothing picks it up if the worker dies",
 			"find jobs that stay in this state too long, and retry them if that is safe"
 	}
 	accepted := o.run.accepted(o.subject)
@@ -131,49 +132,50 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "", ""
 	}
 	key, nextKey := accepted[0].Key, accepted[1].Key
-	honoursKeys := call.Key != nil && slices.Contains(scenario.ReadyMadeNames(), service) // unknown for other services
+	honoursKeys := call.Key != nil && isReadyMade(service) // unknown for other services
 	switch {
 	case o.twoWorkers && key == "" && accepted[0].Worker != accepted[1].Worker && !honoursKeys:
-		return "both workers took the same " + unit,
+		return "both workers took the same " + job,
 			"claim it in one statement that only one worker can win, such as select … for update skip locked"
 	case service == scenario.MailName:
 		return mailTwiceOrNever,
 			"if a second mail is worse than a missing one, mark it as sent before sending; if not, delete this test"
 	case key == "" && !honoursKeys:
 		return "nothing tells " + serviceName + " that it is the same call",
-			"if it takes idempotency keys, build one from the " + unit + "'s id; if not, ask it whether the call " +
+			"if it takes idempotency keys, build one from the " + job + "'s id; if not, ask it whether the call " +
 				"succeeded before you retry"
 	case key == "":
 		return "the call has no idempotency key, so " + serviceName + " can't detect the repeat",
-			"send a key built from the " + unit + "'s id"
+			"send a key built from the " + job + "'s id"
 	case key == nextKey:
 		return "the call was repeated with the same key, but with --exactly-once that counts as a second one",
 			"ask " + serviceName + " whether the call succeeded before you retry"
 	}
-	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", serviceName, t.noun(o.subject)),
-		"build the key from the " + unit + "'s id, so each attempt sends the same one"
+	return fmt.Sprintf("each attempt has its own key, so %s sees two %ss", serviceName, t.callNoun(o.subject)),
+		"build the key from the " + job + "'s id, so each attempt sends the same one"
 }
 
 // isStuckMidway reports whether the job is stuck in a state other than its initial one.
 func (t *trial) isStuckMidway(o *outcome) bool {
-	return o.kind == stuck && slices.ContainsFunc(t.views, func(v view) bool {
-		known := append(v.values(&t.beforeBusy), v.values(&t.busy)...)
-		return v.name == o.subject && (v.table == t.table || t.unit == "run" && statusColumn.MatchString(v.column)) &&
-			v.column != "" && len(without(distinct(v.values(&o.run)), known)) > 0
+	return o.kind == stuck && slices.ContainsFunc(t.facts, func(f fact) bool {
+		known := append(f.values(&t.beforeJobRun), f.values(&t.jobRun)...)
+		isJobState := f.table == t.jobTable || t.jobNoun == "run" && statusColumn.MatchString(f.column)
+		return f.name == o.subject && isJobState && f.column != "" &&
+			len(without(distinct(f.values(&o.run)), known)) > 0
 	})
 }
 
 // oneJob is what the worker was given: 1 order.
-func (t *trial) oneJob() string { return "1 " + t.unit }
+func (t *trial) oneJob() string { return "1 " + t.jobNoun }
 
-// unitOf is the noun for a row of a table. ORMs have tables "Order" or "orders".
-func unitOf(table string) string {
+// rowNoun is the noun for a row of a table. ORMs have tables "Order" or "orders".
+func rowNoun(table string) string {
 	return strings.ToLower(strings.TrimSuffix(strings.ReplaceAll(table, `"`, ""), "s"))
 }
 
-// noun is the noun for a call: charge for "charges", and mail for "sends a mail".
-func (t *trial) noun(name string) string {
-	call, _ := t.current().Call(name)
+// callNoun is the noun for a call: charge for "charges", and mail for "sends a mail".
+func (t *trial) callNoun(name string) string {
+	call, _ := t.loadedSystem().Call(name)
 	if len(call.Says) != 2 {
 		return "call"
 	}
@@ -189,4 +191,38 @@ func counted(number int, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", number, noun)
+}
+
+// describeWork says what the worker does with its work: each thing once, in order.
+func (t *trial) describeWork() string {
+	var parts, tables []string
+	described, heartbeats := map[string]bool{}, t.noJobRun.heartbeats()
+	flushTables := func() {
+		if len(tables) > 0 {
+			parts = append(parts, "changes "+strings.Join(slices.Compact(slices.Sorted(slices.Values(tables))), " and "))
+			tables = nil
+		}
+	}
+	for _, e := range t.jobRun.result.History {
+		table, writes := story.Writes(e.Label)
+		switch {
+		case e.Phase != fault.Reply || e.Idle || described[e.Label] || heartbeats[workerAndLabel(e)]:
+		case e.Kind == fault.Call && !story.Reads(e.Label) && len(e.Names) > 0:
+			flushTables()
+			described[e.Label] = true
+			service := serviceOf(e.Names[0])
+			if call, _ := t.loadedSystem().Call(e.Names[0]); service == scenario.MailName && len(call.Says) > 0 {
+				parts = append(parts, call.Says[0])
+			} else {
+				parts = append(parts, fmt.Sprintf("calls %s at %s", e.Label, t.loadedSystem().ServiceName(service)))
+			}
+		case e.Server != "" && e.Access == fault.Changes:
+			flushTables()
+			parts, described[e.Label] = append(parts, story.RequestText(e)), true
+		case e.Kind == fault.Query && writes && !described[table]:
+			tables, described[table] = append(tables, table), true
+		}
+	}
+	flushTables()
+	return strings.Join(parts, ", then ")
 }

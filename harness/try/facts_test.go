@@ -13,10 +13,11 @@ func TestWorkerRegistryTableIsIgnored(t *testing.T) {
 		for i, state := range states {
 			rows[i] = []any{state}
 		}
-		return &run{tables: map[string]check.Table{"seen": {Columns: []string{"active"}, Rows: rows}}}
+		return &run{tables: map[string]check.Table{"starts": {Columns: []string{"active"}, Rows: rows}}}
 	}
-	number, active := view{table: "seen"}, view{table: "seen", column: "active"}
-	if started := with(true); !number.onlyRecordsStarts(with(), started, started) || !active.onlyRecordsStarts(with(), started, started) {
+	number, active := fact{table: "starts"}, fact{table: "starts", column: "active"}
+	if started := with(true); !number.onlyRecordsStarts(with(), started, started) ||
+		!active.onlyRecordsStarts(with(), started, started) {
 		t.Error("each start adds a row: want that the table is left out")
 	}
 	if !active.onlyRecordsStarts(with(), with(true), with(true, true)) {

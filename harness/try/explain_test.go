@@ -15,11 +15,12 @@ func TestWhy(t *testing.T) {
 	t.Parallel()
 	var mail scenario.Service
 	mail.Calls.Entries = []yaml.Entry[scenario.Call]{{Name: "send"}}
-	shop := &trial{unit: "order", loaded: &scenario.System{}}
+	shop := &trial{jobNoun: "order", loaded: &scenario.System{}}
 	shop.loaded.Services.Entries = []yaml.Entry[scenario.Service]{{Name: "mail", Value: mail}}
 	atCall := point{event: "mail.send", isCall: true}
 	atUpdate := point{event: "update orders"}
 	slow := faultType{phase: fault.Request, steps: startSecondWorker, twoWorkers: true}
+	kill := faultType{steps: killAndRestart, kills: true}
 	for name, each := range map[string]struct {
 		plannedFault plannedFault
 		kind         kind
@@ -29,7 +30,7 @@ func TestWhy(t *testing.T) {
 		"the call is lost": {plannedFault{atCall, faultType{steps: sever}}, lost, "", "the call failed"},
 		"the update is lost": {plannedFault{atUpdate, faultType{steps: sever}}, lost, "",
 			"nothing in the database shows that the call is still pending"},
-		"killed after the call": {plannedFault{atCall, faultType{steps: killAndRestart, kills: true}}, twice, "w", "nothing tells mail"},
+		"killed after the call": {plannedFault{atCall, kill}, twice, "w", "nothing tells mail"},
 		"two workers":           {plannedFault{atCall, slow}, twice, "w-2", "both workers took the same order"},
 		"one that timed out":    {plannedFault{atCall, slow}, twice, "w", "nothing tells mail"},
 		"a later one":           {plannedFault{atCall, faultType{steps: sever}}, twice, "w-new", "nothing tells mail"},

@@ -1,8 +1,10 @@
 package try
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,10 +35,7 @@ func columnsOf(rows check.Table) []column {
 		key, _ := row[5].(bool)
 		columns[i] = column{
 			table: text(0), name: text(1), category: text(2), typeName: text(3), needed: needed, key: key,
-			allowed: text(6), parent: text(8), parentColumn: text(9),
-		}
-		if columns[i].allowed == "" {
-			columns[i].allowed = text(7)
+			allowed: cmp.Or(text(6), text(7)), parent: text(8), parentColumn: text(9),
 		}
 	}
 	return columns
@@ -63,9 +62,9 @@ var samples = []struct{ name, value string }{
 	{"url", "https://example.com/"}, {"locale", "en"}, {"language", "en"}, {"timezone", "UTC"},
 }
 
-// insert returns the statements that add a row to a table. They first add a row to each empty table that it references.
-// Wanted holds the values that the worker filters by, by column.
-func insert(columns []column, table string, hasRows func(table string) bool, wanted map[string]string) []string {
+// insertStatements returns the statements that add a row to a table. They first add a row to each empty table that it
+// references. Wanted holds the values that the worker filters by, by column.
+func insertStatements(columns []column, table string, hasRows func(string) bool, wanted map[string]string) []string {
 	var statements, names, values []string
 	for _, each := range columns {
 		value, isWanted := wanted[strings.Trim(each.name, `"`)]
@@ -77,7 +76,7 @@ func insert(columns []column, table string, hasRows func(table string) bool, wan
 			value = literal(value)
 		case each.parent != "" && each.parent != table:
 			if !hasRows(each.parent) {
-				statements = append(statements, insert(columns, each.parent, hasRows, nil)...)
+				statements = append(statements, insertStatements(columns, each.parent, hasRows, nil)...)
 			}
 			value = fmt.Sprintf("(select %s from %s limit 1)", each.parentColumn, each.parent)
 		default:
@@ -123,3 +122,14 @@ func (c column) sample() string {
 }
 
 func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
+// hasSimpleType reports whether a column holds a string, an enum, a boolean or a number.
+func (c column) hasSimpleType() bool { return strings.Contains("SEBN", c.category) }
+
+// statusColumn matches the names of status columns.
+var statusColumn = regexp.MustCompile(`(?i)stat(e|us)$|phase$|stage$`)
+
+// isStatus reports whether a column holds a job's status. In added rows, only such columns count.
+func (c column) isStatus() bool {
+	return c.category == "E" || c.category == "B" || statusColumn.MatchString(strings.Trim(c.name, `"`))
+}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -22,7 +21,7 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// run holds the observations of one run.
+// run is what happened in one run of the workers, and what it left behind.
 type run struct {
 	result   report.Result
 	complete bool // all steps ran, and all fields below were read
@@ -36,9 +35,9 @@ type run struct {
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
 	keys    []fixture.Key          // of Redis
 
-	commits int                           // how often the --job command committed in its last run
-	serving []string                      // workers that listen on a port
-	wants   map[string]fixture.Conditions // what statements look for, by their labels
+	commits        int                           // how often the --job command committed in its last run
+	listening      []string                      // workers that listen on a port
+	pollConditions map[string]fixture.Conditions // the values that statements filter by, by label
 
 	statements []string // the statements since the timestamps were moved back, or since the start
 	advancedAt int      // the length of the history at that moment
@@ -54,11 +53,11 @@ const maxRows = 1000
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 	r := run{exactlyOnce: t.ExactlyOnce}
 	hooks := harness.Hooks{End: func(ctx context.Context, on *fixture.Fixture) error {
-		r.calls, r.refusedCalls, r.wants = on.Journals(), on.RefusedConnections(), on.PollConditions()
+		r.calls, r.refusedCalls, r.pollConditions = on.Journals(), on.RefusedConnections(), on.PollConditions()
 		r.statements, r.advancedAt = on.RecentStatements()
 		for _, worker := range on.Workers() {
 			if len(worker.Ports()) > 0 {
-				r.serving = append(r.serving, worker.Name)
+				r.listening = append(r.listening, worker.Name)
 			}
 		}
 		rows, err := on.Rows(ctx, columnsSQL)
@@ -83,56 +82,48 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 		return nil
 	}}
 	r.result = harness.RunScenario(ctx, t.shared, s, hooks)
-	latest := 0
-	for _, e := range r.result.History {
-		if e.Worker != jobProgram {
-			continue
-		}
-		if e.Incarnation > latest { // it may make its tables when it runs for the first time
-			latest, r.commits = e.Incarnation, 0
-		}
-		if e.Phase == fault.Reply && e.Has(fault.CommitName) && !e.Idle && !e.FailedOrAwaitsSync() {
-			r.commits++
-		}
-	}
+	r.commits = jobCommits(r.result.History)
 	r.result.History = slices.DeleteFunc(r.result.History, func(e fault.Event) bool { return e.Worker == jobProgram })
 	return r
 }
 
-// watch runs the programs without a fault until they have nothing more to do.
-func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
+// runWithoutFault runs the programs without a fault until they have nothing more to do.
+func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...program) run {
 	s := &scenario.Scenario{
-		ID: yaml.Text{Value: "watch"}, Title: "without a fault", System: t.current(), File: t.current().File,
-		Deadline: stepTimeout, DiscoveryOnly: true, Heartbeats: t.quiet.heartbeats(),
+		ID: yaml.Text{Value: "watch"}, Title: "without a fault", System: t.loadedSystem(), File: t.loadedSystem().File,
+		Deadline: stepTimeout, DiscoveryOnly: true, Heartbeats: t.noJobRun.heartbeats(),
+	}
+	add := func(kind string, action scenario.Action) {
+		s.Steps = append(s.Steps, scenario.Step{Kind: kind, Action: action})
 	}
 	for _, text := range work.sql {
-		s.Steps = append(s.Steps, scenario.Step{Kind: "sql", Action: &step.SQL{Run: text}})
+		add("sql", &step.SQL{Run: text})
 	}
-	addJob := scenario.Step{Kind: "run", Action: &step.Run{Program: yaml.Text{Value: jobProgram}}}
+	addJob := &step.Run{Program: yaml.Text{Value: jobProgram}}
 	if work.command && !work.sendsRequest {
-		s.Steps = append(s.Steps, addJob)
+		add("run", addJob)
 	}
 	var names scenario.Names
 	for _, each := range programs {
 		name := yaml.Text{Value: each.name}
 		names = append(names, name)
-		s.Steps = append(s.Steps, scenario.Step{Kind: "start", Action: &step.Start{Program: name}})
+		add("start", &step.Start{Program: name})
 	}
 	if work.command && work.sendsRequest && len(programs) > 0 {
-		s.Steps = append(s.Steps, addJob)
+		add("run", addJob)
 	}
 	var restless atomic.Pointer[string]
 	if len(names) > 0 {
-		s.Steps = append(s.Steps, scenario.Step{Kind: "wait", Action: t.untilRest(names, work, &restless)})
+		add("wait", t.untilRest(names, work, &restless))
 	}
 	if work.seeded {
 		var secondNames scenario.Names
 		for _, name := range names {
 			as := yaml.Text{Value: secondWorker(name.Value)}
 			secondNames = append(secondNames, as)
-			s.Steps = append(s.Steps, scenario.Step{Kind: "start", Action: &step.Start{Program: name, As: scenario.Names{as}}})
+			add("start", &step.Start{Program: name, As: scenario.Names{as}})
 		}
-		s.Steps = append(s.Steps, scenario.Step{Kind: "wait", Action: t.untilRest(secondNames, work, &restless)})
+		add("wait", t.untilRest(secondNames, work, &restless))
 	}
 	s.Prepare()
 	r := t.observe(ctx, s)
@@ -140,23 +131,6 @@ func (t *trial) watch(ctx context.Context, work job, programs ...program) run {
 		r.restless = *repeated
 	}
 	return r
-}
-
-// isUnknown reports whether a fake did not know a call. A call that was cut off by a crash does not count.
-func isUnknown(call fakes.Record) bool {
-	return call.Kind == fakes.StrayRecord && call.Outcome != fakes.OutcomeIncomplete
-}
-
-// heartbeats returns everything that the programs do in a run without work, by program and label.
-func (r *run) heartbeats() map[string]bool {
-	found := map[string]bool{}
-	for _, e := range r.result.History {
-		done := e.Phase == fault.Reply && e.Kind != fault.Exit && !e.Idle
-		if done && !e.Has(fault.CommitName) && !strings.HasPrefix(e.Label, "select") {
-			found[e.Worker+" "+e.Label] = true
-		}
-	}
-	return found
 }
 
 // problem says why a run did not finish; empty if it did.
@@ -173,45 +147,6 @@ func (r *run) problem() string {
 		}
 	}
 	return "the run had no result"
-}
-
-// pollLabel matches the label of a statement that may look for work, and the table in it.
-var pollLabel = regexp.MustCompile(`^(?:select|update|delete|with-\w+) (\S+)$`)
-
-// emptyReply matches a one-row reply that means "nothing", such as a count of 0.
-var emptyReply = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
-
-// emptyPollTable returns the table of an empty poll; empty for any other event.
-func emptyPollTable(e fault.Event) string {
-	found := pollLabel.FindStringSubmatch(e.Label)
-	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !emptyReply.MatchString(e.Text) {
-		return ""
-	}
-	return found[1]
-}
-
-// polledTables returns the tables that had empty polls, the most frequent first. They are named as in columns.
-func (r *run) polledTables() []string {
-	counts := map[string]int{}
-	var tables []string
-	for _, e := range r.result.History {
-		table := emptyPollTable(e)
-		if table == "" {
-			continue
-		}
-		if counts[table]++; counts[table] == 1 {
-			tables = append(tables, table)
-		}
-	}
-	slices.SortStableFunc(tables, func(a, b string) int { return counts[b] - counts[a] })
-	for i, table := range tables {
-		for _, known := range tablesOf(r.columns) {
-			if namesTable(known, table) {
-				tables[i] = known
-			}
-		}
-	}
-	return tables
 }
 
 // firstFailure is a program that ended with an error, and its last lines; empty if none did.
@@ -250,7 +185,7 @@ func (r *run) callsWithEffect() []string {
 // countsRepeats reports whether a call counts again if it is repeated with the same key. Ready-made services are known
 // to honour keys.
 func (r *run) countsRepeats(service string) bool {
-	return r.exactlyOnce && !slices.Contains(scenario.ReadyMadeNames(), service)
+	return r.exactlyOnce && !isReadyMade(service)
 }
 
 // accepted returns the records of a call that the service accepted, without repeats that do not count.

@@ -8,15 +8,28 @@ import (
 	"lostreply/harness/fault"
 )
 
-// findQuiet finds out what the workers do without work, such as a heartbeat. That is no place for a fault, and is not
-// compared.
+// heartbeats returns everything that the programs do in a run without work, by workerAndLabel.
+func (r *run) heartbeats() map[string]bool {
+	found := map[string]bool{}
+	for _, e := range r.result.History {
+		done := e.Phase == fault.Reply && e.Kind != fault.Exit && !e.Idle
+		if done && !e.Has(fault.CommitName) && !strings.HasPrefix(e.Label, "select") {
+			found[workerAndLabel(e)] = true
+		}
+	}
+	return found
+}
+
+func workerAndLabel(e fault.Event) string { return e.Worker + " " + e.Label }
+
+// learnHeartbeats sets noJobRun. What the workers do in it gets no fault, and is not compared.
 //
 // Usually the first run shows it. But the setup may have left jobs, and their calls must not count as heartbeats. Then
 // the history is built from two parts: the events before the first poll for these jobs, and the events after a second
 // worker starts, when the jobs are done.
-func (t *trial) findQuiet(ctx context.Context, first run) {
-	t.quiet = first
-	table := first.seededTable(&t.beforeQuiet)
+func (t *trial) learnHeartbeats(ctx context.Context, first run) {
+	t.noJobRun = first
+	table := first.seededTable(&t.beforeNoJobRun)
 	if table == "" {
 		return
 	}
@@ -25,9 +38,9 @@ func (t *trial) findQuiet(ctx context.Context, first run) {
 	})
 	history := slices.Clone(first.result.History[:max(firstPoll, 0)])
 
-	t.beforeQuiet, t.quiet = first, t.watch(ctx, job{seeded: true}, t.workers()...)
+	t.beforeNoJobRun, t.noJobRun = first, t.runWithoutFault(ctx, job{seeded: true}, t.workers()...)
 	secondStarted := false
-	for _, e := range t.quiet.result.History {
+	for _, e := range t.noJobRun.result.History {
 		for _, each := range t.workers() {
 			if e.Worker == secondWorker(each.name) {
 				e.Worker, secondStarted = each.name, true
@@ -37,7 +50,7 @@ func (t *trial) findQuiet(ctx context.Context, first run) {
 			history = append(history, e)
 		}
 	}
-	t.quiet.result.History = history
+	t.noJobRun.result.History = history
 }
 
 // seededTable is the table in which the setup has left jobs that this run has worked on; empty if there is none.
@@ -69,12 +82,12 @@ func (r *run) changedRows(before *run, table string) int {
 // checkSeededJobs rejects a cron job that does only some of the setup's jobs in each run. After a crash and a restart,
 // it would do the next ones, which looks like duplicate work.
 func (t *trial) checkSeededJobs(ctx context.Context, first *run) error {
-	table := first.seededTable(&t.beforeQuiet)
+	table := first.seededTable(&t.beforeNoJobRun)
 	if table == "" || !first.ranOnce() {
 		return nil
 	}
-	again := t.watch(ctx, job{seeded: true}, t.workers()...)
-	if again.complete && again.changedRows(&t.beforeQuiet, table) > first.changedRows(&t.beforeQuiet, table) {
+	again := t.runWithoutFault(ctx, job{seeded: true}, t.workers()...)
+	if again.complete && again.changedRows(&t.beforeNoJobRun, table) > first.changedRows(&t.beforeNoJobRun, table) {
 		return needsInputf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
 			"Give a --setup that adds no jobs: lostreply then adds one", table)
 	}

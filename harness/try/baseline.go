@@ -8,8 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
 	"lostreply/harness/check"
 )
 
@@ -25,51 +23,51 @@ func (t *trial) newBaseline(r *run) baseline {
 	return baseline{t.expectations(r), r.crashed(), r.ended(), r.commits}
 }
 
-// expectation checks a call or a view against the baseline.
+// expectation checks a call or a fact against the baseline.
 type expectation struct {
 	text        string // as written in a scenario
-	call        string // stripe.pay; empty for a view
-	wantEffects int    // the expected number of effects
-	view        view
-	wantValues  []any // the values of the view
+	call        string // stripe.pay; empty for a fact
+	wantEffects int
+	fact        fact
+	wantValues  []any
 }
 
-// name is the name of the call or view.
-func (e *expectation) name() string { return cmp.Or(e.call, e.view.name) }
+// name is the name of the call or fact.
+func (e *expectation) name() string { return cmp.Or(e.call, e.fact.name) }
 
 // learnBaseline learns how to tell that the work is done: it keeps the values on which two runs agree.
 func (t *trial) learnBaseline(ctx context.Context) error {
 	var repeat run
-	var group errgroup.Group
-	group.Go(func() error { t.beforeBusy = t.watch(ctx, t.job); return nil })
-	group.Go(func() error { repeat = t.watch(ctx, t.job, t.workers()...); return nil })
-	_ = group.Wait()
+	var group sync.WaitGroup
+	group.Go(func() { t.beforeJobRun = t.runWithoutFault(ctx, t.job) })
+	group.Go(func() { repeat = t.runWithoutFault(ctx, t.job, t.workers()...) })
+	group.Wait()
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	for _, each := range viewsOf(&t.beforeBusy, &t.busy, &repeat) {
-		if !each.onlyRecordsStarts(&t.beforeQuiet, &t.quiet, &t.busy) {
-			t.views = append(t.views, each)
-			t.system.facts = append(t.system.facts, fact{each.name, each.source()})
+	for _, each := range factsOf(&t.beforeJobRun, &t.jobRun, &repeat) {
+		if !each.onlyRecordsStarts(&t.beforeNoJobRun, &t.noJobRun, &t.jobRun) {
+			t.facts = append(t.facts, each)
+			t.system.facts = append(t.system.facts, factEntry{each.name, each.source()})
 		}
 	}
-	for _, call := range append(t.busy.callsWithEffect(), repeat.callsWithEffect()...) {
+	for _, call := range append(t.jobRun.callsWithEffect(), repeat.callsWithEffect()...) {
 		if !t.heartbeatCalls[call] &&
-			(t.busy.effects(call) != repeat.effects(call) || slices.Contains(t.quiet.callsWithEffect(), call)) {
+			(t.jobRun.effects(call) != repeat.effects(call) || slices.Contains(t.noJobRun.callsWithEffect(), call)) {
 			t.heartbeatCalls[call] = true
 			t.notTested = append(t.notTested, "how often your worker calls "+call+" (it looks like a heartbeat)")
 		}
 	}
-	notCalled := func(s service) bool { return len(t.busy.calls[s.name]) == 0 }
+	notCalled := func(s service) bool { return len(t.jobRun.calls[s.name]) == 0 }
 	t.system.services = slices.DeleteFunc(t.system.services, notCalled)
-	t.normal = t.newBaseline(&t.busy)
-	if len(t.normal.expected) == 0 {
+	t.baseline = t.newBaseline(&t.jobRun)
+	if len(t.baseline.expected) == 0 {
 		return needsInputf("two runs of your worker have no result in common, so there is nothing to compare")
 	}
 	return t.saveSystem()
 }
 
-// expectations returns the checks that a run without a fault yields: the count of each call, and each view.
+// expectations returns the checks that a run without a fault yields: the count of each call, and each fact.
 func (t *trial) expectations(r *run) []expectation {
 	var all []expectation
 	for _, call := range r.callsWithEffect() {
@@ -77,7 +75,7 @@ func (t *trial) expectations(r *run) []expectation {
 			continue
 		}
 		counter := "effects"
-		if service, _, _ := strings.Cut(call, "."); r.countsRepeats(service) {
+		if r.countsRepeats(serviceOf(call)) {
 			counter = "acceptances"
 		}
 		want := r.effects(call)
@@ -85,15 +83,14 @@ func (t *trial) expectations(r *run) []expectation {
 			text: fmt.Sprintf("{journal: %s, count: {%s: %d}}", call, counter, want), call: call, wantEffects: want,
 		})
 	}
-	for _, each := range t.views {
+	for _, each := range t.facts {
 		values := each.values(r)
 		formatted := make([]string, len(values))
 		for i, value := range values {
 			formatted[i] = yamlValue(value)
 		}
-		all = append(all, expectation{
-			text: fmt.Sprintf("{fact: %s, set: [%s]}", each.name, strings.Join(formatted, ", ")), view: each, wantValues: values,
-		})
+		text := fmt.Sprintf("{fact: %s, set: [%s]}", each.name, strings.Join(formatted, ", "))
+		all = append(all, expectation{text: text, fact: each, wantValues: values})
 	}
 	return all
 }
@@ -117,10 +114,10 @@ type extras struct {
 	advanceClock           bool // as in followUp
 }
 
-// baseline returns the baseline for a run with these extras. It is computed only once.
-func (t *trial) baseline(ctx context.Context, with extras) (baseline, error) {
+// baselineWith returns the baseline for a run with these extras. It is computed only once.
+func (t *trial) baselineWith(ctx context.Context, with extras) (baseline, error) {
 	if with == (extras{}) {
-		return t.normal, nil
+		return t.baseline, nil
 	}
 	t.mutex.Lock()
 	find := t.baselines[with]

@@ -14,9 +14,9 @@ import (
 // runsPerCPU is how many scenarios run in parallel on each CPU: programs mostly sleep between polls.
 const runsPerCPU = 4
 
-// explore runs every fault, and reports each finding once it is confirmed. Unfinished work is not a finding yet: after
-// all faults, expireLeases lets time pass for it.
-func (t *trial) explore(ctx context.Context, all []plannedFault) ([]*outcome, error) {
+// injectAll runs every fault, and reports each finding once it is confirmed. Unfinished work is not a finding yet:
+// after all faults, expireLeases lets time pass for it.
+func (t *trial) injectAll(ctx context.Context, all []plannedFault) ([]*outcome, error) {
 	outcomes := make([]*outcome, len(all))
 	group, groupCtx := errgroup.WithContext(ctx)
 	slots := semaphore.NewWeighted(int64(runsPerCPU * runtime.NumCPU()))
@@ -41,7 +41,8 @@ func (t *trial) explore(ctx context.Context, all []plannedFault) ([]*outcome, er
 			done++
 			t.Progress(done, len(all), "last tried: "+each.String())
 			outcomes[i] = o
-			for ; next < len(all) && outcomes[next] != nil; next++ { // in order, so that the output is the same each time
+			// Report in order, so that the output is the same each time.
+			for ; next < len(all) && outcomes[next] != nil; next++ {
 				if outcomes[next].hasWorkLeft() {
 					continue
 				}
@@ -74,11 +75,11 @@ const (
 
 // attempt repeats a fault until two runs fail in the same way, or one passes. A pass after a failure is inconclusive.
 // Each run's result decides the followUp of the next. It returns nil if it was interrupted.
-func (t *trial) attempt(ctx context.Context, a plannedFault, then followUp) (*outcome, error) {
+func (t *trial) attempt(ctx context.Context, f plannedFault, then followUp) (*outcome, error) {
 	causes := map[string]bool{} // of the runs so far
 	unconfirmed := ""           // the problem that this run must confirm
 	for {
-		o, err := t.attemptOnce(ctx, a, then)
+		o, err := t.attemptOnce(ctx, f, then)
 		if o == nil || err != nil {
 			return nil, err
 		}
@@ -88,8 +89,8 @@ func (t *trial) attempt(ctx context.Context, a plannedFault, then followUp) (*ou
 		case o.mustRestart():
 			then.restarts++
 		case o.kind == noProblem && unconfirmed != "":
-			o.verdict = verdict{kind: inconclusive, doubt: "one run ended with " + unconfirmed + ", and the next did not. " +
-				"It may depend on timing"}
+			o.verdict = inconclusiveBecause("one run ended with " + unconfirmed + ", and the next did not. " +
+				"It may depend on timing")
 			return o, nil
 		case o.kind == noProblem || o.kind == inconclusive || causes[o.cause()]:
 			return o, nil
@@ -98,13 +99,13 @@ func (t *trial) attempt(ctx context.Context, a plannedFault, then followUp) (*ou
 		case o.hasWorkLeft() && t.mayStillWork(&o.run):
 			if then.newWorker {
 				then.awaited = o.subject
-				t.sayTimer.Do(func() {
+				t.timerNotice.Do(func() {
 					t.say("some work is left: waiting up to %.0f s for a timer in your worker", longestTimer.Seconds())
 				})
 			}
 			then.newWorker = true
 		case len(causes) == maxCauses-1:
-			o.verdict = verdict{kind: inconclusive, doubt: "the result differs from run to run"}
+			o.verdict = inconclusiveBecause("the result differs from run to run")
 			return o, nil
 		default: // the next run includes the check that fails the scenario
 			causes[o.cause()] = true
@@ -131,21 +132,23 @@ func (o *outcome) mustRestart() bool {
 }
 
 // attemptOnce runs a fault once, and judges it. It returns nil if it was interrupted.
-func (t *trial) attemptOnce(ctx context.Context, a plannedFault, then followUp) (*outcome, error) {
-	o := &outcome{plannedFault: a, then: then}
-	var beforeAdvance baseline // as o.normal, but before time has passed
+func (t *trial) attemptOnce(ctx context.Context, f plannedFault, then followUp) (*outcome, error) {
+	o := &outcome{plannedFault: f, then: then}
+	var beforeAdvance baseline // as o.baseline, but before time has passed
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) {
-		if beforeAdvance, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, lateCommit: a.lateCommit}); err != nil {
+		with := extras{twoWorkers: f.twoWorkers, lateCommit: f.lateCommit}
+		if beforeAdvance, err = t.baselineWith(ctx, with); err != nil {
 			return err
 		}
-		o.normal, err = t.baseline(ctx, extras{twoWorkers: a.twoWorkers, lateCommit: a.lateCommit, advanceClock: then.advanceClock})
+		with.advanceClock = then.advanceClock
+		o.baseline, err = t.baselineWith(ctx, with)
 		return err
 	})
-	group.Go(func() (err error) { o.run, err = t.runFault(groupCtx, a, then); return err })
+	group.Go(func() (err error) { o.run, err = t.runFault(groupCtx, f, then); return err })
 	err := group.Wait()
-	if a.twoWorkers && errors.As(err, new(NeedsInput)) { // such as a standby that waits for the leader's lock
-		o.verdict = verdict{kind: inconclusive, doubt: "a second worker never comes to rest, even without a fault"}
+	if f.twoWorkers && errors.As(err, new(NeedsInput)) { // for example, it waits for the first one's lock
+		o.verdict = inconclusiveBecause("a second worker never comes to rest, even without a fault")
 		return o, nil
 	}
 	if err == nil && ctx.Err() == nil {
@@ -161,12 +164,12 @@ func (t *trial) attemptOnce(ctx context.Context, a plannedFault, then followUp) 
 // brokenBy returns the workers that crashed because of a fault. It omits workers that also crash without a fault,
 // either before or after the work is done.
 func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
-	crashesAnyway := func(name string) bool { return slices.Contains(o.normal.crashed, name) }
+	crashesAnyway := func(name string) bool { return slices.Contains(o.baseline.crashed, name) }
 	crashed := slices.DeleteFunc(o.run.crashed(), crashesAnyway)
 	if len(crashed) == 0 {
 		return nil, nil
 	}
-	withTwoWorkers, err := t.baseline(ctx, extras{twoWorkers: true}) // its second worker finds the work done
+	withTwoWorkers, err := t.baselineWith(ctx, extras{twoWorkers: true}) // its second worker finds the work done
 	if err != nil && !errors.As(err, new(NeedsInput)) {
 		return nil, err
 	}

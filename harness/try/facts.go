@@ -10,8 +10,8 @@ import (
 	"lostreply/harness/check"
 )
 
-// view is a value that shows after a run whether the work was done. It becomes a fact in system.yaml.
-type view struct {
+// fact is a value in PostgreSQL or Redis that shows after a run whether the work was done.
+type fact struct {
 	name    string
 	table   string // or the key in Redis; empty for the number of tables
 	column  string // empty for the number of rows or items
@@ -20,36 +20,36 @@ type view struct {
 }
 
 // source is the query or command of the fact, as written in system.yaml.
-func (v view) source() string {
-	if v.command != "" {
-		return "redis: [" + v.command + ", " + quoted(v.table) + "]"
+func (f fact) source() string {
+	if f.command != "" {
+		return "redis: [" + f.command + ", " + quoted(f.table) + "]"
 	}
-	return "sql: " + scalar(v.sql())
+	return "sql: " + scalar(f.sql())
 }
 
-func (v view) sql() string {
+func (f fact) sql() string {
 	switch {
-	case v.table == "":
+	case f.table == "":
 		return "select count(*) from information_schema.tables where table_schema !~ '^(pg_|information_schema|lostreply)'"
-	case v.column == "":
-		return "select count(*) from " + v.table
-	case v.isSet:
-		return fmt.Sprintf("select %s is not null from %s", v.column, v.table)
+	case f.column == "":
+		return "select count(*) from " + f.table
+	case f.isSet:
+		return fmt.Sprintf("select %s is not null from %s", f.column, f.table)
 	}
-	return fmt.Sprintf("select %s from %s", v.column, v.table)
+	return fmt.Sprintf("select %s from %s", f.column, f.table)
 }
 
-// values are what the view shows after a run, sorted as text.
-func (v view) values(r *run) []any {
-	table := r.tables[v.table]
-	if v.table == "" {
+// values are what the fact shows after a run, sorted as text.
+func (f fact) values(r *run) []any {
+	table := r.tables[f.table]
+	if f.table == "" {
 		return []any{int64(len(tablesOf(r.columns)))}
 	}
-	if v.column == "" {
+	if f.column == "" {
 		return []any{int64(len(table.Rows))}
 	}
-	values := valuesOf(table, v.column)
-	if v.isSet {
+	values := valuesOf(table, f.column)
+	if f.isSet {
 		for i, value := range values {
 			values[i] = value != nil
 		}
@@ -57,16 +57,16 @@ func (v view) values(r *run) []any {
 	return values
 }
 
-// changes reports whether the workers change what the view shows, and in the same way in two runs.
-func (v view) changes(before, after, repeat *run) bool {
-	return !same(v.values(before), v.values(after)) && same(v.values(after), v.values(repeat))
+// changes reports whether the workers change what the fact shows, and in the same way in two runs.
+func (f fact) changes(before, after, repeat *run) bool {
+	return !same(f.values(before), f.values(after)) && same(f.values(after), f.values(repeat))
 }
 
-// onlyRecordsStarts reports whether a view only records worker starts: its table gains rows even without work. Each
+// onlyRecordsStarts reports whether a fact only records worker starts: its table gains rows even without work. Each
 // start adds more, so only new values in these rows matter, not their number.
-func (v view) onlyRecordsStarts(beforeQuiet, quiet, busy *run) bool {
-	added := len(quiet.tables[v.table].Rows) > len(beforeQuiet.tables[v.table].Rows)
-	return added && (v.column == "" || same(distinct(v.values(quiet)), distinct(v.values(busy))))
+func (f fact) onlyRecordsStarts(before, noJobRun, jobRun *run) bool {
+	added := len(noJobRun.tables[f.table].Rows) > len(before.tables[f.table].Rows)
+	return added && (f.column == "" || same(distinct(f.values(noJobRun)), distinct(f.values(jobRun))))
 }
 
 // distinct removes duplicates from sorted values.
@@ -74,7 +74,7 @@ func distinct(values []any) []any {
 	return slices.CompactFunc(slices.Clone(values), func(a, b any) bool { return check.Text(a) == check.Text(b) })
 }
 
-// without returns the multiset difference of values and others.
+// without removes one value for each equal one in others.
 func without(values, others []any) []any {
 	left := slices.Clone(values)
 	for _, other := range others {
@@ -85,7 +85,7 @@ func without(values, others []any) []any {
 	return left
 }
 
-// countOf is the value of a view that counts something.
+// countOf is the value of a fact that counts something.
 func countOf(values []any) int {
 	if len(values) == 0 {
 		return 0
@@ -117,12 +117,12 @@ var (
 	bookkeepingTable  = regexp.MustCompile(`(?i)attempt|log|audit|error|histor|heartbeat|lock|lease|worker`)
 )
 
-// viewsOf returns the views that tell whether the work was done: each column that the workers change in the same way in
+// factsOf returns the facts that tell whether the work was done: each column that the workers change in the same way in
 // two runs, and the number of rows of each table in which they add or remove some.
-func viewsOf(before, after, repeat *run) []view {
-	var views []view
+func factsOf(before, after, repeat *run) []fact {
+	var facts []fact
 	if len(tablesOf(before.columns)) < len(tablesOf(after.columns)) {
-		views = append(views, view{name: "tables"})
+		facts = append(facts, fact{name: "tables"})
 	}
 	for _, table := range tablesOf(after.columns) {
 		oldTable, newTable := before.tables[table], after.tables[table]
@@ -132,20 +132,20 @@ func viewsOf(before, after, repeat *run) []view {
 		name := nameFrom(table, "_")
 		countChanged := len(oldTable.Rows) != len(newTable.Rows)
 		if countChanged {
-			views = append(views, view{name: name, table: table})
+			facts = append(facts, fact{name: name, table: table})
 		}
-		var byValue, byPresence []view
+		var byValue, byPresence []fact
 		for _, each := range after.columns {
-			if each.table != table || each.key || bookkeepingColumn.MatchString(each.name) || countChanged && !each.isStatus() {
+			if each.table != table || each.key || bookkeepingColumn.MatchString(each.name) ||
+				countChanged && !each.isStatus() {
 				continue
 			}
-			v := view{name: name + "_" + nameFrom(each.name, "_"), table: table, column: each.name}
-			presence := v
+			f := fact{name: name + "_" + nameFrom(each.name, "_"), table: table, column: each.name}
+			presence := f
 			presence.isSet = true
 			switch {
-			case strings.Contains("SEBN", each.category) && v.changes(before, after, repeat) &&
-				!containIDs(after, v.values(after)):
-				byValue = append(byValue, v)
+			case each.hasSimpleType() && f.changes(before, after, repeat) && !containIDs(after, f.values(after)):
+				byValue = append(byValue, f)
 			case presence.changes(before, after, repeat):
 				byPresence = append(byPresence, presence)
 			}
@@ -154,21 +154,13 @@ func viewsOf(before, after, repeat *run) []view {
 		if len(byValue) == 0 && len(byPresence) > 0 && !countChanged {
 			byValue = byPresence[:1]
 		}
-		views = append(views, byValue...)
+		facts = append(facts, byValue...)
 	}
-	views = append(views, redisViews(before, after, repeat)...)
-	slices.SortStableFunc(views, func(a, b view) int { // a migration's effects say more than the list of migrations
+	facts = append(facts, redisFacts(before, after, repeat)...)
+	slices.SortStableFunc(facts, func(a, b fact) int { // a migration's effects say more than the list of migrations
 		return cmp.Compare(strings.Count(a.table, "migration"), strings.Count(b.table, "migration"))
 	})
-	return views
-}
-
-// statusColumn matches the names of status columns.
-var statusColumn = regexp.MustCompile(`(?i)stat(e|us)$|phase$|stage$`)
-
-// isStatus reports whether a column holds a job's status. In added rows, only such columns count.
-func (c column) isStatus() bool {
-	return c.category == "E" || c.category == "B" || statusColumn.MatchString(strings.Trim(c.name, `"`))
+	return facts
 }
 
 var notInNames = regexp.MustCompile(`[^A-Za-z0-9]+`)

@@ -1,0 +1,99 @@
+package try
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+
+	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
+	"lostreply/harness/story"
+)
+
+// pollLabel matches the label of a statement that may be a poll, and the table in it.
+var pollLabel = regexp.MustCompile(`^(?:select|update|delete|with-\w+) (\S+)$`)
+
+// emptyReply matches a one-row reply that means "nothing", such as a count of 0.
+var emptyReply = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
+
+// emptyPollTable returns the table of an empty poll; empty for any other event.
+func emptyPollTable(e fault.Event) string {
+	found := pollLabel.FindStringSubmatch(e.Label)
+	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !emptyReply.MatchString(e.Text) {
+		return ""
+	}
+	return found[1]
+}
+
+// polledTables returns the tables that had empty polls, the most frequent first. They are named as in columns.
+func (r *run) polledTables() []string {
+	counts := map[string]int{}
+	var tables []string
+	for _, e := range r.result.History {
+		table := emptyPollTable(e)
+		if table == "" {
+			continue
+		}
+		if counts[table]++; counts[table] == 1 {
+			tables = append(tables, table)
+		}
+	}
+	slices.SortStableFunc(tables, func(a, b string) int { return counts[b] - counts[a] })
+	for i, table := range tables {
+		for _, known := range tablesOf(r.columns) {
+			if namesTable(known, table) {
+				tables[i] = known
+			}
+		}
+	}
+	return tables
+}
+
+// polledCall returns the read that the workers repeated most, and its service. Both are empty if no read was repeated.
+func (r *run) polledCall() (call, service string) {
+	counts, most := map[string]int{}, 1
+	for _, e := range r.result.History {
+		if e.Kind != fault.Call || e.Phase != fault.Reply || !story.Reads(e.Label) || len(e.Names) == 0 {
+			continue
+		}
+		if counts[e.Label]++; counts[e.Label] > most {
+			most, call = counts[e.Label], e.Label
+			service = serviceOf(e.Names[0])
+		}
+	}
+	return call, service
+}
+
+// getsWorkFrom reports whether the workers got work by polling with this call. If so, some action stopped while the
+// polls continued. A heartbeat would recur between them.
+func (r *run) getsWorkFrom(poll string) bool {
+	pollsSince := map[string]int{} // by action: how many polls followed it
+	for _, each := range r.points(nil) {
+		pollsSince[each.label] = 0
+	}
+	for _, e := range r.result.History {
+		if _, isAction := pollsSince[e.Label]; isAction {
+			pollsSince[e.Label] = 0
+		} else if e.Label == poll && e.Phase == fault.Reply {
+			for label := range pollsSince {
+				pollsSince[label]++
+			}
+		}
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(pollsSince)), func(count int) bool { return count > 1 })
+}
+
+// wantedValues returns the values that a row must have for the worker to find it. They come from the statement that
+// found nothing most often in this table.
+func (r *run) wantedValues(table string) fixture.Conditions {
+	most, label := 0, ""
+	counts := map[string]int{}
+	for _, e := range r.result.History {
+		if namesTable(table, emptyPollTable(e)) {
+			if counts[e.Label]++; counts[e.Label] > most {
+				most, label = counts[e.Label], e.Label
+			}
+		}
+	}
+	return r.pollConditions[label]
+}
