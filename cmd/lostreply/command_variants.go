@@ -46,18 +46,18 @@ func (c *variantsCommand) Run(ctx context.Context) error {
 
 // finish prints the results of the checks, writes the page, and returns the exit status.
 func (r *variantsRun) finish(folder string) error {
-	account := r.coverage.Account(r.plan.excuses, r.plan.notChosen, r.plan.complete && r.skipped == 0)
-	summary := mutation.Summary(r.tally, account)
-	fmt.Print(account.Listing(r.plan.complete))
+	coverage := r.coverage.Report(r.plan.excuses, r.plan.notChosen, r.plan.complete && r.skipped == 0)
+	summary := mutation.Summary(r.tally, coverage)
+	fmt.Print(coverage.Listing(r.plan.complete))
 	fmt.Print(r.plan.note())
 	fmt.Println(summary)
 	if folder != "" {
-		page := mutation.Page{Rows: r.rows, Account: account, Complete: r.plan.complete, Summary: summary}
+		page := mutation.Page{Rows: r.rows, Coverage: coverage, Complete: r.plan.complete, Summary: summary}
 		if err := writePage(filepath.Join(folder, "variants.html"), page); err != nil {
 			return err
 		}
 	}
-	hasGaps := r.plan.complete && account.HasGaps()
+	hasGaps := r.plan.complete && coverage.HasGaps()
 	switch {
 	case r.tally[mutation.Survived] > 0, r.clean.Failed > 0, hasGaps:
 		return status(exitFailed)

@@ -21,11 +21,10 @@ func (c Check) String() string {
 }
 
 // Coverage collects the checks of scenarios, and which of them have failed. If a scenario has a matrix, a check
-// must fail in each of its combinations. The zero value is ready to use.
+// must fail in each case. The zero value is ready to use.
 type Coverage struct{ checks map[Check]*outcomes }
 
-// outcomes records how one check ended in the runs. A case is a combination of the scenario's matrix. Without a matrix,
-// the only case is "".
+// outcomes records how one check ended in the runs. Without a matrix, the only case is "".
 type outcomes struct {
 	cases        []string // that have the check; none if only variants cause it
 	failed       []string // the cases in which it has failed
@@ -35,9 +34,8 @@ type outcomes struct {
 // Clean is the name of the build without a mutation.
 const Clean = "the unchanged system"
 
-// Add adds the result of a run against a build. Intended means that the scenario is meant for this build. Only
-// then are all checks in the result checks of the scenario. Other builds can cause further ones, such as one
-// for a process that was left behind.
+// Add adds the result of a run against a build. Intended means that the scenario was written for this build. Only such
+// a run tells which checks the scenario has: another build can add some, such as one for a process left behind.
 func (c *Coverage) Add(run Run, build string, intended bool) {
 	if c.checks == nil {
 		c.checks = map[Check]*outcomes{}
@@ -51,14 +49,15 @@ func (c *Coverage) Add(run Run, build string, intended bool) {
 		if c.checks[key] == nil {
 			c.checks[key] = &outcomes{}
 		}
-		seen := c.checks[key]
+		outcome := c.checks[key]
 		if intended {
-			seen.cases = appendUnique(seen.cases, matrixCase)
+			outcome.cases = appendUnique(outcome.cases, matrixCase)
 		}
 		// A check with `exposes` should pass against its own variant, so a failure there does not count.
 		exposesOwnVariant := run.IsControl && line.Exposes != ""
 		if line.Verdict == check.Fail && !exposesOwnVariant {
-			seen.failed, seen.failedBuilds = appendUnique(seen.failed, matrixCase), appendUnique(seen.failedBuilds, build)
+			outcome.failed = appendUnique(outcome.failed, matrixCase)
+			outcome.failedBuilds = appendUnique(outcome.failedBuilds, build)
 		}
 	}
 }
@@ -98,13 +97,13 @@ type Failed struct {
 	By    []string
 }
 
-// Unfailed is a check with the combinations of its scenario's matrix in which it has not failed.
+// Unfailed is a check with the cases in which it has not failed.
 type Unfailed struct {
 	Check Check
 	Cases []string
 }
 
-// Where names the first combination, and how many more there are. It is empty if the scenario has no matrix.
+// Where names the first case, and how many more there are. It is empty if the scenario has no matrix.
 func (u Unfailed) Where() string {
 	switch first := u.Cases[0]; {
 	case first == "":
@@ -116,8 +115,8 @@ func (u Unfailed) Where() string {
 	}
 }
 
-// Account sorts all checks by whether they have failed, and if not, whether a system's list excuses them.
-type Account struct {
+// CoverageReport sorts all checks by whether they have failed, and if not, whether unfailed.yaml excuses them.
+type CoverageReport struct {
 	Failed      []Failed
 	Excused     []Excused
 	Unexplained []Unfailed
@@ -125,16 +124,17 @@ type Account struct {
 	Stale []Excused
 }
 
-// Checks is the number of all checks.
-func (a Account) Checks() int { return len(a.Failed) + a.ExcusedChecks() + len(a.Unexplained) }
+func (r CoverageReport) totalChecks() int {
+	return len(r.Failed) + r.excusedChecks() + len(r.Unexplained)
+}
 
 // HasGaps reports whether a check needs an excuse or a variant, or whether an excuse is not needed.
-func (a Account) HasGaps() bool { return len(a.Stale) > 0 || len(a.Unexplained) > 0 }
+func (r CoverageReport) HasGaps() bool { return len(r.Stale) > 0 || len(r.Unexplained) > 0 }
 
-// ExcusedChecks is the number of excused checks.
-func (a Account) ExcusedChecks() int {
+// excusedChecks counts each check once, even if several excuses match it.
+func (r CoverageReport) excusedChecks() int {
 	excused := map[Check]bool{}
-	for _, entry := range a.Excused {
+	for _, entry := range r.Excused {
 		for _, key := range entry.Checks {
 			excused[key] = true
 		}
@@ -142,42 +142,42 @@ func (a Account) ExcusedChecks() int {
 	return len(excused)
 }
 
-// Account applies the excuses, which are by system. An unused excuse is stale only if all variants have run
+// Report applies the excuses, which are by system. An unused excuse is stale only if all variants have run
 // (complete), and it matches no scenario in notRun.
-func (c *Coverage) Account(
+func (c *Coverage) Report(
 	excuses map[string][]scenario.Excuse, notRun []*scenario.Scenario, complete bool,
-) Account {
-	var account Account
+) CoverageReport {
+	var r CoverageReport
 	excused := map[Check]bool{}
 	for _, system := range slices.Sorted(maps.Keys(excuses)) {
 		for _, excuse := range excuses[system] {
-			entry := c.apply(system, excuse)
+			entry := c.excusedBy(system, excuse)
 			for _, key := range entry.Checks {
 				excused[key] = true
 			}
 			if len(entry.Checks) > 0 {
-				account.Excused = append(account.Excused, entry)
+				r.Excused = append(r.Excused, entry)
 			} else if complete && !entry.matchesScenario(notRun) {
-				account.Stale = append(account.Stale, entry)
+				r.Stale = append(r.Stale, entry)
 			}
 		}
 	}
 	for _, key := range c.sorted() {
 		switch {
 		case c.hasFailed(key):
-			account.Failed = append(account.Failed, Failed{key, c.checks[key].failedBuilds})
+			r.Failed = append(r.Failed, Failed{key, c.checks[key].failedBuilds})
 		case !excused[key]:
-			account.Unexplained = append(account.Unexplained, Unfailed{key, c.checks[key].neverFailed()})
+			r.Unexplained = append(r.Unexplained, Unfailed{key, c.checks[key].neverFailed()})
 		}
 	}
-	return account
+	return r
 }
 
 // sorted returns the checks of the scenarios, without those that only variants cause.
 func (c *Coverage) sorted() []Check {
 	var keys []Check
-	for key, seen := range c.checks {
-		if len(seen.cases) > 0 {
+	for key, outcome := range c.checks {
+		if len(outcome.cases) > 0 {
 			keys = append(keys, key)
 		}
 	}

@@ -8,15 +8,15 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Excused is an excuse in a system's list, with the checks that it excuses.
+// Excused is an excuse in unfailed.yaml, with the checks that it excuses.
 type Excused struct {
 	System string
 	Excuse scenario.Excuse
 	Checks []Check
 }
 
-// apply finds the checks that an excuse names, and that have not failed.
-func (c *Coverage) apply(system string, excuse scenario.Excuse) Excused {
+// excusedBy finds the checks that an excuse names, and that have not failed.
+func (c *Coverage) excusedBy(system string, excuse scenario.Excuse) Excused {
 	entry := Excused{System: system, Excuse: excuse}
 	for _, key := range c.sorted() {
 		if key.System == system && !c.hasFailed(key) && matchesAny(excuse.Scenario, key.Scenario) &&
@@ -42,8 +42,8 @@ func matchesAny(patterns scenario.Names, name string) bool {
 // matches compares a name with a pattern, in which * stands for any text.
 func matches(pattern, name string) bool {
 	quoted := strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*")
-	matched, err := regexp.MatchString("^(?s:"+quoted+")$", name)
-	return err == nil && matched
+	matched, _ := regexp.MatchString("^(?s:"+quoted+")$", name)
+	return matched
 }
 
 // String names the excuse in a report, by its system and patterns.

@@ -13,7 +13,7 @@ var page string
 // Page is the report as HTML.
 type Page struct {
 	Rows     []Row
-	Account  Account
+	Coverage CoverageReport
 	Complete bool // all variants have run
 	Summary  string
 }

@@ -16,23 +16,23 @@ import (
 var mail = &scenario.System{Name: yaml.Text{Value: "mail"}}
 
 // ran returns a run of scenario A with these result entries.
-func ran(own bool, entries ...report.Entry) mutation.Run {
+func ran(isControl bool, entries ...report.Entry) mutation.Run {
 	s := &scenario.Scenario{ID: yaml.Text{Value: "A"}, System: mail}
-	return mutation.Run{Scenario: s, IsControl: own, Result: report.Result{Entries: entries}}
+	return mutation.Run{Scenario: s, IsControl: isControl, Result: report.Result{Entries: entries}}
 }
 
 func line(name string, verdict check.Verdict) report.Entry {
 	return report.Entry{Kind: report.Check, Line: check.Line{Title: name, Verdict: verdict}}
 }
 
-func witness(name string, verdict check.Verdict) report.Entry {
+func controlCheck(name string, verdict check.Verdict) report.Entry {
 	entry := line(name, verdict)
 	entry.Line.Exposes = "the damage"
 	return entry
 }
 
-// brokenDown returns a failed run of scenario A, in which the worker printed a line and got an SQLSTATE.
-func brokenDown(printed, sqlState string) mutation.Run {
+// failedRun returns a failed run of scenario A, in which the worker printed a line and got an SQLSTATE.
+func failedRun(printed, sqlState string) mutation.Run {
 	run := ran(false, line("sent", check.Fail))
 	run.Result.Workers = []report.Worker{{Name: "w", Lines: []string{"last lines of worker w:", printed}}}
 	run.Result.History = []fault.Event{{Worker: "w", Kind: fault.Query, ErrorCode: sqlState}}
@@ -42,26 +42,26 @@ func brokenDown(printed, sqlState string) mutation.Run {
 var problem = report.Entry{Kind: report.Inconclusive, Text: "breakpoint not reached"}
 
 func TestJudge(t *testing.T) {
-	pass, fail, undecided := check.Pass, check.Fail, check.Inconclusive
+	pass, fail, inconclusive := check.Pass, check.Fail, check.Inconclusive
 	for _, test := range []struct {
-		name    string
-		run     mutation.Run
-		unbuilt error
-		verdict mutation.Verdict
-		says    string
+		name     string
+		run      mutation.Run
+		buildErr error
+		verdict  mutation.Verdict
+		says     string
 	}{
 		{"the check fails", ran(false, line("sent", fail)), nil, mutation.Caught, ""},
 		{"it fails before an error", ran(false, line("sent", fail), problem), nil, mutation.Caught, ""},
-		{"a worker works wrongly", brokenDown("  no panic: fine", "40001"), nil,
+		{"a worker works wrongly", failedRun("  no panic: fine", "40001"), nil,
 			mutation.Caught, ""},
-		{"a worker panics", brokenDown("  panic: broken", ""), nil,
+		{"a worker panics", failedRun("  panic: broken", ""), nil,
 			mutation.Inconclusive, "worker w crashes"},
-		{"its SQL has a syntax error", brokenDown("  no", "42P18"), nil,
+		{"its SQL has a syntax error", failedRun("  no", "42P18"), nil,
 			mutation.Inconclusive, "42P18"},
-		{"it holds", ran(false, line("sent", pass)), nil, mutation.Survived, "sent: it passes"},
+		{"it passes", ran(false, line("sent", pass)), nil, mutation.Survived, "sent: it passes"},
 		{"another fails", ran(false, line("sent", pass), line("kept", fail)), nil,
 			mutation.Survived, "sent: it passes"},
-		{"nothing could be said", ran(false, line("sent", undecided)), nil,
+		{"the check is inconclusive", ran(false, line("sent", inconclusive)), nil,
 			mutation.Inconclusive, "inconclusive"},
 		{"it was not reached", ran(false, problem), nil, mutation.Inconclusive, "breakpoint not reached"},
 		{"it was not reached, and another fails", ran(false, line("kept", fail), problem), nil,
@@ -69,9 +69,9 @@ func TestJudge(t *testing.T) {
 		{"it does not build", mutation.Run{}, errors.New("no"), mutation.Inconclusive, "no"},
 		{"nothing ran", mutation.Run{Scenario: &scenario.Scenario{System: mail}}, nil,
 			mutation.Inconclusive, "A was not run"},
-		{"a witness sees the damage", ran(true, witness("sent", pass)), nil, mutation.Caught, ""},
-		{"a witness sees none", ran(true, witness("sent", fail)), nil, mutation.Survived, "passes"},
-		{"a witness without damage, of another", ran(false, witness("sent", fail)), nil,
+		{"a negative control detects its bug", ran(true, controlCheck("sent", pass)), nil, mutation.Caught, ""},
+		{"a negative control misses its bug", ran(true, controlCheck("sent", fail)), nil, mutation.Survived, "passes"},
+		{"a negative control fails against another variant", ran(false, controlCheck("sent", fail)), nil,
 			mutation.Caught, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -79,7 +79,7 @@ func TestJudge(t *testing.T) {
 			clean.Add(ran(false, line("sent", pass), line("kept", pass)), mutation.Clean, true)
 			v := mutation.Variant{System: mail, Name: "lost", Fails: []scenario.Failure{{
 				Scenario: yaml.Text{Value: "A"}, Check: yaml.Text{Value: "sent"}}}}
-			row := mutation.Judge(v, []mutation.Run{test.run}, &clean, test.unbuilt)
+			row := mutation.Judge(v, []mutation.Run{test.run}, &clean, test.buildErr)
 			if row.Verdict != test.verdict ||
 				!strings.Contains(strings.Join(row.Reasons, "\n"), test.says) {
 				t.Errorf("got %s %q, want %s %q", row.Verdict, row.Reasons, test.verdict, test.says)
@@ -88,33 +88,33 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// A witness that passes against its own variant does not show that it can fail.
-func TestAWitnessMustFailAgainstTheCleanBuild(t *testing.T) {
-	var seen mutation.Coverage
-	seen.Add(ran(true, witness("sent", check.Pass)), "mail/lost", true)
-	if account := seen.Account(nil, nil, true); len(account.Unexplained) != 1 {
-		t.Errorf("unexplained %v, want the witness", account.Unexplained)
+// A negative control that passes against its own variant does not show that it can fail.
+func TestANegativeControlMustFailAgainstTheCleanBuild(t *testing.T) {
+	var runs mutation.Coverage
+	runs.Add(ran(true, controlCheck("sent", check.Pass)), "mail/lost", true)
+	if coverage := runs.Report(nil, nil, true); len(coverage.Unexplained) != 1 {
+		t.Errorf("unexplained %v, want the negative control", coverage.Unexplained)
 	}
-	seen.Add(ran(false, witness("sent", check.Fail)), mutation.Clean, false)
-	account := seen.Account(nil, nil, true)
-	if len(account.Failed) != 1 || len(account.Unexplained) != 0 {
-		t.Errorf("got %+v, want the witness among the checks that have failed", account)
+	runs.Add(ran(false, controlCheck("sent", check.Fail)), mutation.Clean, false)
+	coverage := runs.Report(nil, nil, true)
+	if len(coverage.Failed) != 1 || len(coverage.Unexplained) != 0 {
+		t.Errorf("got %+v, want the negative control among the checks that have failed", coverage)
 	}
 }
 
 // Each text that a worker must print is a separate check.
 func TestEachTextIsACheck(t *testing.T) {
-	claim := func(text string, verdict check.Verdict) report.Entry {
+	outputCheck := func(text string, verdict check.Verdict) report.Entry {
 		entry := line("w prints", verdict)
 		entry.Line.AboutOutput, entry.Line.Expected = true, text
 		return entry
 	}
-	var seen mutation.Coverage
-	seen.Add(ran(false, claim("one", check.Pass), claim("two", check.Pass)), "", true)
-	seen.Add(ran(false, claim("one", check.Fail), claim("two", check.Pass)), "mail/lost", false)
-	account := seen.Account(nil, nil, true)
-	if len(account.Failed) != 1 || len(account.Unexplained) != 1 ||
-		account.Unexplained[0].Check.String() != "mail/A: w prints two" {
-		t.Errorf("got %+v, want one of the two unexplained", account)
+	var runs mutation.Coverage
+	runs.Add(ran(false, outputCheck("one", check.Pass), outputCheck("two", check.Pass)), "", true)
+	runs.Add(ran(false, outputCheck("one", check.Fail), outputCheck("two", check.Pass)), "mail/lost", false)
+	coverage := runs.Report(nil, nil, true)
+	if len(coverage.Failed) != 1 || len(coverage.Unexplained) != 1 ||
+		coverage.Unexplained[0].Check.String() != "mail/A: w prints two" {
+		t.Errorf("got %+v, want one of the two unexplained", coverage)
 	}
 }

@@ -65,31 +65,29 @@ func (v Variant) scenarios() []string {
 type Tally map[Verdict]int
 
 // Summary is the last line of the report, with the numbers of variants and checks.
-func Summary(tally Tally, account Account) string {
+func Summary(tally Tally, coverage CoverageReport) string {
 	text := fmt.Sprintf("VARIANTS caught=%d survived=%d inconclusive=%d", tally[Caught], tally[Survived],
 		tally[Inconclusive])
 	if tally[Skipped] > 0 {
 		text += fmt.Sprintf(" skipped=%d", tally[Skipped])
 	}
-	text += fmt.Sprintf(" checks failed=%d of %d, excused=%d, unexplained=%d", len(account.Failed),
-		account.Checks(), account.ExcusedChecks(), len(account.Unexplained))
-	return text
+	return text + fmt.Sprintf(" checks failed=%d of %d, excused=%d, unexplained=%d", len(coverage.Failed),
+		coverage.totalChecks(), coverage.excusedChecks(), len(coverage.Unexplained))
 }
 
-// Listing lists the excuses, the stale ones, and the checks that have no excuse and have not failed. It leaves
-// out the last unless complete is true: unless all variants have run, most checks had no chance to fail.
-func (a Account) Listing(complete bool) string {
+// Listing lists the excuses, used and stale. If all variants have run (complete), it also lists the unexplained checks.
+// Otherwise, most of them had no chance to fail.
+func (r CoverageReport) Listing(complete bool) string {
 	var text strings.Builder
-	for _, entry := range a.Excused {
+	for _, entry := range r.Excused {
 		fmt.Fprintf(&text, "excused %s (%d): %s\n", entry, len(entry.Checks), entry.Excuse.Why.Value)
 	}
-	for _, entry := range a.Stale {
+	for _, entry := range r.Stale {
 		fmt.Fprintf(&text, "STALE   %s: %s: it excuses nothing: remove it from the list\n", entry.Excuse.At, entry)
 	}
 	if complete {
-		for _, entry := range a.Unexplained {
-			fmt.Fprintf(&text, "UNEXPLAINED %s: no variant has made it fail%s\n",
-				entry.Check, entry.Where())
+		for _, entry := range r.Unexplained {
+			fmt.Fprintf(&text, "UNEXPLAINED %s: no variant has made it fail%s\n", entry.Check, entry.Where())
 		}
 	}
 	return text.String()

@@ -40,7 +40,7 @@ func (v Variant) RestrictTo(scenarios []*scenario.Scenario) Variant {
 	return v
 }
 
-// isNamed reports whether a name means the scenario, or one combination of its matrix.
+// isNamed reports whether a name means the scenario, or one of its cases.
 func isNamed(name yaml.Text, s *scenario.Scenario) bool {
 	return name.Value == s.ID.Value || name.Value == s.Name()
 }
@@ -75,7 +75,7 @@ func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 type Run struct {
 	Scenario *scenario.Scenario
 	// IsControl means that the scenario is a negative control for this build: it always runs against it, and its
-	// check with `exposes` passes if it sees the damage.
+	// check with `exposes` passes if it detects the bug.
 	IsControl bool
 	Result    report.Result
 }
