@@ -78,7 +78,7 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 // Binaries returns the commands of a scenario's system that are binary files in its folders. A page can't contain them,
 // so somebody has to build them.
 func Binaries(s *scenario.Scenario) []string {
-	var built []string
+	var binaries []string
 	for _, entry := range s.System.Programs.Entries {
 		command := entry.Value.Command[0].Value
 		if entry.Value.Build != nil || !strings.Contains(command, "/") || filepath.IsAbs(command) {
@@ -86,11 +86,11 @@ func Binaries(s *scenario.Scenario) []string {
 		}
 		text, err := os.ReadFile(filepath.Join(s.System.Folder, entry.Value.Folder.Value, command))
 		if err == nil && !utf8.Valid(text) {
-			built = append(built, command)
+			binaries = append(binaries, command)
 		}
 	}
-	slices.Sort(built)
-	return slices.Compact(built)
+	slices.Sort(binaries)
+	return slices.Compact(binaries)
 }
 
 // ignored are the names and extensions of generated files, and of documents.

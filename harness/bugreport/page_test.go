@@ -16,7 +16,7 @@ func TestPageFilesRoundTrip(t *testing.T) {
 			{Name: "system.yaml", Text: strings.Join(lines.Draw(t, "second"), "") + "end\n"},
 		}
 		page := Page{Title: "twice", Story: []string{"charged"}, Picture: "sequenceDiagram", Files: files}
-		if difference := cmp.Diff(files, Files(page.Markdown("twice.md"))); difference != "" {
+		if difference := cmp.Diff(files, parseFiles(page.Markdown("twice.md"))); difference != "" {
 			t.Fatal(difference)
 		}
 	})

@@ -26,7 +26,7 @@ func Versions(ctx context.Context, s *scenario.Scenario, files []File) []string 
 			commands["go"] = true
 		}
 	}
-	modules := ""
+	pythonModules := ""
 	for _, file := range files {
 		switch {
 		case path.Base(file.Name) == "package.json":
@@ -37,7 +37,7 @@ func Versions(ctx context.Context, s *scenario.Scenario, files []File) []string 
 			maps.Copy(libraries, goRequirements(file.Text))
 		case path.Ext(file.Name) == ".py":
 			for _, match := range pythonImport.FindAllStringSubmatch(file.Text, -1) {
-				modules += " " + match[1]
+				pythonModules += " " + match[1]
 			}
 		}
 	}
@@ -51,7 +51,7 @@ func Versions(ctx context.Context, s *scenario.Scenario, files []File) []string 
 		case name == "go":
 			arguments = []string{"version"}
 		case strings.HasPrefix(name, "python"):
-			arguments = []string{"-c", pythonVersions, modules}
+			arguments = []string{"-c", pythonVersions, pythonModules}
 		case !slices.Contains([]string{"node", "bun", "deno", "ruby", "php", "java"}, name):
 			continue
 		}
