@@ -40,7 +40,8 @@ func reportError(err error) int {
 	}
 	fmt.Fprintln(os.Stderr, err)
 	switch {
-	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)), errors.Is(err, scenario.ErrNothingSelected):
+	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)),
+		errors.Is(err, scenario.ErrNothingSelected):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

@@ -56,8 +56,8 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 	// Single words may be one command without its quotes: try node worker.js.
 	if len(c.Commands) > 1 && !strings.Contains(strings.Join(c.Commands, ""), " ") {
 		if _, err := exec.LookPath(c.Commands[1]); err != nil {
-			return nil, fmt.Errorf("%s is not a command: put the whole command in quotes, such as %s try '%s'", c.Commands[1],
-				commandName(), strings.Join(c.Commands, " "))
+			return nil, fmt.Errorf("%s is not a command: put the whole command in quotes, such as %s try '%s'",
+				c.Commands[1], commandName(), strings.Join(c.Commands, " "))
 		}
 	}
 	if len(all) == 1 && len(c.Compose) == 0 {
@@ -149,7 +149,8 @@ func readCompose(ctx context.Context, spec string) (try.Program, error) {
 	}
 	service, err := project.GetService(name)
 	if err != nil {
-		return try.Program{}, fmt.Errorf("--compose %s: %w: it has %s", spec, err, strings.Join(project.ServiceNames(), ", "))
+		return try.Program{}, fmt.Errorf("--compose %s: %w: it has %s", spec, err,
+			strings.Join(project.ServiceNames(), ", "))
 	}
 	words := append(slices.Clone(service.Entrypoint), service.Command...)
 	if len(words) == 0 {

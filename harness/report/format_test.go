@@ -58,7 +58,8 @@ func TestShortReportShowsTheDifference(t *testing.T) {
 // The check passes because its failure is expected.
 func TestPictureSaysHowAVariantFails(t *testing.T) {
 	const variant, name = "got-9.6.0", "shop effects"
-	fails := check.Line{Verdict: check.Pass, Title: name, Exposes: report.FailsAt(variant, name), Expected: "1", Actual: "2"}
+	fails := check.Line{Verdict: check.Pass, Title: name, Expected: "1", Actual: "2"}
+	fails.Exposes = report.FailsAt(variant, name)
 	drawn := report.Result{Variant: variant, Entries: []report.Entry{{Kind: report.Check, Line: fails}}}.Picture()
 	if want := []string{"shop effects: expected 1, was 2"}; !slices.Equal(drawn.Failed, want) {
 		t.Errorf("the picture shows %q, want %q", drawn.Failed, want)

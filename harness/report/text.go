@@ -24,7 +24,7 @@ type textReport struct {
 
 // NewText writes text for people. It uses colours only at a terminal, and never if color.NoColor is set.
 func NewText(out io.Writer, options Options) Reporter {
-	return &textReport{out: out, options: options, colours: out == os.Stdout} // color.NoColor knows only standard output
+	return &textReport{out: out, options: options, colours: out == os.Stdout}
 }
 
 // Result prints one scenario and counts its checks.
