@@ -21,28 +21,31 @@ import (
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
 type tryCommand struct {
-	Commands []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, such as 'npm run worker'; or several that belong together. Or a Procfile."`
-	Compose  []string          `help:"The command and the environment of a service in a Compose file." placeholder:"FILE:SERVICE"`
-	Setup    string            `help:"The command that makes the tables, such as 'npm run migrate'." placeholder:"COMMAND"`
-	Job      []string          `help:"SQL or a command that gives the worker something to do. Default: a row in the table in which it looks for work." placeholder:"SQL|COMMAND" sep:"none"`
-	Until    string            `help:"SQL that is true once the work is done, for a worker that never comes to rest." placeholder:"SQL"`
-	Answer   map[string]string `help:"The answer to a call, if the worker needs more than the fields that it sent, and an id." placeholder:"'POST /v1/x={…}'"`
-	Once     bool              `name:"exactly-once" help:"Also report a call that is repeated with the same idempotency key, except at services known to honour keys, such as Stripe."`
-	Most     int               `help:"Try at most N faults, the most harmful first. 0 tries all." default:"50" placeholder:"N"`
-	Shard    string            `help:"Try only the Ith of N parts, such as 1/3. Give each part its own --out." placeholder:"I/N"`
-	Out      string            `help:"The folder for the scenarios and the report." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose  bool              `short:"v" help:"List each fault that is tried."`
-	JSON     bool              `name:"json" help:"Print the findings as JSON, for a program or a coding agent."`
-	watch    bool              // run without faults, for record --write
+	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, or a Procfile."`
+	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
+	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
+	Job         []string          `help:"SQL or a command that gives the worker a job. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
+	Until       string            `help:"A query that is true once the job is done. You need it only if your worker keeps writing when it has no job." placeholder:"SQL"`
+	Answer      map[string]string `help:"The JSON with which a fake service replies to this call. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
+	ExactlyOnce bool              `help:"Report a repeated call even if it has the same idempotency key. Use this if a service ignores keys. It does not apply to ready-made fakes, such as Stripe."`
+	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
+	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out." placeholder:"I/N"`
+	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	Verbose     bool              `short:"v" help:"List the faults before trying them."`
+	JSON        bool              `name:"json" help:"Print the findings as JSON."`
+	recordOnly  bool              // run without faults, for record --write
 }
 
-// Run is called by the command line.
 func (c *tryCommand) Run(ctx context.Context) (err error) {
 	shard, shards, err := parseShard(c.Shard)
 	if err != nil {
 		return err
 	}
-	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true") // the fake fills them in as JSON
+	if c.MaxFaults < 0 {
+		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
+	}
+	// The fake replaces these placeholders by JSON values.
+	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true")
 	for call, body := range c.Answer {
 		if !json.Valid([]byte(filled.Replace(body))) {
 			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes",
@@ -53,43 +56,38 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	in, err := fixture.Open(fixture.Options{
-		Log: func(line string) { fmt.Fprintln(os.Stderr, line) },
-	})
+	shared, err := fixture.Open(fixture.Options{Log: logToStderr})
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, in.Close(context.WithoutCancel(ctx))) }()
+	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	narrator := newNarrator(c.JSON)
-	found, err := try.Run(ctx, in, try.Options{
-		Programs: programs, Setup: scriptOr(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer, ExactlyOnce: c.Once,
-		Most: c.Most, Folder: c.Out, Shard: shard, Shards: shards, Watch: c.watch, List: c.Verbose,
-		Again: report.Again{Command: commandName()},
-		Say:   narrator.say, Found: narrator.found, Progress: narrator.progress,
+	result, err := try.Run(ctx, shared, try.Options{
+		Programs: programs, Setup: expandNPMScript(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer,
+		ExactlyOnce: c.ExactlyOnce, MaxFaults: c.MaxFaults, Folder: c.Out, Shard: shard, Shards: shards,
+		RecordOnly: c.recordOnly, ListFaults: c.Verbose, Rerun: report.Rerun{Command: commandName()},
+		Say: narrator.say, Found: narrator.found, Progress: narrator.progress,
 	})
 	progress.show("")
 	if errors.As(err, new(try.NeedsInput)) {
 		return usageError{err}
 	}
-	if err != nil {
+	if err != nil || c.recordOnly {
 		return err
 	}
-	if c.watch {
-		return nil
-	}
 	if c.JSON {
-		if err := json.NewEncoder(os.Stdout).Encode(found); err != nil {
+		if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
 			return err
 		}
 	} else {
-		printSummary(found, ctx.Err() != nil)
+		printSummary(result, ctx.Err() != nil)
 	}
 	switch {
-	case len(found.Findings) > 0:
+	case len(result.Findings) > 0:
 		return status(exitFailed)
 	case ctx.Err() != nil:
 		return status(exitInterrupted)
-	case len(found.Inconclusive) > 0 || found.Tried == 0 && shards == 0: // a shard may get nothing to try
+	case len(result.Inconclusive) > 0 || result.Tried == 0 && shards == 0: // a shard may get nothing to try
 		return status(exitInconclusive)
 	}
 	return nil
@@ -102,9 +100,9 @@ type narrator struct {
 	quarters int // the last quarter of the faults for which a line was printed
 }
 
-func newNarrator(forProgram bool) *narrator {
+func newNarrator(asJSON bool) *narrator {
 	n := &narrator{out: os.Stdout, started: clock.Now()}
-	if forProgram {
+	if asJSON {
 		n.out = os.Stderr
 	}
 	return n
@@ -117,8 +115,8 @@ func (n *narrator) say(text string) {
 
 // progress shows how many faults have been tried. Without a terminal, it prints a line after each quarter of them, and
 // for each update after the last one.
-func (n *narrator) progress(done, planned int, now string) {
-	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, now)
+func (n *narrator) progress(done, planned int, activity string) {
+	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, activity)
 	if progress.width() > 0 {
 		progress.show(text)
 	} else if quarters := 4 * done / planned; quarters > n.quarters || done == planned {
@@ -146,7 +144,8 @@ func (n *narrator) found(f try.Finding) {
 func printSummary(r try.Report, interrupted bool) {
 	fmt.Println()
 	for _, each := range r.Findings {
-		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Faults, r.Tried, commandName(), each.File)
+		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Faults, r.Tried,
+			commandName(), each.File)
 	}
 	switch {
 	case len(r.Findings) > 0:
@@ -180,23 +179,23 @@ func printSummary(r try.Report, interrupted bool) {
 	if len(r.NotTested) > 0 {
 		fmt.Printf("   Not tested: %s\n", strings.Join(r.NotTested, ", "))
 	}
-	printDoubts(r.Inconclusive)
+	printInconclusive(r.Inconclusive)
 }
 
-// printDoubts prints each reason once, with the first fault that has it.
-func printDoubts(doubts []string) {
+// printInconclusive prints each reason once, with the first fault that has it. Each line is "FAULT: REASON".
+func printInconclusive(faults []string) {
 	times := map[string]int{} // by reason
-	for _, doubt := range doubts {
-		_, why, _ := strings.Cut(doubt, ": ")
+	for _, each := range faults {
+		_, why, _ := strings.Cut(each, ": ")
 		times[why]++
 	}
-	for _, doubt := range doubts {
-		what, why, _ := strings.Cut(doubt, ": ")
+	for _, each := range faults {
+		what, why, _ := strings.Cut(each, ": ")
 		if more := times[why] - 1; more > 0 {
 			what += fmt.Sprintf(" (and %d more)", more)
 		}
 		if times[why] > 0 {
-			fmt.Printf("   Can't tell: %s: %s\n", what, why)
+			fmt.Printf("   Inconclusive: %s: %s\n", what, why)
 		}
 		times[why] = 0
 	}
