@@ -124,7 +124,7 @@ func TestADeadWorkersHeldRequestDoesNotArrive(t *testing.T) {
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
-	s.gate.MarkDead("a", 1)
+	s.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
 	s.awaitDone(policy.breakpoint)
 	late := s.begin("POST", "/send", "{}", "Idempotency-Key", "k2")
 	call.hangUp() // until now, the worker must see nothing, not even a closed connection
@@ -144,7 +144,7 @@ func TestADeadWorkersAcceptedRequestStaysAccepted(t *testing.T) {
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
-	s.gate.MarkDead("a", 1)
+	s.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
 	s.awaitOutcome(fakes.OutcomeAbandoned)
 	call.hangUp() // until now, the worker must see nothing, not even a closed connection
 	s.settle()

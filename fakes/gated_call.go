@@ -54,7 +54,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // requestEvent returns the event of a call at its request.
 func (g *gatedCall) requestEvent(kind fault.Kind, method, path string) fault.Event {
 	return fault.Event{
-		Worker: g.server.id.worker, Incarnation: g.server.id.incarnation,
+		Worker: g.server.id.Worker, Incarnation: g.server.id.Incarnation,
 		Kind: kind, Phase: fault.Request, Label: strings.TrimSpace(method + " " + path),
 	}
 }

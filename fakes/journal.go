@@ -51,13 +51,13 @@ func (s *Service) writeJournal(w http.ResponseWriter) {
 
 // record writes a call into the journal. It returns the number of the new record, and the entry of the script that
 // matches the call, or nil. One lock covers both, so that the journal and the script count calls in the same order.
-func (s *Service) record(caller workerID, call call) (int, *scenario.ScriptEntry) {
+func (s *Service) record(caller fault.WorkerID, call call) (int, *scenario.ScriptEntry) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.countsByKind[call.kind]++
 	record := Record{
 		Number: len(s.journal) + 1, Kind: call.kind, Nth: s.countsByKind[call.kind], Call: call.name,
-		Worker: caller.worker, Incarnation: caller.incarnation, Method: call.method, Path: call.path,
+		Worker: caller.Worker, Incarnation: caller.Incarnation, Method: call.method, Path: call.path,
 		Key: call.key, Ref: call.ref, Body: call.body, Fields: call.fields,
 		Outcome: OutcomePending, Violation: call.violation,
 	}
@@ -76,7 +76,7 @@ func (s *Service) record(caller workerID, call call) (int, *scenario.ScriptEntry
 
 // recordRefusal records that net/http could not read what the worker sent, and is about to reply with this status
 // line. Incomplete headers are not a violation: the worker may have been killed while it was writing.
-func (s *Service) recordRefusal(caller workerID, line string, incomplete bool) {
+func (s *Service) recordRefusal(caller fault.WorkerID, line string, incomplete bool) {
 	if incomplete {
 		s.record(caller, call{kind: StrayRecord, incomplete: true})
 		return

@@ -18,7 +18,7 @@ import (
 // NewPeerServer makes the server for the peer calls of one incarnation of a worker. It reports each call to the gate,
 // and passes it on to the other program. It must be closed.
 func NewPeerServer(worker string, incarnation int, gate *fault.Gate) *Server {
-	return newServer("other programs", nil, gate, workerID{worker, incarnation})
+	return newServer("other programs", nil, gate, fault.WorkerID{Worker: worker, Incarnation: incarnation})
 }
 
 // peer is the connection to a program that a worker calls. If it or the worker's own connection ends, both do.

@@ -17,21 +17,13 @@ import (
 // maxHeaderBytes bounds a request line and its headers; net/http refuses more with 431.
 const maxHeaderBytes = 64 << 10
 
-// workerID identifies one incarnation of a worker.
-type workerID struct {
-	worker      string
-	incarnation int
-}
-
-func (id workerID) String() string { return fmt.Sprintf("%s.%d", id.worker, id.incarnation) }
-
 // Server handles the calls of one incarnation of a worker: those to one service, or its peer calls. It listens nowhere:
 // Serve or ServePeer gives it the worker's connections.
 type Server struct {
 	service     *Service // nil for peer calls
 	description string   // the service or the programs, for messages
 	gate        *fault.Gate
-	id          workerID
+	id          fault.WorkerID
 	http        *http.Server
 	incoming    chan *connection // for net/http, which takes them by Accept
 	stopped     chan struct{}    // closed when net/http takes no further connections
@@ -50,7 +42,7 @@ type Server struct {
 // NewServer makes the service's server for one incarnation of a worker. It must be closed. It fails if that incarnation
 // has one already, or with ErrClosed if the service is closed.
 func (s *Service) NewServer(worker string, incarnation int) (*Server, error) {
-	id := workerID{worker, incarnation}
+	id := fault.WorkerID{Worker: worker, Incarnation: incarnation}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.closed {
@@ -63,7 +55,7 @@ func (s *Service) NewServer(worker string, incarnation int) (*Server, error) {
 	return s.servers[id], nil
 }
 
-func newServer(description string, service *Service, gate *fault.Gate, id workerID) *Server {
+func newServer(description string, service *Service, gate *fault.Gate, id fault.WorkerID) *Server {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	s := &Server{
 		description: description, service: service, gate: gate, id: id, ctx: ctx, cancel: cancel,

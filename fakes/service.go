@@ -34,7 +34,7 @@ type Service struct {
 	acceptances     map[string]acceptance          // by idempotency key
 	idsByRef        map[string][]string
 	objects         map[string]map[string]any // the fields of the last reply, by id
-	servers         map[workerID]*Server
+	servers         map[fault.WorkerID]*Server
 	closed          bool
 }
 
@@ -53,7 +53,7 @@ func New(name string, definition scenario.Service, script Script, gate *fault.Ga
 		name: name, logPath: definition.Log, procedures: definition.Proto.Methods, script: script, gate: gate,
 		countsByKind: map[RecordKind]int{}, countsForScript: map[selection]int{}, used: map[*scenario.ScriptEntry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
-		objects: map[string]map[string]any{}, servers: map[workerID]*Server{},
+		objects: map[string]map[string]any{}, servers: map[fault.WorkerID]*Server{},
 	}
 	for _, entry := range definition.Calls.Entries {
 		method, _ := entry.Value.Method()

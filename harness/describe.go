@@ -3,6 +3,7 @@ package harness
 import (
 	"slices"
 
+	"lostreply/harness/fault"
 	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
@@ -71,7 +72,7 @@ func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool)
 		record := report.Worker{
 			Name: worker.Name, Incarnation: worker.Incarnation, Program: worker.Program,
 			Command: worker.Command, Expected: worker.Expected,
-			Competes: s.Competes(scenario.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation}),
+			Competes: s.Competes(fault.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation}),
 			Lines:    worker.LastLines(),
 		}
 		if keepOutput {
@@ -88,7 +89,7 @@ func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool)
 	}
 	incarnations := s.WorkerIDs()
 	index := func(w report.Worker) int {
-		return slices.Index(incarnations, scenario.WorkerID{Worker: w.Name, Incarnation: w.Incarnation})
+		return slices.Index(incarnations, fault.WorkerID{Worker: w.Name, Incarnation: w.Incarnation})
 	}
 	slices.SortStableFunc(all, func(a, b report.Worker) int { return index(a) - index(b) })
 	return all

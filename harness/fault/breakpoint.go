@@ -68,13 +68,13 @@ var ErrTooLate = errors.New("nothing was left to act on")
 // BreakpointSet is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
 type BreakpointSet struct {
 	byAddress map[Address]*Breakpoint // those that are not reached yet
-	races     map[workerID]race       // the race that a worker is in, until somebody wins it
+	races     map[WorkerID]race       // the race that a worker is in, until somebody wins it
 	swaps     swaps                   // see race.go
 }
 
 // NewBreakpointSet makes a policy without breakpoints.
 func NewBreakpointSet() *BreakpointSet {
-	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[workerID]race{}, swaps: swaps{}}
+	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[WorkerID]race{}, swaps: swaps{}}
 }
 
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
@@ -89,7 +89,7 @@ func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, er
 	if len(rivals) > 0 {
 		all := append(race{address}, rivals...)
 		for _, each := range all {
-			b.races[each.id()] = all
+			b.races[each.WorkerID()] = all
 		}
 	}
 	return b.byAddress[address], nil
@@ -101,11 +101,11 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	if !e.isAddressable() || len(b.byAddress) == 0 {
 		return nil
 	}
-	if race := b.races[e.id()]; race != nil {
+	if race := b.races[e.WorkerID()]; race != nil {
 		if !race.isWonBy(e) {
 			return nil // until the race is won, we don't know which breakpoints are meant for this worker
 		}
-		b.endRace(race, e.id())
+		b.endRace(race, e.WorkerID())
 	}
 	var first *Breakpoint
 	for _, address := range e.Addresses() {

@@ -22,7 +22,7 @@ type Gate struct {
 	history  history
 	swaps    swaps // see race.go
 	counters counters
-	dead     map[workerID]bool
+	dead     map[WorkerID]bool
 	holding  []*Breakpoint // those that hold an event now, the oldest first
 	changed  chan struct{} // see Changed; nil while nobody waits for it
 	watches  []watch
@@ -30,20 +30,10 @@ type Gate struct {
 	closed   bool
 }
 
-// workerID names one incarnation of a worker. A worker that is restarted keeps its name, and gets a new workerID.
-type workerID struct {
-	worker      string
-	incarnation int
-}
-
-func (e Event) id() workerID { return workerID{e.Worker, e.Incarnation} }
-
-func (a Address) id() workerID { return workerID{a.Worker, a.Incarnation} }
-
 // New makes a gate that asks policy about each event.
 func New(policy Policy) *Gate {
 	return &Gate{
-		policy: policy, swaps: swaps{}, counters: counters{}, dead: map[workerID]bool{}, repeats: map[Address]repeat{},
+		policy: policy, swaps: swaps{}, counters: counters{}, dead: map[WorkerID]bool{}, repeats: map[Address]repeat{},
 	}
 }
 
@@ -71,7 +61,7 @@ func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
 	}
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if e.Kind != Exit && (g.closed || g.dead[e.id()]) {
+	if e.Kind != Exit && (g.closed || g.dead[e.WorkerID()]) {
 		return e, nil, Decision{Abandoned: true}
 	}
 	if e.Phase == Request {
@@ -136,29 +126,29 @@ func (g *Gate) resolve(breakpoint *Breakpoint, decision Decision) {
 	close(breakpoint.resolved)
 }
 
-// MarkDead abandons every event of one incarnation of a worker: those held now, and those still to come. So no request
+// MarkDead abandons every event of a worker: those held now, and those still to come. So no request
 // of the worker gets through after the worker is killed. Its exit is still recorded.
-func (g *Gate) MarkDead(worker string, incarnation int) {
+func (g *Gate) MarkDead(worker WorkerID) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.dead[workerID{worker, incarnation}] = true
-	for _, breakpoint := range g.heldEventsOf(worker, incarnation) {
+	g.dead[worker] = true
+	for _, breakpoint := range g.heldEventsOf(worker) {
 		g.resolve(breakpoint, Decision{Abandoned: true})
 	}
 }
 
-// IsHolding reports whether the gate is holding a request or a reply of one incarnation of a worker.
-func (g *Gate) IsHolding(worker string, incarnation int) bool {
+// IsHolding reports whether the gate is holding a request or a reply of a worker.
+func (g *Gate) IsHolding(worker WorkerID) bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	return len(g.heldEventsOf(worker, incarnation)) > 0
+	return len(g.heldEventsOf(worker)) > 0
 }
 
-// ReleaseAll releases the held requests and replies of one incarnation of a worker, and returns their breakpoints.
-func (g *Gate) ReleaseAll(worker string, incarnation int) []*Breakpoint {
+// ReleaseAll releases the held requests and replies of a worker, and returns their breakpoints.
+func (g *Gate) ReleaseAll(worker WorkerID) []*Breakpoint {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	held := g.heldEventsOf(worker, incarnation)
+	held := g.heldEventsOf(worker)
 	for _, breakpoint := range held {
 		g.resolve(breakpoint, Decision{action: Release()})
 	}
@@ -166,10 +156,10 @@ func (g *Gate) ReleaseAll(worker string, incarnation int) []*Breakpoint {
 }
 
 // heldEventsOf leaves out a held exit, which must stay held although its worker is dead.
-func (g *Gate) heldEventsOf(worker string, incarnation int) []*Breakpoint {
+func (g *Gate) heldEventsOf(worker WorkerID) []*Breakpoint {
 	var held []*Breakpoint
 	for _, breakpoint := range g.holding {
-		if breakpoint.event.id() == (workerID{worker, incarnation}) && breakpoint.event.Kind != Exit {
+		if breakpoint.event.WorkerID() == worker && breakpoint.event.Kind != Exit {
 			held = append(held, breakpoint)
 		}
 	}

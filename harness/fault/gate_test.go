@@ -206,7 +206,7 @@ func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
 	if _, held, _ := g.Admit(commit); held != ofLoser {
 		t.Fatal("the loser is not held at the breakpoint for b")
 	}
-	g.SwapNames(ofWinner.Event(), commitOf("a", 1))
+	g.SwapNames(ofWinner.Event().WorkerID(), commitOf("a", 1).WorkerID())
 	if first := g.History()[0]; first.Worker != "a" {
 		t.Errorf("the history calls the winner %s", first.Worker)
 	}

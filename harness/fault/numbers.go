@@ -73,7 +73,7 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 type counters map[counterKey]int
 
 type counterKey struct {
-	workerID
+	WorkerID
 	name  string
 	phase Phase
 }
@@ -92,7 +92,7 @@ func (c counters) numberRequest(e Event) (numbers Numbers) {
 // numberReply returns the numbers of a reply.
 func (c counters) numberReply(e Event) (numbers Numbers) {
 	if e.Idle {
-		c.add(e.id(), e.RequestNth, Request, -1) // its request no longer counts
+		c.add(e.WorkerID(), e.RequestNth, Request, -1) // its request no longer counts
 		return nil
 	}
 	for _, name := range e.Names {
@@ -106,13 +106,13 @@ func (c counters) numberReply(e Event) (numbers Numbers) {
 }
 
 func (c counters) next(e Event, name string) Number {
-	key := counterKey{e.id(), name, e.Phase}
+	key := counterKey{e.WorkerID(), name, e.Phase}
 	c[key]++
 	return Number{Name: name, Nth: c[key]}
 }
 
 // add changes the counter of each name in numbers.
-func (c counters) add(worker workerID, numbers Numbers, phase Phase, change int) {
+func (c counters) add(worker WorkerID, numbers Numbers, phase Phase, change int) {
 	for _, number := range numbers {
 		c[counterKey{worker, number.Name, phase}] += change
 	}
@@ -121,8 +121,8 @@ func (c counters) add(worker workerID, numbers Numbers, phase Phase, change int)
 // CountMissingReply counts the reply to a query as if it had come. A protocol calls it when no reply event will follow
 // a request: the connection broke, or a fault dropped the request. Otherwise the worker's retry would be request #2, but
 // reply #1. Call it before the worker can retry.
-func (g *Gate) CountMissingReply(worker string, incarnation int, requestNumbers Numbers) {
+func (g *Gate) CountMissingReply(worker WorkerID, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.counters.add(workerID{worker, incarnation}, requestNumbers, Reply, +1)
+	g.counters.add(worker, requestNumbers, Reply, +1)
 }

@@ -21,20 +21,20 @@ func (r race) isWonBy(e Event) bool {
 	return slices.ContainsFunc(e.Addresses(), func(own Address) bool { return slices.Contains(r, own) })
 }
 
-func (b *BreakpointSet) endRace(r race, winner workerID) {
+func (b *BreakpointSet) endRace(r race, winner WorkerID) {
 	for _, each := range r {
-		delete(b.races, each.id())
+		delete(b.races, each.WorkerID())
 	}
-	b.swaps.add(winner, r[0].id())
+	b.swaps.add(winner, r[0].WorkerID())
 }
 
 // SwapNames gives the winner of a race the name that the step lists first, and the other way round. From now on,
 // History, Watch and PendingRepeat show the new names, also for earlier events. Methods that take a worker's name, such
 // as MarkDead, still want the name that it had at its start.
-func (g *Gate) SwapNames(winner Event, listedFirst Address) {
+func (g *Gate) SwapNames(winner, listedFirst WorkerID) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.swaps.add(winner.id(), listedFirst.id())
+	g.swaps.add(winner, listedFirst)
 }
 
 // WithCurrentName applies SwapNames to an event that did not come from History, such as Breakpoint.Event.
@@ -45,20 +45,20 @@ func (g *Gate) WithCurrentName(e Event) Event {
 }
 
 // swaps maps the name that a worker had at its start to the name that steps use for it now.
-type swaps map[workerID]workerID
+type swaps map[WorkerID]WorkerID
 
-func (s swaps) add(a, b workerID) { s[a], s[b] = b, a }
+func (s swaps) add(a, b WorkerID) { s[a], s[b] = b, a }
 
 func (s swaps) apply(e Event) Event {
-	if other, swapped := s[e.id()]; swapped {
-		e.Worker, e.Incarnation = other.worker, other.incarnation
+	if other, swapped := s[e.WorkerID()]; swapped {
+		e.Worker, e.Incarnation = other.Worker, other.Incarnation
 	}
 	return e
 }
 
 func (s swaps) applyToAddress(a Address) Address {
-	if other, swapped := s[a.id()]; swapped {
-		a.Worker, a.Incarnation = other.worker, other.incarnation
+	if other, swapped := s[a.WorkerID()]; swapped {
+		a.Worker, a.Incarnation = other.Worker, other.Incarnation
 	}
 	return a
 }

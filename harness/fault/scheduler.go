@@ -18,7 +18,7 @@ import (
 type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
-	incarnations map[workerID]*scheduledWorker
+	incarnations map[WorkerID]*scheduledWorker
 	changed      chan struct{}
 }
 
@@ -36,21 +36,21 @@ type heldEvent struct {
 // NewScheduler makes a scheduler without workers. A gate has only one Policy, so the scheduler passes the events of all
 // other workers on to fallback.
 func NewScheduler(fallback Policy) *Scheduler {
-	return &Scheduler{fallback: fallback, incarnations: map[workerID]*scheduledWorker{}, changed: make(chan struct{})}
+	return &Scheduler{fallback: fallback, incarnations: map[WorkerID]*scheduledWorker{}, changed: make(chan struct{})}
 }
 
 // Schedule adds one incarnation of a worker. Call it before the worker starts.
-func (s *Scheduler) Schedule(worker string, incarnation int) {
+func (s *Scheduler) Schedule(worker WorkerID) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.incarnations[workerID{worker, incarnation}] = &scheduledWorker{}
+	s.incarnations[worker] = &scheduledWorker{}
 }
 
 // Decide holds every event of a scheduled worker.
 func (s *Scheduler) Decide(e Event) *Breakpoint {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	worker := s.incarnations[e.id()]
+	worker := s.incarnations[e.WorkerID()]
 	if worker == nil {
 		return s.fallback.Decide(e)
 	}
@@ -75,9 +75,8 @@ func (s *Scheduler) Changed() <-chan struct{} {
 
 // WorkerStatus is what one incarnation of a scheduled worker is doing.
 type WorkerStatus struct {
-	Worker      string
-	Incarnation int
-	State       State
+	WorkerID
+	State State
 	// Event is the event that is held. If none is, it is the last event that was released, if any.
 	Event Event
 	// Breakpoint is the breakpoint of Event, if it is held.
@@ -102,7 +101,7 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 	all := make([]WorkerStatus, 0, len(s.incarnations))
 	for id, worker := range s.incarnations {
 		status := worker.status()
-		status.Worker, status.Incarnation = id.worker, id.incarnation
+		status.WorkerID = id
 		all = append(all, status)
 	}
 	slices.SortFunc(all, func(a, b WorkerStatus) int {
@@ -133,7 +132,7 @@ func (w *scheduledWorker) status() WorkerStatus {
 func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	worker := s.incarnations[workerID{status.Worker, status.Incarnation}]
+	worker := s.incarnations[status.WorkerID]
 	worker.latest = status.Event
 	worker.held = slices.DeleteFunc(worker.held, func(each heldEvent) bool { return each.breakpoint == status.Breakpoint })
 }

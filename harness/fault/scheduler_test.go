@@ -41,7 +41,7 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 		s := fault.NewScheduler(fault.NewBreakpointSet())
 		g := fault.New(s)
 		for _, worker := range order {
-			s.Schedule(worker, 1)
+			s.Schedule(fault.WorkerID{Worker: worker, Incarnation: 1})
 		}
 		for _, phase := range fault.Phases() {
 			for _, worker := range order { // the order of arrival, which is chance
@@ -63,12 +63,12 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 func TestAnAbandonedEventIsInTheHistory(t *testing.T) {
 	s := fault.NewScheduler(fault.NewBreakpointSet())
 	g := fault.New(s)
-	s.Schedule("a", 1)
+	s.Schedule(fault.WorkerID{Worker: "a", Incarnation: 1})
 	arrive(t, g, s, "a", fault.Request)
 	if history := g.History(); len(history) != 0 {
 		t.Fatalf("the event is recorded before it was let go: %v", history)
 	}
-	g.MarkDead("a", 1)
+	g.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
 	if history := g.History(); len(history) != 1 || history[0].Sequence != 1 {
 		t.Errorf("history %v", history)
 	}

@@ -3,25 +3,23 @@ package picture
 import (
 	"slices"
 
+	"lostreply/harness/fault"
 	"lostreply/harness/story"
 )
 
 // lane is the column of a server, a service or a worker. A restarted worker gets a new lane.
 type lane struct {
-	worker      string
-	incarnation int
-	otherSide   string // a server or a service; empty for a worker
+	worker    fault.WorkerID // empty for a server or a service
+	otherSide string         // the server or service; empty for a worker
 }
 
-func workerLane(line story.Line) lane {
-	return lane{worker: line.Worker, incarnation: line.Incarnation}
-}
+func workerLane(line story.Line) lane { return lane{worker: line.WorkerID()} }
 
 func (l lane) name() string {
 	if l.otherSide != "" {
 		return l.otherSide
 	}
-	return l.worker
+	return l.worker.Worker
 }
 
 // lanes returns the lanes that the lines need, from left to right: PostgreSQL, the workers, and then services and other
@@ -45,7 +43,7 @@ func lanes(p Picture) []lane {
 			addOnce(&services, lane{otherSide: line.To})
 		}
 	}
-	started := func(l lane) int { return slices.Index(p.Starts, Start{l.worker, l.incarnation}) }
+	started := func(l lane) int { return slices.Index(p.Starts, l.worker) }
 	slices.SortStableFunc(workers, func(a, b lane) int { return started(a) - started(b) })
 	return slices.Concat(databases, workers, services)
 }

@@ -17,7 +17,7 @@ func (p Picture) Mermaid() string {
 	for i, each := range all {
 		names[each] = fmt.Sprintf("p%d", i)
 		name := each.name()
-		if each.incarnation > 1 {
+		if each.worker.Incarnation > 1 {
 			name += ", " + story.Restarted
 		}
 		fmt.Fprintf(&out, "  participant %s as %s\n", names[each], escape(name))

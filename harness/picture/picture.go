@@ -9,14 +9,17 @@
 // lanes.go chooses the columns, rows.go the rows, and layout.go their positions in pixels.
 package picture
 
-import "lostreply/harness/story"
+import (
+	"lostreply/harness/fault"
+	"lostreply/harness/story"
+)
 
 // Picture is a run, and the results of its checks.
 type Picture struct {
 	Title string
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
-	Starts []Start
+	Starts []fault.WorkerID
 	// ComparedWith is the story of another run, for `lostreply diff`. The picture highlights each of its Lines that the
 	// other run lacks. If it is nil, nothing is highlighted.
 	ComparedWith []story.Line
@@ -28,10 +31,4 @@ type Picture struct {
 	Exposed []string
 	// Passed is how many checks passed.
 	Passed int
-}
-
-// Start is one start of a worker. Incarnation is 1 for the first.
-type Start struct {
-	Worker      string
-	Incarnation int
 }

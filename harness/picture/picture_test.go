@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"lostreply/harness/fault"
 	"lostreply/harness/picture"
 	"lostreply/harness/story"
 )
@@ -18,7 +19,7 @@ func overtaken() picture.Picture {
 		return story.Line{Worker: worker, Incarnation: 1, To: to, What: what, Step: step}
 	}
 	return picture.Picture{
-		Starts: []picture.Start{{Worker: "first", Incarnation: 1}, {Worker: "second", Incarnation: 1}},
+		Starts: []fault.WorkerID{{Worker: "first", Incarnation: 1}, {Worker: "second", Incarnation: 1}},
 		Lines: []story.Line{
 			line("second", "payments.internal.example", "charges", ""), line("second", "", "stands still", "stop"),
 			line("second", "payments.internal.example", "asks again", ""), line("first", story.Database, "saves orders", ""),

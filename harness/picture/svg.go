@@ -79,7 +79,7 @@ func (d *drawing) line(class string, fromX, fromY, toX, toY int) {
 func (d *drawing) lane(column lane) {
 	x := d.x[column]
 	d.text(x, d.top-36, "middle", truncate(span{"name", column.name()}, maxName))
-	if column.incarnation > 1 {
+	if column.worker.Incarnation > 1 {
 		d.text(x, d.top-21, "middle", span{"note", story.Restarted})
 	}
 	d.line("lane", x, d.top-14, x, d.lanesBottom)

@@ -295,7 +295,7 @@ var errConnectionEnded = errors.New("its connection ended first")
 // reportMissingReply tells the gate that no reply will come to a request.
 func (c *connection) reportMissingReply(numbers fault.Numbers) {
 	config := &c.listener.config
-	config.Gate.CountMissingReply(config.Worker, config.Incarnation, numbers)
+	config.Gate.CountMissingReply(fault.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation}, numbers)
 }
 
 func (c *connection) forceClose() { _, _ = c.client.Close(), c.server.Close() }

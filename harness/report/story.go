@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/fault"
 	"lostreply/harness/picture"
 	"lostreply/harness/story"
 )
@@ -87,7 +88,7 @@ func FailsAt(variant, check string) string { return variant + " fails at " + che
 func (r Result) Picture() picture.Picture {
 	diagram := picture.Picture{Title: r.Title, Lines: r.Story(), Passed: Count(r).Passed}
 	for _, worker := range r.Workers {
-		diagram.Starts = append(diagram.Starts, picture.Start{Worker: worker.Name, Incarnation: worker.Incarnation})
+		diagram.Starts = append(diagram.Starts, fault.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation})
 	}
 	for _, o := range outcomes(r) {
 		line := o.entry.Line

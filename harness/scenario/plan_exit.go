@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"lostreply/harness/fault"
 	"lostreply/harness/yaml"
 )
 
@@ -35,7 +36,7 @@ func (p *Plan) ExpectOutput(workers Names) {
 
 // UnexplainedExit returns the error status that steps expect of this incarnation of a worker. Found is false if they
 // expect none, or if a step says what the worker prints then.
-func (s *Scenario) UnexplainedExit(id WorkerID) (expected ExpectedExit, found bool) {
+func (s *Scenario) UnexplainedExit(id fault.WorkerID) (expected ExpectedExit, found bool) {
 	worker := s.planned.worker(id)
 	if worker.expectedExit == nil || worker.explained {
 		return ExpectedExit{}, false

@@ -3,6 +3,8 @@ package scenario
 import (
 	"maps"
 	"slices"
+
+	"lostreply/harness/fault"
 )
 
 // planResult is what a Plan has learnt from all steps. The scenario keeps it for the run.
@@ -24,7 +26,7 @@ func newPlanResult() *planResult {
 }
 
 // worker returns an incarnation of a worker, or an empty Worker if no step starts it.
-func (r *planResult) worker(id WorkerID) Worker {
+func (r *planResult) worker(id fault.WorkerID) Worker {
 	for _, worker := range r.incarnations {
 		if worker.WorkerID == id {
 			return *worker
@@ -34,8 +36,8 @@ func (r *planResult) worker(id WorkerID) Worker {
 }
 
 // WorkerIDs returns every incarnation of every worker, in the order of the steps that start them.
-func (s *Scenario) WorkerIDs() []WorkerID {
-	incarnations := make([]WorkerID, len(s.planned.incarnations))
+func (s *Scenario) WorkerIDs() []fault.WorkerID {
+	incarnations := make([]fault.WorkerID, len(s.planned.incarnations))
 	for i, worker := range s.planned.incarnations {
 		incarnations[i] = worker.WorkerID
 	}
@@ -60,11 +62,11 @@ func (s *Scenario) Labels() []string {
 }
 
 // IsScheduled returns true if schedule steps say when this incarnation of a worker goes on.
-func (s *Scenario) IsScheduled(id WorkerID) bool { return s.planned.worker(id).Scheduled }
+func (s *Scenario) IsScheduled(id fault.WorkerID) bool { return s.planned.worker(id).Scheduled }
 
 // RunsInContainer returns true if this incarnation of a worker must be the first process of a container, because it
 // gets a signal.
-func (s *Scenario) RunsInContainer(id WorkerID) bool { return s.planned.worker(id).inContainer }
+func (s *Scenario) RunsInContainer(id fault.WorkerID) bool { return s.planned.worker(id).inContainer }
 
 // NeedsContainer returns true if any worker must be the first process of a container.
 func (s *Scenario) NeedsContainer() bool {
@@ -73,14 +75,14 @@ func (s *Scenario) NeedsContainer() bool {
 
 // Competes returns true if this incarnation of a worker runs beside others without a breakpoint, or races with them for
 // one. The order of its events can then differ from run to run.
-func (s *Scenario) Competes(id WorkerID) bool {
+func (s *Scenario) Competes(id fault.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return worker.concurrent && worker.breakpoints == 0 || worker.raced
 }
 
 // MustRest returns true if the expectations wait until this incarnation of a worker has nothing more to do. It goes on
 // after the last step, and something was done since a step last waited for it.
-func (s *Scenario) MustRest(id WorkerID) bool {
+func (s *Scenario) MustRest(id fault.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return s.KeepsRunning(id) && !s.planned.endsByFact && (!worker.Awaited || worker.Serves)
 }
@@ -89,7 +91,7 @@ func (s *Scenario) MustRest(id WorkerID) bool {
 func (s *Scenario) EndsByFact() bool { return s.planned.endsByFact }
 
 // KeepsRunning returns true if this incarnation of a worker can do more after the last step.
-func (s *Scenario) KeepsRunning(id WorkerID) bool {
+func (s *Scenario) KeepsRunning(id fault.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return s.Ends == "" && worker.RunsFreely()
 }
@@ -103,14 +105,14 @@ func (s *Scenario) AffectsAllWorkers() bool {
 
 // Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests. It then
 // does only what it is asked for.
-func (s *Scenario) Serves(id WorkerID) bool {
+func (s *Scenario) Serves(id fault.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return worker.Serves && worker.RunsFreely()
 }
 
 // MayFail returns true if this incarnation of a worker may end with an error: a step checks or causes its end, or the
 // worker is started again.
-func (s *Scenario) MayFail(id WorkerID) bool {
+func (s *Scenario) MayFail(id fault.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return !worker.Alive || worker.ExitReleased || worker.ExitChecked || worker.Grace > 0 || worker.restarted
 }

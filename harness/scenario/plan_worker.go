@@ -9,16 +9,9 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// WorkerID names one incarnation of a worker. If the worker is started again, it has another incarnation.
-type WorkerID struct {
-	Worker string
-	// Incarnation is the number of the incarnation, from 1.
-	Incarnation int
-}
-
 // Worker is what the steps say about one incarnation of a worker.
 type Worker struct {
-	WorkerID
+	fault.WorkerID
 	Program string
 	// Alive is true while it may still run.
 	Alive bool
@@ -60,7 +53,7 @@ func (w *Worker) RunsFreely() bool {
 
 // start adds the next incarnation of a worker.
 func (p *Plan) start(at yaml.Position, name yaml.Text, program string, keepsRunning bool) {
-	id := WorkerID{Worker: name.Value, Incarnation: 1}
+	id := fault.WorkerID{Worker: name.Value, Incarnation: 1}
 	if earlier := p.workers[name.Value]; earlier != nil {
 		if earlier.Alive && !earlier.ExitReleased && !earlier.ExitChecked {
 			p.Problemf(name.At, "worker %s may still be running: wait for it or kill it before it "+

@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
+	"lostreply/harness/fault"
 	"lostreply/harness/fixture"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
@@ -113,7 +114,7 @@ type requests struct{ named []*namedRequest }
 
 type namedRequest struct {
 	*Send
-	to      scenario.WorkerID
+	to      fault.WorkerID
 	awaited bool // by a wait step
 }
 

@@ -1,5 +1,7 @@
 package story
 
+import "lostreply/harness/fault"
+
 // Line is one thing that happened.
 type Line struct {
 	// Worker is the worker that did it, or that a fault was applied to; empty for none, as when a clock was moved.
@@ -71,6 +73,11 @@ const Mark = "✗ "
 
 // Restarted is what a story calls a worker from its second start on.
 const Restarted = "restarted"
+
+// WorkerID identifies the line's worker.
+func (l Line) WorkerID() fault.WorkerID {
+	return fault.WorkerID{Worker: l.Worker, Incarnation: l.Incarnation}
+}
 
 // Who is the name that a reader sees: the worker, or Restarted.
 func (l Line) Who() string {

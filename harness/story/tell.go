@@ -12,7 +12,7 @@ func Tell(run Run) []Line {
 	t := teller{
 		Run: run, steps: run.Steps, stepAt: map[int]Step{}, progress: map[fault.Address]progress{},
 		records: slices.Clone(run.Calls), accepted: map[string]bool{},
-		unsaved: map[workerID]changes{}, refused: map[workerID]bool{}, lostReplies: map[string]bool{},
+		unsaved: map[fault.WorkerID]changes{}, refused: map[fault.WorkerID]bool{}, lostReplies: map[string]bool{},
 	}
 	for _, step := range run.Steps {
 		if step.Event != 0 {
@@ -55,25 +55,15 @@ type teller struct {
 	records  []Call                     // the Calls whose outcome has no line yet
 	accepted map[string]bool            // the requests that services carried out, to detect repeats
 
-	unsaved     map[workerID]changes // what each worker has written since its last COMMIT
-	saved       changes              // the changes in the last line, if Line.saved() is true for it
-	refused     map[workerID]bool    // workers that got an error from PostgreSQL
-	lostReplies map[string]bool      // the texts of requests whose reply was lost
+	unsaved     map[fault.WorkerID]changes // what each worker has written since its last COMMIT
+	saved       changes                    // the changes in the last line, if Line.saved() is true for it
+	refused     map[fault.WorkerID]bool    // workers that got an error from PostgreSQL
+	lostReplies map[string]bool            // the texts of requests whose reply was lost
 }
 
-// workerID identifies one incarnation of a worker.
-type workerID struct {
-	worker      string
-	incarnation int
-}
-
-func (l Line) id() workerID { return workerID{l.Worker, l.Incarnation} }
-
-func idOf(e fault.Event) workerID { return workerID{e.Worker, e.Incarnation} }
-
-// line is a line about this worker.
-func (id workerID) line(to, what string, events ...int) Line {
-	return Line{Worker: id.worker, Incarnation: id.incarnation, To: to, What: what, Events: events}
+// lineAbout makes a line about a worker.
+func lineAbout(id fault.WorkerID, to, what string, events ...int) Line {
+	return Line{Worker: id.Worker, Incarnation: id.Incarnation, To: to, What: what, Events: events}
 }
 
 func (t *teller) add(line Line) { t.lines = append(t.lines, line) }
@@ -86,7 +76,7 @@ func (t *teller) addEvent(e fault.Event) {
 	case e.Kind == fault.Call:
 		t.addCall(e)
 	case e.Kind == fault.Exit:
-		t.addExit(idOf(e))
+		t.addExit(e.WorkerID())
 	case e.Phase == fault.Reply && e.Server == "": // PostgreSQL
 		t.addSaved(e)
 	case e.Phase == fault.Reply: // another server, such as Redis
@@ -100,14 +90,14 @@ func (t *teller) addEvent(e fault.Event) {
 // addExit adds the line of a worker that crashed by itself. It is marked as a fault only if no fault came before:
 // otherwise, it is a result of that fault. A worker that ended without an error gets a line only if the story does not
 // mention it yet, and PostgreSQL refused one of its queries.
-func (t *teller) addExit(id workerID) {
-	at := slices.IndexFunc(t.Ends, func(e End) bool { return id == workerID{e.Worker, e.Incarnation} })
-	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.id() == id })
+func (t *teller) addExit(id fault.WorkerID) {
+	at := slices.IndexFunc(t.Ends, func(e End) bool { return id == fault.WorkerID{Worker: e.Worker, Incarnation: e.Incarnation} })
+	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID() == id })
 	if at < 0 || t.Ends[at].How == Success && (mentioned || !t.refused[id]) {
 		return
 	}
 	end := t.Ends[at]
-	line := id.line("", "ends with "+end.How)
+	line := lineAbout(id, "", "ends with "+end.How)
 	if end.How == Success {
 		line.What = "ends, and has saved nothing"
 	} else {

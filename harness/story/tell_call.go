@@ -49,7 +49,7 @@ func (t *teller) addCall(e fault.Event) {
 	at := -1 // the call's place in t.records
 	if call.replied {
 		at = slices.IndexFunc(t.records, func(record Call) bool {
-			return e.Has(record.Name) && idOf(e) == workerID{record.Worker, record.Incarnation}
+			return e.Has(record.Name) && e.WorkerID() == fault.WorkerID{Worker: record.Worker, Incarnation: record.Incarnation}
 		})
 	}
 	record := t.stubRecord(e)
@@ -61,7 +61,7 @@ func (t *teller) addCall(e fault.Event) {
 		t.records = slices.Delete(t.records, at, at+1)
 		t.addOutcome(e, record)
 	case e.Phase == fault.Request && call.held && call.replied:
-		t.add(idOf(e).line("", "wants to call "+record.Service, e.Sequence)) // no arrow: that comes with the call
+		t.add(lineAbout(e.WorkerID(), "", "wants to call "+record.Service, e.Sequence)) // no arrow: that comes with the call
 	case e.Phase == fault.Request:
 		line := requestLine(e, record)
 		line.RequestLost = len(e.Names) > 0 && !call.replied
@@ -86,7 +86,7 @@ func requestLine(e fault.Event, record Call) Line {
 	if isMail {
 		what = "sends a mail to " + to
 	}
-	line := idOf(e).line(record.Service, what, e.Sequence)
+	line := lineAbout(e.WorkerID(), record.Service, what, e.Sequence)
 	if record.Does != "" && !isMail {
 		line.What = record.Does + amount(record.Reply)
 	}
@@ -117,7 +117,7 @@ func (t *teller) addOutcome(e fault.Event, record Call) {
 	}
 	t.add(line)
 	if record.ReplyLost {
-		lost := idOf(e).line(record.Service, "the reply never comes")
+		lost := lineAbout(e.WorkerID(), record.Service, "the reply never comes")
 		lost.Fault = true
 		t.add(lost)
 	}

@@ -49,7 +49,7 @@ func (c changes) String() string {
 // addSaved collects what a transaction changes, and adds a line when the transaction is committed. Several transactions
 // of one worker in a row share a line.
 func (t *teller) addSaved(e fault.Event) {
-	id := idOf(e)
+	id := e.WorkerID()
 	t.refused[id] = t.refused[id] || e.ErrorCode != ""
 	switch {
 	case e.AwaitsSync: // the worker's next Sync message commits it: another event
@@ -71,11 +71,11 @@ func (t *teller) addSaved(e fault.Event) {
 	}
 	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
 	written.events = slices.Compact(append(written.events, e.Sequence))
-	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].id() == id {
+	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID() == id {
 		t.lines, written = t.lines[:last], t.saved.concat(written)
 	}
 	t.saved = written
-	line := id.line(Database, "saves "+written.String(), written.events...)
+	line := lineAbout(id, Database, "saves "+written.String(), written.events...)
 	line.Done = "saved"
 	t.add(line)
 }
@@ -84,7 +84,7 @@ func (t *teller) addSaved(e fault.Event) {
 // or another statement of a transaction that has already written.
 func (t *teller) canLoseChanges(e fault.Event) bool {
 	isSQL := e.Kind == fault.Query && e.Server == ""
-	return isSQL && len(t.unsaved[idOf(e)].with(e).tables) > 0
+	return isSQL && len(t.unsaved[e.WorkerID()].with(e).tables) > 0
 }
 
 // RequestText says what a worker asks of a server: "adds a job to Redis", if the event has such a text, or else "sends
@@ -102,13 +102,13 @@ func (t *teller) addChange(e fault.Event) {
 	if !changesServer(e) || e.ErrorCode != "" {
 		return
 	}
-	line := idOf(e).line(e.Server, RequestText(e), e.Sequence)
+	line := lineAbout(e.WorkerID(), e.Server, RequestText(e), e.Sequence)
 	line.Done = "done"
 	last := len(t.lines) - 1
 	switch {
 	case t.lostReplies[line.What]:
 		line.Done, line.Again = "done again", true
-	case last >= 0 && t.lines[last].id() == line.id() && t.lines[last].What == line.What:
+	case last >= 0 && t.lines[last].WorkerID() == line.WorkerID() && t.lines[last].What == line.What:
 		t.lines[last].Events = append(t.lines[last].Events, line.Events...)
 		return
 	}

@@ -35,7 +35,7 @@ func (t *teller) addSteps(events int) {
 			line.What, line.Incarnation = "gets "+step.Text, t.incarnationAt(step)
 		case "kill", "stop", "continue", "terminate", "signal", "sever", "blackhole":
 			if step.Event == 0 {
-				line = faultLine(workerID{step.Worker, t.incarnationAt(step)}, step.Kind, wordings[step.Kind].plain)
+				line = faultLine(fault.WorkerID{Worker: step.Worker, Incarnation: t.incarnationAt(step)}, step.Kind, wordings[step.Kind].plain)
 			}
 		}
 		if line.What != "" {
@@ -143,8 +143,8 @@ func (w stepWording) textAt(e fault.Event, canLoseChanges bool) string {
 }
 
 // faultLine is the line of a step that did something to a worker.
-func faultLine(id workerID, kind, text string, events ...int) Line {
-	line := id.line("", text, events...)
+func faultLine(id fault.WorkerID, kind, text string, events ...int) Line {
+	line := lineAbout(id, "", text, events...)
 	line.Step, line.Fault = kind, kind != "continue"
 	return line
 }
@@ -167,9 +167,9 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 		t.add(request)
 	}
 	if canLoseChanges && lostRequest {
-		delete(t.unsaved, idOf(e)) // PostgreSQL rolls the transaction back
+		delete(t.unsaved, e.WorkerID()) // PostgreSQL rolls the transaction back
 	}
-	line := faultLine(idOf(e), step.Kind, wording.textAt(e, canLoseChanges), e.Sequence)
+	line := faultLine(e.WorkerID(), step.Kind, wording.textAt(e, canLoseChanges), e.Sequence)
 	if lostReply {
 		line.To = request.To
 		t.lostReplies[request.What] = true
@@ -180,16 +180,16 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 // heldRequest is the line of a held event's request. hasLine is true if addEvent adds a line for it anyway, now or at
 // the COMMIT. The caller then needs only this line's To and What.
 func (t *teller) heldRequest(e fault.Event, canLoseChanges bool) (line Line, hasLine bool) {
-	id, isReply := idOf(e), e.Phase == fault.Reply
+	id, isReply := e.WorkerID(), e.Phase == fault.Reply
 	switch {
 	case e.Kind == fault.Exit:
 		return Line{}, true
 	case e.Kind == fault.PeerCall:
-		return id.line("", "calls "+e.Names[0], e.Sequence), false
+		return lineAbout(id, "", "calls "+e.Names[0], e.Sequence), false
 	case e.Kind == fault.Call:
 		return requestLine(e, t.stubRecord(e)), !Reads(e.Label)
 	case canLoseChanges:
-		return id.line(Database, "wants to save "+t.unsaved[id].with(e).String(), e.Sequence), isReply
+		return lineAbout(id, Database, "wants to save "+t.unsaved[id].with(e).String(), e.Sequence), isReply
 	}
-	return id.line(cmp.Or(e.Server, Database), RequestText(e), e.Sequence), isReply && changesServer(e) && !e.Idle
+	return lineAbout(id, cmp.Or(e.Server, Database), RequestText(e), e.Sequence), isReply && changesServer(e) && !e.Idle
 }

@@ -238,7 +238,7 @@ func (c *connection) endReplies() {
 // reportMissingReplies tells the gate that the round trips with these numbers will have no reply.
 func (c *connection) reportMissingReplies(numbers fault.Numbers) {
 	config := &c.listener.config
-	config.Gate.CountMissingReply(config.Worker, config.Incarnation, numbers)
+	config.Gate.CountMissingReply(fault.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation}, numbers)
 }
 
 // expiredDeadline is a deadline that makes a waiting read return at once.

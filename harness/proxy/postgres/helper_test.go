@@ -97,7 +97,7 @@ func open(t testing.TB, policy fault.Policy, change ...func(*postgres.Config)) *
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		b.gate.MarkDead("a", 1)
+		b.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
 		if err := b.Close(ctx); err != nil {
 			t.Error(err)
 		}

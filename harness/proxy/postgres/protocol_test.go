@@ -233,7 +233,7 @@ func TestAStatementThatNobodyWaitsForIsEnded(t *testing.T) {
 	}()
 	b.until(t, `select count(*) = 1 from pg_stat_activity where pid = any($1)
 		and wait_event = 'PgSleep'`, b.Backends())
-	b.gate.MarkDead("a", 1)
+	b.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
 	_ = socket.Close()
 	<-asleep
 	closed := make(chan error, 1)
