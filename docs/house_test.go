@@ -94,3 +94,33 @@ func TestNoMachineSpecificPaths(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// retiredTerms maps names that a concept once had to its name in TERMS.md.
+var retiredTerms = map[string]string{
+	"attack": "fault", "defect": "mutation", "doubt": "inconclusive", "exchange": "query or call",
+	"silenced": "blackholed", "trouble": "inconclusive", "undecided": "inconclusive", "witness": "negative control",
+}
+
+func TestEachConceptHasOneName(t *testing.T) {
+	files := pages(t)
+	for _, folder := range []string{"cmd", "fakes", "harness"} {
+		err := fs.WalkDir(os.DirFS(".."), folder, func(name string, _ fs.DirEntry, err error) error {
+			if strings.HasSuffix(name, ".go") && !strings.Contains(name, "upgrade") { // lint --fix must know old names
+				files = append(files, name)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range files {
+		for i, line := range strings.Split(strings.ToLower(read(t, name)), "\n") {
+			for old, term := range retiredTerms {
+				if strings.Contains(line, old) {
+					t.Errorf("%s:%d says %q: docs/TERMS.md calls that %q", name, i+1, old, term)
+				}
+			}
+		}
+	}
+}
