@@ -34,7 +34,7 @@ func TestEveryScenarioSeesItsFault(t *testing.T) {
 			if len(files) == 0 {
 				t.Skip("no scenario uses it")
 			}
-			for _, result := range runPretending(t, fault, files) {
+			for _, result := range runWithoutFault(t, fault, files) {
 				if result.Verdict == check.Pass {
 					t.Errorf("%s passes although %s does nothing: add a check that sees it", result.Scenario, fault)
 				}
@@ -55,15 +55,15 @@ func usedBy(suite *scenario.Suite, kind string) []string {
 	return slices.Compact(files)
 }
 
-func runPretending(t *testing.T, fault string, files []string) []report.Result {
+func runWithoutFault(t *testing.T, fault string, files []string) []report.Result {
 	folder := t.TempDir()
-	pretending := filepath.Join(folder, "lostreply")
-	build := exec.Command("go", "build", "-ldflags", "-X lostreply/harness/step.skippedFault="+fault, "-o", pretending,
+	binary := filepath.Join(folder, "lostreply")
+	build := exec.Command("go", "build", "-ldflags", "-X lostreply/harness/step.skippedFault="+fault, "-o", binary,
 		"lostreply/cmd/lostreply")
 	if output, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, output)
 	}
-	run := exec.Command(pretending, append([]string{"run", "--format", "json", "--out", folder}, files...)...)
+	run := exec.Command(binary, append([]string{"run", "--format", "json", "--out", folder}, files...)...)
 	output, _ := run.CombinedOutput() // expected to fail
 	text, err := os.ReadFile(filepath.Join(folder, "report.json"))
 	if err != nil {

@@ -48,7 +48,7 @@ func (o *outcome) findingKey() string {
 // its file.
 func (t *trial) scenarioName(o *outcome) string {
 	suffixes := map[kind]string{
-		twice: "-twice", lost: "-lost", stuck: "-stuck", hangs: "-stuck", wontStart: "-starts-no-more",
+		twice: "-twice", lost: "-lost", stuck: "-stuck", hangs: "-stuck", wontStart: "-wont-start",
 	}
 	subject := cmp.Or(o.subject, o.worker)
 	if o.kind == noProblem {

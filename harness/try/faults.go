@@ -34,7 +34,7 @@ func faultTypes() []faultType {
 	return []faultType{
 		{name: "killed", phase: fault.Reply, callRank: 0, writeRank: 4, steps: killAndRestart, kills: true,
 			callText: "is killed before the reply arrives", writeText: "is killed before it hears that this is saved"},
-		{name: "twins", phase: fault.Request, callRank: 2, writeRank: 5, steps: startSecondWorker, twoWorkers: true,
+		{name: "second-worker", phase: fault.Request, callRank: 2, writeRank: 5, steps: startSecondWorker, twoWorkers: true,
 			callText: "is slow here, and a second worker starts", writeText: "is slow here, and a second worker starts"},
 		{name: "lost-reply", phase: fault.Reply, callRank: 1, writeRank: 3, steps: sever,
 			callText: "never gets the reply", writeText: "loses its connection, and does not hear that this is saved"},
