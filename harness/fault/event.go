@@ -61,9 +61,9 @@ type Event struct {
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are the names by which steps can refer to the event: "stripe.pay", "update orders". A statement has several
-	// if system.yaml gives it names of its own. Names can also be empty, because a built-in name of a query, such as
-	// "update orders", is listed only if the scenario mentions it. That keeps the output short.
+	// Names are the names by which steps can refer to the event, such as "stripe.pay" or "commit". A statement has the
+	// names that system.yaml gives it. It has its verb and table as a name, such as "update orders", only if the scenario
+	// uses that name. So most statements have no name at all, which keeps the output short.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.

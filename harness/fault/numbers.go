@@ -59,9 +59,9 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //	2nd poll   request #1   reply #1, with a row
 //	3rd poll   request #2   …
 //
-// Two requests are #1 here. A breakpoint holds one event, so it holds the earlier one.
+// So a breakpoint at reply #1 holds the poll that finds the job. A breakpoint at request #1 holds the 1st poll.
 //
-// Replies to queries are counted by themselves, so that reply #1 is always the first reply that found something. That
+// Replies to queries have a separate counter, so that reply #1 is always the first reply that found something. That
 // matters if two polls overlap on two connections:
 //
 //	poll A     request #1

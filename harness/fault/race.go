@@ -8,8 +8,8 @@ import "slices"
 // The author of a scenario can't know who will win, but wants to write "kill the winner". So from this step on, `a`
 // means the winner. If b wins, the two workers swap names.
 //
-// Protocols know nothing of this: an event always arrives with the name that its worker had at its start. The name is
-// translated in the two places where steps and events meet:
+// Protocols know nothing of this: an event always arrives with the name that its worker had at its start. Two places
+// translate that name. Each has its own table of swaps, because they begin at different moments:
 //
 //   - BreakpointSet.Decide translates it to look up a breakpoint. This begins the moment that b wins, because the loser
 //     may reach one of its own breakpoints right after.

@@ -14,8 +14,8 @@ func (p Picture) Matches(other Picture) bool {
 		slices.Equal(p.Failed, other.Failed)
 }
 
-// missingFrom tells for each of lines whether other lacks it. Of a line that is twice in lines and once in other, the
-// second is missing.
+// missingFrom reports, for each element of `lines`, whether `other` lacks it. Repeats count: if `lines` has two equal
+// charges and `other` has one, the second charge is missing.
 func missingFrom(other, lines []story.Line) []bool {
 	unmatched := map[string]int{}
 	for _, line := range other {

@@ -158,7 +158,8 @@ func (d *drawing) across(y int, text string) {
 	d.line("time", d.width/2+half, y, d.width-textMargin, y)
 }
 
-// arrow draws a row's arrow, with its text above. from is the x of the worker's lane, and to that of the other side.
+// arrow draws a row's arrow, with its text above. `from` and `to` are the x positions of the worker's lane and of the
+// other side's.
 func (d *drawing) arrow(from, to, y int, each row) {
 	direction, anchor := 1, "start"
 	if to < from {
