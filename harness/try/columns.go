@@ -51,24 +51,26 @@ func tablesOf(columns []column) []string {
 	return tables
 }
 
-// namesTable reports whether a name in a label means a table. Labels have no quotes, and ORMs write the schema public.
+// namesTable reports whether `inLabel`, a name from an event's label, means this table. The two can be spelled
+// differently: labels have no quotes, and ORMs put "public." before the name.
 func namesTable(table, inLabel string) bool {
 	return strings.ReplaceAll(table, `"`, "") == strings.TrimPrefix(inLabel, "public.")
 }
 
-// samples are values for columns whose names end like this: a program may validate them.
+// samples are realistic values, because a program may validate what it reads. A column gets a sample if the column's
+// name ends with the sample's name.
 var samples = []struct{ name, value string }{
 	{"email", "ann@example.com"}, {"currency", "eur"}, {"country", "DE"}, {"phone", "+15550100"},
 	{"url", "https://example.com/"}, {"locale", "en"}, {"language", "en"}, {"timezone", "UTC"},
 }
 
-// insertStatements returns the statements that add a row to a table. They first add a row to each empty table that it
-// references. Wanted holds the values that the worker filters by, by column.
+// insertStatements returns the statements that add a row to a table. If the row must refer to a table that is empty,
+// they first add a row there. `wanted` maps column names to the values that the worker's poll looks for.
 func insertStatements(columns []column, table string, hasRows func(string) bool, wanted map[string]string) []string {
 	var statements, names, values []string
 	for _, each := range columns {
 		value, isWanted := wanted[strings.Trim(each.name, `"`)]
-		isWanted = isWanted && (each.needed || !bookkeepingColumn.MatchString(each.name)) // the worker sets its lock itself
+		isWanted = isWanted && (each.needed || !bookkeepingColumn(each.name)) // the worker sets its lock itself
 		switch {
 		case each.table != table || !isWanted && !each.needed:
 			continue
@@ -129,7 +131,8 @@ func (c column) hasSimpleType() bool { return strings.Contains("SEBN", c.categor
 // statusColumn matches the names of status columns.
 var statusColumn = regexp.MustCompile(`(?i)stat(e|us)$|phase$|stage$`)
 
-// isStatus reports whether a column holds a job's status. In added rows, only such columns count.
+// isStatus reports whether a column may hold a job's status: it is an enum or a boolean, or is named like a status.
+// If the workers add rows to a table or remove some, only its status columns become facts.
 func (c column) isStatus() bool {
 	return c.category == "E" || c.category == "B" || statusColumn.MatchString(strings.Trim(c.name, `"`))
 }

@@ -62,8 +62,9 @@ func (f fact) changes(before, after, repeat *run) bool {
 	return !same(f.values(before), f.values(after)) && same(f.values(after), f.values(repeat))
 }
 
-// onlyRecordsStarts reports whether a fact only records worker starts: its table gains rows even without work. Each
-// start adds more, so only new values in these rows matter, not their number.
+// onlyRecordsStarts reports whether a fact shows only that workers have started. Its table gains rows even without a
+// job, so the number of rows says nothing about the job. A column says something only if the job changes which values
+// occur in it.
 func (f fact) onlyRecordsStarts(before, noJobRun, jobRun *run) bool {
 	added := len(noJobRun.tables[f.table].Rows) > len(before.tables[f.table].Rows)
 	return added && (f.column == "" || same(distinct(f.values(noJobRun)), distinct(f.values(jobRun))))
@@ -74,7 +75,7 @@ func distinct(values []any) []any {
 	return slices.CompactFunc(slices.Clone(values), func(a, b any) bool { return check.Text(a) == check.Text(b) })
 }
 
-// without removes one value for each equal one in others.
+// without returns `values` minus `others`. Each of `others` removes only one value: [a a b] without [a] is [a b].
 func without(values, others []any) []any {
 	left := slices.Clone(values)
 	for _, other := range others {
@@ -113,9 +114,20 @@ func same(a, b []any) bool {
 
 // These match columns and tables that count or log attempts. They are expected to differ after a fault.
 var (
-	bookkeepingColumn = regexp.MustCompile(`(?i)attempt|tries|retry|retri|version|fail|error|lock|lease|heartbeat|worker`)
-	bookkeepingTable  = regexp.MustCompile(`(?i)attempt|log|audit|error|histor|heartbeat|lock|lease|worker`)
+	bookkeepingColumn = startsWord(`attempt|tries|retry|retrie[sd]|version|fail|error|lock|lease|heartbeat|worker`)
+	bookkeepingTable  = startsWord(`attempt|logs?([^a-z]|$)|audit|error|histor|heartbeat|lock|lease|worker`)
 )
+
+// startsWord returns a test for names in which a word starts with the pattern: "lock" matches job_locks and jobLock,
+// but not blocks.
+func startsWord(pattern string) func(name string) bool {
+	expression := regexp.MustCompile(`(^|[^a-z])(` + pattern + `)`)
+	return func(name string) bool {
+		return expression.MatchString(strings.ToLower(camelHump.ReplaceAllString(name, "${1}_$2")))
+	}
+}
+
+var camelHump = regexp.MustCompile(`([a-z])([A-Z])`)
 
 // factsOf returns the facts that tell whether the work was done: each column that the workers change in the same way in
 // two runs, and the number of rows of each table in which they add or remove some.
@@ -126,7 +138,7 @@ func factsOf(before, after, repeat *run) []fact {
 	}
 	for _, table := range tablesOf(after.columns) {
 		oldTable, newTable := before.tables[table], after.tables[table]
-		if bookkeepingTable.MatchString(table[strings.LastIndex(table, ".")+1:]) {
+		if bookkeepingTable(table[strings.LastIndex(table, ".")+1:]) {
 			continue
 		}
 		name := nameFrom(table, "_")
@@ -136,7 +148,7 @@ func factsOf(before, after, repeat *run) []fact {
 		}
 		var byValue, byPresence []fact
 		for _, each := range after.columns {
-			if each.table != table || each.key || bookkeepingColumn.MatchString(each.name) ||
+			if each.table != table || each.key || bookkeepingColumn(each.name) ||
 				countChanged && !each.isStatus() {
 				continue
 			}
@@ -150,14 +162,14 @@ func factsOf(before, after, repeat *run) []fact {
 				byPresence = append(byPresence, presence)
 			}
 		}
-		// The only sign may be the time at which the work was done.
+		// If nothing else in the table shows the work, use a column such as sent_at: is it set or not?
 		if len(byValue) == 0 && len(byPresence) > 0 && !countChanged {
 			byValue = byPresence[:1]
 		}
 		facts = append(facts, byValue...)
 	}
 	facts = append(facts, redisFacts(before, after, repeat)...)
-	slices.SortStableFunc(facts, func(a, b fact) int { // a migration's effects say more than the list of migrations
+	slices.SortStableFunc(facts, func(a, b fact) int { // tables that list migrations go last: other facts say more
 		return cmp.Compare(strings.Count(a.table, "migration"), strings.Count(b.table, "migration"))
 	})
 	return facts

@@ -30,3 +30,23 @@ func TestWorkerRegistryTableIsIgnored(t *testing.T) {
 		t.Error("only the work adds a row: want that their number counts")
 	}
 }
+
+func TestBookkeepingIsRecognisedByWholeWords(t *testing.T) {
+	t.Parallel()
+	for table, want := range map[string]bool{
+		"job_log": true, `"JobLogs"`: true, "knex_migrations_lock": true, "auditlog": true, "rq:workers": true,
+		"catalog": false, "blog_posts": false, "logins": false, "blocks": false, "releases": false,
+	} {
+		if got := bookkeepingTable(table); got != want {
+			t.Errorf("table %s is ignored: %t, want %t", table, got, want)
+		}
+	}
+	for column, want := range map[string]bool{
+		"tries": true, "retrycount": true, `"lockedAt"`: true, "max_retries": true,
+		"entries": false, "released": false, "blocked": false, "retrieved": false, "conversion": false,
+	} {
+		if got := bookkeepingColumn(column); got != want {
+			t.Errorf("column %s is ignored: %t, want %t", column, got, want)
+		}
+	}
+}

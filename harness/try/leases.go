@@ -80,8 +80,8 @@ func (t *trial) stateOf(o *outcome) string {
 const longestTimer = 150 * time.Second
 
 // mayStillWork reports whether a worker's timer may still finish the work. A timer is invisible until it fires. So the
-// result is true while any worker runs, unless the workers have queried all unfinished work since the clock moved, and
-// changed nothing.
+// result is false in only two cases. Either no worker runs. Or, since the clock moved, the workers have queried all
+// unfinished work and changed nothing.
 func (t *trial) mayStillWork(r *run) bool {
 	isRunning := func(w report.Worker) bool { return w.Ending == "" }
 	if !slices.ContainsFunc(r.result.Workers, isRunning) {
@@ -93,12 +93,12 @@ func (t *trial) mayStillWork(r *run) bool {
 		})
 }
 
-// queriedAllTimestamps reports whether workers have queried a fact's rows by each of their timestamp columns since the
-// clock moved. Some libraries keep the timestamps in other tables, which track live workers. It is false for Redis,
-// where the conditions are unknown.
+// queriedAllTimestamps reports whether, since the clock moved, workers have filtered a fact's table by each of its
+// timestamp columns. If so, they have had the chance to see an expired lease. The columns of bookkeeping tables count
+// too, because some libraries track live workers there. The result is false for Redis, where filters are unknown.
 func (r *run) queriedAllTimestamps(f fact) bool {
 	return f.command == "" && r.queriedBy(f.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
-		return (c.table == f.table || bookkeepingTable.MatchString(c.table)) &&
+		return (c.table == f.table || bookkeepingTable(c.table)) &&
 			r.hasTimestamps(c) && !r.queriedBy(c.table, c.name)
 	})
 }

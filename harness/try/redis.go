@@ -18,7 +18,7 @@ func redisFacts(before, after, repeat *run) []fact {
 	var lengths, values []fact
 	for _, key := range after.keys {
 		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
-		if bookkeepingKey.MatchString(key.Name) || bookkeepingTable.MatchString(suffix) || !hasKey(repeat, key) {
+		if bookkeepingKey.MatchString(key.Name) || bookkeepingTable(suffix) || !hasKey(repeat, key) {
 			continue
 		}
 		f := fact{name: nameFrom(key.Name, "_"), table: key.Name, command: key.CountCommand}
@@ -44,8 +44,9 @@ func hasKey(r *run, key fixture.Key) bool {
 }
 
 // parkedJobKey is the key in which a queue library has put a job that went wrong; empty if there is none. BullMQ,
-// Sidekiq, Celery, RQ and asynq all use sorted sets for that, and Redis has no such key while the set is empty. Failed
-// is true if the library has given up. Otherwise the job waits for a retry, or for the end of a lease.
+// Sidekiq, Celery, RQ and asynq all use sorted sets for that, and Redis deletes an empty set. So it looks for a sorted
+// set that the run without a fault does not have. `failed` is true if the library has given up. Otherwise the job waits
+// for a retry, or for the end of a lease.
 func (t *trial) parkedJobKey(r *run) (name string, failed bool) {
 	for _, key := range r.keys {
 		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
