@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -28,6 +29,7 @@ type call struct {
 	method     string
 	path       string
 	key        string // the idempotency key; empty for none
+	keyHeader  string // see Record.KeyHeader
 	ref        string // what the call is about; empty if unknown
 	body       string
 	raw        fault.RawText
@@ -103,7 +105,7 @@ func (s *Service) match(call *call) {
 	}
 }
 
-// match reports whether a call goes to the endpoint. Params has the value of each {NAME} in the path.
+// match reports whether a call goes to the endpoint. If so, it also returns the value of each {NAME} in the path.
 func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 	if e.method != call.method {
 		return nil, false
@@ -130,7 +132,8 @@ func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 }
 
 // handleUnlisted handles a call that system.yaml does not list. A GET or HEAD changes nothing, so it gets a default
-// reply. Any other call is rejected: the checks may be about this very call, and would not see it.
+// reply. Any other call is a stray, and is rejected. If it were accepted, checks would miss its effect, and could pass
+// wrongly.
 func (s *Service) handleUnlisted(call *call, r *http.Request) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		call.kind = ReadRecord
@@ -139,6 +142,7 @@ func (s *Service) handleUnlisted(call *call, r *http.Request) {
 		}
 		return
 	}
+	call.keyHeader = KeyHeader(r)
 	call.reject(http.StatusNotFound, "%s has no such call: add it to its calls in system.yaml, "+
 		"such as `%s`", s.name, suggestCallLine(r))
 }
@@ -146,12 +150,20 @@ func (s *Service) handleUnlisted(call *call, r *http.Request) {
 // suggestCallLine returns a line for system.yaml that lists the call.
 func suggestCallLine(r *http.Request) string {
 	key := ""
-	for header := range r.Header {
-		if strings.Contains(strings.ToLower(header), "idempotency") {
-			key = ", key: " + header
-		}
+	if header := KeyHeader(r); header != "" {
+		key = ", key: " + header
 	}
 	return fmt.Sprintf("%s: {%s: %s%s}", CallNameFor(r.URL.Path), strings.ToLower(r.Method), r.URL.Path, key)
+}
+
+// KeyHeader guesses which header of a request has the idempotency key. It returns "" if none seems to.
+func KeyHeader(r *http.Request) string {
+	for _, header := range slices.Sorted(maps.Keys(r.Header)) {
+		if strings.Contains(strings.ToLower(header), "idempotency") {
+			return header
+		}
+	}
+	return ""
 }
 
 // CallNameFor proposes a name for the calls to a path: the last part of the path, or "NAME" if that is not a word.

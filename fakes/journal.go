@@ -24,7 +24,7 @@ func (s *Service) Journal() []Record {
 	return records
 }
 
-// Table returns the journal as a table for checks. It has the calls with a name, or all calls if the name is empty.
+// Table returns the journal as a table for checks. It has only the calls with the given name, or all if that is empty.
 func (s *Service) Table(call string) check.Table {
 	records := s.Journal()
 	if call != "" {
@@ -33,8 +33,8 @@ func (s *Service) Table(call string) check.Table {
 	return TableOf(records)
 }
 
-// writeJournal replies to a program that reads the journal at the path `log`. The JSON is {"service": NAME, "records":
-// [{COLUMN: VALUE, …}, …]}, with the columns of JournalColumns.
+// writeJournal replies to a program that reads the journal, at the path that `log` in system.yaml names. The JSON is
+// {"service": NAME, "records": [{COLUMN: VALUE, …}, …]}, with the columns of JournalColumns.
 func (s *Service) writeJournal(w http.ResponseWriter) {
 	table := s.Table("")
 	records := make([]map[string]any, len(table.Rows))
@@ -59,7 +59,7 @@ func (s *Service) record(caller fault.WorkerID, call call) (int, *scenario.Scrip
 		Number: len(s.journal) + 1, Kind: call.kind, Nth: s.countsByKind[call.kind], Call: call.name,
 		Worker: caller.Worker, Incarnation: caller.Incarnation, Method: call.method, Path: call.path,
 		Key: call.key, Ref: call.ref, Body: call.body, Fields: call.fields,
-		Outcome: OutcomePending, Violation: call.violation,
+		Outcome: OutcomePending, Violation: call.violation, KeyHeader: call.keyHeader,
 	}
 	if call.incomplete {
 		record.Outcome = OutcomeIncomplete

@@ -51,7 +51,7 @@ type Record struct {
 	// with the same key, and did nothing new.
 	Accepted bool
 	Replayed bool
-	// ID is the id of what the call did. A replay has the id of the first call.
+	// ID identifies the call's effect, such as a charge. A replay has the ID of the first call.
 	ID string
 
 	Status int // of the reply, by HTTP or gRPC; 0 for no reply
@@ -61,6 +61,8 @@ type Record struct {
 	// Violation says what was wrong with the call, or with the answer that system.yaml or the script gives it. It is empty
 	// if nothing was wrong. A violation fails the scenario.
 	Violation string
+	// KeyHeader is set for a stray: the header that seems to have its idempotency key, if any.
+	KeyHeader string
 }
 
 // Counts has the counts of a journal.

@@ -15,8 +15,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// addNewServices adds a fake for each service that has none yet and was called. If it adds any, loadedSystem returns
-// another system from now on. Several runs may find the same service at the same time.
+// addNewServices adds the services and calls that a run used, and that system.yaml does not list yet. If anything
+// changes, loadedSystem returns a new pointer, so callers can tell. Several runs may call this at the same time.
 func (t *trial) addNewServices(r *run) error {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
@@ -50,7 +50,7 @@ func (t *trial) addNewServices(r *run) error {
 		s := &t.system.services[i]
 		for _, record := range r.calls[s.name] {
 			if isUnknown(record) || t.Answers[readLabel(record)] != "" {
-				s.add(record.Method, record.Path, "", t.Answers)
+				s.add(record.Method, record.Path, record.KeyHeader, t.Answers)
 			}
 		}
 		s.findRefs(r.calls[s.name])
