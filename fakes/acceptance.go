@@ -18,11 +18,13 @@ type acceptance struct {
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 }
 
-// accept does what a call asks for. If its key is known, the call gets the first acceptance again, and nothing new is
-// done. If the key is known from a different call, accept returns the status of a refusal instead.
+// accept carries out a call, and notes that in the journal's record with the given number. If the call has a known
+// idempotency key, it is a replay: it gets the first acceptance again, and nothing new is done. If that key came with a
+// different request before, accept returns the status of a refusal instead.
 //
-// If the key's setting `reused` is below 300, the different call replaces the first one, as a Web Push message with a
-// known Topic does. It counts as a replay, because the user still sees one message.
+// The key's setting `reused` is that status. If it is 2xx, the different request is not refused, but counts as a
+// replay. That is how Web Push works: a message with a known Topic replaces the first one, so the user still sees one
+// message.
 func (s *Service) accept(number int, call call) (accepted acceptance, refusalStatus int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()

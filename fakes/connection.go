@@ -17,8 +17,9 @@ import (
 // The connection notices that reply, and writes the worker's mistake into the journal.
 type connection struct {
 	net.Conn
-	// reader reads everything that has arrived, even if net/http wants only a few bytes. Otherwise, if net/http closed the
-	// connection after these bytes, the kernel would reset it because of the rest, and the worker would lose the reply.
+	// reader takes everything that has arrived from the socket, even if net/http wants only a few bytes. If unread
+	// bytes were left there when net/http closes the connection, the kernel would reset it. The worker would then lose
+	// the reply.
 	reader  *bufio.Reader
 	started bool           // a read has begun
 	streams *streamCounter // nil for HTTP/1.1
@@ -86,7 +87,7 @@ func (s *Server) remove(conn *connection) {
 	s.notify()
 }
 
-// beginCall counts a call as open until the caller calls end.
+// beginCall counts a call as open. Call the returned function when the call has ended.
 func (s *Server) beginCall(conn *connection) (end func()) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -103,7 +104,7 @@ func (s *Server) beginCall(conn *connection) (end func()) {
 	}
 }
 
-// notify wakes everything that waits for changed. The caller holds the mutex.
+// notify wakes everything that waits on the channel s.changed. The caller holds the mutex.
 func (s *Server) notify() {
 	close(s.changed)
 	s.changed = make(chan struct{})
@@ -142,7 +143,7 @@ func (s *Server) connState(conn net.Conn, state http.ConnState) {
 	}
 }
 
-// Read reads what the worker sent, and notes the end of it.
+// Read reads what the worker sent. If the worker's side has ended, it sets c.ended.
 func (c *connection) Read(data []byte) (int, error) {
 	if !c.started {
 		c.started = true
@@ -177,7 +178,7 @@ func (c *connection) Write(data []byte) (int, error) {
 	}
 	n, err := c.Conn.Write(data)
 	if c.streams != nil {
-		// After an error, the HTTP/2 server would end at once, and forget calls that it has read.
+		// Hide write errors. The HTTP/2 server would end at once, and forget calls that it has already read.
 		return len(data), nil
 	}
 	return n, err

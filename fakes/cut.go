@@ -5,8 +5,9 @@ import (
 	"lostreply/harness/network"
 )
 
-// Connection returns the connection of the last call with this name, so that a fault can hit it between two calls. It
-// is nil if that connection has ended or was cut. Unused is false while a call is in progress there.
+// Connection returns the connection of the last call with the given event name, so that a fault can hit it between two
+// calls. It returns nil if that connection has ended or is blackholed. The second result is true if no call is in
+// progress on the connection.
 func (s *Server) Connection(event string) (_ fault.Connection, unused bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -23,7 +24,7 @@ type unusedConnection struct{ *connection }
 // Blackhole discards all further input.
 func (c unusedConnection) Blackhole() { c.blackholed.Store(true) }
 
-// Sever closes the connection, as a server does when the next call takes too long.
+// Sever closes the connection, as a server does with a connection that has been unused for too long.
 func (c unusedConnection) Sever() { _ = network.Underlying(c.Conn).Close() }
 
 // recordConnection records a call's connection before the gate sees the call.

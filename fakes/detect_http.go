@@ -11,9 +11,9 @@ import (
 	"lostreply/harness/network"
 )
 
-// IsHTTP reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. Peek returns
-// the first count bytes, or fewer if the client sends no more. IsHTTP asks for as few bytes as it can, because a client
-// of another protocol may send a few bytes and then wait for a reply.
+// IsHTTP reports whether the first bytes of a connection begin an HTTP/1 request: a method, and a path. The function
+// peek must return the first count bytes, or fewer if the client sends no more. IsHTTP asks for as few bytes as it can,
+// because a client of another protocol may send a few bytes and then wait for a reply.
 func IsHTTP(peek func(count int) []byte) bool {
 	for count := 1; ; count++ {
 		first := peek(count)
@@ -27,8 +27,8 @@ func IsHTTP(peek func(count int) []byte) bool {
 	}
 }
 
-// ReadFirstCall reads the method, path and headers of the first call on a connection to an unknown host, which gets no
-// reply. It returns nil if the worker does not speak HTTP.
+// ReadFirstCall reads the method, path and headers of the first call on a connection, and does not reply. It is for
+// telling the user what a worker wanted from an unknown host. It returns nil if the worker does not speak HTTP.
 func ReadFirstCall(conn *network.Connection) *http.Request {
 	if IsHTTP(conn.Peek) {
 		request, _ := http.ReadRequest(bufio.NewReader(conn))

@@ -4,8 +4,8 @@
 //
 //	read -> gate (request) -> journal -> acceptance -> gate (reply) -> reply
 //
-// The journal has the calls that arrived at the service. So a call that a fault stops at its request is not in it, even
-// if the step `fail` replies to it. The journal has each outcome before the worker can see that outcome.
+// The journal has the calls that arrived at the service. If a fault stops a call at its request, the call is not in the
+// journal, even if the step `fail` replies to it. An outcome is written into the journal before the worker can see it.
 //
 // All workers share a service's journal, counts and idempotency keys. Each incarnation of a worker has its own Server,
 // so that the journal can say who made a call.

@@ -59,8 +59,8 @@ func (g *gatedCall) requestEvent(kind fault.Kind, method, path string) fault.Eve
 	}
 }
 
-// askGate waits while the gate holds the call, and applies the gate's decision. It returns whether the call goes on. A
-// caller that hangs up does not end the wait, because it has sent its request.
+// askGate waits while the gate holds the call, and applies the gate's decision. It returns whether the call goes on.
+// The wait goes on even if the worker hangs up: the request was sent, so it still counts.
 func (g *gatedCall) askGate(e *fault.Event) (forward bool) {
 	g.forwarded, g.action = false, hangUp
 	g.server.recordConnection(g.conn, e.Names)
@@ -76,8 +76,8 @@ func (g *gatedCall) noteOutcome(outcome string, status int) {
 	}
 }
 
-// Release lets the call go on. The caller of askGate reports the decision as applied: at the request when the service
-// has the call, at the reply when the worker has its reply.
+// Release lets the call go on. It does not call ReportApplied: the code that called askGate does that later. For a
+// request, that is when the service has the call. For a reply, it is when the reply has been sent.
 func (g *gatedCall) Release() { g.forwarded = true }
 
 // Fail sends an HTTP status in place of the real reply.
@@ -89,8 +89,8 @@ func (g *gatedCall) Fail(code string) {
 	g.action = g.sendReply(refusal(status, "this call fails, as the scenario says"))
 }
 
-// Blackhole keeps the connection open until the caller goes away, or the server is closed. A worker that is about to be
-// killed is blackholed too: if it saw its connection end, it could still react.
+// Blackhole keeps the connection open until the worker goes away, or the server is closed. It is also used for a worker
+// that is about to be killed. If that worker saw its connection end, it could still react before it dies.
 func (g *gatedCall) Blackhole() {
 	if g.decision.Abandoned {
 		g.noteOutcome(OutcomeAbandoned, 0)
@@ -146,7 +146,8 @@ func (g *gatedCall) sendReply(r reply) connAction {
 	return hangUp
 }
 
-// sendPart sends the first bytes of the body. The headers always announce more than that, so that the caller notices.
+// sendPart sends only the first size bytes of the body. Content-Length always promises more, so that the worker notices
+// that the reply is incomplete.
 func (g *gatedCall) sendPart(r reply, size int) {
 	contentLength := len(r.body)
 	if size >= contentLength {

@@ -127,8 +127,8 @@ func (g *gatedCall) sendGRPC(r reply) {
 	g.writer.WriteHeader(http.StatusOK)
 }
 
-// grpcMessage encodes a text for the header Grpc-Message: only what gRPC says must be encoded, as some clients decode
-// nothing else (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md, "Percent-Encoded").
+// grpcMessage encodes a text for the header Grpc-Message. It escapes only the bytes that gRPC requires, as some clients
+// decode no others (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md, "Percent-Encoded").
 func grpcMessage(text []byte) string {
 	var encoded strings.Builder
 	for _, b := range text {

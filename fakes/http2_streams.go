@@ -19,12 +19,13 @@ type streamCounter struct {
 
 const frameHeaderBytes = 9
 
-// newStreamCounter starts before the client's preface, which is read like the payload of a frame.
+// newStreamCounter makes a counter for a new connection. The client first sends a fixed preface. To skip it, the
+// counter starts as if it had read a frame's header, and the preface were that frame's payload.
 func newStreamCounter() *streamCounter {
 	return &streamCounter{header: make([]byte, frameHeaderBytes), remaining: len(http2.ClientPreface)}
 }
 
-// read takes the next bytes of the connection, and returns how many calls have all their headers by now.
+// read takes the next bytes of the connection. It returns the number of calls whose headers end in these bytes.
 func (s *streamCounter) read(data []byte) (calls int) {
 	for len(data) > 0 {
 		if missing := frameHeaderBytes - len(s.header); missing > 0 {

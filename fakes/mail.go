@@ -90,7 +90,8 @@ func (s *mailSession) Auth(string) (sasl.Server, error) {
 }
 
 // handleCommand handles one command like an HTTP call, from its request to its reply. The call's ref is the address in
-// the command. Only DATA has fields. The error is the SMTP server's reply.
+// the command. Only DATA has fields. The library go-smtp turns the result into the reply: nil is success, and an error
+// is a refusal.
 func (s *mailSession) handleCommand(command, ref string, fields map[string]any) error {
 	// harness/scenario/services/smtp.yaml lists the commands as paths.
 	call := call{kind: StrayRecord, method: http.MethodGet, path: "/" + command, ref: ref, fields: fields}

@@ -62,8 +62,8 @@ func (c *mailConnection) Read(p []byte) (int, error) {
 // continuationLine matches a line of a reply that is not its last one: see RFC 5321, section 4.2.1.
 var continuationLine = regexp.MustCompile(`^\d{3}-`)
 
-// Write sends a multi-line reply in one piece, as mail servers do. The SMTP server writes each line by itself, and some
-// clients then lose lines.
+// Write collects the lines of a reply, and sends them in one piece, as real mail servers do. The library go-smtp writes
+// each line by itself, and some clients would then lose lines.
 func (c *mailConnection) Write(text []byte) (int, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

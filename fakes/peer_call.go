@@ -21,7 +21,8 @@ func NewPeerServer(worker string, incarnation int, gate *fault.Gate) *Server {
 	return newServer("other programs", nil, gate, fault.WorkerID{Worker: worker, Incarnation: incarnation})
 }
 
-// peer is the connection to a program that a worker calls. If it or the worker's own connection ends, both do.
+// peer is lostreply's connection to a program that a worker calls. It is paired with the worker's connection to
+// lostreply. When one of the two ends, the other is closed too.
 type peer struct {
 	net.Conn
 	name   string         // the name of the calls' events; empty for none
@@ -30,8 +31,9 @@ type peer struct {
 	closed atomic.Bool
 }
 
-// ServePeer passes the HTTP calls on a connection of the worker on to another program. Client is the worker's end,
-// and upstream the program's. The events of the calls get the name, if there is one. ServePeer returns at once.
+// ServePeer passes a worker's HTTP calls on to another program, and returns at once. The calls arrive on client, the
+// connection from the worker. They leave on upstream, the connection to the program. Their events get the given name,
+// unless it is empty.
 func (s *Server) ServePeer(client, upstream net.Conn, name string) {
 	conn := s.newConnection(client)
 	conn.peer = &peer{Conn: upstream, name: name, caller: conn}
@@ -83,7 +85,7 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 	requestDecision := gated.decision
 	reply, err := p.forward(ctx, r, func() {
 		requestDecision.ReportApplied()
-		// Not earlier: the program must get the whole request, even if the caller hangs up first.
+		// Only from now on does a worker that hangs up cancel the call. The program must get the whole request first.
 		context.AfterFunc(gated.callerCtx, cancel)
 	})
 	requestDecision.ReportApplied()

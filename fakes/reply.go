@@ -43,7 +43,8 @@ func mustMarshal(value any) []byte {
 }
 
 // makeReply starts with the default reply, applies the answer in system.yaml, and then the script's answer. If the
-// script refuses the call, the answer in system.yaml is left out: it may report things that were not done.
+// script's answer has a status other than 2xx, the answer in system.yaml is left out: it may report things that were
+// not done.
 func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acceptance) reply {
 	base, scripted := &scenario.Answer{}, &scenario.Answer{}
 	if call.definition.Answer != nil {
@@ -107,7 +108,7 @@ func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
 		fields["id"] = id
 	}
 	older, newer := s.objects[id], call.fields
-	if call.kind == ReadRecord { // its fields change nothing
+	if call.kind == ReadRecord { // a read changes nothing, so the stored fields win over the call's
 		older, newer = newer, older
 	}
 	maps.Copy(fields, older)

@@ -39,8 +39,8 @@ type Server struct {
 	changed chan struct{}
 }
 
-// NewServer makes the service's server for one incarnation of a worker. It must be closed. It fails if that incarnation
-// has one already, or with ErrClosed if the service is closed.
+// NewServer makes the service's server for one incarnation of a worker. The caller must close the server. NewServer
+// fails if the incarnation has a server already. If the service is closed, the error is ErrClosed.
 func (s *Service) NewServer(worker string, incarnation int) (*Server, error) {
 	id := fault.WorkerID{Worker: worker, Incarnation: incarnation}
 	s.mutex.Lock()

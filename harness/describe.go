@@ -25,7 +25,7 @@ func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) story.
 		storyStep.By = action.By
 	case *step.Database:
 		if action.Action == "restart" {
-			storyStep.Kind = action.Action // unlike other actions on a server, this is not a fault
+			storyStep.Kind = action.Action // unlike other actions on a server, a restart is not a fault
 		}
 	case step.WithHeldEvent:
 		storyStep.Event = heldEvent(action.Held(), r)
@@ -64,7 +64,7 @@ func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
 	return 0
 }
 
-// describeWorkers describes each incarnation of each worker. They are in the order in which the steps name them,
+// describeWorkers describes each incarnation of each worker. It sorts them in the order in which the steps name them,
 // because the order in which they start can vary.
 func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
 	var all []report.Worker

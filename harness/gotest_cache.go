@@ -9,8 +9,9 @@ import (
 	"lostreply/harness/testinput"
 )
 
-// openProgramFiles opens the files that the systems' programs may use, so that Go's test cache notices when they
-// change. It needs no list of the sources of Go programs: lostreply reads these when it builds the programs.
+// openProgramFiles opens the files that the systems' programs may use. Go's test cache watches the files that a test
+// opens, so it then notices when they change. The sources of Go programs need no such help: lostreply reads them when
+// it builds the programs.
 func openProgramFiles(systems []*scenario.System) error {
 	module, err := scenario.ModuleRoot(".")
 	if err != nil {
@@ -36,7 +37,7 @@ func programFolders(systems []*scenario.System) []string {
 		for _, program := range system.Programs.Entries {
 			workDir, err := filepath.Abs(system.Path(program.Value.Folder.Value))
 			if err != nil {
-				continue // there is no working directory: the start of the program will report it
+				continue // the current folder is gone: starting the program will report that
 			}
 			paths := []string{workDir}
 			for _, word := range program.Value.Command {

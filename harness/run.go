@@ -22,8 +22,8 @@ import (
 type Hooks struct {
 	// Statement gets each statement that a worker sends.
 	Statement fixture.Observer
-	// End runs after the expectations, and reads from the same snapshot of the databases. It isn't called if a
-	// step or an expectation could not be judged. Its error makes the scenario inconclusive.
+	// End runs after the checks under `expect`, and reads from the same snapshot of the databases. It isn't called if a
+	// step or a check could not be judged. If End returns an error, the scenario is inconclusive.
 	End func(ctx context.Context, fx *fixture.Fixture) error
 }
 
@@ -63,8 +63,8 @@ func RunScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenar
 	return r
 }
 
-// executeWithSidecars runs a scenario while its sidecars run. If a sidecar ends early, it may be the
-// cause of every failure, so the failures are removed from the result.
+// executeWithSidecars runs a scenario while its sidecars run. A sidecar that ends early may have caused every failure.
+// So in that case the failures are removed, and the result is inconclusive.
 func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
@@ -138,9 +138,9 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 	}
 }
 
-// finalChecksStart is the index of the first of the checks at the end of the steps. Like expectations, these checks
-// wait until the workers are at rest: before that, a check might pass only briefly. A check with a name (`as`) doesn't
-// count: later checks compare with the value that it read.
+// finalChecksStart is the index where the final checks begin: the checks after the last other step. Like those under
+// `expect`, they wait until the workers are at rest, because before that a check might pass only for a moment. A check
+// with a name (`as`) is never a final check: it must read its value at once, for later checks to compare with.
 func finalChecksStart(steps []scenario.Step) int {
 	for i, s := range slices.Backward(steps) {
 		if check, ok := s.Action.(*step.Check); !ok || check.As != "" {
@@ -198,8 +198,8 @@ func isInconclusive(r *report.Result) bool {
 	return slices.ContainsFunc(r.Entries, func(e report.Entry) bool { return e.Kind == report.Inconclusive })
 }
 
-// inconclusiveEntry is the entry for an error: it makes the scenario inconclusive. Causes are lines that may explain
-// it.
+// inconclusiveEntry turns an error into an entry that makes the scenario inconclusive. The lines in causes may explain
+// the error, and are shown below it.
 func inconclusiveEntry(err error, position yaml.Position, causes ...string) report.Entry {
 	entry := report.Entry{Kind: report.Inconclusive, At: fileAndLine(position), Text: err.Error(), Context: causes}
 	if inconclusive, ok := errors.AsType[fixture.Inconclusive](err); ok {

@@ -9,7 +9,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// RunScenarios runs scenarios, at most parallel of them at once, and returns how many it reported.
+// RunScenarios runs scenarios, and returns how many results it reported. The parameter parallel limits how many run at
+// once.
 //
 // It reports a result by calling onResult, in the order of the scenarios. It calls onProgress from any goroutine: with
 // nil when a scenario begins, and with the result when the scenario ends.

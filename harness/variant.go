@@ -10,8 +10,9 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// invertExpectedFailures makes the checks that must fail against the scenario's variant pass if they fail, and fail if
-// they pass. If such a check never ran, the result is inconclusive.
+// invertExpectedFailures turns around the verdict of each check in s.MustFail, which must fail against the scenario's
+// variant. A failure becomes a pass, and a pass becomes a failure. If such a check never ran, the result is
+// inconclusive.
 func invertExpectedFailures(r *report.Result, s *scenario.Scenario) {
 	judged := map[string]bool{}
 	for i, entry := range r.Entries {
@@ -40,9 +41,8 @@ func invertExpectedFailures(r *report.Result, s *scenario.Scenario) {
 	}
 }
 
-// CheckPreFixResult checks the result of a scenario against the variant that brings its bug back. The scenario must
-// fail, and at each check that the variant names for it. Otherwise the run is no evidence of the bug, and the error
-// says which check passed.
+// CheckPreFixResult checks the result of a scenario against its pre-fix variant. The scenario must fail, and so must
+// each of its checks that the variant names. Otherwise the run does not show the bug, and an error says why.
 func CheckPreFixResult(r report.Result, s *scenario.Scenario) error {
 	if r.Verdict != check.Fail {
 		return fmt.Errorf("%s against %s does not fail (%s): its evidence from before the fix would "+

@@ -28,7 +28,7 @@ type evidenceCommand struct {
 // evidenceRun collects the results of the command evidence.
 type evidenceRun struct {
 	command *evidenceCommand
-	folders map[string]string             // of evidence, by scenario file
+	folders map[string]string             // the evidence folder of each scenario file
 	preFix  map[string]*scenario.Scenario // see evidenceCommand.addPreFixRuns
 	results []report.Result
 	equal   int
@@ -62,7 +62,7 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 		return err
 	}
 	if len(c.Paths) == 0 && c.Into == "" && c.Match == "" && len(c.Tag) == 0 && c.Shard == "" {
-		run.syncSummary() // it lists all scenarios, so all must have run
+		run.syncSummary() // the summary lists all scenarios, so all must have run
 	}
 	if c.Into == "" {
 		run.findStale(chosen)
@@ -86,9 +86,9 @@ func (c *evidenceCommand) folders(scenarios []*scenario.Scenario) map[string]str
 	return folders
 }
 
-// addPreFixRuns adds a second run to each scenario that was written for a bug: the same scenario, against the variant
-// with that bug. It returns the added scenarios by resultKey. With --into or --variant, it adds nothing, because that
-// compares whole builds.
+// addPreFixRuns adds a second run to each scenario that was written for a bug: the same scenario, against its pre-fix
+// variant. It returns the added scenarios by resultKey. With --into or --variant it adds nothing: these flags are for
+// comparing two builds, so all runs must use the chosen build.
 func (c *evidenceCommand) addPreFixRuns(chosen *selected) map[string]*scenario.Scenario {
 	added := map[string]*scenario.Scenario{}
 	if c.Into != "" || c.Variant != "" {
@@ -109,8 +109,8 @@ func (c *evidenceCommand) addPreFixRuns(chosen *selected) map[string]*scenario.S
 func resultKey(file, name, variant string) string { return file + "\x00" + name + "\x00" + variant }
 
 // addResult compares or writes the evidence of one result. It never writes an inconclusive result. It writes a failed
-// one only with --into, or if the scenario must fail because it runs against the old bug: otherwise, the committed
-// failure would count as correct from then on.
+// result only with --into, or for a pre-fix run, which must fail. Any other failure would be committed, and would count
+// as correct from then on.
 func (e *evidenceRun) addResult(r report.Result) {
 	preFix := e.preFix[resultKey(r.File, r.Scenario, r.Variant)]
 	path := filepath.Join(e.folders[r.File], report.FileName(r.Scenario)+".txt")

@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// maxNameWidth is the greatest width of the column with the names. A longer name moves only its own title.
+// maxNameWidth is the greatest width of the column with the names. A longer name pushes the title in its own row to the
+// right, and leaves the other rows as they are.
 const maxNameWidth = 32
 
 // listCommand lists scenarios.

@@ -97,7 +97,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 type narrator struct {
 	out      io.Writer
 	started  time.Time
-	quarters int // the last quarter of the faults for which a line was printed
+	quarters int // how many quarters of the faults were done when the last line was printed
 }
 
 func newNarrator(asJSON bool) *narrator {
@@ -113,8 +113,8 @@ func (n *narrator) say(text string) {
 	fmt.Fprintf(n.out, "%3.0f s  %s\n", clock.Since(n.started).Seconds(), text)
 }
 
-// progress shows how many faults have been tried. Without a terminal, it prints a line after each quarter of them, and
-// for each update after the last one.
+// progress shows how many faults have been tried. Without a terminal, it prints a line after each quarter of the
+// faults. Once all faults are done, it prints every update.
 func (n *narrator) progress(done, planned int, activity string) {
 	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, activity)
 	if progress.width() > 0 {
@@ -182,7 +182,8 @@ func printSummary(r try.Report, interrupted bool) {
 	printInconclusive(r.Inconclusive)
 }
 
-// printInconclusive prints each reason once, with the first fault that has it. Each line is "FAULT: REASON".
+// printInconclusive prints each reason once, with the first fault that has this reason. Each element of faults has the
+// form "FAULT: REASON".
 func printInconclusive(faults []string) {
 	times := map[string]int{} // by reason
 	for _, each := range faults {

@@ -76,8 +76,8 @@ func writePage(path string, page mutation.Page) (err error) {
 	return page.Write(file)
 }
 
-// addCleanRun counts the result of a scenario without any variant, and prints it if it did not pass: then, the results
-// with variants prove nothing.
+// addCleanRun counts the result of a clean run: a run without a variant. It prints a result that did not pass, because
+// such a scenario proves nothing by failing against a variant.
 func (r *variantsRun) addCleanRun(run mutation.Run) {
 	r.clean = r.clean.Plus(report.Count(run.Result))
 	r.coverage.Add(run, mutation.Clean, true)

@@ -12,8 +12,8 @@ import (
 	"lostreply/harness/report"
 )
 
-// syncFile writes one file, or compares it and prints the difference. source is the scenario file that the evidence
-// belongs to; empty for the summary page.
+// syncFile writes fresh to path if --write is given. Otherwise it compares fresh with the file, and prints the
+// difference. The parameter source is the scenario's file; it is empty for the summary page.
 func (e *evidenceRun) syncFile(path, source string, fresh []byte, difference func(old, new []byte) []string) {
 	if e.command.Write {
 		err := os.MkdirAll(filepath.Dir(path), 0o755)
@@ -44,7 +44,7 @@ func (e *evidenceRun) syncFile(path, source string, fresh []byte, difference fun
 	}
 }
 
-// writeCommand is the command that writes the evidence of a scenario file, with the same flags as this one.
+// writeCommand is the command line that writes the evidence of a scenario file. It keeps --into and --variant.
 func (c *evidenceCommand) writeCommand(source string) string {
 	words := []string{commandName(), "evidence --write"}
 	if c.Into != "" {

@@ -80,7 +80,7 @@ func main() {
 		fmt.Fprintf(os.Stderr, "interrupted: %v\n", context.Cause(ctx))
 	})
 	status := execute(ctx, os.Args[1:])
-	if !cancelMessage() { // it is being printed
+	if !cancelMessage() { // the message "interrupted" is being printed
 		<-printed
 	}
 	stop()
@@ -110,7 +110,8 @@ func execute(ctx context.Context, arguments []string) int {
 	return reportError(parsed.Run())
 }
 
-// decodeInt reads an integer. It accepts a negative one, so that each command can say what it expects.
+// decodeInt reads the value of an integer flag. Kong would take a negative number for another flag. decodeInt accepts
+// it, so that the command can say which numbers it expects.
 func decodeInt(ctx *kong.DecodeContext, target reflect.Value) error {
 	word := ctx.Scan.Pop().String()
 	number, err := strconv.Atoi(word)

@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/report"
 )
 
-// workDirInRepo is the working folder, relative to the repository on GitHub. It is empty anywhere else.
+// workDirInRepo is the working folder, relative to the repository's root. It is empty outside GitHub Actions.
 func workDirInRepo() string {
 	workDir, err := os.Getwd()
 	if err != nil {
@@ -85,8 +85,9 @@ func (o outputFlags) open(options report.Options) (*reports, error) {
 	return r, nil
 }
 
-// ensureWritable makes the folder of a flag, and checks that it can write there. Call it before anything runs, so that
-// no result is lost. An empty name is fine: then, nothing is saved.
+// ensureWritable makes the folder that a flag names, and checks that files can be written there. Call it before
+// anything runs, so that no result is lost. It does nothing if folder is empty, which means that the flag was not
+// given.
 func ensureWritable(flag, folder string) error {
 	if folder == "" {
 		return nil

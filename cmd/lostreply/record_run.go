@@ -100,8 +100,8 @@ func parseValue(kind, text string) yaml.Value {
 	return value
 }
 
-// recordSystem runs programs one after the other, and records their events. Without invocations, it runs every program
-// that needs no argument. If a program does not exit, it moves on once that program is at rest.
+// recordSystem runs programs one after the other, and records their events. If invocations is empty, it runs every
+// program that needs no argument. The next program starts when the previous one has ended or is at rest.
 func recordSystem(
 	ctx context.Context, shared *fixture.Shared, system *scenario.System, invocations []invocation, sql []string,
 ) recording {

@@ -13,8 +13,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// repeats compares the runs of a scenario that runs several times. All must have the same verdict for each check, and
-// the same named events. If a check accepts different values, that is only a note.
+// repeats compares the runs of a scenario, for --repeat. All runs must have the same verdict for each check, and the
+// same named events. A check may see another value in another run: if its verdict stays the same, that is only a note.
 type repeats struct {
 	times int
 	show  func(report.Result)
@@ -67,7 +67,7 @@ func (r *repeats) addResult(result report.Result) {
 	}
 }
 
-// flush shows one run for each different result, and adds a check that there is only one.
+// flush shows one run for each different result. To the first, it adds a check that all runs were the same.
 func (r *repeats) flush() {
 	if r.count == 0 {
 		return

@@ -44,8 +44,8 @@ func (s selection) paths() []string {
 	return paths
 }
 
-// load reads the files and chooses the scenarios. It fails if there is none, because a run of nothing must not look
-// like a pass.
+// load reads the files and chooses the scenarios. It fails if no scenario is chosen, because a run of nothing must not
+// look like a pass.
 func (s selection) load() (selected, error) {
 	var chosen selected
 	var errs []error

@@ -24,13 +24,13 @@ func defaultFolders() []string {
 		return err != nil
 	})
 	if len(folders) == 0 {
-		return []string{handWritten} // messages name it as the one that is missing
+		return []string{handWritten} // so that error messages name this folder as missing
 	}
 	return folders
 }
 
-// loadTarget loads a file, a folder or a bug report. If that does not exist or has no scenario, it loads the system
-// with this name. It also returns the path that it loaded.
+// loadTarget loads a file, a folder or a bug report. If path does not exist or has no scenario, loadTarget takes it as
+// the name of a system. It also returns the path that it really loaded.
 func loadTarget(path string) (string, *scenario.Suite, error) {
 	if filepath.Ext(path) == ".md" {
 		unpacked, err := bugreport.Unpack(path)
@@ -65,8 +65,8 @@ func loadTarget(path string) (string, *scenario.Suite, error) {
 	return folder, suite, nil
 }
 
-// resolveTarget returns a target's path. For a system, it returns the folder and the name. The name of a system wins
-// over a path, because the folder with the system's source often has the same name.
+// resolveTarget returns a target's path. If the target names a system, it returns the system's folder and name. A word
+// that is both a system's name and a path means the system: the folder with a system's source code often has its name.
 func resolveTarget(target string) (path, name string, err error) {
 	_, statErr := os.Stat(target)
 	if statErr == nil && filepath.Base(target) != target {

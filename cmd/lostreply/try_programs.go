@@ -53,7 +53,7 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
 			" try 'npm run worker'" + commandHint())
 	}
-	// Single words may be one command without its quotes: try node worker.js.
+	// Several arguments without a space may be one command whose quotes were forgotten: try node worker.js.
 	if len(c.Commands) > 1 && !strings.Contains(strings.Join(c.Commands, ""), " ") {
 		if _, err := exec.LookPath(c.Commands[1]); err != nil {
 			return nil, fmt.Errorf("%s is not a command: put the whole command in quotes, such as %s try '%s'",

@@ -11,8 +11,9 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// applyVariant checks the flags, and prepares the scenarios to run against the variant of --variant. It fails if a
-// system does not have this variant. It removes scenarios that exist only to fail against another variant.
+// applyVariant checks --parallel and --variant. It fails if a system does not have the variant, or if a mutation does
+// not fit the source. With --variant, it removes the copies of scenarios that must fail against a variant of their own
+// (see Scenario.MustFail).
 func (f *runFlags) applyVariant(chosen *selected) error {
 	if err := checkParallel(f.Parallel); err != nil {
 		return err

@@ -20,9 +20,10 @@ type variantsPlan struct {
 	variants []mutation.Variant
 	runs     [][]mutation.Run             // by variant
 	clean    []mutation.Run               // without a variant
-	controls []mutation.Run               // negative controls without their bug: this shows that their checks can fail
+	controls []mutation.Run               // negative controls, run without their bug: their checks should then fail
 	excuses  map[string][]scenario.Excuse // by system
-	// complete is true if each check of the chosen scenarios must fail against a variant, or have an excuse.
+	// complete is true if neither --run nor a scenario file narrows the choice. Then each check of the chosen scenarios
+	// must fail against some variant, or have an excuse.
 	complete bool
 	// notChosen are the other scenarios of the systems.
 	notChosen []*scenario.Scenario
@@ -90,8 +91,8 @@ func noVariantError(match string, labels []string) error {
 	return usageError{errors.New(text)}
 }
 
-// addRuns lists the runs. Each scenario that runs against a variant also runs without one. If the plan is complete, so
-// do all other scenarios.
+// addRuns fills in runs, clean and controls. Each scenario that runs against a variant also gets a clean run, without a
+// variant. If the plan is complete, every picked scenario gets such a run; those of negative controls go into controls.
 func (p *variantsPlan) addRuns(picked []*scenario.Scenario, full bool) {
 	needed := map[string]bool{}
 	for _, variant := range p.variants {
@@ -114,8 +115,8 @@ func (p *variantsPlan) addRuns(picked []*scenario.Scenario, full bool) {
 	}
 }
 
-// pickScenarios returns the scenarios in the named files, or with one of the tags. Without files and tags, they are all
-// scenarios that are not tagged slow. If all scenarios of a system are slow, all of them are chosen.
+// pickScenarios returns the scenarios that are in namedFiles (if there are any) and have a tag of --tag (if it is
+// given). Without files and tags, it leaves out slow scenarios, unless their system has only slow ones.
 func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map[string]bool) []*scenario.Scenario {
 	hasQuick := map[*scenario.System]bool{}
 	for _, s := range all {
@@ -147,8 +148,8 @@ func (p *variantsPlan) note() string {
 		len(leftOut), summariseNames(leftOut))
 }
 
-// load loads all scenarios of the systems that the targets name. If a target is a single file, it also returns the
-// files of the chosen scenarios.
+// load loads all scenarios of the systems that the targets name. If at least one target is a scenario file, it also
+// returns the set of scenario files that the targets and --tag choose. Otherwise that set is empty.
 func (c *variantsCommand) load() (selected, map[string]bool, error) {
 	targets := c.Targets
 	if len(targets) == 0 {

@@ -37,7 +37,8 @@ type batch struct {
 	done      chan struct{}
 }
 
-// run runs everything on the same servers: the clean runs, then each variant, then the negative controls.
+// run runs all batches on the same servers. It starts them in this order: the clean runs (without a variant), each
+// variant, and the negative controls without their bug.
 func (r *variantsRun) run(ctx context.Context, parallel int) (err error) {
 	shared, err := fixture.Open(fixture.Options{Parallel: parallel, HideFacts: true, Log: logToStderr})
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 // maxBytes is the greatest size of all files of a page together: an issue on GitHub may have 65,536 characters.
 const maxBytes = 60 << 10
 
-// Gather reads the files that a scenario needs: the scenario, its system, and the programs' folders. It leaves out
-// other scenarios and generated files. It fails if the files are too large for a page.
+// Gather reads the files that a scenario needs: all text files below Root. It leaves out the scenarios in others
+// (except s), hidden files, and what is in the list ignored. It fails if the files are too large for a page.
 func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 	root, err := Root(s)
 	if err != nil {

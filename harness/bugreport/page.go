@@ -26,7 +26,7 @@ type File struct {
 	Text string
 }
 
-// Markdown is the text of the page. name is the name of its own file.
+// Markdown is the text of the page. The parameter name is the page's file name, for the commands that the page shows.
 func (p Page) Markdown(name string) string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }

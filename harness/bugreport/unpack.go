@@ -10,8 +10,9 @@ import (
 	"strings"
 )
 
-// Unpack writes the files of a page into a new folder, which is beside the page and has its name without the extension.
-// It returns the scenario's file. If the folder exists, Unpack writes nothing, and fails if a file in it has changed.
+// Unpack writes the files of a page into a folder beside it: bug.md is unpacked into bug. It returns the path of the
+// scenario's file. If the folder already exists, Unpack writes nothing, and fails if a file there differs from the
+// page.
 func Unpack(name string) (scenario string, err error) {
 	page, err := os.ReadFile(name)
 	if err != nil {

@@ -31,7 +31,7 @@ func Versions(ctx context.Context, s *scenario.Scenario, files []File) []string 
 		switch {
 		case path.Base(file.Name) == "package.json":
 			var manifest struct{ Dependencies map[string]string }
-			_ = json.Unmarshal([]byte(file.Text), &manifest) // a broken one names none
+			_ = json.Unmarshal([]byte(file.Text), &manifest) // a broken file adds no libraries
 			maps.Copy(libraries, manifest.Dependencies)
 		case path.Base(file.Name) == "go.mod":
 			maps.Copy(libraries, goRequirements(file.Text))

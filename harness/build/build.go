@@ -49,8 +49,8 @@ type Builder struct {
 	sourceHashes sync.Map // by Program: a hash of its sources when the Builder first saw them
 }
 
-// Build returns the path of a program's binary. Mutation may be nil. Build calls onCompile if the cache does not have
-// the binary.
+// Build returns the path of a program's binary. If mutation is nil, it builds the unchanged program. It calls onCompile
+// if the cache does not have the binary.
 func (b *Builder) Build(
 	ctx context.Context, program Program, mutation *scenario.Mutation, onCompile func(),
 ) (binary string, err error) {
@@ -109,7 +109,8 @@ func (b *Builder) sourceHash(ctx context.Context, program Program) (string, erro
 	return hash, nil
 }
 
-// compile builds a program into a folder of the cache. The folder appears when it is complete.
+// compile builds a program into a folder of the cache. It works in a temporary folder and renames that at the end, so
+// nobody sees a half-written binary.
 func compile(ctx context.Context, program Program, edited map[string][]byte, folder string) error {
 	tempDir, err := os.MkdirTemp(filepath.Dir(folder), "partial-")
 	if err != nil {
@@ -173,8 +174,8 @@ func goCommand(ctx context.Context, program Program, arguments ...string) ([]byt
 }
 
 // runTool runs a command to its end. When the command's context ends, runTool kills the whole process group. If
-// this process is killed, the kernel kills the command. It also does so when the thread that started the
-// command ends, so runTool locks its thread.
+// lostreply is killed, the kernel kills the command (Pdeathsig). But the kernel also kills it when the thread that
+// started it ends. So runTool locks that thread, to keep it alive.
 func runTool(command *exec.Cmd) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

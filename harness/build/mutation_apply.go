@@ -74,13 +74,13 @@ func applyEdit(root string, edit scenario.Edit, edited map[string]*source) (*sou
 	return file, content, nil
 }
 
-// codeParts matches the words of code, and all other characters except white space.
+// codeParts splits code into parts. A part is a word, or any other single character except white space.
 var (
 	codeParts = regexp.MustCompile(`[\p{L}\p{N}_]+|\S`)
 	wordStart = regexp.MustCompile(`^[\p{L}\p{N}_]`)
 )
 
-// patternOf returns a pattern for the code with any white space. It matches whole words only.
+// patternOf returns a pattern that matches the code, however it is spaced or indented. It matches whole words only.
 func patternOf(code string) *regexp.Regexp {
 	var pattern strings.Builder
 	afterWord := false

@@ -69,7 +69,7 @@ func splice(content []byte, start, end int, replacement string) []byte {
 type parsedFile struct {
 	file      *ast.File
 	positions *token.FileSet
-	names     map[string]bool // that stand before a dot and are not declared in the file; most are packages
+	names     map[string]bool // names before a dot that the file does not declare; most are packages
 }
 
 func parseFile(content []byte, name string) (parsedFile, error) {
@@ -101,8 +101,8 @@ var (
 	versionSuffix = regexp.MustCompile(`\.v[0-9]+$`)
 )
 
-// importNames returns the names that an import may have in the file. It is the name before the path, if there is one.
-// Otherwise the path suggests some: fixImports does not read the imported package.
+// importNames returns the names by which the file may refer to an import. If the import has an explicit name, that is
+// the only one. Otherwise importNames guesses from the path, because it does not read the imported package.
 func importNames(spec *ast.ImportSpec) []string {
 	if spec.Name != nil {
 		return []string{spec.Name.Name}

@@ -143,7 +143,8 @@ func functionName(function *ast.FuncDecl) string {
 
 var receiverPunctuation = strings.NewReplacer("(", "", ")", "", "*", "", " ", "")
 
-// plainName is the same for (*Store).finish and Store.finish. A type can't have both.
+// plainName removes the punctuation of a receiver, so that (*Store).finish and Store.finish are equal. That is safe,
+// because a type can't have both methods.
 func plainName(name string) string {
 	return receiverPunctuation.Replace(name)
 }

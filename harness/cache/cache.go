@@ -36,7 +36,7 @@ func Folder() string {
 func Use(folder string) (release func() error, err error) {
 	err = os.MkdirAll(filepath.Dir(folder), 0o700)
 	if err == nil {
-		err = PrivateFolder(folder, 0o700) // programs in it are run
+		err = PrivateFolder(folder, 0o700) // lostreply executes files from it, so no other user may write there
 	}
 	if err != nil {
 		return nil, fmt.Errorf("create the cache: %w; set XDG_CACHE_HOME to another folder", err)

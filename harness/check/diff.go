@@ -47,8 +47,9 @@ func Changes(old, new []string) []string {
 	return lines
 }
 
-// diffElements compares two lists of printed rows or values, and returns a patch. Equal says whether expected[i] equals
-// actual[j], because their texts may differ, as 1 and 1.00 do. Same is true if only the order can differ.
+// diffElements compares two lists of printed rows or values, and returns a patch. Equal values can print differently,
+// as 1 and 1.00 do. So the function equal decides whether expected[i] equals actual[j]. The result same is true if both
+// lists have the same elements, in any order.
 func diffElements(expected, actual []string, equal func(i, j int) bool) (patch []string, same bool) {
 	unmatched, actual := make([]int, len(expected)), slices.Clone(actual)
 	for i := range unmatched {

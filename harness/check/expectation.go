@@ -31,8 +31,8 @@ type Comparison interface {
 	judge(subject string, table Table) []Line
 }
 
-// Compare checks a table. Subject is the table's name in the scenario. The lines' titles begin with the subject, or
-// with the expectation's title.
+// Compare checks a table. The argument subject is the table's name in the scenario. The title of each line begins with
+// the expectation's Title, or with subject if there is none.
 func Compare(subject string, table Table, expectation Expectation) []Line {
 	lines := compare(subject, table, expectation)
 	if expectation.Title == "" {
@@ -75,8 +75,9 @@ func compare(subject string, table Table, expectation Expectation) []Line {
 	return lines
 }
 
-// vacuousReason says why a pass would prove nothing: the rows that the check is about do not exist, or a negative
-// control shows its damage by an empty table. It is empty if a pass proves something.
+// vacuousReason says why a pass would prove nothing, or returns an empty string. There are two reasons. The table in
+// Requires is empty. Or a negative control has no Requires and its own table is empty, as it would also be if nothing
+// had run.
 func vacuousReason(table Table, expectation Expectation) string {
 	if required := expectation.Requires; required != nil {
 		if required.Table.empty() {

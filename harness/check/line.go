@@ -22,7 +22,8 @@ type Line struct {
 	Difference []string `json:"difference,omitempty"`
 	// Exposes is the damage that the check shows in a negative control.
 	Exposes string `json:"exposes,omitempty"`
-	// AboutOutput marks a check of what a worker prints or replies. Unlike a fact, that may be untrue.
+	// AboutOutput marks a check of what a worker prints or replies. Unlike a fact, that shows only what the worker
+	// claims.
 	AboutOutput bool `json:"about_output,omitempty"`
 }
 

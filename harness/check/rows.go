@@ -59,8 +59,9 @@ func namedRow(row any) (Map, bool) {
 	}
 }
 
-// reshape gives the actual rows the form of the expected ones: lists, or with the columns that an expected row names.
-// If no row is expected, it names all columns.
+// reshape gives the actual rows the form of the expected ones, so that both print alike. If any expected row is a list,
+// all become lists. Otherwise they become mappings of the columns that the expected rows name, or of all columns if no
+// row is expected.
 func (r Rows) reshape(table Table) []any {
 	var columns []string
 	for _, row := range r {

@@ -24,7 +24,7 @@ type NamedCount struct {
 	Number int64
 }
 
-// column returns the index of a column. There is a problem unless exactly one column has the name.
+// column returns the index of a column. If no column has the name, or several do, problem is a message that says so.
 func (t Table) column(name string) (index int, problem string) {
 	index = slices.Index(t.Columns, name)
 	switch {

@@ -23,7 +23,7 @@ type Number string
 // or list.
 type JSONNull struct{}
 
-// String is the name that reports have for it.
+// String is how reports print the value.
 func (JSONNull) String() string { return "JSON null" }
 
 // Pair is one entry of a Map.

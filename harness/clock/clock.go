@@ -33,10 +33,11 @@ func WithDeadline(ctx context.Context, limit time.Duration) (context.Context, co
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w after %s", ErrDeadline, limit))
 }
 
-// Until checks a condition repeatedly. It returns nil when the condition is true. If the condition fails, Until returns
-// its error. If the context ends, it returns the context's cause. The longer Until has waited, the longer it pauses. So
-// a condition that never becomes true costs little, and a wait takes at most 2 % longer than necessary, or 2 ms if that
-// is more.
+// Until checks a condition repeatedly, and returns nil when it is true. If the condition returns an error, so does
+// Until. If the context ends, Until returns the context's cause.
+//
+// The longer Until has waited, the longer it pauses. So a condition that never becomes true costs little. And a wait
+// takes at most 2 % longer than necessary, or 2 ms if that is more.
 func Until(ctx context.Context, condition func(context.Context) (bool, error)) error {
 	started := time.Now()
 	for {
@@ -68,8 +69,9 @@ func pause(ctx context.Context, waited time.Duration) time.Duration {
 	return max(wait, shortestPause)
 }
 
-// AwaitChange is the pause for a loop that checks its condition itself. It returns when changed is closed, or after
-// 2 ms, because some changes close no channel. If the context ends first, it returns the context's cause.
+// AwaitChange is the pause for a loop that checks its condition itself. It returns when the given channel is closed.
+// Some changes close no channel, so it also returns after 2 ms. If the context ends first, it returns the context's
+// cause.
 func AwaitChange(ctx context.Context, changed <-chan struct{}) (wasClosed bool, err error) {
 	select {
 	case <-ctx.Done():

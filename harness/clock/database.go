@@ -86,9 +86,8 @@ func Age(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
 	return nil
 }
 
-// Start sets the clock of a new database to the real time. From there, the clock moves or stands still, as mode says. A
-// database that was made from a template has the template's clock, which may show another time. Call Start before
-// anybody uses it.
+// Start sets the clock of a new database to the real time. From there, the clock moves or stands still, as mode says.
+// Call Start before anybody uses the database: until then it has its template's clock, which may show another time.
 func Start(ctx context.Context, conn *pgx.Conn, mode Mode) error {
 	tag, err := conn.Exec(ctx, startSQL, mode == Frozen)
 	if err == nil && tag.RowsAffected() != 1 {

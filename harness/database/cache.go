@@ -60,8 +60,8 @@ func fromCache(ctx context.Context, options Options, sources []source) (Binaries
 	return Binaries{}, false
 }
 
-// obtain gets binaries from one source, and puts them into the cache if the source has a key. The caller holds the
-// cache's lock. Only binaries that run get their final name.
+// obtain gets binaries from one source, and puts them into the cache if the source has a key. They stay in a partial
+// folder until probe has shown that they run. The caller holds the cache's lock.
 func obtain(ctx context.Context, options Options, src source) (Binaries, error) {
 	partial, err := os.MkdirTemp(cacheFolder(options.CacheDir), partialPrefix)
 	if err != nil {

@@ -17,9 +17,9 @@ type child struct {
 	log    string        // the path of its output
 }
 
-// spawn starts a program of PostgreSQL, which gets deathSignal when this process ends. The kernel sends it when the
-// *thread* that started the program ends. So a goroutine starts the program, keeps its thread, and waits for the
-// program's end. The program gets its own session, so that Ctrl-C in a terminal does not reach it.
+// spawn starts a program of PostgreSQL, which gets deathSignal when this process ends. In fact, the kernel sends the
+// signal as soon as the *thread* that started the program ends. So a goroutine starts the program, and stays on its
+// thread until the program has ended. The program gets its own Unix session, so that Ctrl-C does not reach it.
 func spawn(runAs identity, dir serverDir, deathSignal syscall.Signal, path string, args ...string) (*child, error) {
 	log, err := os.OpenFile(dir.log(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {

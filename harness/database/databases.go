@@ -129,8 +129,9 @@ func (s *Server) load(ctx context.Context, name string, load Loader) error {
 	return errors.Join(err, conn.Close(context.WithoutCancel(ctx)))
 }
 
-// grantOwnerSQL is SQL that gives the owner rights which CREATE DATABASE does not give: on tables, sequences and
-// schemas that lostreply will create, and on the schema public before PostgreSQL 15.
+// grantOwnerSQL is SQL that gives the owner role the rights that it does not get from CREATE DATABASE. These are all
+// rights on the tables, sequences and schemas that lostreply creates later. Before PostgreSQL 15, the role must also be
+// made the owner of the schema public.
 func (s *Server) grantOwnerSQL() string {
 	statements := "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO " + owner +
 		"; ALTER DEFAULT PRIVILEGES GRANT ALL ON SEQUENCES TO " + owner +

@@ -63,8 +63,8 @@ func preparedDataDir(ctx context.Context, binaries Binaries, runAs identity, bas
 	return final, nil
 }
 
-// makeDataDir makes a data directory and copies it to target. It works in base, because PostgreSQL may run
-// as a user who can't reach the cache.
+// makeDataDir makes a data directory in the base folder, and then copies it to target, which is in the cache. It can't
+// make the directory in the cache, because PostgreSQL may run as a user who has no access there.
 func makeDataDir(ctx context.Context, binaries Binaries, runAs identity, base, target string) (err error) {
 	dir, err := newServerDir(ctx, base)
 	if err != nil {

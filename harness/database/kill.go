@@ -13,8 +13,9 @@ import (
 	"lostreply/harness/process"
 )
 
-// serverProcesses returns the pids of the server on a data directory. They are those that runsIn finds, the postmaster
-// (0 if it is unknown), and its children. runsIn misses dying backends, and the processes of another user.
+// serverProcesses returns the pids of the server on a data directory. It takes each process that runsIn finds. But
+// runsIn misses dying backends, and the processes of another user. So it also takes the postmaster and the postmaster's
+// children. Pass 0 if the postmaster's pid is unknown.
 func serverProcesses(dataDir string, postmaster int) ([]int, error) {
 	pids, err := process.All()
 	return slices.DeleteFunc(pids, func(pid int) bool {
@@ -31,8 +32,8 @@ func runsIn(pid int, dataDir string) bool {
 	return process.Directory(pid) == dataDir && filepath.Base(process.Program(pid)) == "postgres"
 }
 
-// killServer kills serverProcesses until none is left, and returns their pids. If the caller knows the postmaster, it
-// must have stopped it, so that it starts no more backends.
+// killServer kills serverProcesses until none is left, and returns their pids. A caller that passes the postmaster's
+// pid must first pause the postmaster with SIGSTOP, so that it starts no more backends.
 func killServer(ctx context.Context, dataDir string, postmaster int) ([]int, error) {
 	var killed []int
 	err := clock.Until(ctx, func(context.Context) (bool, error) {

@@ -20,7 +20,7 @@ type pidFile struct {
 	status  string // "ready" or "standby" once it accepts connections
 }
 
-// readPidFile also reads a file that the server has not written completely.
+// readPidFile reads a server's pid file. The server may still be writing it, so all lines but the first may be missing.
 func readPidFile(dataDir string) (pidFile, error) {
 	content, err := os.ReadFile(filepath.Join(dataDir, pidFileName))
 	if err != nil {
@@ -46,9 +46,9 @@ func isReady(dataDir string, postmaster int) bool {
 	return err == nil && file.pid == postmaster && (file.status == "ready" || file.status == "standby")
 }
 
-// removeReusedPid removes the pid file of a killed server if another process has its pid now: the server would
-// refuse to start. If no process has this pid, the file stays, because the server needs it to free the shared
-// memory of the killed one.
+// removeReusedPid removes the pid file of a killed server if another process has that pid now. Otherwise the new server
+// would refuse to start. If no process has the pid, the file stays: the new server needs it to free the shared memory
+// of the killed one.
 func removeReusedPid(dataDir string) error {
 	file, err := readPidFile(dataDir)
 	if err != nil || file.pid <= 0 || runsIn(file.pid, dataDir) || syscall.Kill(file.pid, 0) != nil {

@@ -67,7 +67,8 @@ type source struct {
 	fix  string // what the user can do if the source fails
 }
 
-// useCache keeps the user's cache in use until this process ends. It is for callers without a CacheDir.
+// useCache calls cache.Use for the user's cache, once, for callers without a CacheDir. The cache then counts as in use
+// until this process ends.
 var useCache = sync.OnceValues(func() (func() error, error) { return cache.Use(cache.Folder()) })
 
 // Provision finds PostgreSQL's binaries. It uses Options.Directory if that is set. Otherwise it looks in the
@@ -108,7 +109,7 @@ func Provision(ctx context.Context, options Options) (Binaries, error) {
 func fromFirstSource(ctx context.Context, options Options, sources []source) (Binaries, error) {
 	var tried []string
 	for _, candidate := range sources {
-		if ctx.Err() != nil { // don't download: fromCache may have missed binaries that are there
+		if ctx.Err() != nil { // fromCache may have failed only because ctx ended, so don't download
 			break
 		}
 		binaries, err := obtain(ctx, options, candidate)

@@ -17,12 +17,13 @@ import (
 // initdb refuses a user without an account, as in `docker run --user 1234`. Then they use an ordinary account instead.
 type identity struct {
 	account *syscall.Credential // nil for the current user
-	// mapped means that the programs run as the current user, in a user namespace that shows it as the account. Otherwise
-	// root switches to the account, and keeps the right to open all files: the binaries can be in root's home folder.
+	// mapped says how the programs get the account. If true, they run as the current user, in a user namespace where
+	// that user looks like the account. If false, root really switches to the account. The programs then keep root's
+	// right to open all files, because the binaries can be in root's home folder.
 	mapped bool
 }
 
-// chooseIdentity finds an account if this user is root, or has none.
+// chooseIdentity returns the current user. If that is root, or has no account, it picks an ordinary account instead.
 func chooseIdentity() (identity, error) {
 	isRoot := os.Geteuid() == 0
 	if _, err := user.LookupId(strconv.Itoa(os.Geteuid())); err == nil && !isRoot {

@@ -57,8 +57,9 @@ func newServer(binaries Binaries, runAs identity, dir serverDir, connections int
 	return &Server{binaries: binaries, runAs: runAs, dir: dir, connections: connections}
 }
 
-// Start starts a server on a fresh copy of the prepared data directory, and returns when it accepts connections. It
-// allows this many connections, and at least 200. Close ends it and removes everything.
+// Start starts a server on a fresh copy of the prepared data directory (see preparedDataDir), and returns when the
+// server is ready. The server allows the given number of connections, but at least 200. Close ends it and removes
+// everything.
 func Start(ctx context.Context, binaries Binaries, connections int) (*Server, error) {
 	base, err := baseFolder()
 	if err != nil {
@@ -68,8 +69,9 @@ func Start(ctx context.Context, binaries Binaries, connections int) (*Server, er
 }
 
 func startIn(ctx context.Context, base string, binaries Binaries, connections int) (*Server, error) {
-	// If a postmaster is killed, its backends become this process's children, which awaitGone reaps. In most
-	// containers, process 1 would not reap them, and PostgreSQL treats a zombie as a user of its shared memory.
+	// If a postmaster is killed, its backends must become children of this process, so that awaitGone can reap them.
+	// Otherwise they go to process 1, which in most containers leaves them as zombies. PostgreSQL then thinks that they
+	// still use its shared memory.
 	if err := process.BecomeSubreaper(); err != nil {
 		return nil, err
 	}

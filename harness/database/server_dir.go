@@ -26,8 +26,8 @@ type serverDir struct {
 	lock *flock.Flock
 }
 
-// serverDirAt uses the directory itself as the lock. A lock file in it could be removed before the rest, and then
-// SweepStale would treat the directory as that of a dead run.
+// serverDirAt uses the directory itself as the lock, not a file in it. During remove, such a file could be deleted
+// before the rest. SweepStale would then think that the directory belongs to a dead run.
 func serverDirAt(path string) serverDir {
 	return serverDir{path: path, lock: flock.New(path, flock.SetFlag(os.O_RDONLY))}
 }
@@ -63,7 +63,8 @@ func baseFolder() (string, error) {
 	return "", fmt.Errorf("no folder for the run's data: %w; make /dev/shm or /tmp writable", errors.Join(errs...))
 }
 
-// newServerDir makes and locks a directory. The lock of the base keeps SweepStale away until the directory is locked.
+// newServerDir makes a directory in the base folder, and locks it. Meanwhile it holds the base folder's lock, so that
+// SweepStale can't remove the directory while it is still unlocked.
 func newServerDir(ctx context.Context, base string) (serverDir, error) {
 	unlock, err := lockBase(ctx, base)
 	if err != nil {

@@ -38,9 +38,9 @@ func librarySource(options Options) source {
 	}
 }
 
-// libraryFetch downloads and unpacks the binaries. The library can only do that as a part of Start, which also
-// starts a server. That server would outlive a killed parent, and would not run as root. So Start gets a data
-// directory in which no server can start. It fails there, after the binaries have been unpacked.
+// libraryFetch downloads and unpacks the binaries. The library does that only in its Start method, which also starts a
+// server. lostreply can't use that server: it would outlive a killed lostreply, and can't run as root. So the library
+// gets a data directory in which no server can start. Its Start then fails, but only after unpacking the binaries.
 func libraryFetch(dir string, options Options) (err error) {
 	defer func() { // the library panics when it can't remove a temporary file
 		if recovered := recover(); recovered != nil {
@@ -71,7 +71,7 @@ func libraryFetch(dir string, options Options) (err error) {
 	database := embeddedpostgres.NewDatabase(config)
 	startError := database.Start()
 	removeLibraryLogs()
-	runtime.KeepAlive(database) // until here it keeps its log open, which removeLibraryLogs looks for
+	runtime.KeepAlive(database) // keeps the library's log open, so that removeLibraryLogs can find it
 	if startError == nil {
 		return fmt.Errorf("the library started a server without data: %w", database.Stop())
 	}

@@ -100,8 +100,8 @@ func (s *Standby) Detach(ctx context.Context) error {
 	return nil
 }
 
-// Promote crashes the primary if it still runs, and returns when the standby accepts writes. The standby has
-// all data that the primary had committed, or had committed before Detach.
+// Promote crashes the primary if it still runs, and returns when the standby accepts writes. Before the crash, it waits
+// for CatchUp. If the primary is down already, the standby has only the data that has reached it.
 func (s *Standby) Promote(ctx context.Context) error {
 	if s.primary.running() != nil {
 		if err := s.CatchUp(ctx); err != nil {

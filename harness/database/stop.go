@@ -39,8 +39,8 @@ func (s *Server) Crash(ctx context.Context) error {
 	return nil
 }
 
-// crash first stops the postmaster with SIGSTOP, so that it starts no backend while the others are listed and
-// killed.
+// crash first pauses the postmaster with SIGSTOP, so that it starts no new backend while the server's processes are
+// listed and killed.
 func (s *Server) crash(ctx context.Context) error {
 	running, postmaster := s.running(), 0
 	if running != nil {

@@ -13,8 +13,8 @@ type Target interface {
 	Connection
 }
 
-// Connection has the faults that hit a whole connection. It is an interface of its own, because a step can also apply
-// these faults to an unused connection, where there is no event to hold (see Fixture.Cut).
+// Connection has the faults that hit a whole connection. These also work without a breakpoint: a step can cut a
+// connection between two requests, such as one that waits in a pool. That bypasses the gate: see Fixture.Cut.
 type Connection interface {
 	// Blackhole keeps the connection open, but lets nothing more through.
 	Blackhole()

@@ -61,9 +61,9 @@ type Event struct {
 	// Session identifies the connection of a query.
 	Session uint32 `json:"-"`
 
-	// Names are the names by which steps can refer to the event, such as "stripe.pay" or "commit". A statement has the
-	// names that system.yaml gives it. It has its verb and table as a name, such as "update orders", only if the scenario
-	// uses that name. So most statements have no name at all, which keeps the output short.
+	// Names are the names by which steps can refer to the event, such as "stripe.pay", "commit" or "update orders". There
+	// can be several, because users may define additional names for SQL statements. There can also be none: to keep the
+	// output short, a query gets a name like "update orders" only if the scenario uses that name.
 	Names []string `json:"names,omitempty"`
 	// Nth says for each name which occurrence this is: 2 for a worker's second "commit". The gate sets it: see
 	// numbers.go.

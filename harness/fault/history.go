@@ -50,8 +50,8 @@ type watch struct {
 	matched chan struct{}
 }
 
-// Watch returns a channel that is closed when the next matching event is recorded. That is before the protocol lets the
-// event go on, so before the event has any effect. The gate calls match under its lock, so match must not block.
+// Watch returns a channel that is closed when the next matching event is recorded. That happens before the protocol
+// forwards the request or reply. The gate calls match under its lock, so match must not block.
 func (g *Gate) Watch(match func(Event) bool) <-chan struct{} {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

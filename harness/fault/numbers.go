@@ -61,8 +61,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //
 // So a breakpoint at reply #1 holds the poll that finds the job. A breakpoint at request #1 holds the 1st poll.
 //
-// Replies to queries have a separate counter, so that reply #1 is always the first reply that found something. That
-// matters if two polls overlap on two connections:
+// A reply can't just copy the number of its request, because polls on two connections may overlap. Below, the first poll
+// that finds a job has request #2. Its reply must still be #1, so replies have a separate counter:
 //
 //	poll A     request #1
 //	poll B     request #2

@@ -9,12 +9,12 @@ import "slices"
 // means the winner. If b wins, the two workers swap names.
 //
 // Protocols know nothing of this: an event always arrives with the name that its worker had at its start. Two places
-// translate that name. Each has its own table of swaps, because they begin at different moments:
+// translate that name. They start to do so at different moments, so each has its own table of swaps:
 //
-//   - BreakpointSet.Decide translates it to look up a breakpoint. This begins the moment that b wins, because the loser
+//   - BreakpointSet.Decide translates it to look up a breakpoint. It starts the moment that b wins, because the loser
 //     may reach one of its own breakpoints right after.
-//   - The Gate translates it in the events that it shows to steps. This begins with SwapNames, when the scenario gets to
-//     the `breakpoint` step. Until then, an earlier step may still be waiting for a worker by its old name.
+//   - The Gate translates it in the events that it shows to steps. It starts when the `breakpoint` step calls
+//     SwapNames. That can be later, as workers run ahead of the steps, and earlier steps still use the old names.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {

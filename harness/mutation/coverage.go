@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Check identifies a check of a scenario. Text is what a worker must print, if the check is about that:
-// otherwise two such checks of one worker would be the same.
+// Check identifies a check of a scenario. If the check is about a worker's output, Text is the expected output. Without
+// Text, two such checks of one worker could not be told apart.
 type Check struct{ System, Scenario, Name, Text string }
 
 // String names the check in a report.
@@ -26,7 +26,7 @@ type Coverage struct{ checks map[Check]*outcomes }
 
 // outcomes records how one check ended in the runs. Without a matrix, the only case is "".
 type outcomes struct {
-	cases        []string // that have the check; none if only variants cause it
+	cases        []string // the cases that have the check; none if it appears only with a variant
 	failed       []string // the cases in which it has failed
 	failedBuilds []string // the builds against which it has failed
 }
@@ -34,8 +34,9 @@ type outcomes struct {
 // Clean is the name of the build without a mutation.
 const Clean = "the unchanged system"
 
-// Add adds the result of a run against a build. Intended means that the scenario was written for this build. Only such
-// a run tells which checks the scenario has: another build can add some, such as one for a process left behind.
+// Add adds the result of a run against a build. Set intended if the scenario was written for this build. Only such a
+// run tells which checks the scenario has. With another build, lostreply may add checks of its own, such as a failed
+// one for a process that was left behind.
 func (c *Coverage) Add(run Run, build string, intended bool) {
 	if c.checks == nil {
 		c.checks = map[Check]*outcomes{}
@@ -53,7 +54,7 @@ func (c *Coverage) Add(run Run, build string, intended bool) {
 		if intended {
 			outcome.cases = appendUnique(outcome.cases, matrixCase)
 		}
-		// A check with `exposes` should pass against its own variant, so a failure there does not count.
+		// In a negative control, the check with `exposes` detects the bug by passing. So its failure does not count.
 		exposesOwnVariant := run.IsControl && line.Exposes != ""
 		if line.Verdict == check.Fail && !exposesOwnVariant {
 			outcome.failed = appendUnique(outcome.failed, matrixCase)
@@ -142,8 +143,9 @@ func (r CoverageReport) excusedChecks() int {
 	return len(excused)
 }
 
-// Report applies the excuses, which are by system. An unused excuse is stale only if all variants have run
-// (complete), and it matches no scenario in notRun.
+// Report sorts the checks into failed, excused and unexplained ones. The keys of excuses are names of systems. The
+// parameter complete says that all variants have run. Only then is an unused excuse stale, and only if it matches no
+// scenario in notRun.
 func (c *Coverage) Report(
 	excuses map[string][]scenario.Excuse, notRun []*scenario.Scenario, complete bool,
 ) CoverageReport {
@@ -173,7 +175,7 @@ func (c *Coverage) Report(
 	return r
 }
 
-// sorted returns the checks of the scenarios, without those that only variants cause.
+// sorted returns the checks of the scenarios. It leaves out checks that appear only with a variant: see Add.
 func (c *Coverage) sorted() []Check {
 	var keys []Check
 	for key, outcome := range c.checks {

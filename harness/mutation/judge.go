@@ -1,5 +1,5 @@
-// Package mutation judges how scenarios ended against variants: whether the checks that a variant names have
-// caught it, and which checks have never failed. It runs nothing itself.
+// Package mutation judges how scenarios ended against variants. It runs nothing itself. It answers two questions: Did
+// the checks that a variant names catch it? And which checks have never failed?
 //
 // Judge answers the first question, and Coverage the second.
 package mutation
@@ -49,8 +49,8 @@ func (r *Row) worsen(to Verdict, reason string) {
 	r.Reasons = append(r.Reasons, reason)
 }
 
-// Judge judges a variant by the runs against it. BuildErr is the error of its build, or nil. Clean has the
-// checks of the runs without a mutation, which show whether a check exists at all.
+// Judge judges a variant by the runs against it. The parameter clean has the checks of the runs without a variant,
+// which show whether a check exists at all. If the variant could not be built, buildErr says why.
 func Judge(v Variant, runs []Run, clean *Coverage, buildErr error) Row {
 	row := Row{Variant: v, Verdict: Caught}
 	for _, run := range runs {

@@ -19,7 +19,8 @@ type Variant struct {
 // Label is the variant's name with its system.
 func (v Variant) Label() string { return v.System.Name.Value + "/" + v.Name }
 
-// isLinkedTo reports whether the variant names the scenario, or the scenario the variant, as a negative control does.
+// isLinkedTo reports whether the variant names the scenario, or the scenario names the variant. A negative control does
+// the latter.
 func (v Variant) isLinkedTo(s *scenario.Scenario) bool {
 	fails := slices.ContainsFunc(v.Fails, func(f scenario.Failure) bool {
 		return isNamed(f.Scenario, s)
@@ -74,14 +75,14 @@ func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 // Run is a run of one scenario against one build.
 type Run struct {
 	Scenario *scenario.Scenario
-	// IsControl means that the scenario is a negative control for this build: it always runs against it, and its
-	// check with `exposes` passes if it detects the bug.
+	// IsControl means that the scenario is a negative control, and that this build is the variant with its bug. The
+	// check with `exposes` then passes if it detects the bug.
 	IsControl bool
 	Result    report.Result
 }
 
-// Runs returns the runs against the variant. They are for the scenarios that name it or that it names. With full, they
-// are for all scenarios of its system, except those for another variant.
+// Runs returns a run against the variant for each scenario that is linked to it (see isLinkedTo). If full is true, it
+// adds all other scenarios of the system that name no variant.
 func (v Variant) Runs(all []*scenario.Scenario, full bool) []Run {
 	var runs []Run
 	for _, s := range all {

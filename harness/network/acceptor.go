@@ -22,8 +22,8 @@ type acceptor struct {
 	done chan struct{} // closed when serve has ended
 }
 
-// newAcceptor calls handle with each connection to a socket, in order. Handle must not block. The acceptor closes the
-// socket.
+// newAcceptor passes each connection to a socket on to the function handle, in order. That function must not block.
+// Closing the acceptor closes the socket.
 func newAcceptor(socket *os.File, handle func(net.Conn)) *acceptor {
 	a := &acceptor{socket: socket, handle: handle, done: make(chan struct{})}
 	go a.serve()

@@ -18,12 +18,12 @@ type Connection struct {
 	tls    *tls.Config
 }
 
-// Handler reports whether it recognises a connection. If so, it serves the connection to its end. It may return
-// earlier, and must return when the worker has closed the connection.
+// Handler reports whether it recognises a connection. If so, it takes the connection over. It may serve the connection
+// before it returns, or leave that to a goroutine. It must return at the latest when the worker closes the connection.
 type Handler func(*Connection) bool
 
-// Peek returns the first bytes that the worker sends, without reading them. They are fewer than count if the worker
-// sends no more. Peek blocks until then, which is forever in a protocol in which the server sends first.
+// Peek returns the first count bytes that the worker sends, without reading them. It waits for them, and returns fewer
+// only if the connection ends. So it blocks forever in a protocol in which the server sends first.
 func (c *Connection) Peek(count int) []byte {
 	first, _ := c.reader.Peek(count)
 	return first
@@ -99,7 +99,8 @@ func CloseWrite(conn net.Conn) error {
 // tlsHandshake is the first byte of a TLS connection (RFC 8446, section 5.1).
 const tlsHandshake = 0x16
 
-// Decrypt terminates TLS, if the worker uses it. After an error, the connection is unusable.
+// Decrypt does the server's part of the TLS handshake, if the worker begins one. From then on, Read and Write work with
+// plain text. After an error, the connection is unusable.
 func (c *Connection) Decrypt() error {
 	if first := c.Peek(1); len(first) == 0 || first[0] != tlsHandshake {
 		return nil

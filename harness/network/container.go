@@ -94,8 +94,8 @@ type Guest struct {
 	number    uint16 // the second and third byte of its addresses, 127.x.y.z
 }
 
-// Network makes a guest. lostreply listens on the ports, so no program can. The host names in peerHosts, which are
-// the system's programs, resolve to localhost.
+// Network makes a guest. lostreply listens on the given ports, so no program can listen there. The names in peerHosts
+// are the host names of the system's own programs. They resolve to localhost.
 func (c *Container) Network(ports []uint16, peerHosts []string, handlers ...Handler) (*Guest, error) {
 	c.acceptorsMutex.Lock()
 	defer c.acceptorsMutex.Unlock()
@@ -142,8 +142,8 @@ func (c *Container) route(conn net.Conn) {
 	guest.route(conn)
 }
 
-// guestOf finds the guest that has a socket, by the socket's own port and the port that it connects to. If there are
-// several guests and the socket has been closed already, it returns nil.
+// guestOf finds the guest that owns a socket. The socket is given by two ports: from is its own, and to is the one that
+// it connects to. The result is nil if there are several guests and the socket is closed already.
 func (c *Container) guestOf(protocol string, from, to uint16) *Guest {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -184,7 +184,7 @@ func inodeOf(protocol string, from, to uint16) string {
 	return ""
 }
 
-// marker is a variable in the environment of the guest's processes.
+// marker is an environment variable of the guest's processes. By it, guestOf knows to which guest a process belongs.
 func (g *Guest) marker() string { return fmt.Sprintf("LOSTREPLY_GUEST=%d", g.number) }
 
 // ForkExec is syscall.ForkExec, for a program of this guest.

@@ -32,8 +32,8 @@ func (c *CountingConn) NetConn() net.Conn { return c.Conn }
 // CloseWrite tells the other side that nothing more will come.
 func (c *CountingConn) CloseWrite() error { return CloseWrite(c.Conn) }
 
-// AllHandled reports whether the reader has handled everything that has arrived. With TLS, the amount that has arrived
-// is unknown, so only the bytes read count.
+// AllHandled reports whether the reader has handled everything that has arrived. With TLS, the socket's count of bytes
+// can't be compared with the decrypted bytes. Then AllHandled checks only what has been read.
 func (c *CountingConn) AllHandled() bool {
 	if c.read.Load() != c.handled.Load() {
 		return false
@@ -51,8 +51,8 @@ func (c *CountingConn) AllHandled() bool {
 }
 
 // hasUnread reports whether a socket has received more bytes than were read. For TCP, it asks the kernel how many bytes
-// ever arrived: the socket's buffer is already empty when a reader has just taken the last ones and not counted them
-// yet.
+// have arrived in all. An empty buffer would prove nothing: the reader may have just taken the last bytes, and not
+// counted them yet.
 func hasUnread(conn net.Conn, read uint64) (more bool) {
 	socket, ok := conn.(syscall.Conn)
 	if !ok {

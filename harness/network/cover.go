@@ -24,7 +24,8 @@ func Covers(folder string) ([]Cover, error) {
 	if name, err := os.Hostname(); err == nil {
 		local += " " + name
 	}
-	// Without ::1: Node.js would try it first, although a program may listen only at 0.0.0.0.
+	// /etc/hosts leaves out ::1 for localhost. Node.js would try ::1 first, and miss a server that listens only on
+	// IPv4.
 	files := map[string]string{"/etc/hosts": local + "\n", "/etc/resolv.conf": "nameserver 127.0.0.1\n"}
 	covers := []Cover{{Target: "/run/postgresql"}} // even if the machine's PostgreSQL starts later
 	for target, content := range files {

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// interceptListen makes each listen(2) of a program that this thread starts wait for lostreply. It returns the file
-// from which serveListens reads the requests.
+// interceptListen affects the programs that this thread starts afterwards: each of their listen(2) calls waits for
+// lostreply. It returns the file from which serveListens reads these calls, as requests.
 func interceptListen() (*os.File, error) {
 	if _, err := unix.PidfdGetfd(-1, -1, 0); !errors.Is(err, unix.EBADF) {
 		return nil, os.NewSyscallError("pidfd_getfd", err) // an old kernel or a container: serveListens could do nothing
@@ -60,9 +60,9 @@ type listenResponse struct {
 	_     [256]byte
 }
 
-// serveListens does each listen(2) for the program, and calls onListen with the port before the program goes on. So
-// the port is known before the program can tell anybody about it. It returns when requests is closed, or when all the
-// programs have ended.
+// serveListens does each listen(2) in the program's place, and calls onListen with the port before the program goes on.
+// So lostreply knows the port before the program can tell anybody about it. serveListens returns when the file with the
+// requests is closed, or when all the programs have ended.
 func serveListens(requests *os.File, onListen func(port uint16)) {
 	defer requests.Close()
 	raw, err := requests.SyscallConn()
@@ -123,8 +123,8 @@ var (
 	errNoPort       = errors.New("not a TCP socket of a running program")
 )
 
-// listenFor does the listen(2) of a request on the program's own socket, and returns the port. If it fails with an
-// Errno, that is the program's result.
+// listenFor does the requested listen(2) on the program's own socket, and returns the port. If the error is an Errno,
+// the program's listen(2) must fail with it.
 func listenFor(notifyFD uintptr, request *listenRequest) (port uint16, err error) {
 	socket, err := socketOf(int(request.thread), int(int32(request.arguments[0])))
 	if err != nil {

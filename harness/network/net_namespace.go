@@ -16,16 +16,17 @@ import (
 // the kernel never assigns it (ip_local_port_range).
 const tproxyPort = 65535
 
-// makeNetwork moves the thread to a new network namespace. There, every address is the machine's own, and every
-// connection arrives at one socket, which still knows the address that the program wanted. It returns the namespace,
-// that socket, and the name server's socket. If singleUse is true, the network can't be reused for another program.
+// makeNetwork moves the thread to a new network namespace. There, every address is local, and every connection arrives
+// at one socket. Each connection still shows the address that the program dialled. The returned files are the
+// namespace, that socket, and the name server's socket. If singleUse is true, the network can't be reused for another
+// program.
 func makeNetwork(redirectedPorts []uint16) (files []*os.File, singleUse bool, err error) {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return nil, false, os.NewSyscallError("unshare", err)
 	}
 	// The first setting turns off TIME-WAIT (RFC 9293, section 3.6.1), so that the next program in this network finds
 	// every port free. The second lets programs listen on low ports such as 80, as in Docker. In a container, these
-	// settings can be read-only.
+	// settings can be read-only. Then ports may stay in use after a program's end, so the network is not reused.
 	for _, setting := range []string{"tcp_max_tw_buckets", "ip_unprivileged_port_start"} {
 		err := os.WriteFile("/proc/sys/net/ipv4/"+setting, []byte("0"), 0)
 		if singleUse = errors.Is(err, unix.EROFS); err != nil && !singleUse {
@@ -131,8 +132,8 @@ func withOption(level, name, value int) func(network, address string, raw syscal
 	}
 }
 
-// listenForDNS opens the name server's socket. It gets every DNS query, whichever name server the program asks. Each
-// carries that server's address, from which the reply must be sent.
+// listenForDNS opens the name server's socket. It gets every DNS query, whichever name server the program asks. The
+// reply must come from the address that the program asked. IPV6_RECVPKTINFO makes each query show that address.
 func listenForDNS() (*os.File, error) {
 	config := net.ListenConfig{Control: withOption(unix.SOL_IPV6, unix.IPV6_RECVPKTINFO, 1)}
 	conn, err := config.ListenPacket(context.Background(), "udp", ":53")

@@ -1,7 +1,7 @@
 // Package network routes the connections of workers to lostreply's proxies and fakes.
 //
 // A worker gets one of three kinds of Network:
-//   - Private (private.go) is the usual one: a network namespace of its own. Read this file first, and then router.go,
+//   - Private (private.go) is the usual one: a network namespace of its own. Read private.go first, and then router.go,
 //     which decides who serves each connection.
 //   - Guest (container.go) is for a container that allows no namespaces, and has no connection to the outside.
 //   - Shared (below) is the machine's own network, if neither is possible.
@@ -21,9 +21,9 @@ import (
 
 // Network is the network of one incarnation of a worker.
 type Network interface {
-	// Serve makes a service reachable for the worker, and returns its address (host:port). Handle is called with each
-	// connection. It must serve the connection in a goroutine of its own, and return at once. In a private network, the
-	// service has this name and port.
+	// Serve makes a service reachable for the worker, and returns its address (host:port). Each connection goes to the
+	// function handle, which must serve it in a new goroutine and return at once. In a private network, the worker
+	// finds the service at the given name and port.
 	Serve(name string, port uint16, handle func(net.Conn)) (address string, err error)
 	// CatchUp waits until every connection so far has reached its handler. It fails if one could not be accepted. Call
 	// it after the worker has ended.

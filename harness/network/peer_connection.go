@@ -63,8 +63,8 @@ func (s *Side) NetConn() net.Conn { return s.Conn }
 // CloseWrite tells the side that nothing more will come.
 func (s *Side) CloseWrite() error { return CloseWrite(s.Conn) }
 
-// Join copies what each side sends to the other, and ends both in the same way. It returns when the client has ended
-// and everything that it sent has been copied.
+// Join copies what each side sends to the other. If one side stops sending, the other gets EOF. After an error, both
+// are reset. Join returns when the client has ended and everything that it sent has been copied.
 func Join(client, server net.Conn) {
 	var ended atomic.Int32
 	pipe := func(to, from net.Conn) {

@@ -17,8 +17,9 @@ const containedVariable = "LOSTREPLY_CONTAINED"
 // errorFD is the descriptor on which runContained reports an error.
 const errorFD = 3
 
-// startContained is syscall.ForkExec, for the first process of a PID namespace. Only a process inside can mount the
-// namespace's own /proc. So it starts lostreply again, which calls runContained.
+// startContained is syscall.ForkExec, for the first process of a PID namespace. The namespace needs its own /proc,
+// which only a process inside can mount. So startContained starts lostreply again there, and that copy calls
+// runContained.
 func startContained(path string, args []string, attributes *syscall.ProcAttr) (int, error) {
 	errorPipe, childEnd, err := os.Pipe()
 	if err != nil {

@@ -159,8 +159,9 @@ type Private struct {
 	contained bool // see Contain
 }
 
-// Network makes a private network: see RedirectPorts for the ports. A connection to an address that is not from Serve
-// goes to the first handler that recognises it. The last handler must recognise every connection.
+// Network makes a private network. For redirectedPorts, see RedirectPorts. A connection to an address that Serve
+// returned goes to that service. Any other goes to the first handler that recognises it. The last handler must
+// recognise every connection.
 func (m *Maker) Network(redirectedPorts []uint16, handlers ...Handler) (*Private, error) {
 	ns, err := m.acquireNamespace(redirectedPorts)
 	if err != nil {
@@ -171,14 +172,14 @@ func (m *Maker) Network(redirectedPorts []uint16, handlers ...Handler) (*Private
 	return p, nil
 }
 
-// Cover sets the covers that later programs get in addition to the Maker's.
+// Cover sets the covers for the programs that ForkExec starts from now on. They also get the Maker's covers.
 func (p *Private) Cover(covers ...Cover) (err error) {
 	p.mounts, err = p.maker.mountNamespace(covers)
 	return err
 }
 
-// CatchUp waits until every connection so far has reached its handler. Call it after the worker has ended: else it
-// would wait for the worker's first bytes on each connection.
+// CatchUp waits until every connection so far has reached its handler. Call it only after the worker has ended. While
+// the worker runs, a handler may wait for the first bytes of a connection, and CatchUp would wait as long.
 func (p *Private) CatchUp() error {
 	err := p.namespace.acceptor.catchUp()
 	if err != nil {
@@ -188,8 +189,8 @@ func (p *Private) CatchUp() error {
 	return err
 }
 
-// Has reports whether a process is in this network. So it finds every process that the worker has started, even a
-// daemon. After Close, there is none.
+// Has reports whether a process is in this network. That is true for every process that the worker has started, even a
+// daemon. After Close, Has is always false.
 func (p *Private) Has(pid int) bool {
 	if p.namespace.owner.Load() != p {
 		return false // the namespace is another worker's by now
@@ -218,12 +219,14 @@ func (p *Private) Close() {
 	p.maker.free = append(p.maker.free, p.namespace)
 }
 
-// OnListen calls callback with each port on which a later program listens, before that program goes on. The port is 0
-// if the kernel does not let lostreply find it out.
+// OnListen sets a callback for the programs that ForkExec starts from now on. When one of them listens on a port, the
+// callback gets the port, and the program waits until it returns. The port is 0 if the kernel does not let lostreply
+// find it out.
 func (p *Private) OnListen(callback func(port uint16)) { p.onListen = callback }
 
-// Contain makes later programs start as process 1 of a PID namespace. When the program ends, the
-// kernel ends its child processes too. The program gets no signal for which it has no handler.
+// Contain makes ForkExec start each program as process 1 of a PID namespace, as a container does. When the program
+// ends, the kernel ends its child processes too. The program ignores every signal for which it has no handler, except
+// SIGKILL and SIGSTOP.
 func (p *Private) Contain() { p.contained = true }
 
 // RedirectPorts sets which localhost ports lead to lostreply, unless the program listens there itself.
@@ -231,7 +234,8 @@ func (p *Private) RedirectPorts(ports []uint16) error {
 	return p.maker.redirectPorts(p.namespace, ports)
 }
 
-// Dial connects to a server of the worker. Every host in the address means localhost.
+// Dial connects to a server of the worker. If the host in the address is not a loopback address, Dial tries 127.0.0.1
+// and ::1 instead.
 func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err := cmp.Or(ctx.Err(), p.ctx.Err()); err != nil {
 		return nil, err
@@ -242,7 +246,7 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	hosts := []string{host}
 	if !net.ParseIP(host).IsLoopback() {
-		hosts = []string{"127.0.0.1", "::1"} // it may listen on only one of them
+		hosts = []string{"127.0.0.1", "::1"} // the server may listen on only one of them
 	}
 	var files []*os.File
 	for _, host := range hosts {
@@ -299,8 +303,8 @@ func (p *Private) Refused() []uint16 {
 	return slices.Clone(p.refused)
 }
 
-// collectRefused asks the kernel for refused ports. After Close, they would be another worker's. The caller holds the
-// mutex.
+// collectRefused adds the kernel's list of refused ports to p.refused. After Close it does nothing, because another
+// worker may have the namespace by then. The caller holds the mutex.
 func (p *Private) collectRefused() {
 	if p.ctx.Err() != nil {
 		return

@@ -28,8 +28,8 @@ var usernsSettings = []struct{ name, forbids, allows string }{
 
 // explainForbidden says in one line why private networks are impossible here, and how to allow them.
 func explainForbidden(err error) error {
-	// Only a container's seccomp filter forbids unshare(0). And only its AppArmor or SELinux forbids mounts to an
-	// administrator.
+	// There are two signs of a container. Only its seccomp filter forbids unshare(0), which does nothing. And only its
+	// AppArmor or SELinux profile keeps an administrator from mounting.
 	if unix.Unshare(0) != nil || isAdministrator() && errors.Is(err, unix.EACCES) {
 		return errors.New("this container allows no private networks: start it with `docker run --privileged`, " +
 			"or with `--network none`")

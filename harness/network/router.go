@@ -29,7 +29,7 @@ func newRouter(names *nameServer, tlsConfig *tls.Config, handlers []Handler) *ro
 	return r
 }
 
-// Serve gives a service an address of its own. Handle is called with each connection to it.
+// Serve gives a service an address of its own. Each connection to that address goes to the function handle.
 func (r *router) Serve(name string, port uint16, handle func(net.Conn)) (address string, err error) {
 	endpoint := netip.AddrPortFrom(r.names.addressOf(name), port)
 	r.mutex.Lock()

@@ -17,9 +17,9 @@ const spawnerVariable = "LOSTREPLY_SPAWNER"
 // controlFD is the descriptor on which the spawner receives new connections.
 const controlFD = 3
 
-// spawner is lostreply's client for the spawner: the process that makes namespaces, and starts programs in them. It is
-// a separate process because an ordinary user may do that only in a user namespace. It keeps no state: a request brings
-// the open files that it needs, and the response brings those that the spawner has made.
+// spawner is lostreply's client for the spawner process, which makes namespaces and starts programs in them. An
+// ordinary user may do that only inside a user namespace, so a separate process is needed. That process keeps no state:
+// a request brings the open files that it needs, and the response brings the new ones.
 type spawner struct {
 	command *exec.Cmd
 	control *spawnerConn // passes new connections to the spawner
@@ -59,8 +59,8 @@ func startSpawner() (*spawner, error) {
 	return s, nil
 }
 
-// isSpawner reports whether a process is the spawner. Its threads enter the networks of programs, so it seems to be in
-// one.
+// isSpawner reports whether a process is the spawner. The spawner's threads enter private networks, so it can look like
+// a process of a worker.
 func (s *spawner) isSpawner(pid int) bool { return s.command.Process.Pid == pid }
 
 // close closes all connections, and waits until the spawner has ended.

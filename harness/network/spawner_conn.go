@@ -103,7 +103,8 @@ func (c *spawnerConn) collectFiles(rights []byte) error {
 	return err
 }
 
-// descriptorOf is a file's descriptor. File.Fd would make the file block, for every process that shares it.
+// descriptorOf returns a file's descriptor. It avoids File.Fd, which would switch the file to blocking mode for every
+// process that shares it.
 func descriptorOf(file *os.File) int {
 	fd := -1
 	if raw, err := file.SyscallConn(); err == nil {

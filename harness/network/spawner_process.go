@@ -22,7 +22,8 @@ func SpawnerMain() {
 	if os.Getenv(spawnerVariable) != "1" {
 		return
 	}
-	// If the caller ignores these signals, as nohup does, workers would inherit that. They don't if they are caught here.
+	// lostreply may have been started with these signals ignored, as by nohup. Workers would then ignore them too.
+	// Catching the signals here prevents that: a new program gets the default action for a caught signal.
 	signal.Notify(make(chan os.Signal, 1), unix.SIGHUP, unix.SIGINT, unix.SIGQUIT, unix.SIGTERM)
 	control := newSpawnerConn(controlFD)
 	for {
@@ -71,7 +72,7 @@ func handleOnNewThread(request spawnerRequest, attached []*os.File) (response sp
 		if err != nil {
 			closeAll(files)
 			files = nil
-			errors.As(err, &response.Errno) // spawner.call joins the two parts again
+			errors.As(err, &response.Errno) // sent apart from the text; spawner.call joins them again
 			response.Error = strings.TrimSuffix(err.Error(), ": "+response.Errno.Error())
 		}
 	}()
@@ -109,8 +110,8 @@ func enter(namespace *os.File, kind int) error {
 	return os.NewSyscallError("setns", unix.Setns(int(namespace.Fd()), kind))
 }
 
-// dial connects to a server in the thread's network. The address must be an IP address: Go would look up a name on
-// another thread.
+// dial connects to a server in the thread's network. The host must be an IP address. Go would look up a name on another
+// thread, which is not in this network.
 func dial(address string) ([]*os.File, error) {
 	dialer := net.Dialer{Control: withOption(unix.SOL_SOCKET, unix.SO_MARK, bypassMark)}
 	conn, err := dialer.DialContext(context.Background(), "tcp", address)
@@ -122,8 +123,8 @@ func dial(address string) ([]*os.File, error) {
 	return []*os.File{file}, err
 }
 
-// start starts a program in the thread's network, as the leader of a new process group. CLONE_PARENT makes it a child
-// of lostreply, and not of the spawner. It has no more rights than lostreply.
+// start starts a program in the thread's network, as the leader of a new process group. CLONE_PARENT makes the program
+// a child of lostreply, and not of the spawner. The program has no more rights than lostreply.
 func start(p program, mounts *os.File, streams []*os.File) (pid int, files []*os.File, err error) {
 	if err := enter(mounts, unix.CLONE_NEWNS); err != nil {
 		return 0, nil, err

@@ -19,13 +19,13 @@ const minReadSize = 16 << 10
 // Waiting returns the bytes that wait for a decision.
 func (s *Stream) Waiting() []byte { return s.buffer[s.passed:] }
 
-// Pass lets the next Flush send these bytes.
+// Pass lets the next Flush send the first size bytes of Waiting.
 func (s *Stream) Pass(size int) { s.passed += size }
 
-// Drop throws the next bytes away.
+// Drop throws the first size bytes of Waiting away.
 func (s *Stream) Drop(size int) { s.Replace(size, nil) }
 
-// Replace lets the next Flush send something else in place of the next bytes.
+// Replace lets the next Flush send the replacement in place of the first size bytes of Waiting.
 func (s *Stream) Replace(size int, replacement []byte) {
 	s.buffer = slices.Replace(s.buffer, s.passed, s.passed+size, replacement...)
 	s.passed += len(replacement)

@@ -20,8 +20,8 @@ type Picture struct {
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
 	Starts []fault.WorkerID
-	// ComparedWith is the story of another run, for `lostreply diff`. The picture highlights each of its Lines that the
-	// other run lacks. If it is nil, nothing is highlighted.
+	// ComparedWith is the story of another run, for `lostreply diff`. Lines that only this run has are highlighted.
+	// If ComparedWith is nil, nothing is highlighted.
 	ComparedWith []story.Line
 	// Failed are the checks that failed, such as "stripe.pay effects: expected 1, was 2". They are drawn in red, below
 	// the diagram.

@@ -29,8 +29,6 @@ func Environment(overrides map[string]string) []string {
 //   - variables for proxies, because the worker would call the proxy and not the service
 //   - lostreply's own variables
 //   - if the overrides have a PGHOST, the user's other variables for libpq, which are about another server
-//
-// The worker also gets variables for sockets, such as DOCKER_HOST. Without them, it would try the usual paths.
 func InheritedEnvironment(overrides map[string]string) []string {
 	values := map[string]string{}
 	for _, entry := range os.Environ() {

@@ -114,7 +114,8 @@ func (o *output) catchUp() {
 		// An error means that the stream has been read to its end and closed.
 		_ = raw.Control(func(fd uintptr) {
 			unread, _ := unix.IoctlGetInt(int(fd), unix.TIOCINQ)
-			// It reads at least once: readOnce returns only when the goroutine has kept what it has read.
+			// Read even if the pipe is empty. The background reader may have taken bytes that it has not stored yet, and
+			// readOnce waits for its lock.
 			for count := 1; count > 0 && unread >= 0; unread -= count {
 				count, _ = o.readOnce(src, int(fd))
 			}

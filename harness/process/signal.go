@@ -88,9 +88,9 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 
 // AwaitSignal returns when the worker has handled its last signal. The worker must be waiting for a reply.
 //
-// In a container, the signal may end a process in the middle, such as the shell between npm and node. The leader then
-// ends half a second later, and the kernel kills the rest. Whether the job is done by then would depend on timing. So
-// in this case, AwaitSignal also waits for the leader's end.
+// In a container, the signal may end only an intermediate process, such as the shell between npm and node. npm, the
+// leader, exits about half a second later, and the kernel then kills node. Whether node has finished its job by then
+// would depend on timing. So in this case, AwaitSignal also waits for the leader's end.
 func (g *Group) AwaitSignal(ctx context.Context) error {
 	if err := g.AwaitSleep(ctx); err != nil || !g.hasOrphans() {
 		return err

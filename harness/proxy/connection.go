@@ -20,7 +20,7 @@ type connection struct {
 	session                uint32
 	client, server         *network.CountingConn
 	fromWorker, fromServer network.Stream
-	blackholed             atomic.Bool // nothing more is sent to either side
+	blackholed             atomic.Bool // nothing more is forwarded; Sever sets it, too, before it closes the sockets
 	// clientDone is closed when the worker's side has been read to its end, serverDone when the server's has.
 	clientDone, serverDone chan struct{}
 
@@ -43,7 +43,7 @@ type pending struct {
 	names    []string
 	numbers  fault.Numbers
 	failure  []byte         // after Fail: the error that replaces the reply
-	decision fault.Decision // after Fail, it counts as applied once the worker has the error
+	decision fault.Decision // after Fail: where to report that the worker has got the error
 }
 
 func newConnection(l *Listener, client, server net.Conn, protocol Protocol) *connection {
@@ -67,7 +67,8 @@ func (c *connection) serve() {
 		c.delivered.Broadcast()
 	})()
 	go c.serveRequests()
-	if err := c.forwardReplies(); !errors.Is(err, io.EOF) { // the worker has gone, or the connection is blackholed
+	if err := c.forwardReplies(); !errors.Is(err, io.EOF) {
+		// The server is still there, but its replies can't be forwarded: the worker has gone, or is blackholed.
 		_, _ = io.Copy(io.Discard, c.server)
 	}
 	c.dropQueue()
@@ -276,8 +277,8 @@ func (c *connection) forwardRaw(s *network.Stream, cause error) error {
 	return io.EOF
 }
 
-// dropQueue tells the gate that the server will send no more replies. Call it before the worker can notice: the
-// worker's next request must not come first.
+// dropQueue tells the gate that the server will send no more replies. The gate counts the missing ones, so that the
+// reply to a retry has the same number as its request. So call it before the worker can notice, and retry.
 func (c *connection) dropQueue() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -300,8 +301,8 @@ func (c *connection) reportMissingReply(numbers fault.Numbers) {
 
 func (c *connection) forceClose() { _, _ = c.client.Close(), c.server.Close() }
 
-// waitingFor returns the label of the oldest pending request, or "". If the worker only waits for new work, label is
-// empty and waitsForWork is true.
+// waitingFor returns the label of the oldest pending query, or "". It leaves out peer calls, as some never get a reply.
+// If the worker only waits for new work, label is empty and waitsForWork is true.
 func (c *connection) waitingFor() (label string, waitsForWork bool) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

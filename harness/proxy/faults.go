@@ -127,8 +127,8 @@ func (r *heldReply) Sever() {
 }
 
 // Connection returns the connection of a session, so that a fault can hit it between two requests. It is nil if that
-// connection has ended or was cut. Unused is false while something is in flight on it. A request that waits for new
-// work does not count.
+// connection has ended or was cut. The result `unused` is true if nothing is in flight on it, except for a request that
+// waits for new work.
 func (l *Listener) Connection(session uint32) (conn fault.Connection, unused bool) {
 	for _, c := range l.connections() {
 		if c.session == session && !c.blackholed.Load() {

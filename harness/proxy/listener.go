@@ -21,7 +21,7 @@ type Config struct {
 	Worker      string
 	Incarnation int
 	Gate        *fault.Gate
-	// Named are the labels that the scenario uses. Only these become names of events.
+	// Named are the names of events that the scenario uses. A request gets its label as a name only if that is among them.
 	Named []string
 }
 
@@ -107,8 +107,8 @@ func (l *Listener) connections() []*connection {
 // Traffic is how many bytes all sides have sent so far.
 func (l *Listener) Traffic() uint64 { return l.traffic.Load() }
 
-// PendingRequest returns the label of a request without a reply, or "" if there is none. If waitsForWork is true, the
-// worker waits for a server to send it new work.
+// PendingRequest returns the label of a query without a reply, or "" if there is none. Peer calls don't count: see
+// waitingFor. If waitsForWork is true, the worker waits for a server to send it new work.
 func (l *Listener) PendingRequest() (label string, waitsForWork bool) {
 	for _, c := range l.connections() {
 		oldest, waiting := c.waitingFor()

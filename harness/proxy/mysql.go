@@ -25,7 +25,7 @@ type mysql struct {
 	// How far the current reply has been read:
 	offset          int  // in bytes
 	definitionsLeft int  // how many definitions of columns and parameters are still to come
-	inRows          bool // rows come after them, and a packet that ends them
+	inRows          bool // after the definitions, rows follow until a closing packet
 }
 
 func newMySQL(label func(text string) string) *mysql {

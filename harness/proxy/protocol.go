@@ -23,7 +23,7 @@ type Protocol interface {
 
 // Request is a request of a worker.
 type Request struct {
-	// Label is its name in scenarios and reports, such as "lpush".
+	// Label describes it in reports, such as "lpush". Scenarios can use it as the event's name.
 	Label string
 	// Story is its text in a story, such as "adds a job to Redis". It is empty if the label is enough.
 	Story string
@@ -56,7 +56,7 @@ const maxDetail = 100
 type Reply struct {
 	// Pushed says that it belongs to no request, such as a message to a subscriber.
 	Pushed bool
-	// Idle marks a poll that found no work.
+	// Idle marks a request that did nothing, such as a poll that found no work. The gate doesn't count it.
 	Idle bool
 	// Error is the server's error code. It is empty on success.
 	Error string

@@ -80,7 +80,7 @@ func (r *redis) parseCommand(name string, arguments wordReader) Request {
 		req.Replacement = encodeCommand("AUTH", defaultUser, "any")
 	case name == "hello":
 		req.Replacement = helloAsDefaultUser(arguments)
-	case name == "select": // facts and `advance` only use database 0
+	case name == "select": // all share database 0, the only one that checks and steps look at
 		req.Replacement = encodeCommand("SELECT", "0")
 	case kind == runsScript:
 		script := r.scripts.resolve(name, &arguments)
@@ -116,8 +116,8 @@ func (r *redis) parseCommand(name string, arguments wordReader) Request {
 	return req
 }
 
-// defaultUser can log in with any password if the server has none. It replaces the worker's user, which exists only on
-// the real server.
+// defaultUser can log in with any password if the server has none. It replaces the worker's user, which exists only in
+// production.
 const defaultUser = "default"
 
 // helloAsDefaultUser returns a HELLO with the same arguments, except for the user's name.
@@ -145,7 +145,7 @@ func encodeCommand(words ...string) []byte {
 // for a second now and then while it starts.
 const longWait = 3 * time.Second
 
-// isLongTimeout reports whether a command's timeout is long. 0 means that there is none.
+// isLongTimeout reports whether a command's timeout is long. A timeout of 0 is: Redis then waits forever.
 func isLongTimeout(timeout []byte, unit time.Duration) bool {
 	count, err := strconv.ParseFloat(string(timeout), 64)
 	return err != nil || count == 0 || count*float64(unit) >= float64(longWait)

@@ -165,7 +165,7 @@ for _, key in ipairs(redis.call('KEYS', '*')) do
 	if left >= 0 then redis.call('PEXPIRE', key, left - tonumber(ARGV[1])) end
 end`
 
-// Advance makes every key expire earlier.
+// Advance shortens the time to live of each key that has one, as if the duration had passed.
 func (s *Server) Advance(ctx context.Context, by time.Duration) error {
 	_, err := s.Do(ctx, "EVAL", advanceScript, 0, by.Milliseconds())
 	return err

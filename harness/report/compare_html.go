@@ -31,8 +31,8 @@ type side struct {
 	Picture template.HTML
 }
 
-// CompareHTML writes a page with two pictures of each scenario that changed, and returns how many changed. Old and new
-// are folders that `--out` wrote, or results in them.
+// CompareHTML writes a page with two pictures of each scenario that changed, and returns how many changed. The paths
+// old and new are folders that `--out` wrote, or JSON files in such folders.
 func CompareHTML(out io.Writer, old, new string) (changed int, err error) {
 	before, err := loadResults(old)
 	if err != nil {

@@ -1,8 +1,8 @@
 package report
 
-// Conceal applies hide to each text that a worker, a service or a database may have written. Everything that lostreply
-// prints or saves comes from results, so no secret gets past it. The names of workers, events and checks stay: they
-// come from the project's own files, and evidence compares them.
+// Conceal removes secrets: it calls hide on each text that a worker, a service or a database may have written. This one
+// place is enough, because every format is made from results. The names of workers, events and checks are not changed:
+// they come from the project's own files, and evidence compares them.
 func (r *Result) Conceal(hide func(string) string) {
 	hideAll := func(texts []string) (hidden []string) { // a new slice: other results may share the old one
 		for _, text := range texts {
@@ -12,7 +12,7 @@ func (r *Result) Conceal(hide func(string) string) {
 	}
 	for i := range r.Entries {
 		entry := &r.Entries[i]
-		if entry.Kind != Held { // its text consists of names
+		if entry.Kind != Held { // the text of a held event has only names
 			entry.Text = hide(entry.Text)
 		}
 		entry.Line.Expected, entry.Line.Actual = hide(entry.Line.Expected), hide(entry.Line.Actual)

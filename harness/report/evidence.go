@@ -74,7 +74,7 @@ func namedEvents(r Result, worker Worker) string {
 		return ""
 	}
 	var kept []fault.Event
-	idleRequests := map[string]int{} // left out, by label: their replies are left out too
+	idleRequests := map[string]int{} // how many were left out, by label: their replies are left out too
 	polls := map[string]bool{}       // the names of the events that are polls
 	for _, e := range r.History {
 		switch {
@@ -119,7 +119,7 @@ func lastHeldIndex(r Result, events []fault.Event) int {
 	return -1
 }
 
-// withoutLastPoll removes the last poll if the worker ended before the reply.
+// withoutLastPoll removes the request of the last poll if it got no reply. The map polls has the names of all polls.
 func withoutLastPoll(kept []fault.Event, polls map[string]bool) []fault.Event {
 	pending := -1
 	for i, e := range kept {

@@ -75,8 +75,8 @@ func previousFailure(r Result, entry Entry) *Entry {
 	return nil
 }
 
-// laterEvents lists the first events after an entry, by worker. It leaves out empty polls, and workers whose last
-// events vary from run to run.
+// laterEvents lists the first events after an entry, by worker. The parameter after is the entry's After. It leaves out
+// idle queries, and workers whose last events vary from run to run.
 func laterEvents(r Result, after int) []string {
 	varies := map[string]bool{}
 	for _, worker := range r.Workers {

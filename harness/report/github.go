@@ -97,7 +97,7 @@ func workflowCommand(kind, file string, line int, title, message string) string 
 // maxExplained is how many failed scenarios a step summary explains: GitHub refuses a summary of more than 1 MiB.
 const maxExplained = 50
 
-// maxPictures is how many of them have a picture, because the browser has to draw each.
+// maxPictures is how many of the explained scenarios get a picture. It is small because the browser must draw each one.
 const maxPictures = 10
 
 // stepSummary writes a page in Markdown for $GITHUB_STEP_SUMMARY.

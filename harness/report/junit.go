@@ -52,7 +52,7 @@ func (j *junitXML) Result(r Result) {
 	j.took[r.System] += r.Duration
 }
 
-// problem lists everything that did not pass. Its message is the first outcome with the scenario's verdict.
+// problem lists everything that did not pass. Its message is the first outcome that has the given verdict.
 func (j *junitXML) problem(r Result, verdict check.Verdict) *junit.Result {
 	var text strings.Builder
 	problem := &junit.Result{Type: verdict.String(), Message: "nothing was judged"}
@@ -78,8 +78,8 @@ func statements(r Result) []string {
 	return lines
 }
 
-// Close writes the XML. If lostreply had an error, or did not run all scenarios, that is a failed test case of its own:
-// many programs look only at test cases.
+// Close writes the XML. If lostreply had an error, or did not run all scenarios, Close adds a test case with an error.
+// Many programs look only at test cases, and would otherwise show a pass.
 func (j *junitXML) Close(end End) error {
 	var runError *junit.Result
 	switch {
@@ -97,7 +97,7 @@ func (j *junitXML) Close(end End) error {
 		suite.Time = seconds(j.took[suite.Name])
 		suites.AddSuite(*suite)
 	}
-	suites.Skipped = 0 // the schema allows it only in a suite
+	suites.Skipped = 0 // the schema allows this attribute only on a single suite
 	if _, err := io.WriteString(j.out, `<?xml version="1.0" encoding="UTF-8"?>`+"\n"); err != nil {
 		return fmt.Errorf("write JUnit XML: %w", err)
 	}

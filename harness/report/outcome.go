@@ -60,7 +60,8 @@ func (o outcome) describe() string {
 	return fmt.Sprintf("%s: expected %s, was %s", line.Heading(), line.Expected, line.Actual)
 }
 
-// maxInlineLength is the greatest combined length at which two values are still shown above their diff.
+// maxInlineLength limits the length of the expected and the actual value together. If they are longer and there is a
+// list of differences, only that list is shown.
 const maxInlineLength = 100
 
 // maxReasons is how many lines of a difference, or of what a worker printed, are shown in a short report.
@@ -72,10 +73,10 @@ func (o outcome) reasons() []string {
 		return o.entry.Context
 	}
 	lines := slices.DeleteFunc(check.Explain(o.entry.Line), func(line string) bool {
-		return strings.HasPrefix(line, "  ") // it is in both lists
+		return strings.HasPrefix(line, "  ") // an unchanged line: it is in both the expected and the actual value
 	})
 	if n := len(o.entry.Line.Columns); n > 0 && n <= maxReasons {
-		lines = nil // describe has them all
+		lines = nil // the method describe already shows every column that differs
 	}
 	if len(lines) > maxReasons+1 {
 		lines = append(slices.Clone(lines[:maxReasons]), "…")

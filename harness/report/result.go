@@ -36,8 +36,8 @@ type Entry struct {
 	At string `json:"at,omitempty"`
 	// Step is the text of that step, if the entry did not pass.
 	Step []string `json:"step,omitempty"`
-	// Facts are all facts of the system at that moment, if a check did not pass. They are left out if the previous entry
-	// with facts has the same.
+	// Facts are all facts of the system at that moment, if a check did not pass. They are left out if they have not
+	// changed since the last entry that has facts.
 	Facts []string `json:"facts,omitempty"`
 	// After is how many events the history had when the entry was made.
 	After int `json:"after"`
@@ -60,8 +60,8 @@ type Worker struct {
 	Expected string `json:"expected,omitempty"`
 	// StillRunning marks a worker that lostreply ended after the last check.
 	StillRunning bool `json:"still_running,omitempty"`
-	// Competes marks a worker that ran beside another one without a breakpoint. The order of its events varies, so they
-	// are not part of evidence.
+	// Competes marks a worker that ran beside others without a breakpoint, or in a race. The order of its events
+	// varies, so they are not part of evidence.
 	Competes bool `json:"competes,omitempty"`
 	// Lines are a heading, and then the last lines that it printed.
 	Lines []string `json:"lines,omitempty"`
@@ -86,17 +86,17 @@ type Result struct {
 	Entries []Entry       `json:"entries"`
 	Workers []Worker      `json:"workers"`
 	History []fault.Event `json:"history"`
-	// Steps are the steps that ran, without checks.
+	// Steps are the steps and checks that ran, in order.
 	Steps []story.Step `json:"steps,omitempty"`
-	// Calls are the calls that arrived at services, in their order for each service.
+	// Calls are the calls that services got. The calls of each service are in the order in which they arrived.
 	Calls []story.Call `json:"calls,omitempty"`
 	// Attempts is how many times the scenario ran: more than once only with --repeat.
 	Attempts int           `json:"attempts"`
 	Duration time.Duration `json:"duration_ns"`
 }
 
-// Judge sets the verdict. A failed check fails the scenario. Without one, it is inconclusive if an entry says so, or if
-// it has no check.
+// Judge sets the verdict. The scenario fails if a check failed. Otherwise it is inconclusive if it was skipped, has an
+// inconclusive entry, or has no check.
 func (r *Result) Judge() {
 	if r.Skipped != "" {
 		r.Verdict = check.Inconclusive

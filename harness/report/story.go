@@ -53,8 +53,8 @@ func storyLines(r Result) []string {
 	return lines
 }
 
-// ShortReport is the short report of a result that did not pass: its story, each outcome that did not pass, and how
-// many did.
+// ShortReport describes a result that did not pass: its story, each outcome that did not pass, and the number of checks
+// that passed.
 func ShortReport(r Result) []string {
 	lines := storyLines(r)
 	var previous []string
@@ -81,7 +81,8 @@ func FirstFailure(r Result) string {
 	return ""
 }
 
-// FailsAt is check.Line.Exposes for a check that must fail against a variant, such as the old version of a library.
+// FailsAt is the text for check.Line.Exposes if a check must fail against a variant, such as an old version of a
+// library. Picture recognises such a check by this text, and draws it as failed.
 func FailsAt(variant, check string) string { return variant + " fails at " + check }
 
 // Picture is the story and the failed checks, ready to be drawn.

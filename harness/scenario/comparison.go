@@ -20,8 +20,8 @@ type Subject struct {
 	Field   string    `key:"field" doc:"The column to compare. Default: the only one."`
 }
 
-// Comparison is what the subject must be. It has exactly one of these keys, but event needs count, and line may
-// have it.
+// Comparison is what the subject must be. It has exactly one of these keys, with two exceptions: `event` must come with
+// `count`, and `line` may come with `count`.
 type Comparison struct {
 	Rows           *yaml.Value           `key:"rows" doc:"All rows, each a list of values or a mapping of columns."`
 	Row            *yaml.Map[yaml.Value] `key:"row" doc:"The only row: a mapping of columns to values."`

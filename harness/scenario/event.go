@@ -30,8 +30,8 @@ func (s *System) KeepsConnection(event string) bool {
 	return event != fault.ExitName && !strings.HasPrefix(event, MailName+".")
 }
 
-// IsStatementLabel returns true if an event's name is the label of a statement, such as "update orders" or "do".
-// Other names have no space.
+// IsStatementLabel returns true if an event's name is the label of an SQL statement. Such a label has a space, as in
+// "update orders", or is a single SQL command, such as "vacuum". "commit" is a built-in name, not a label.
 func IsStatementLabel(event string) bool {
 	return event != fault.CommitName && (strings.Contains(event, " ") || slices.Contains(sqlCommands, event))
 }
@@ -118,7 +118,7 @@ func ValidateLabel(label string) error {
 	return validateVerb("verb of a label", words[0], append([]string{"with"}, sqlCommands...))
 }
 
-// validateVerb returns an error if the verb is not valid. What names it in the message.
+// validateVerb returns an error if the verb is not valid. The argument what is the kind of verb, for the message.
 func validateVerb(what, verb string, valid []string) error {
 	if slices.Contains(valid, verb) {
 		return nil

@@ -14,8 +14,8 @@ const matrixPlaceholder = `^\$\{matrix\.[A-Za-z_][A-Za-z0-9_]*\}$`
 // schemaKinds returns the kinds of file that have a schema.
 func schemaKinds() []string { return []string{"mutation", "scenario", "system", "unfailed"} }
 
-// Schema returns the JSON Schema of one kind of file, or of all kinds if kind is "all". It is made from the types
-// that decode the files. Steps are the kinds of steps: step.All.
+// Schema returns the JSON Schema of one kind of file, or of all kinds if kind is "all". It is made from the types that
+// decode the files. Pass step.All as steps.
 func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 	switch kind {
 	case "mutation":

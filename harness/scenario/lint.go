@@ -19,8 +19,9 @@ func Lint(s *Scenario) yaml.Problems {
 	return warnings.list.Sorted()
 }
 
-// probablyText matches a value with a comment that was probably meant as text: "see #12", but not "see # a remark".
-// After a single word, only a number is taken for text: "frozen #real" has a comment.
+// probablyText matches a value and its comment if the comment was probably meant as part of the value. The # must have
+// no space after it. After a single word, a digit must follow the #. So "see #12" and "see the #notes" match, but "see
+// # a remark" and "frozen #real" don't.
 var probablyText = regexp.MustCompile(`^\S+ #\d|^.* .* #[^\s#]`)
 
 // warnTruncatedText warns of unquoted texts that end at a #.

@@ -47,7 +47,7 @@ type loader struct {
 	systems     map[string]*System // by path; nil for one that could not be read
 	suite       *Suite
 	positions   map[string]yaml.Position // of scenarios, by system file and name
-	folders     []string                 // that were loaded as a whole
+	folders     []string                 // the folders whose scenario files were all loaded
 	fixedSystem *System                  // the system of every scenario; nil to search for the system files
 	loaded      map[string]bool          // scenario files, by absolute path
 	upgrader    *upgrader                // if set, files in an old form are rewritten, and scenarios aren't loaded
@@ -60,8 +60,8 @@ func newLoader(steps []yaml.Kind) *loader {
 	}
 }
 
-// Load reads scenario files, and folders of them, with their system files. Steps are the kinds of steps: step.All.
-// If any file has mistakes, the error is yaml.Problems with all of them.
+// Load reads scenario files, and folders of them, with their system files. Pass step.All as steps. If any file has
+// mistakes, the error is yaml.Problems with all of them.
 func Load(steps []yaml.Kind, paths ...string) (*Suite, error) {
 	loader := newLoader(steps)
 	for _, path := range paths {
@@ -117,8 +117,8 @@ func (l *loader) loadFile(path string) {
 	l.loadText(path, source)
 }
 
-// LoadText reads a scenario from text that is in no file yet. Path is where the file would be. If the text has
-// mistakes, the error is yaml.Problems.
+// LoadText reads a scenario from text that is in no file yet. The argument path says where the file would be. If the
+// text has mistakes, the error is yaml.Problems.
 func LoadText(steps []yaml.Kind, path string, text []byte, system *System) (*Scenario, error) {
 	loader := newLoader(steps)
 	loader.fixedSystem = system
@@ -157,7 +157,7 @@ func (l *loader) loadText(path string, source []byte) {
 		return
 	}
 	if l.problems.reportOldForm(document) {
-		l.systemNamedIn(document) // lint --fix needs it, so report its mistakes
+		l.systemNamedIn(document) // reports the mistakes of the system file, which lint --fix must read
 		return
 	}
 	for _, matrixCase := range matrixCases(document, &l.problems) {
@@ -237,7 +237,8 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	return nil
 }
 
-// loadSystem loads a system file once. It returns nil if the file can't be parsed.
+// loadSystem loads a system file once. It returns nil if the file can't be read or parsed. Except in Upgrade, it also
+// returns nil for a system in an old form.
 func (l *loader) loadSystem(file string) *System {
 	if system, loaded := l.systems[file]; loaded {
 		return system

@@ -89,8 +89,8 @@ func relative(path string) string {
 	return rel
 }
 
-// resolveLink returns the file that a link leads to, because paths in a system file are relative to that. Other files
-// are returned as they are.
+// resolveLink returns the target of a link, or the file itself if it is no link. The paths in a linked system file are
+// relative to the target's folder, not to the link's.
 func resolveLink(file string) string {
 	if target, err := os.Readlink(file); err == nil {
 		if !filepath.IsAbs(target) {

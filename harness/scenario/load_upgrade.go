@@ -11,8 +11,9 @@ import (
 	"lostreply/harness/yaml"
 )
 
-// Upgrade rewrites files in an old form. The paths are those for Load. It returns the rewritten files, each with
-// advice if a check was lost. Files that can't be read are left to Load, which reports them.
+// Upgrade rewrites files that are in an old form. It takes the same paths as Load. It returns a text for each rewritten
+// file: its path, followed by lines of advice if the file now checks less. It skips files that can't be read, because
+// Load reports them.
 func Upgrade(paths ...string) ([]string, error) {
 	loader := newLoader(nil)
 	loader.upgrader = &upgrader{}
@@ -44,7 +45,7 @@ type upgrader struct {
 	errs  []error
 }
 
-// rewriteFile rewrites a file if it is in an old form. System is the root of its system file.
+// rewriteFile rewrites a file if it is in an old form. The argument system is the root node of the system file.
 func (u *upgrader) rewriteFile(path string, source []byte, system *yaml.Node) {
 	rewritten, err := upgrade.Rewrite(source, system)
 	if err == nil && bytes.Equal(rewritten, source) {
@@ -96,7 +97,8 @@ func (p *problemList) reportOldFolder(systemFile string) bool {
 	return true
 }
 
-// writeAtomically keeps the old content if it fails. The file keeps its permissions.
+// writeAtomically replaces the content of a file. If writing fails, the old content stays. The file keeps its
+// permissions.
 func writeAtomically(path string, content []byte) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {

@@ -74,9 +74,9 @@ func product(combinations []map[string]*yaml.Node, name string, values []*yaml.N
 	return all
 }
 
-// labelValues notes how each value of a parameter appears in the names of cases. That is its text, or its number from 1
-// if it is a list, a mapping or longer than a line. If two values have the same label, it returns the second
-// one, because their cases would have the same name.
+// labelValues adds a label for each value of a parameter to labels. The names of cases use these labels. A label is the
+// value's text. For a list, a mapping or a text of several lines, it is the value's position, from 1. If two values get
+// the same label, their cases would have the same name. labelValues then returns the second value, otherwise nil.
 func labelValues(values []*yaml.Node, labels map[*yaml.Node]string) *yaml.Node {
 	taken := map[string]bool{}
 	for i, value := range values {

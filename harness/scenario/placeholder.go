@@ -20,8 +20,8 @@ func Placeholders(text string) []string {
 	return names
 }
 
-// Expand replaces each placeholder of a text by its value. An unknown name is an error, but the loader has already
-// rejected it.
+// Expand replaces each placeholder of a text by its value. An unknown name is an error. That should not happen for a
+// text from a loaded file, because the loader rejects unknown names.
 func Expand(text string, values map[string]string) (string, error) {
 	var err error
 	expanded := placeholder.ReplaceAllStringFunc(text, func(match string) string {

@@ -17,16 +17,18 @@ type Plan struct {
 	System   *System
 	// Kind is the kind of the current step, such as "kill".
 	Kind string
-	// Decoded is true if the whole file could be decoded. Otherwise, a missing value may only be misspelt.
+	// Decoded is true if the scenario and its system were decoded without mistakes. If it is false, a value may be
+	// empty only because of a mistake that the decoder has already reported.
 	Decoded bool
 
-	// undecodedStart is true if the start of a worker could not be decoded. An unknown worker may then be that one.
+	// undecodedStart is true if a step that starts a worker could not be decoded. Unknown workers are then not
+	// reported, because that step may start them.
 	undecodedStart bool
 
 	problems    *problemList
 	warnings    *problemList // for lint
 	result      *planResult
-	firstPass   *planResult        // of an earlier pass over the same steps, so it knows the later steps
+	firstPass   *planResult        // tells a second pass about later steps; empty in the first. See Scenario.plan
 	workers     map[string]*Worker // the latest incarnation of each
 	held        map[fault.Address]bool
 	namedChecks map[string]bool // names of checks (as)
@@ -61,8 +63,8 @@ func (s *Scenario) validate(problems *problemList, decoded bool) {
 // Prepare plans the steps of a scenario that lostreply has made itself. It ignores mistakes.
 func (s *Scenario) Prepare() { s.plan(false) }
 
-// plan plans the steps, and returns their mistakes. If a worker is scheduled, it plans them twice: the worker's start
-// must know that, but only a later step says so.
+// plan plans the steps, and returns their mistakes. If a worker is scheduled, it makes a second pass over the steps.
+// The step that starts the worker must know about the schedule, which comes only in a later step.
 func (s *Scenario) plan(decoded bool) yaml.Problems {
 	p := newPlan(s, decoded, &planResult{})
 	p.planSteps()
@@ -184,7 +186,8 @@ func (p *Plan) Database(at yaml.Position, name yaml.Text) string {
 	return p.System.DatabaseOf(name)
 }
 
-// MarkStarted marks workers as started, and reports the mistakes. With keepsRunning, they outlive the step.
+// MarkStarted marks workers as started, and reports the step's mistakes. The argument as has the workers' names. If it
+// is empty, there is one worker, named like the program. If keepsRunning is false, the workers end within the step.
 func (p *Plan) MarkStarted(
 	at yaml.Position, program yaml.Text, as Names, args yaml.Map[yaml.Value], keepsRunning bool,
 ) {
@@ -210,8 +213,8 @@ func (p *Plan) MarkStarted(
 	p.markConcurrent(as.Values())
 }
 
-// CountCheck counts a check, because a scenario without one could not fail. OutputOnly marks a check of a
-// worker's output: a scenario needs at least one other check.
+// CountCheck counts a check, because a scenario without one could not fail. Set outputOnly for a check of a worker's
+// output. A scenario needs at least one check of something else.
 func (p *Plan) CountCheck(outputOnly bool) {
 	p.checks++
 	if !outputOnly {

@@ -11,13 +11,14 @@ import (
 type Breakpoint struct {
 	At      yaml.Position
 	Address fault.Address
-	// Rivals are the same event of the other workers in a race. Whichever comes first is held, and its worker
-	// takes the name in Address.
+	// Rivals are the addresses of the same event for the other workers in a race. The event that comes first is held.
+	// If it is a rival's, that worker swaps names with the worker in Address.
 	Rivals []fault.Address
 }
 
-// AddBreakpoint adds a breakpoint for an event of a started worker, or of whichever of several comes first, and
-// completes its address with the worker. If the event is already held, AddBreakpoint reports that and returns nil.
+// AddBreakpoint adds a breakpoint for an event of a started worker. With several names, the workers race for it. The
+// address needs no worker: AddBreakpoint fills that in. After a mistake, such as a second breakpoint for the same
+// event, it reports the mistake and returns nil.
 func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Address) *Breakpoint {
 	if len(names) > 1 && !p.markRace(names) {
 		return nil
@@ -85,8 +86,8 @@ func (p *Plan) IsHeld(name, event yaml.Text) bool {
 	})
 }
 
-// TakeBreakpoint returns the breakpoint that a step applies to. It removes it, because only one step can apply to a
-// breakpoint. Without an event, it is the worker's only breakpoint. If there is no such breakpoint, or several,
+// TakeBreakpoint returns the breakpoint that a step applies to, and removes it from the worker's Held: only one step
+// can apply to a breakpoint. If event is empty, the worker must have exactly one. If no breakpoint fits, or several do,
 // TakeBreakpoint reports that and returns nil.
 func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoint {
 	worker := p.startedWorker(name)

@@ -14,9 +14,9 @@ type planResult struct {
 	programs     map[string]bool
 	events       map[string]bool // that a step names
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
-	endsByFact   bool            // the last step waited for a fact that shows the work is done
+	endsByFact   bool            // see Scenario.EndsByFact
 
-	// Either shows that a negative control ran against its variant.
+	// A negative control needs one of these two, to show that its variant was in effect.
 	exposes      bool // a check has the key exposes
 	expectsError bool // a step expects an exit status other than 0
 }
@@ -80,14 +80,16 @@ func (s *Scenario) Competes(id fault.WorkerID) bool {
 	return worker.concurrent && worker.breakpoints == 0 || worker.raced
 }
 
-// MustRest returns true if the expectations wait until this incarnation of a worker has nothing more to do. It goes on
-// after the last step, and something was done since a step last waited for it.
+// MustRest returns true if the checks under expect must wait until this incarnation of a worker is at rest. That
+// applies to a worker that keeps running after the last step, with two exceptions. One is EndsByFact. The other is a
+// worker that is Awaited and gets no requests from steps.
 func (s *Scenario) MustRest(id fault.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return s.KeepsRunning(id) && !s.planned.endsByFact && (!worker.Awaited || worker.Serves)
 }
 
-// EndsByFact returns true if the last step waited for a fact that shows the work is done, instead of for rest.
+// EndsByFact returns true if an await step with `within` shows that the work is done, and only passiveSteps follow it.
+// The workers then need not come to rest.
 func (s *Scenario) EndsByFact() bool { return s.planned.endsByFact }
 
 // KeepsRunning returns true if this incarnation of a worker can do more after the last step.
@@ -103,8 +105,8 @@ func (s *Scenario) AffectsAllWorkers() bool {
 		slices.ContainsFunc(s.Steps, func(step Step) bool { return slices.Contains(globalFaults, step.Kind) })
 }
 
-// Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests. It then
-// does only what it is asked for.
+// Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests.
+// lostreply then assumes that it works only when it gets one.
 func (s *Scenario) Serves(id fault.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return worker.Serves && worker.RunsFreely()

@@ -23,9 +23,9 @@ type Worker struct {
 	Scheduled bool
 	// ExitChecked is true if a step checks how it ends.
 	ExitChecked bool
-	// Serves is true if steps send it requests. It then does only what it is asked for.
+	// Serves is true if steps send requests to the worker. lostreply then assumes that it works only when it gets one.
 	Serves bool
-	// Awaited is true if a step has waited for it, and no later step has done anything.
+	// Awaited is true if a wait step named the worker, and all steps since then are passiveSteps.
 	Awaited bool
 	// Held are its breakpoints whose events no step has released or dropped yet.
 	Held []*Breakpoint
@@ -41,8 +41,8 @@ type Worker struct {
 	concurrent   bool          // it ran freely beside another worker
 	breakpoints  int           // the number of all its breakpoints
 	expectedExit *ExpectedExit // nil if it must end with 0
-	explained    bool          // a step says what it prints, or holds it, so we know why it fails
-	inContainer  bool          // it gets a signal as the first process of a container
+	explained    bool          // a step expects its output or holds a query or call; see UnexplainedExit
+	inContainer  bool          // it must be the first process of a container; see MarkSignalled
 	lastSchedule yaml.Position // of the last schedule step that names it, unless it is killed later
 }
 
@@ -140,15 +140,15 @@ func (p *Plan) MustNotBeScheduled(name yaml.Text) {
 	}
 }
 
-// MarkSignalled notes that a worker gets a signal that it can handle. Signals have other effects in a container, so
-// the worker must run in one if it does in production.
+// MarkSignalled notes that a worker gets a signal that it can handle. A signal has other effects on the first process
+// of a container. So lostreply runs the worker as such a process, unless its program has `container: false`.
 func (p *Plan) MarkSignalled(name yaml.Text) {
 	worker := p.workers[name.Value]
 	if worker == nil {
 		return
 	}
 	if program, _ := p.System.Programs.Get(worker.Program); program.Container == nil || *program.Container {
-		for _, other := range p.result.incarnations { // it may be any of those with which it raced
+		for _, other := range p.result.incarnations { // after a race, any of the racing workers may have this name
 			other.inContainer = other.inContainer || other == worker || worker.raced && other.at == worker.at
 		}
 	}

@@ -18,7 +18,8 @@ func (p *problemList) addf(at yaml.Position, format string, arguments ...any) {
 	p.add(yaml.Problems{{At: at, Message: fmt.Sprintf(format, arguments...)}})
 }
 
-// add adds problems that were found elsewhere, by the same rule.
+// add adds problems that were found elsewhere. Like addf, it leaves out a problem without a position if there are
+// others.
 func (p *problemList) add(others yaml.Problems) {
 	for _, problem := range others {
 		if problem.At != (yaml.Position{}) || len(p.list) == 0 {
@@ -27,7 +28,7 @@ func (p *problemList) add(others yaml.Problems) {
 	}
 }
 
-// mustBeOneOf reports a name that is not among the valid ones. What says which kind of name it is, such as "fact".
+// mustBeOneOf reports a name that is not among the valid ones. The argument what is the kind of name, such as "fact".
 func (p *problemList) mustBeOneOf(what string, name yaml.Text, valid []string) {
 	if !slices.Contains(valid, name.Value) {
 		p.addf(name.At, "%s", yaml.Unknown(what, name.Value, valid))

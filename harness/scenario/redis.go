@@ -33,7 +33,8 @@ func (c *Command) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 // StrictSchema describes a text or a list of texts.
 func (Command) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
 
-// MeansRedis returns true if a step means the system's Redis. Database is what the step names.
+// MeansRedis returns true if a step means the system's Redis: it names redis as its database, or it names none and the
+// system has only Redis.
 func (s *System) MeansRedis(database yaml.Text) bool {
 	return s.Redis != nil && (database.Value == RedisName || database.Value == "" && s.Databases.Len() == 0)
 }

@@ -44,9 +44,10 @@ type Scenario struct {
 	// MustFail are the titles of the checks that must fail. It is set if the scenario is a copy that runs against a
 	// variant (see variantCases). All other checks must pass.
 	MustFail []string `key:"-"`
-	// DiscoveryOnly is true if nothing is checked, and lostreply only learns which tables workers poll.
+	// DiscoveryOnly is true for a run of `try` that checks nothing. It only shows how the workers poll for jobs.
 	DiscoveryOnly bool `key:"-"`
-	// Heartbeats are the statements that programs send even without a job, by program and label.
+	// Heartbeats are the writes and calls that programs make even without a job. Each key is the name of a program, a
+	// space, and the label of an event. Only `try` sets them.
 	Heartbeats map[string]bool `key:"-"`
 	// System is the system that the scenario is for.
 	System *System `key:"-"`

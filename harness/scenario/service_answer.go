@@ -70,7 +70,8 @@ func HasNoBody(status int) bool {
 	return status == http.StatusNoContent || status == http.StatusNotModified
 }
 
-// Status is the status of an answer. It is an HTTP status, or a gRPC status below 100, which files give by name.
+// Status is the status of an answer: an HTTP status, or the number of a gRPC status. Files give a gRPC status by name.
+// Its number is below 100, so it can't be mistaken for an HTTP status.
 type Status int
 
 // grpcStatuses are the names of the gRPC statuses by number (https://grpc.io/docs/guides/status-codes).

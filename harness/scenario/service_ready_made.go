@@ -55,8 +55,9 @@ func ReadyMadeAt(host string, port uint16) string {
 	return ""
 }
 
-// completeServices adds what system.yaml may leave out. A service with the name of a ready-made service gets its
-// calls. A gRPC service gets a call for each method. Each call gets the service's key.
+// completeServices adds what system.yaml may leave out. A service that is named like a ready-made one gets the
+// ready-made calls. A gRPC service gets a call for each method. Each call without a key, except a GET, gets the
+// service's key.
 func (s *System) completeServices(problems *problemList) {
 	for i := range s.Services.Entries {
 		service := &s.Services.Entries[i]

@@ -57,7 +57,7 @@ func (p *problemList) validateAcceptance(entry *ScriptEntry) {
 // coveredBy returns true if an earlier entry takes all requests that this one is for.
 func (e *ScriptEntry) coveredBy(earlier ScriptEntry) bool {
 	if earlier.Request != 0 {
-		// The nth request of all and the nth one with a ref are different requests.
+		// The number counts only calls that match key and ref. So with another key or ref, it means another call.
 		return earlier.Request == e.Request && earlier.Key == e.Key && earlier.Ref == e.Ref
 	}
 	return (earlier.Key == "" || earlier.Key == e.Key) && (earlier.Ref == "" || earlier.Ref == e.Ref)

@@ -84,10 +84,11 @@ var wildcardName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
 // FieldPrefix begins the placeholders for fields of the call, such as ${call.amount}.
 const FieldPrefix = "call."
 
-// answerPlaceholders returns the other placeholders of an answer. See Answer.
+// answerPlaceholders returns the placeholders of an answer, except those that begin with FieldPrefix. See Answer.
 func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
 
-// validateAnswer reports the mistakes of an answer that is not Hang or Reset. Names are its valid placeholders.
+// validateAnswer reports the mistakes of an answer that is not Hang or Reset. The argument names lists the placeholders
+// that the answer may use.
 func (p *problemList) validateAnswer(answer *Answer, names []string) {
 	at := answer.At
 	status := int(answer.Status)

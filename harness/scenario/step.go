@@ -14,8 +14,8 @@ type Step struct {
 	Action Action
 }
 
-// Action is the part of a step that this package needs. Package step has the steps. It imports this package, so
-// loaders get the list of steps as an argument.
+// Action is what this package needs to know of a step. The steps themselves are in package step, which imports this
+// package. So this package can't import them, and Load gets them as an argument.
 type Action interface {
 	// Plan reports the step's mistakes, and notes what later steps must know.
 	Plan(p *Plan)

@@ -38,7 +38,8 @@ func (s *Advance) Plan(p *scenario.Plan) {
 	}
 }
 
-// Do moves the clock. From then on, lostreply also detects workers that filter rows by their own clock.
+// Do moves the clock forward, or with Rows, the timestamps back. A worker that filters rows by its own clock would not
+// notice a moved clock. So after a move without Rows, lostreply watches for such workers.
 func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	if s.Database.Value == "" || fx.System().MeansRedis(s.Database) {
 		if err := fx.AdvanceRedis(ctx, s.By); err != nil {

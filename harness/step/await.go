@@ -40,7 +40,7 @@ func (s *Await) extraTime() time.Duration { return s.Within }
 
 // Do compares repeatedly until the comparison holds.
 func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	// With Within, a check reads the current state, not a snapshot.
+	// Check.Within is set only so that the check reads the current state, not a snapshot: see Check.fresh.
 	step := &Check{At: s.At, Within: fx.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison}
 	if s.Within > 0 {
 		var cancel context.CancelFunc
@@ -49,7 +49,7 @@ func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 	}
 	var lines []check.Line
 	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		// Ask this before evaluate: otherwise a worker's last actions could be missed.
+		// Look for ended workers before evaluate. Otherwise a worker could act and end between the two, unseen.
 		endedErr := nothingCanChange(fx, s.Subject.Worker)
 		latest, err := evaluate(ctx, fx, step)
 		if err != nil {
@@ -85,8 +85,8 @@ var (
 	errSubjectEnded = errors.New("the awaited worker has ended, and the comparison does not hold")
 )
 
-// nothingCanChange returns an error if waiting is useless: the subjects have ended, or all workers have ended and the
-// databases' clock stands still.
+// nothingCanChange returns an error if waiting is useless. Either the workers in `subjects` have ended, or all workers
+// have ended and the databases' clock is frozen.
 func nothingCanChange(fx *fixture.Fixture, subjects scenario.Names) error {
 	if haveEnded(fx, subjects) {
 		return errSubjectEnded
@@ -103,7 +103,7 @@ func nothingCanChange(fx *fixture.Fixture, subjects scenario.Names) error {
 	return errAllEnded
 }
 
-// haveEnded returns true if all these workers have ended, and false if there are none. Their output is then final.
+// haveEnded returns true if all these workers have ended, so that their output is final. Without names, it is false.
 func haveEnded(fx *fixture.Fixture, names scenario.Names) bool {
 	for _, name := range names {
 		if worker, err := fx.Worker(name.Value); err != nil || !worker.HasEnded() {

@@ -33,7 +33,7 @@ func (*Breakpoint) Doc() string {
 
 // Plan adds the breakpoint to those that are set before anything starts.
 func (s *Breakpoint) Plan(p *scenario.Plan) {
-	s.Worker = s.Worker.Or(yaml.Text{}) // if it could not be decoded
+	s.Worker = s.Worker.Or(yaml.Text{}) // the list is empty if it could not be decoded, but Worker[0] must exist
 	for _, name := range s.Worker {
 		p.MustNotBeScheduled(name)
 	}
@@ -78,7 +78,8 @@ func (s *Breakpoint) planCommit(p *scenario.Plan) {
 	}
 }
 
-// planEmpty reports events that always match rows, and a phase at which the number of rows is not known yet.
+// planEmpty reports wrong uses of `empty`: with nth, for an event that is neither a statement nor a commit, or at a
+// statement's request, when the number of rows is not known yet.
 func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 	_, named := p.System.Events.Get(s.Event.Value)
 	switch {

@@ -79,7 +79,8 @@ func (s *Check) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 	return entries, nil
 }
 
-// fresh returns true if the check reads the database as it is now, not the snapshot of the expectations.
+// fresh returns true if the check reads the database as it is now. The checks under `expect` share one snapshot, but a
+// check that retries would never see a change there.
 func (s *Check) fresh() bool { return s.Within > 0 }
 
 // evaluateWithRetry evaluates until the check passes or its time runs out. If the time runs out during a read, the
@@ -88,7 +89,7 @@ func evaluateWithRetry(ctx context.Context, fx *fixture.Fixture, step *Check) (l
 	bounded, cancel := clock.WithDeadline(ctx, step.Within)
 	defer cancel()
 	_ = clock.Until(bounded, func(ctx context.Context) (bool, error) {
-		// Ask this before evaluate: otherwise a worker's last actions could be missed.
+		// Look for ended workers before evaluate. Otherwise a worker could act and end between the two, unseen.
 		lastAttempt := haveEnded(fx, step.Worker)
 		lines, evalErr := evaluate(ctx, fx, step)
 		if evalErr != nil && ctx.Err() != nil && latest != nil {

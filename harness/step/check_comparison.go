@@ -35,7 +35,7 @@ func comparisonOf(fx *fixture.Fixture, field string, comparison *scenario.Compar
 	}, err
 }
 
-// count converts a number of rows, or the numbers of a journal by name.
+// count converts the key `count`: either a number of rows, or a journal's counts by name, such as {effects: 1}.
 func count(expected *scenario.Count) check.Comparison {
 	if expected.ByName == nil {
 		return check.RowCount(expected.Amount)

@@ -38,7 +38,7 @@ func (s *Check) lint(p *scenario.Plan) {
 	}
 }
 
-// expected returns the values that a comparison expects, as far as they can hold text.
+// expected returns the values of a comparison's column, set, rows and row, which lint searches for placeholders.
 func expected(comparison *scenario.Comparison) []any {
 	var values []any
 	for _, list := range []*[]yaml.Value{comparison.Column, comparison.Set} {

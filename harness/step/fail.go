@@ -51,8 +51,8 @@ func hasOtherServer(system *scenario.System) bool {
 	})
 }
 
-// isCall returns true if the held event is a call, not a query. A call to another program of the system is an event
-// with that program's name, unless system.yaml gives the name to another event.
+// isCall returns true if the held event is a call, not a query. That includes a peer call, whose event is named after
+// the called program, unless `events` in system.yaml already uses that name.
 func (s *Fail) isCall(system *scenario.System) bool {
 	held := s.breakpoint.Address.Event
 	return slices.Contains(system.CallNames(), held) ||

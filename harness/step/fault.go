@@ -30,7 +30,7 @@ func (h *HeldEvent) Plan(p *scenario.Plan) {
 // Held returns the event's breakpoint.
 func (h *HeldEvent) Held() *scenario.Breakpoint { return h.breakpoint }
 
-// Fault is embedded by all faults. It names a held event, and how many events get the fault.
+// Fault is embedded by Fail and Cut. It names a held event, and how many events get the fault.
 type Fault struct {
 	HeldEvent
 	Times int `key:"times" min:"1" doc:"Apply it to this many events of that name in a row. Default: 1."`
@@ -41,8 +41,8 @@ func (f *Fault) apply(ctx context.Context, fx *fixture.Fixture, do func(fault.Ta
 	return nil, fx.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
 }
 
-// Cut is embedded by Sever and Blackhole, which break a connection. Without a breakpoint, they break the
-// connection of the worker's last event of that name, once it is unused.
+// Cut is embedded by Sever and Blackhole, which break a connection. If no breakpoint holds the step's event, they take
+// the connection of the worker's last event with that name. They break it as soon as no data is in flight on it.
 type Cut struct {
 	Fault
 	unused bool // no event is held

@@ -19,8 +19,8 @@ type Refuse struct {
 	Until    RefusedUntil  `key:"until,required" doc:"The event that ends it."`
 }
 
-// RefusedUntil is the event that ends a refusal: the next one of that name. It counts once the other side has handled
-// the request, whether or not the worker gets the reply.
+// RefusedUntil names the event that ends a refusal. The refusal ends as soon as the other side has handled the next
+// request with this name, whether or not the worker gets the reply.
 type RefusedUntil struct {
 	At     yaml.Position `key:"-"`
 	Worker yaml.Text     `key:"worker" doc:"Whose event it is. Default: the refused worker's."`
@@ -44,7 +44,7 @@ func (s *Refuse) endingWorker() yaml.Text {
 func (s *Refuse) Plan(p *scenario.Plan) {
 	database := p.Database(s.At, s.Database)
 	p.ValidateEvent(s.Until.Event)
-	// Copy Alive now: later steps change it.
+	// Note now which workers have ended. When the AtEnd function runs, later steps have changed Worker.Alive.
 	atRefusal, hadEnded := map[string]*scenario.Worker{}, map[string]bool{}
 	for _, name := range p.WorkerNames() {
 		atRefusal[name] = p.Worker(name)

@@ -106,7 +106,7 @@ func (e ScheduleEntry) plan(p *scenario.Plan) {
 	p.ValidateEvent(e.After)
 }
 
-// planWorker checks that the worker can go on. It notes in ended whether this entry lets the worker end.
+// planWorker checks that the worker can go on. It records in the map `ended` whether this entry lets the worker end.
 func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[string]bool) {
 	worker := p.LiveWorker(name)
 	if worker == nil {

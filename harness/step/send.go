@@ -77,8 +77,8 @@ func (s *Send) Plan(p *scenario.Plan) {
 	s.lint(p)
 }
 
-// lint warns if the next step holds the worker: then its reply may never come. Only a worker that replies before
-// it does its work is safe.
+// lint warns if this step waits for the reply, and the next step is a breakpoint for the same worker. Breakpoints are
+// set from the start, so the worker may be held before it replies. Then this step would wait in vain.
 func (s *Send) lint(p *scenario.Plan) {
 	steps := p.Scenario.Steps
 	next := slices.IndexFunc(steps, func(each scenario.Step) bool { return each.Action == scenario.Action(s) }) + 1

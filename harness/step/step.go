@@ -36,7 +36,8 @@ type (
 	WithStoryText interface{ StoryText() string }
 	// WithWorker is a step that does something to one worker.
 	WithWorker interface{ TargetWorker() string }
-	// WithHeldEvent is a step that applies to a held event. Held is nil if it applies to an unused connection instead.
+	// WithHeldEvent is a step that can apply to a held event. Held returns nil if the step applies to none, as when it
+	// cuts an unused connection.
 	WithHeldEvent interface{ Held() *scenario.Breakpoint }
 )
 

@@ -8,8 +8,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Stop stops all processes of a worker (SIGSTOP). A held event then goes on at the other side, but the worker sees its
-// reply only after `continue`.
+// Stop stops all processes of a worker (SIGSTOP), and then releases its held events. The other side handles a released
+// request, but the worker sees the reply only after `continue`.
 type Stop struct {
 	Target
 	Early

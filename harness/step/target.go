@@ -15,7 +15,8 @@ type Target struct {
 // TargetWorker returns the worker's name.
 func (t *Target) TargetWorker() string { return t.Worker.Value }
 
-// Early is a key of the steps that need no breakpoint.
+// Early is the key `early` of kill, stop, signal and terminate. These steps need no breakpoint, so they could hit a
+// worker that has done nothing yet.
 type Early struct {
 	Early bool `key:"early" doc:"Allow this before the worker has done anything."`
 }

@@ -14,8 +14,8 @@ import (
 const defaultGrace = 30 * time.Second
 
 // Terminate ends a worker as its deployment does: it sends SIGTERM, and SIGKILL if the worker still runs after a
-// grace period. In a container, only the first process gets SIGTERM. The step does not wait for the worker's end.
-// If an event is held, the step also releases it, after SIGTERM.
+// grace period. As in a container, only the first process gets SIGTERM, unless the program has `container: false`. The
+// step does not wait for the worker's end. If an event is held, the step also releases it, after SIGTERM.
 type Terminate struct {
 	HeldEvent
 	Grace time.Duration `key:"grace" min:"1" doc:"The time before SIGKILL. Default: 30s."`

@@ -23,10 +23,11 @@ type Wait struct {
 
 	// The next fields are not keys. The commands `try` and `record` set them, together with Rest.
 
-	// Recording ignores a worker that does not come to rest. What it did so far is enough.
+	// Recording lets the step pass even if a worker does not come to rest, or ends with an error. The caller only wants
+	// to see what the workers did.
 	Recording bool `key:"-"`
-	// StopAtUnknownCall also stops at a call for which there is no fake yet. lostreply refuses it, and what the worker
-	// does next is only a reaction to that.
+	// StopAtUnknownCall ends the wait at a call for which there is no fake yet. lostreply refuses such a call, so from
+	// then on the worker would only react to the refusal.
 	StopAtUnknownCall bool `key:"-"`
 	// Restless decides whether to give up on workers that never rest; nil for never.
 	Restless *fixture.Restless `key:"-"`

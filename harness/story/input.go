@@ -57,12 +57,12 @@ type Call struct {
 	Refused string `json:"refused,omitempty"`
 	// ReplyLost means that the worker never got the reply, because the scenario told the fake service to send none.
 	ReplyLost bool `json:"reply_lost,omitempty"`
-	// Request is the request's subject and body. Reply is the body of the reply.
+	// Request is the call's ref and the body of its request. Reply is the body of the reply.
 	Request string `json:"request,omitempty"`
 	Reply   string `json:"reply,omitempty"`
 }
 
-// End is the end of a worker, unless it was SIGKILL.
+// End says how a worker ended. A worker that was killed by SIGKILL has no End.
 type End struct {
 	Worker      string
 	Incarnation int

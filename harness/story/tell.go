@@ -49,7 +49,7 @@ type teller struct {
 
 	steps  []Step        // the steps that addSteps has not reached yet
 	stepAt map[int]Step  // the step that acted on a held event, by the event's sequence number
-	moved  time.Duration // how far the clock was moved, if the last line is about that
+	moved  time.Duration // the clock move that the last line shows, if endsWithAdvance()
 
 	progress map[fault.Address]progress // how far each call gets in the whole run, by callOf
 	records  []Call                     // the Calls whose outcome has no line yet
@@ -87,9 +87,11 @@ func (t *teller) addEvent(e fault.Event) {
 	}
 }
 
-// addExit adds the line of a worker that crashed by itself. It is marked as a fault only if no fault came before:
-// otherwise, it is a result of that fault. A worker that ended without an error gets a line only if the story does not
-// mention it yet, and PostgreSQL refused one of its queries.
+// addExit adds the line of a worker that crashed by itself. The line is marked as a fault only if no fault came before:
+// otherwise, the crash is a result of that fault.
+//
+// A worker that ended without an error gets a line only if PostgreSQL refused one of its queries, and the story does
+// not mention the worker yet. Without the line, a reader would not see that it ran and saved nothing.
 func (t *teller) addExit(id fault.WorkerID) {
 	at := slices.IndexFunc(t.Ends, func(e End) bool { return id == fault.WorkerID{Worker: e.Worker, Incarnation: e.Incarnation} })
 	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID() == id })

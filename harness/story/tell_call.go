@@ -35,8 +35,9 @@ func callOf(e fault.Event) fault.Address {
 	return call
 }
 
-// addCall adds the line of a call at its request, with the outcome that the service recorded. If a step held the
-// request and then let it go on, there are three lines: that the worker wants to call, the step, and the call itself.
+// addCall adds the line of a call, with the outcome that the service recorded. Usually it does so at the request. But
+// if a step held the request and then let it go on, the story has three lines: "wants to call" at the request, the
+// step's line, and the call itself at the reply.
 func (t *teller) addCall(e fault.Event) {
 	if Reads(e.Label) {
 		return
@@ -69,8 +70,8 @@ func (t *teller) addCall(e fault.Event) {
 	}
 }
 
-// stubRecord returns a Call with only the service and the verb. A call that never arrived has no record, so it borrows
-// them from another call with the same name.
+// stubRecord returns a Call with only Service and Does, for a call that may never have arrived and so has no record.
+// Both fields are copied from a recorded call with the same name.
 func (t *teller) stubRecord(e fault.Event) Call {
 	at := slices.IndexFunc(t.Calls, func(record Call) bool { return e.Has(record.Name) })
 	if at < 0 {

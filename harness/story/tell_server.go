@@ -22,8 +22,9 @@ type changes struct {
 	events []int // the sequence numbers of the statements
 }
 
-// with adds what a statement changes. An event has the name fault.CommitName if it commits a transaction that wrote
-// something. If no statement has shown the table, a function wrote to it. The text is then "its work".
+// with returns c plus what the statement of e changes. An event has the name fault.CommitName if it commits a
+// transaction that wrote something. If no table is known by then, an SQL function did the writing. The story then says
+// "saves its work".
 func (c changes) with(e fault.Event) changes {
 	table, writes := Writes(e.Label)
 	switch {
@@ -52,7 +53,7 @@ func (t *teller) addSaved(e fault.Event) {
 	id := e.WorkerID()
 	t.refused[id] = t.refused[id] || e.ErrorCode != ""
 	switch {
-	case e.AwaitsSync: // the worker's next Sync message commits it: another event
+	case e.AwaitsSync: // not committed yet: the worker's next Sync message does that, in an event of its own
 		return
 	case e.ErrorCode != "" && e.InTransaction: // it failed, but ROLLBACK TO SAVEPOINT can still rescue what came before
 		return
@@ -87,8 +88,8 @@ func (t *teller) canLoseChanges(e fault.Event) bool {
 	return isSQL && len(t.unsaved[e.WorkerID()].with(e).tables) > 0
 }
 
-// RequestText says what a worker asks of a server: "adds a job to Redis", if the event has such a text, or else "sends
-// BEGIN to PostgreSQL".
+// RequestText says what a worker asks of a server. That is e.Story, such as "adds a job to Redis". If e.Story is empty,
+// it is a text such as "sends BEGIN to PostgreSQL".
 func RequestText(e fault.Event) string {
 	return cmp.Or(e.Story, "sends "+e.Label+" to "+cmp.Or(e.Server, Database))
 }

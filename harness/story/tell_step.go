@@ -9,8 +9,8 @@ import (
 	"lostreply/harness/fault"
 )
 
-// addSteps adds the lines of the steps that began when the history had at most this many events. It leaves out faults
-// at a held event: addStepAt adds those.
+// addSteps adds the lines of the steps that began when the length of the history was at most `events`. It leaves out
+// faults at a held event: addStepAt adds those.
 func (t *teller) addSteps(events int) {
 	for len(t.steps) > 0 && t.steps[0].After <= events {
 		step := t.steps[0]
@@ -149,8 +149,8 @@ func faultLine(id fault.WorkerID, kind, text string, events ...int) Line {
 	return line
 }
 
-// addStepAt adds the line of a step that acted on a held event. Its text refers to "this" and "the reply", so the line
-// of the request must come first.
+// addStepAt adds the line of a step that acted on a held event, such as "killed before this arrives". Such a text
+// refers to the line above. So if the request has no line of its own, addStepAt adds that first.
 func (t *teller) addStepAt(e fault.Event, step Step) {
 	wording, known := wordings[step.Kind]
 	if !known {

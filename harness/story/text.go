@@ -44,8 +44,8 @@ func Text(all []Line) []string {
 	return texts
 }
 
-// sentence is Request with the service, which a text must name: "charges 49.00 EUR at Stripe, key …2fde". A service
-// without a name, such as "the mail server", is left out.
+// sentence is like Line.Request, but also names the service, because plain text has no arrow to show it: "charges 49.00
+// EUR at Stripe, key …2fde". A service without a name, such as "the mail server", is left out.
 func (l Line) sentence() string {
 	if l.To != "" && l.To != Database && !strings.Contains(l.What, l.To) && !strings.HasPrefix(l.To, "the ") {
 		l.What += " at " + l.To
@@ -70,8 +70,8 @@ func (l Line) String() string {
 }
 
 // condensed drops repeats and the scenario's own SQL. If more than maxLines are left, it first drops lines about saved
-// changes, and then the lines farthest from a fault. Only this last group counts as omitted: the story is complete
-// without the others.
+// changes, and then the lines farthest from a fault. `omitted` counts only those farthest lines: the story is complete
+// without the other dropped lines.
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
 	lines = slices.CompactFunc(slices.DeleteFunc(slices.Clone(all), isSQL), sameText)
@@ -93,7 +93,8 @@ func condensed(all []Line) (lines []Line, omitted int) {
 	return lines, omitted
 }
 
-// farthest is the index of the line that is farthest from any fault; of several, the last. A main line counts as near.
+// farthest is the index of the line that is farthest from any fault. In a tie, it is the last such line. A line with
+// Main set has the distance 0.
 func farthest(lines []Line) int {
 	at, maxDistance := 0, -1
 	for i, each := range lines {

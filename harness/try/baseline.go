@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/check"
 )
 
-// baseline is the final state of a run without a fault. Each fault is compared with one.
+// baseline is the final state of a run without a fault. Each run with a fault is compared with a baseline.
 type baseline struct {
 	expected []expectation
 	crashed  []string // workers that crash even without a fault

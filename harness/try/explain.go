@@ -93,7 +93,7 @@ const mailTwiceOrNever = "a mail server can't detect a repeat, so after a crash 
 // explain says why it went wrong, and what to change; empty if no rule applies.
 func (t *trial) explain(o *outcome) (why, fix string) {
 	job := t.jobNoun
-	if job == "run" { // the advice is about the run's items: after a crash, the run itself is new
+	if job == "run" { // a restart is a new run, so the advice must be about the items that a run works on
 		job = "job"
 	}
 	if o.lateCommit && o.hasWorkLeft() {
@@ -155,7 +155,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		"build the key from the " + job + "'s id, so each attempt sends the same one"
 }
 
-// isStuckMidway reports whether the job is stuck in a state other than its initial one.
+// isStuckMidway reports whether the job is stuck in a state that is neither its first nor its last, such as "running".
 func (t *trial) isStuckMidway(o *outcome) bool {
 	return o.kind == stuck && slices.ContainsFunc(t.facts, func(f fact) bool {
 		known := append(f.values(&t.beforeJobRun), f.values(&t.jobRun)...)

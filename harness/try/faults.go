@@ -63,8 +63,8 @@ func secondWorker(worker string) string { return worker + "-2" }
 // thirdWorker is the name of the third one.
 func thirdWorker(worker string) string { return worker + "-3" }
 
-// isFault reports whether anything goes wrong. If not, the value still says how many workers and jobs there
-// are.
+// isFault is false for the plannedFault of a baseline. That one injects nothing: its twoWorkers and lateCommit only add
+// workers and jobs.
 func (f plannedFault) isFault() bool { return f.name != "" }
 
 // faultText describes what happens to the worker.

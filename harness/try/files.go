@@ -34,7 +34,7 @@ func checkFolder(folder string) error {
 var signature = regexp.MustCompile(
 	"(?m)^# `lostreply try` may replace this file, unless you change it: ([0-9a-f]{8})\n")
 
-// signed adds the signature to a scenario, below a comment.
+// signed returns the content of a scenario's file: `comment`, the signature, and then `text`.
 func signed(comment, text string) string {
 	return fmt.Sprintf("%s# `lostreply try` may replace this file, unless you change it: %08x\n%s", comment,
 		crc32.ChecksumIEEE([]byte(comment+text)), text)
@@ -50,8 +50,8 @@ func isOurs(text []byte) bool {
 	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(rest)) == string(text[found[2]:found[3]])
 }
 
-// mayReplace reports whether a new scenario may replace an old one: an earlier try wrote it, for the same fault. With
-// shards, that is unknown: another shard may just have written it.
+// mayReplace reports whether the new scenario `text` may replace the scenario `old`. It may if an earlier try wrote
+// `old`, with the same breakpoint. With shards it never may: another shard may just have written the file.
 func (t *trial) mayReplace(file string, old []byte, text string) bool {
 	return t.Shards == 0 && !t.written[file] && isOurs(old) &&
 		breakpointStep.FindString(string(old)) == breakpointStep.FindString(text)
@@ -88,8 +88,8 @@ func (t *trial) removeStaleScenarios() error {
 	return nil
 }
 
-// restoreFolder restores the folder after an error, unless scenarios were written. Old is the system.yaml that it had;
-// nil for none.
+// restoreFolder restores the folder after an error, unless scenarios were written. `old` is the content of the
+// folder's earlier system.yaml; nil if there was none.
 func (t *trial) restoreFolder(old []byte) {
 	if len(t.written) > 0 {
 		return

@@ -8,7 +8,8 @@ import (
 	"lostreply/harness/fault"
 )
 
-// heartbeats returns everything that the programs do in a run without work, by workerAndLabel.
+// heartbeats returns the queries and calls of a run without a job, by workerAndLabel. It leaves out SELECTs, commits
+// and idle queries.
 func (r *run) heartbeats() map[string]bool {
 	found := map[string]bool{}
 	for _, e := range r.result.History {
@@ -22,11 +23,12 @@ func (r *run) heartbeats() map[string]bool {
 
 func workerAndLabel(e fault.Event) string { return e.Worker + " " + e.Label }
 
-// learnHeartbeats sets noJobRun. What the workers do in it gets no fault, and is not compared.
+// learnHeartbeats sets noJobRun, the run that shows the heartbeats. Heartbeats get no fault, and are not compared.
 //
-// Usually the first run shows it. But the setup may have left jobs, and their calls must not count as heartbeats. Then
-// the history is built from two parts: the events before the first poll for these jobs, and the events after a second
-// worker starts, when the jobs are done.
+// Usually noJobRun is just the first run. But the setup may have left jobs, and their calls must not count as
+// heartbeats. Then a new run is made, in which a second worker starts when the jobs are done. noJobRun gets a history
+// of two parts: the first run up to its first poll, and the new run from the second worker's start on. beforeNoJobRun
+// becomes the first run, which has done these jobs.
 func (t *trial) learnHeartbeats(ctx context.Context, first run) {
 	t.noJobRun = first
 	table := first.seededTable(&t.beforeNoJobRun)

@@ -13,8 +13,9 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// This file has two reasons why a fault is inconclusive. The others are that its runs end in different ways
-// (inject.go), it was interrupted, or its job waits for the worker's own clock (leases.go).
+// This file finds two reasons why a fault is inconclusive: the run did not finish, or a fake had to guess a reply.
+// Other reasons are found in inject.go, such as runs that end in different ways, and in leases.go, such as a job that
+// waits for the worker's own clock.
 
 func inconclusiveBecause(reason string) verdict { return verdict{kind: inconclusive, reason: reason} }
 
@@ -28,9 +29,9 @@ func (r *run) whyUnfinished() string {
 	return r.problem()
 }
 
-// guessedReply describes a read that only the real service can answer: whether something is already done. The fake had
-// to guess, and the worker may have acted on the guess. A read counts if it occurs only after a fault, or is about the
-// call that went wrong.
+// guessedReply looks for a read with which the worker may ask a service whether the work is already done. The fake had
+// to guess the reply, and the worker may have acted on the guess. A read counts if the baseline does not have it, or if
+// it is about `subject`, the call that went wrong. The result is advice for the user; empty if there is no such read.
 func (t *trial) guessedReply(r *run, subject string) string {
 	subjectService, call, _ := strings.Cut(subject, ".")
 	for _, service := range slices.Sorted(maps.Keys(r.calls)) {
@@ -63,9 +64,9 @@ func readLabel(record fakes.Record) string {
 	return record.Method + " " + pathPattern(record.Path)
 }
 
-// isAbout reports whether a read asks about a call's effect: GET /charges is about POST /charges, and GET
-// /sent?tag=receipt-7 about a POST with the field Tag: receipt-7. Calls of ready-made services often share a field that
-// is about something else, such as the customer.
+// isAbout reports whether a read asks about a call's effect. The path can show that: GET /charges is about POST
+// /charges. So can a shared field: GET /sent?tag=receipt-7 is about a POST with the field Tag: receipt-7. At ready-made
+// services only the path counts, because unrelated calls there often share a field, such as the customer.
 func isAbout(read, call fakes.Record, service string) bool {
 	if read.Path == call.Path || strings.HasPrefix(read.Path, call.Path+"/") {
 		return true

@@ -24,7 +24,7 @@ func (t *trial) injectAll(ctx context.Context, all []plannedFault) ([]*outcome, 
 	done, next := 0, 0
 	for i, each := range all {
 		weight := int64(1)
-		if i == 0 { // the most likely to find something, so it gets more CPU
+		if i == 0 { // the first fault is the most likely to find something, so fewer others run beside it
 			weight += int64((runsPerCPU - 1) * runtime.NumCPU())
 		}
 		if slots.Acquire(groupCtx, weight) != nil {
@@ -118,9 +118,9 @@ func (t *trial) attempt(ctx context.Context, f plannedFault, then followUp) (*ou
 	}
 }
 
-// mustRestart reports whether to start the worker again after it crashed by itself, as a supervisor would. The
-// first restart is unconditional, unless the fault was a kill. Later ones happen only if it does not crash without a
-// fault.
+// mustRestart reports whether to start the worker again after it crashed by itself, as a supervisor would. The worker
+// always gets one restart; a fault that kills it has already given it that one. It gets more only if the fault is the
+// cause of the crash: see brokenBy.
 func (o *outcome) mustRestart() bool {
 	switch {
 	case !slices.Contains(o.run.crashed(), o.worker) || !o.reached() || o.then.restarts == maxRestarts:
@@ -147,7 +147,7 @@ func (t *trial) attemptOnce(ctx context.Context, f plannedFault, then followUp) 
 	})
 	group.Go(func() (err error) { o.run, err = t.runFault(groupCtx, f, then); return err })
 	err := group.Wait()
-	if f.twoWorkers && errors.As(err, new(NeedsInput)) { // for example, it waits for the first one's lock
+	if f.twoWorkers && errors.As(err, new(NeedsInput)) { // the second worker may wait for the first one's lock
 		o.verdict = inconclusiveBecause("a second worker never comes to rest, even without a fault")
 		return o, nil
 	}
@@ -173,7 +173,7 @@ func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 	if err != nil && !errors.As(err, new(NeedsInput)) {
 		return nil, err
 	}
-	thirdStarts := o.twoWorkers && !slices.Contains(crashed, thirdWorker(o.worker)) // so a start can succeed
+	thirdStarts := o.twoWorkers && !slices.Contains(crashed, thirdWorker(o.worker)) // so the program can still start
 	return slices.DeleteFunc(crashed, func(name string) bool {
 		return slices.Contains(withTwoWorkers.crashed, secondWorker(name)) ||
 			thirdStarts && (name == o.worker || name == secondWorker(o.worker))

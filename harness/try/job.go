@@ -10,8 +10,8 @@ import (
 type job struct {
 	sql          []string // statements that add it
 	command      bool     // the program jobProgram adds it
-	sendsRequest bool     // this program sends a request to a worker, so the workers must run before it
-	seeded       bool     // the setup has added it; when it is done, a second worker of each program starts
+	sendsRequest bool     // jobProgram sends a request to a worker, so the workers must start first
+	seeded       bool     // the setup has added the job; after the job, a second worker of each program starts
 }
 
 // jobProgram and setupProgram are the programs in system.yaml that run --job and --setup.
@@ -25,8 +25,8 @@ func (j job) isEmpty() bool { return len(j.sql) == 0 && !j.command }
 // jobSQL matches SQL that can add a job.
 var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|select|update|with|call|copy|do|notify)\s`)
 
-// parseJob reads a --job: SQL, or a command. A command may fail: a client does if the worker crashes during its
-// request.
+// parseJob reads a --job: SQL, or a command. The command's exit status is ignored, because a client such as curl fails
+// if the worker crashes during the request.
 func (t *trial) parseJob(text string) {
 	if jobSQL.MatchString(text) {
 		t.job.sql = append(t.job.sql, strings.TrimSpace(text))
@@ -76,7 +76,7 @@ func (t *trial) findJob(first *run) error {
 }
 
 // queues lists libraries that keep jobs in their own tables, and the --job that adds one. NAME stands for a kind of job
-// that the worker can do. The library keeps these names in a column of a table.
+// that the worker can do. `table` and `column` say where the library lists these kinds.
 var queues = []struct{ schema, job, table, column string }{
 	{"graphile_worker", `"select graphile_worker.add_job('NAME', '{}')"`, "graphile_worker._private_tasks", "identifier"},
 	{"pgboss", `"insert into pgboss.job (name, data) values ('NAME', '{}')"`, "pgboss.queue", "name"},
@@ -91,7 +91,7 @@ func (r *run) jobFlagFor(table string) string {
 			continue
 		}
 		for _, name := range valuesOf(r.tables[queue.table], queue.column) {
-			if text, ok := name.(string); ok && !strings.HasPrefix(text, "_") { // the library's own jobs have _
+			if text, ok := name.(string); ok && !strings.HasPrefix(text, "_") { // "_" starts the library's own jobs
 				return strings.Replace(queue.job, "NAME", text, 1)
 			}
 		}

@@ -53,7 +53,8 @@ type outcome struct {
 // expectations before time has passed.
 func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 	v := t.compare(&o.run, o.event, o.baseline.expected)
-	// The work finished so late that no cleanup has run yet.
+	// When the clock moves, the baseline's workers may clean up finished jobs. After a fault, the job may finish too
+	// late for that cleanup. So the state from before the clock moved is correct, too.
 	if t.compare(&o.run, o.event, beforeAdvance).kind == noProblem {
 		v = verdict{}
 	}
@@ -75,7 +76,7 @@ func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 }
 
 // compare says how a run differs from what is expected. It looks for a call that was made too often, then for a fact
-// that differs, and then for a missing call. Faulted is the event that got the fault.
+// that differs, and then for a missing call. `faulted` names the event that got the fault.
 func (t *trial) compare(r *run, faulted string, expected []expectation) verdict {
 	var missing expectation
 	faultedTookEffect := false
@@ -126,8 +127,8 @@ func (t *trial) compare(r *run, faulted string, expected []expectation) verdict 
 	return verdict{}
 }
 
-// callSummary returns a text such as "1 order, 2 charges". If several calls are expected, there may be several jobs,
-// too.
+// callSummary returns a text such as "1 order, 2 charges". If several calls are expected, the number of jobs is
+// unknown, so the text is like "4 charges, and not 3".
 func (t *trial) callSummary(e expectation, got string) string {
 	if e.wantEffects > 1 {
 		return fmt.Sprintf("%s, and not %d", got, e.wantEffects)
@@ -153,7 +154,7 @@ func (t *trial) compareCount(r *run, e expectation) (kind, string) {
 		return lost, summary
 	case f.table == "":
 		return noProblem, ""
-	case before > want: // the worker removes it when the work is done
+	case before > want: // the worker removes a row or item when its work is done
 		return stuck, fmt.Sprintf("%s not removed from %s", counted(got-want, noun), f.table)
 	}
 	return twice, summary
@@ -182,7 +183,8 @@ func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, stri
 	return stuck, fmt.Sprintf("%s of %s stays %s", f.column, f.table, text)
 }
 
-// overshot reports whether a number, such as a balance, has overshot its expected change.
+// overshot reports whether a number, such as a balance, has changed in the right direction, but too far: from 100 to
+// 80, and not to 90.
 func overshot(before, want, got []any) bool {
 	var numbers [3]float64
 	for i, values := range [][]any{before, want, got} {

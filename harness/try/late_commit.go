@@ -12,8 +12,8 @@ import (
 // earlyName is the name of the database session, or of the program, that adds a job first and commits it last.
 const earlyName = "early"
 
-// lateCommitFault is the fault that hits a job instead of a worker: a later job is committed before it. A worker that
-// remembers the highest id that it has read never sees the early one.
+// lateCommitFault adds two jobs, and commits the second before the first. A worker that looks only for higher ids than
+// it has seen never finds the first job.
 func (t *trial) lateCommitFault() plannedFault {
 	const text = "gets two jobs that commit in reverse order"
 	return plannedFault{
@@ -22,7 +22,8 @@ func (t *trial) lateCommitFault() plannedFault {
 	}
 }
 
-// canCommitLate reports whether two more jobs can be added one after the other, and both get done.
+// canCommitLate reports whether lateCommitFault can be tried: two more jobs can be added while the worker runs, and
+// they change the result. It also sets t.commits.
 func (t *trial) canCommitLate(ctx context.Context) (bool, error) {
 	if t.job.isEmpty() || t.job.sendsRequest || len(t.cronWorkers) > 0 {
 		return false, nil
@@ -41,7 +42,7 @@ func (t *trial) canCommitLate(ctx context.Context) (bool, error) {
 	return differs, err
 }
 
-// addTwoJobs adds two more jobs. If late is true, the first is committed after the second.
+// addTwoJobs adds two more jobs. If `late` is true, the first is committed after the second.
 func (t *trial) addTwoJobs(w *scenarioWriter, late bool) {
 	add := "run: {program: " + jobProgram + "}"
 	if !t.job.command {

@@ -98,7 +98,8 @@ func (t *trial) runAndAddFakes(ctx context.Context, work job) (run, error) {
 // valuesClause matches the values in a statement that adds a row.
 var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*\))$`)
 
-// rowAdvice asks for a row if the database refused ours: try can't guess what a constraint or a trigger wants.
+// rowAdvice asks the user for a --job if the database refused the row that try made up. try can't guess what a
+// constraint or a trigger wants.
 func (t *trial) rowAdvice(problem string) string {
 	if len(t.Jobs) > 0 || len(t.job.sql) == 0 || !strings.HasPrefix(problem, "sql: ") {
 		return ""

@@ -81,7 +81,7 @@ func mainStatement(label string) string {
 // sessionStatement matches statements that change only their own connection.
 var sessionStatement = regexp.MustCompile(`^(set|reset|show|discard|deallocate|listen|unlisten)( [^;]*)?$`)
 
-// mayWriteData reports whether a request to a server may change something. Locking rows changes nothing.
+// mayWriteData reports whether a request to a server may change data. A SELECT that locks rows does not count.
 func mayWriteData(query fault.Event) bool {
 	if query.Server == "" && sessionStatement.MatchString(query.Label) {
 		return false
@@ -95,8 +95,8 @@ type plannedFault struct {
 	faultType
 }
 
-// eventsAfter returns the events of the worker's first incarnation after the fault. It omits other requests on the
-// broken connection: they come before the fault in some runs, and after it in others.
+// eventsAfter returns the events of the worker's first incarnation after the fault, except idle and failed ones. It
+// also omits the session that got the fault: its other events come before the fault in some runs, and after in others.
 func (f plannedFault) eventsAfter(history []fault.Event) []fault.Event {
 	events := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
 		return e.Worker != f.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
@@ -116,7 +116,7 @@ func (f plannedFault) eventsAfter(history []fault.Event) []fault.Event {
 }
 
 // isRepeatedNext reports whether the same request came again right after the fault. If so, a client library retried it
-// without the worker's knowledge. To resend a mail, the library first sends other SMTP commands.
+// without the worker's knowledge. The SMTP commands that lead up to a mail, such as EHLO, are skipped.
 func (f plannedFault) isRepeatedNext(history []fault.Event) bool {
 	for _, e := range f.eventsAfter(history) {
 		if !story.Reads(e.Label) || !strings.HasPrefix(nameOfEvent(e), scenario.MailName+".") {

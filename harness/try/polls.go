@@ -25,7 +25,7 @@ func emptyPollTable(e fault.Event) string {
 	return found[1]
 }
 
-// polledTables returns the tables that had empty polls, the most frequent first. They are named as in columns.
+// polledTables returns the tables that had empty polls, the most frequent first. Names are spelled as in r.columns.
 func (r *run) polledTables() []string {
 	counts := map[string]int{}
 	var tables []string
@@ -64,8 +64,8 @@ func (r *run) polledCall() (call, service string) {
 	return call, service
 }
 
-// getsWorkFrom reports whether the workers got work by polling with this call. If so, some action stopped while the
-// polls continued. A heartbeat would recur between them.
+// getsWorkFrom reports whether the workers got a job from the call `poll`. The sign is an action (a write, or a call
+// with an effect) that stops while the polls go on. A heartbeat would keep coming between the polls.
 func (r *run) getsWorkFrom(poll string) bool {
 	pollsSince := map[string]int{} // by action: how many polls followed it
 	for _, each := range r.points(nil) {

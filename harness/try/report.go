@@ -98,7 +98,7 @@ func (t *trial) report(all []*outcome) (Report, error) {
 		case noProblem:
 			t.countRepeats(each, r.Repeats)
 		case inconclusive:
-			what := strings.Replace(each.plannedFault.String(), ": ", ", ", 1) // readers split at the first colon
+			what := strings.Replace(each.plannedFault.String(), ": ", ", ", 1) // the CLI splits at the first colon
 			r.Inconclusive = append(r.Inconclusive, what+": "+each.reason)
 		default:
 			finding := t.findings[each.findingKey()]
@@ -117,8 +117,8 @@ func (t *trial) report(all []*outcome) (Report, error) {
 	return r, nil
 }
 
-// writeScenario writes the scenario of an outcome, and returns its file. If the name is taken by a scenario that it may
-// not replace, it adds a number.
+// writeScenario writes the scenario of an outcome, and returns its file. If a file of that name exists and must not be
+// replaced, the new name gets a number.
 func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 	for number := 1; ; number++ {
 		name := t.scenarioName(o)

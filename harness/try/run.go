@@ -29,7 +29,7 @@ type run struct {
 	calls        map[string][]fakes.Record   // by service
 	exactlyOnce  bool                        // a call that is repeated with the same key may count again
 	refusedCalls []fixture.RefusedConnection // calls to services that have no fake yet
-	whyNoFake    string                      // why one of them can't have a fake
+	whyNoFake    string                      // why one of these services can't have a fake
 
 	columns []column
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
@@ -37,7 +37,7 @@ type run struct {
 
 	commits        int                           // how often the --job command committed in its last run
 	listening      []string                      // workers that listen on a port
-	pollConditions map[string]fixture.Conditions // the values that statements filter by, by label
+	pollConditions map[string]fixture.Conditions // for each label, the values that its statement looks for
 
 	statements []string // the statements since the timestamps were moved back, or since the start
 	advancedAt int      // the length of the history at that moment

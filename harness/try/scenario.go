@@ -18,7 +18,7 @@ type followUp struct {
 	restarts     int    // how often to restart the worker after it crashes by itself
 	advanceClock bool   // the clock moves past every lease and delay, and the programs do what is due then
 	newWorker    bool   // after that, another worker starts
-	awaited      string // after that, the call or fact that a timer of a worker may still complete
+	awaited      string // after that, wait for this call or fact: a worker's timer may still complete it
 	mustRun      bool   // at the end, no worker may have crashed
 	mustEnd      bool   // the worker must end by itself, and nothing else is waited for
 }
@@ -97,7 +97,7 @@ func (t *trial) writeStart(w *scenarioWriter) {
 	}
 }
 
-// writeFault injects the fault. For a baseline, it adds the same workers and jobs without one.
+// writeFault writes the steps of the fault. For a baseline, it adds the same workers and jobs, but no fault.
 func (t *trial) writeFault(w *scenarioWriter, worker string, f plannedFault, restarts int) {
 	if f.steps != nil {
 		nth := ""
@@ -115,7 +115,7 @@ func (t *trial) writeFault(w *scenarioWriter, worker string, f plannedFault, res
 		w.start(worker, worker)
 	}
 	if f.twoWorkers {
-		if !f.isFault() { // otherwise, its steps have started the second one
+		if !f.isFault() { // with a fault, f.steps has already started the second worker
 			w.waitForAll()
 			w.start(worker, secondWorker(worker))
 		}
@@ -129,7 +129,7 @@ func (t *trial) writeFollowUp(w *scenarioWriter, worker string, then followUp, e
 	if then.advanceClock {
 		for i, by := range clockAdvances {
 			w.waitForAll()
-			// With rows, it also works for a worker that uses its own clock.
+			// `rows: true` moves the rows' timestamps back. That also works for a worker that uses its own clock.
 			w.item("advance: {by: %s, rows: true} # leases and retry delays of up to %[1]s are over", by)
 			for _, each := range t.cronWorkers { // as cron would
 				w.start(each, fmt.Sprintf("%s-later-%d", each, i+1))

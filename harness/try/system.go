@@ -89,7 +89,7 @@ func (s *system) text() string {
 	return text.String()
 }
 
-// environment is the key env of a program, if it has one.
+// environment is the YAML for a program's `env` key; empty if the program has no variables.
 func (p *program) environment() string {
 	if len(p.env) == 0 {
 		return ""

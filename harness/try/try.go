@@ -38,8 +38,8 @@ type Options struct {
 	Until string
 	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x".
 	Answers map[string]string
-	// ExactlyOnce also reports calls that are repeated with the same idempotency key, except at ready-made services:
-	// others may ignore keys.
+	// ExactlyOnce counts a replay as a second call, because the real service may ignore idempotency keys. It does not
+	// apply to ready-made services, which are known to honour keys.
 	ExactlyOnce bool
 	// MaxFaults limits the number of faults; 0 means no limit.
 	MaxFaults int
@@ -55,9 +55,9 @@ type Options struct {
 	Rerun report.Rerun
 	// Say is called with each thing that Run has found out about the worker.
 	Say func(text string)
-	// Found is called for each finding as soon as it is confirmed. Its Faults is still 0.
+	// Found is called for each finding as soon as it is confirmed. Finding.Faults is still 0 then.
 	Found func(Finding)
-	// Progress is called after each fault, and never twice at the same time. Activity is a short text to show.
+	// Progress is called after each fault, and never twice at the same time. `activity` is a short text to show.
 	Progress func(done, planned int, activity string)
 }
 
@@ -111,18 +111,18 @@ type trial struct {
 	commits     int      // how often the --job command commits; the last commit makes the job visible
 	cronWorkers []string // workers that do what is due and exit; restarted after the clock moves
 
-	beforeNoJobRun run             // the database after the setup, before any worker starts
+	beforeNoJobRun run             // the database before noJobRun's workers start; see also learnHeartbeats
 	noJobRun       run             // shows the heartbeats
 	beforeJobRun   run             // the database with the job, before any worker starts
 	jobRun         run             // shows what the workers do with the job
 	facts          []fact          // the values that show whether the work was done
-	heartbeatCalls map[string]bool // calls that do not depend on the work, such as a heartbeat: they are not compared
+	heartbeatCalls map[string]bool // calls that occur without a job, or whose number varies; they are not compared
 	baseline       baseline        // the final state without a fault
 
 	baselines   map[extras]func() (baseline, error) // for runs with more workers, jobs or time
 	findings    map[string]*Finding                 // by outcome.findingKey
 	notTested   []string
-	written     map[string]bool // files of scenarios
+	written     map[string]bool // the scenario files that this trial has written
 	findingRuns []report.Result // a run of each finding
 
 	timerNotice, restlessNotice sync.Once // each notice about a long wait is printed once
@@ -130,7 +130,7 @@ type trial struct {
 
 func (t *trial) say(format string, arguments ...any) { t.Say(fmt.Sprintf(format, arguments...)) }
 
-// workers returns the programs that are tried.
+// workers returns the programs under test: all except those of --setup and --job.
 func (t *trial) workers() []program {
 	return slices.DeleteFunc(slices.Clone(t.system.programs), func(p program) bool {
 		return p.name == setupProgram || p.name == jobProgram

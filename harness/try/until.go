@@ -19,7 +19,7 @@ import (
 // allDone is the fact that reads --until. Each of its rows must be true.
 const allDone, isTrue = "all_done", "true"
 
-// untilTimeout is how long --until may take to become true: several times as long as the work took without a fault.
+// untilTimeout is how long --until may take to become true: several times `took`, the work's time without a fault.
 // Work that is unfinished by then needs the clock to move, or never finishes.
 func untilTimeout(took time.Duration) time.Duration {
 	const step, factor = 10 * time.Second, 3
@@ -33,8 +33,8 @@ const (
 	restlessAfterWithUntil = 5 * time.Second
 )
 
-// untilRest waits until workers rest, or until --until is true. If a worker never rests, restless is set to what it
-// repeats, such as "update heartbeat".
+// untilRest returns a step that waits until the workers are at rest, or until --until is true. If the step gives up on
+// a worker that never rests, it stores in `restless` what the worker repeats, such as "update heartbeat".
 func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Pointer[string]) *step.Wait {
 	wait := &step.Wait{Worker: names, Rest: true, Recording: true, StopAtUnknownCall: true}
 	wait.Restless = &fixture.Restless{After: restlessAfter, GiveUp: func(repeated string, polled bool) bool {
@@ -61,7 +61,7 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 	return wait
 }
 
-// readUntil reads --until.
+// readUntil runs the query of --until, and sets r.whyNotDone.
 func (r *run) readUntil(ctx context.Context, on *fixture.Fixture, until string) {
 	if until == "" {
 		return
@@ -90,7 +90,8 @@ func whyNotTrue(rows [][]any) string {
 	return ""
 }
 
-// checkUntil asks for --until if a worker does not come to rest, and for another one if it is not true after the work.
+// checkUntil asks the user for --until if a worker does not come to rest. It rejects an --until whose query is not true
+// after the work.
 func (t *trial) checkUntil(r *run, work job) error {
 	switch {
 	case t.Until != "" && !work.isEmpty() && r.whyNotDone != "":

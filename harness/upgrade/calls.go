@@ -127,8 +127,8 @@ func realignComments(text string, before []string) string {
 	return lines.String()
 }
 
-// convertSection rewrites the channels of a section. If the section is on one line, the result includes its key. Left
-// is true if the result has a channel.
+// convertSection rewrites the channels in section, a text that begins with the key `channels`. The new text has that
+// key only if the channels are in braces. The result left is true if at least one channel remains.
 func convertSection(section string, indent, indentBy int, definitions *yaml.Node) (text string, left bool, err error) {
 	root, err := rootOf([]byte(section))
 	if err != nil {

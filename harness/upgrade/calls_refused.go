@@ -6,9 +6,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// NoLongerRefused returns the channels of a scenario that lose a check. In the old form, a call that the script did
-// not list failed the scenario. Now the channel accepts it, and no check of the scenario counts this channel's
-// calls.
+// NoLongerRefused returns the channels for which a scenario checks less after the rewrite. In the old form, a call that
+// the script did not list failed the scenario. Now the fake accepts such a call. A channel is not returned if its
+// script has `otherwise`, or if a check reads its journal.
 func NoLongerRefused(source []byte) []string {
 	root, err := rootOf(source)
 	if err != nil {

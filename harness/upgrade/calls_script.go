@@ -6,9 +6,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// convertScript splits a channel's script into scripts for its calls. It returns their names and values, in turn.
-// Entries that only describe the usual answer are left out, with the comments beside them. Comments on their own
-// lines stay. If no script is left, they are returned as lost.
+// convertScript splits a channel's script into scripts for its calls. It returns them as the content of a mapping:
+// name, script, name, script. Entries that only describe the usual answer are left out, with the comments beside them.
+// Comments on their own lines stay. If no script is left to carry those comments, the result lost has them.
 func convertScript(channel, script, definition *yaml.Node) (scripts []*yaml.Node, lost string) {
 	hasQuery := valueOf(definition, "query") != nil || valueOf(valueOf(definition, "calls"), "query") != nil
 	used := map[*yaml.Node]bool{}
@@ -23,7 +23,7 @@ func convertScript(channel, script, definition *yaml.Node) (scripts []*yaml.Node
 			origin[written] = entry
 			if valueOf(entry, "otherwise") == nil {
 				entries = append(entries, written)
-			} else if last == nil { // the first one took all other calls
+			} else if last == nil { // only the first `otherwise` counts: no call reached a later one
 				last = append(last, written)
 			}
 		}
@@ -32,7 +32,7 @@ func convertScript(channel, script, definition *yaml.Node) (scripts []*yaml.Node
 			continue
 		}
 		for i, entry := range entries {
-			if used[origin[entry]] { // the other script has its comments
+			if used[origin[entry]] { // the entry is in both scripts; only the first keeps its comments
 				entries[i] = withoutComments(entry)
 			}
 			used[origin[entry]] = true
@@ -132,6 +132,7 @@ func overlap(a, b *yaml.Node) bool {
 		return one != nil && other != nil && one.Value != other.Value
 	}
 	onlyOneHas := func(key string) bool { return (valueOf(a, key) == nil) != (valueOf(b, key) == nil) }
-	// Their numbers count the same requests only if the entries have the same key and ref.
+	// The number under `request` counts only the calls that match key and ref. So different numbers can mean the same
+	// call if only one entry has a key or a ref.
 	return !differs("key") && !differs("ref") && (!differs("request") || onlyOneHas("key") || onlyOneHas("ref"))
 }

@@ -92,7 +92,8 @@ func completeQuery(query *yaml.Node) {
 	}
 }
 
-// shortKey returns only the header's name if a repeated key gets the first reply again, which is now the default.
+// shortKey converts a channel's idempotency key. `replays: true` is now the default, so such a key becomes only the
+// header's name. A mapping without `replays` gets `replays: false`, which was the old default.
 func shortKey(name, key *yaml.Node) *yaml.Node {
 	replays := valueOf(key, "replays")
 	if replays != nil && replays.Value == "true" {

@@ -8,7 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// edit changes one key of a mapping, whose value is on the same line.
+// edit changes one key of a mapping, whose value is on the same line. An edit with a name only replaces the text of the
+// node in key. That node may also be a value, and mapping and value may then be nil.
 type edit struct {
 	mapping, key, value *yaml.Node
 	name                string   // the key's new name; if empty, the whole pair is replaced
@@ -25,7 +26,8 @@ func removal(mapping *yaml.Node, key string) *edit {
 	return nil
 }
 
-// byEdits returns a change that consists of edits. Next returns the first edit that a file still needs, or nil.
+// byEdits returns a change that consists of edits. The function next returns the first edit that a file still needs, or
+// nil.
 func byEdits(summary string, next func(root *yaml.Node) *edit) change {
 	findOld := func(root *yaml.Node) *yaml.Node {
 		if edit := next(root); edit != nil {
@@ -73,7 +75,7 @@ func (e *edit) apply(lines []string) {
 		lines[at] = before + strings.Join(e.replacement, "\n"+strings.Repeat(" ", e.key.Column-1)) + after
 	case !flow && strings.TrimSpace(before) == "":
 		lines[at] = ""
-	case !flow: // it is beside the dash of a list, where the next key must now be
+	case !flow: // the key was beside the dash of a list, so the next key moves beside the dash
 		lines[at], lines[at+1] = "", before+strings.TrimLeft(lines[at+1], " ")
 	case strings.HasPrefix(after, ","):
 		lines[at] = before + strings.TrimLeft(after[1:], " ")

@@ -32,8 +32,9 @@ func nextRemovedKey(root *yaml.Node) *edit {
 	return nil
 }
 
-// removedKeyOfStep returns the edit that a step needs, or nil. All old ways to wait until a worker finds no more work
-// become `wait: {rest: true}`. Under expect, lostreply now waits by itself.
+// removedKeyOfStep returns the next edit that a step needs, or nil. A wait or check with `idle` becomes a wait with
+// `rest: true`. Under expect, lostreply now waits for rest by itself, so such a check only requires that its event
+// happened. The key `polls` is just removed: see UsesPolls.
 func removedKeyOfStep(step *yaml.Node, underExpect bool) *edit {
 	wait, check := valueOf(step, "wait"), valueOf(step, "check")
 	if found := removal(wait, "idle"); found != nil {

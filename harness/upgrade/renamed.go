@@ -11,7 +11,8 @@ import (
 // checks is the path of all steps that compare something.
 const checks = "steps|expect.*.check|await"
 
-// rename changes a word wherever it is one of the nodes that candidates returns.
+// rename returns a change that replaces the word old by name. The function candidates finds the keys or values that may
+// have the word.
 func rename(old, name string, candidates func(root *yaml.Node) []*yaml.Node) change {
 	return byEdits(fmt.Sprintf("`%s` is now `%s`", old, name), func(root *yaml.Node) *edit {
 		for _, node := range withMatrixValues(root, candidates(root)) {
@@ -37,8 +38,8 @@ func keysAt(paths ...string) func(*yaml.Node) []*yaml.Node {
 	}
 }
 
-// withMatrixValues adds the values for which placeholders such as ${matrix.phase} stand. It leaves out those that other
-// steps use, too: they may need the old word.
+// withMatrixValues returns the nodes, and the matrix values of each node that is a placeholder such as ${matrix.phase}.
+// It skips a placeholder that the scenario also uses elsewhere, because the old word may still be right there.
 func withMatrixValues(root *yaml.Node, nodes []*yaml.Node) []*yaml.Node {
 	given, steps := &yaml.Node{Content: nodes}, &yaml.Node{Content: find(root, "services|steps|expect")}
 	for _, node := range given.Content {
@@ -51,7 +52,8 @@ func withMatrixValues(root *yaml.Node, nodes []*yaml.Node) []*yaml.Node {
 
 func phases(root *yaml.Node) []*yaml.Node { return find(root, "steps.*.breakpoint.phase") }
 
-// journalChecks leaves out the checks of facts, whose columns and values are the user's own.
+// journalChecks finds the checks of journals. Checks of facts must not be changed: their columns and values are the
+// user's own.
 func journalChecks(root *yaml.Node) []*yaml.Node {
 	return slices.DeleteFunc(find(root, checks), func(check *yaml.Node) bool { return valueOf(check, "journal") == nil })
 }
@@ -77,8 +79,9 @@ func journalValues(column string) func(*yaml.Node) []*yaml.Node {
 	}
 }
 
-// renameCount renames a count of a journal. It also renames the check under `fails`, such as "stripe.pay effects". That
-// must begin with a service, or it may be a title that happens to end in the same word.
+// renameCount renames a count of a journal. It also renames the count in the titles of checks under `fails`, such as
+// "stripe.pay effects". Such a title must begin with the name of a service. Any other title may be the user's own, and
+// end in the same word by chance.
 func renameCount(old, name string) change {
 	renaming := rename(old, name, keysAt(checks+".count"))
 	renameKeys := renaming.rewrite

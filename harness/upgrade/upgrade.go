@@ -9,7 +9,8 @@ type change struct {
 	summary string // what has changed, for messages
 	// findOld returns the first node in the old form, or nil.
 	findOld func(root *yaml.Node) *yaml.Node
-	// rewrite returns the new text of a file. Root is the file's root, and system that of its system file.
+	// rewrite returns the new text of a file. It gets the file's text, its root node, and the root node of its system
+	// file.
 	rewrite func(source string, root, system *yaml.Node) (string, error)
 }
 
@@ -47,8 +48,8 @@ func Needed(root *yaml.Node) (at *yaml.Node, summary string) {
 	return nil, ""
 }
 
-// Rewrite returns the text of a scenario or system file in the new form. System is the root of its system file, in
-// the old or new form. Lines that need no change stay as they are.
+// Rewrite returns the text of a scenario, system or mutation file in the new form. The argument system is the root node
+// of the system file, in the old or new form. Lines that need no change stay as they are.
 func Rewrite(source []byte, system *yaml.Node) ([]byte, error) {
 	for _, each := range changes {
 		root, err := rootOf(source)

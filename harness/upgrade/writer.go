@@ -19,7 +19,8 @@ type writer struct {
 	indentBy int // spaces for each level
 }
 
-// pair writes a key and its value. For an element of a list, the key is nil and lead is "- ".
+// pair writes a key and its value. The argument lead goes before the key: "- " at the start of a list's element,
+// otherwise nothing. For the element itself, key is nil.
 func (w *writer) pair(indent int, lead string, key, value *yaml.Node) {
 	var name, above, beside, below string
 	if key != nil {

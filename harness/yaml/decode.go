@@ -33,8 +33,8 @@ type Context struct {
 }
 
 // Decode decodes a document into target, a pointer, and returns all mistakes. If there are some, the target is
-// incomplete. Decode panics if the target's Go type can't be decoded, as Schema does. A Decoder in the target
-// gets kinds from Context.Kinds.
+// incomplete. Decode panics if the target's Go type can't be decoded, as Schema does. The argument kinds is only passed
+// on: a Decoder can get it from Context.Kinds.
 func Decode(document *Document, target any, kinds ...Kind) Problems {
 	c := &Context{file: document.file, layouts: map[reflect.Type]layout{}, kinds: kinds}
 	c.Decode(document.root, target)

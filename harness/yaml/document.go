@@ -139,8 +139,8 @@ func explainSyntax(err error, source []byte) (line int, message string) {
 	return line, message
 }
 
-// firstLineWith finds the line of an error that the library reports at the beginning of the block. It searches for the
-// shortest beginning of the file that has the same error.
+// firstLineWith finds the true line of a syntax error. For some errors, the library gives only the line where the
+// surrounding mapping or list begins. So this finds the fewest lines from the top of the file that give the same error.
 func firstLineWith(err error, source []byte) int {
 	lines := bytes.SplitAfter(source, []byte("\n"))
 	return 1 + sort.Search(len(lines)-1, func(i int) bool {

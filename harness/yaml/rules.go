@@ -47,7 +47,7 @@ func (c *Context) checkText(node *yaml.Node, text string, r rules) bool {
 	return c.inRange(node, count, r, quantity("character", "characters"))
 }
 
-// inRange checks a number against min and max. Format prints the numbers in the message.
+// inRange checks a number against min and max. The function format prints the numbers in the message.
 func (c *Context) inRange(node *yaml.Node, number int64, r rules, format func(int64) string) bool {
 	switch {
 	case r.min != nil && number < *r.min:

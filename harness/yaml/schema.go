@@ -27,8 +27,8 @@ func (g *Generator) Kinds() []Kind { return g.kinds }
 // refuses duplicate keys, 1.0 as an integer, and durations outside min and max. Schema panics if Decode can't
 // decode the type.
 //
-// Any scalar may instead be a text that matches the pattern placeholder, unless that is empty. The caller replaces
-// such texts before Decode. Kinds must be those that Decode gets.
+// The argument placeholder is a regular expression, or empty for none. The schema allows a text that matches it in
+// place of any scalar. The caller must replace such texts before Decode. Pass the same kinds as to Decode.
 func Schema(root any, title, description, placeholder string, kinds ...Kind) []byte {
 	g := &Generator{
 		names: map[reflect.Type]string{}, types: map[string]reflect.Type{}, defs: map[string]any{},

@@ -24,8 +24,8 @@ type field struct {
 	key        string
 	doc        string
 	required   bool
-	group      string // the tag one or most
-	exactlyOne bool   // the tag is one
+	group      string // the value of the tag `one` or `most`
+	exactlyOne bool   // the group comes from the tag `one`, not from `most`
 	rules      rules
 }
 
@@ -103,8 +103,8 @@ func (l layout) find(key string) (field, bool) {
 	return l.fields[i], true
 }
 
-// nearestField is the field that a misspelt key probably means, unless another key of the mapping is for this field.
-// The value is then decoded as that field's. Otherwise the field might also be reported as missing.
+// nearestField returns the field that a misspelt key probably means. It returns false if the mapping already has a key
+// for that field. The caller decodes the value into the field, so that the field is not also reported as missing.
 func (l layout) nearestField(word string, pairs []pair) (field, bool) {
 	nearest, near := Nearest(word, l.keys())
 	taken := slices.ContainsFunc(pairs, func(p pair) bool { return p.key.Value == nearest })

@@ -21,7 +21,7 @@ func (c *Context) reportUnsupported(node *yaml.Node) {
 	}
 }
 
-// nodeProblem says why a node is not part of the language. It is empty if it is.
+// nodeProblem says why this package refuses a node. It returns an empty string if the node is allowed.
 func nodeProblem(node *yaml.Node) string {
 	what := ""
 	switch {

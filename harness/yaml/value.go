@@ -72,7 +72,7 @@ func (m *Map[T]) decodeWithRules(c *Context, node *yaml.Node, r rules) {
 // Value is any value, for example one that a check expects.
 type Value struct {
 	At Position
-	// Source is the text of a scalar as in the file, without quotes: 1.50.
+	// Source is the text of a scalar as in the file, without quotes. For example, 1.50 keeps its 0.
 	Source string
 	// Data is nil, a bool, int64, string, []Value or Map[Value]. It is a json.Number if an int64 can't hold the
 	// number.

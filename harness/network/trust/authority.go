@@ -54,7 +54,7 @@ func NewAuthority() (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sign the run's authority: %w", err)
 	}
-	root, err := x509.ParseCertificate(signed) // it has a key identifier now, to which others refer
+	root, err := x509.ParseCertificate(signed) // unlike template, root has the key id that host certificates name
 	if err != nil {
 		return nil, fmt.Errorf("read the run's authority: %w", err)
 	}
@@ -89,7 +89,7 @@ func (a *Authority) For(host string) (*tls.Certificate, error) {
 		return certificate, nil
 	}
 	template := &x509.Certificate{
-		Subject:   pkix.Name{CommonName: "lostreply"}, // the host may be too long for it
+		Subject:   pkix.Name{CommonName: "lostreply"}, // not the host, which may be too long for this field
 		NotBefore: a.root.NotBefore, NotAfter: a.root.NotAfter,
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},

@@ -22,7 +22,7 @@ type Program struct {
 	Environment []string
 }
 
-// Key is the same for programs that have the same Bundles.
+// Key is a key for caching Bundles: programs with the same Key have the same Bundles.
 func (p Program) Key() string {
 	return strings.Join([]string{filepath.Dir(p.Command), p.Folder, p.getenv("PATH"), p.getenv("VIRTUAL_ENV"),
 		p.getenv("JAVA_HOME"), p.getenv("HOME"), p.getenv("PYTHONPATH")}, "\x00")
@@ -79,7 +79,8 @@ func (f Files) Bundles(program Program) []Bundle {
 	return sources.bundles()
 }
 
-// prefixes returns the folders that may have an interpreter in bin, and its libraries beside that.
+// prefixes returns the folders in which the program's interpreter may be installed, such as /usr or .venv. Such a
+// folder has the interpreter in bin, and its libraries in lib.
 func (p Program) prefixes() []string {
 	bins := append(filepath.SplitList(p.getenv("PATH")), filepath.Dir(p.Command),
 		".venv/bin", "venv/bin", p.getenv("VIRTUAL_ENV")+"/bin", p.getenv("JAVA_HOME")+"/bin",
@@ -94,7 +95,7 @@ func (p Program) prefixes() []string {
 				prefixes = append(prefixes, filepath.Dir(filepath.Dir(file)))
 			}
 		}
-		if filepath.Base(bin) == "shims" { // versions is for pyenv, rbenv and jenv, and installs for asdf and mise
+		if filepath.Base(bin) == "shims" { // pyenv, rbenv and jenv use versions/; asdf and mise use installs/
 			prefixes = append(prefixes, glob(prefix, "versions/*", "installs/*/*")...)
 		}
 	}

@@ -21,8 +21,8 @@ func (a *Authority) Save(folder string) (Files, error) {
 	files := Files{
 		PEM: filepath.Join(folder, "authority.pem"), Java: filepath.Join(folder, "authority.p12"),
 	}
-	// Without a password: Java reads its cacerts without one, and skips what a password protects. A program that gives one
-	// can still read the file.
+	// The store has no password. Java opens its cacerts without one, and would skip certificates that a password
+	// protects. A program that does give a password can still read the store.
 	store, err := pkcs12.Passwordless.EncodeTrustStore([]*x509.Certificate{a.root}, "")
 	if err == nil {
 		err = os.MkdirAll(folder, 0o755)

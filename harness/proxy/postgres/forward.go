@@ -14,7 +14,7 @@ import (
 
 // forwardBoth forwards both directions until the server's side has ended.
 func (c *connection) forwardBoth() {
-	defer context.AfterFunc(c.ctx, func() { // a blackholed connection has no other end
+	defer context.AfterFunc(c.ctx, func() { // nothing else would ever close a blackholed connection
 		if c.blackholed.Load() {
 			c.closeBlackholed()
 		}
@@ -217,7 +217,7 @@ func (c *connection) arrive(e fault.Event) (fault.Numbers, fault.Decision, error
 }
 
 // endReplies tells the gate which round trips will have no reply. It is called when the proxy has stopped reading
-// replies, and before the worker notices: the worker's next query must not come first.
+// replies. The worker must not have noticed yet, or the reply to its retry could get a wrong number.
 func (c *connection) endReplies() {
 	c.mutex.Lock()
 	c.repliesEnded = true

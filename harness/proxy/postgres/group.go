@@ -7,7 +7,8 @@ import (
 	"lostreply/harness/fault"
 )
 
-// part holds the worker's messages that have not been forwarded yet.
+// part describes messages of the worker that are forwarded together. It is built up as they arrive, and afterwards
+// joins its group.
 type part struct {
 	messages  int
 	extended  bool // it uses the extended protocol: Parse, Bind, Execute

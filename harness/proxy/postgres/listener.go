@@ -21,8 +21,8 @@ type Config struct {
 	Incarnation int
 	// Database is the system's name of the database, for the history. It may be empty.
 	Database string
-	// Password is what clients must send. If it is empty, only the worker can reach the listener: then every client
-	// may log in, with any user, password and database.
+	// Password is what clients must send. If it is empty, every client may log in, with any user, password and
+	// database. So leave it empty only if nobody but the worker can reach the listener.
 	Password string
 	// Login is how the proxy logs in to the server.
 	Login Login
@@ -52,8 +52,8 @@ type Config struct {
 	Terminate func(ctx context.Context, backendPID uint32, force bool) error
 	// Wrote reports whether the open transaction of a backend has written anything. It runs WroteSQL on a connection of
 	// its own. It is called before a COMMIT or ROLLBACK if the server's replies so far don't tell. If Wrote is nil,
-	// such a transaction counts as one that has written. Found and emptyWrite say whether a statement found rows, and
-	// whether a write matched none.
+	// such a transaction counts as one that has written. WroteSQL needs `found` (a statement found rows) and
+	// `emptyWrite` (a write matched none).
 	Wrote func(ctx context.Context, backendPID uint32, found, emptyWrite bool) (bool, error)
 }
 

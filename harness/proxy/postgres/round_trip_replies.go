@@ -25,7 +25,7 @@ func (t *roundTrips) onReply(f frame) handling {
 	case msgCommandComplete:
 		tag := bytes.TrimSuffix(f.body, []byte{0})
 		g.outcome.addTag(tag)
-		if string(tag) == fault.RolledBack {
+		if string(tag) == "ROLLBACK" {
 			if g.rollbacks--; g.rollbacks < 0 { // no ROLLBACK was sent, so this is the reply to a COMMIT
 				g.outcome.errorCode = fault.RolledBack
 			}

@@ -17,9 +17,9 @@ type transaction struct {
 // WroteSQL is the statement for Config.Wrote. $1 is the backend's process id, $2 is found, and $3 is emptyWrite. A
 // transaction gets an id (backend_xid) with its first write, even inside a function. The subquery leaves out two cases
 // in which it gets an id without a write:
-//   - It found nothing, but locked a row. Then its strongest lock on a table is RowShareLock.
-//   - An INSERT took a number from a sequence, and then inserted nothing, as the row was there. That gives an id after
-//     a checkpoint, and every 32 numbers. Then it has locked a sequence and, for writing, only that INSERT's table.
+//   - It found nothing, but locked a row. The sign of this: its strongest lock on a table is RowShareLock.
+//   - An INSERT took a number from a sequence, but inserted nothing because of a conflict. Taking a number sometimes
+//     gives the transaction an id. The sign of this: it has locked a sequence, and only one table for writing.
 const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
 	SELECT NOT $2 AND bool_or(mode = 'RowShareLock') AND bool_and(mode IN ('AccessShareLock', 'RowShareLock'))
 		OR $3 AND bool_or(relkind = 'S')
@@ -27,8 +27,9 @@ const WroteSQL = `SELECT backend_xid IS NOT NULL AND NOT coalesce((
 	FROM pg_locks LEFT JOIN pg_class ON oid = relation
 	WHERE pid = $1 AND locktype = 'relation'), false) FROM pg_stat_get_activity($1)`
 
-// wrote reports whether the round trip before the gate ends a transaction that has written something. If that is
-// unknown, it returns true: users can see a COMMIT that is counted by mistake, but a missing one could hide a loss.
+// wrote reports whether the transaction has written something. The result matters only if the next request ends the
+// transaction: only a COMMIT after a write gets the name `commit` and a number. If it is unknown, wrote returns true.
+// Users can see a COMMIT that got a number by mistake, but one without a number would never be tested.
 func (c *connection) wrote() bool {
 	wrote, known := c.wroteSoFar()
 	if known || c.listener.config.Wrote == nil {
@@ -58,7 +59,8 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 		c.repliesDone.Wait()
 	}
 	switch {
-	case t.transaction.wrote || t.status == failedTransaction: // the reply shows how a failed transaction ends
+	// The COMMIT of a failed transaction keeps its name, so that a breakpoint there can report that nothing was saved.
+	case t.transaction.wrote || t.status == failedTransaction:
 		return true, true
 	case t.status == noTransaction:
 		return false, true
@@ -66,8 +68,8 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 	return false, false
 }
 
-// markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT is an event only if a write matched
-// no row: a breakpoint can ask for that.
+// markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT loses the name `commit`. The exception
+// is a transaction with a write that matched no row: a breakpoint with `empty: true` can hold that COMMIT.
 func (t *roundTrips) markIdleEnd(p *part) {
 	p.idle = !p.doesWork
 	p.emptyWrite = p.idle && t.transaction.emptyWrite

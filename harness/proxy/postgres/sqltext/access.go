@@ -6,7 +6,8 @@ import (
 	"lostreply/harness/fault"
 )
 
-// accessFinder finds out what a statement can do at most. It needs every token, while a label needs only some.
+// accessFinder finds the riskiest thing that a statement can do: see fault.Access. It must get every token, also those
+// that the scanner does not keep for the label.
 type accessFinder struct {
 	latest     token
 	beforeName string // the token before the latest name
@@ -18,8 +19,8 @@ type accessFinder struct {
 // writeWords are the words of statements that change or lock rows, such as FOR UPDATE.
 var writeWords = wordsOf("insert update delete merge into for")
 
-// harmlessWords are the words before a parenthesis that change nothing: keywords, and functions that only compute
-// something, or read the time or a setting.
+// harmlessWords can stand before a parenthesis without calling a function that changes something. They are keywords,
+// and functions that only compute a value, or read the time or a setting.
 var harmlessWords = wordsOf(`
 	select values in any some all and or not on as over filter group by where having when then
 	else case from join using exists distinct union except intersect with materialized limit
@@ -63,7 +64,7 @@ func (f *accessFinder) add(t token) {
 	}
 }
 
-// access is the access of the statement. First is its first word.
+// access returns what the statement can do at most. The parameter first is the statement's first word.
 func (f *accessFinder) access(first string) fault.Access {
 	switch first {
 	case "begin", "start":

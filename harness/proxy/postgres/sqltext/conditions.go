@@ -5,9 +5,11 @@ import (
 	"strings"
 )
 
-// FindsRowsBy reports whether a statement finds rows by comparing them with a value that match accepts. Match gets a
-// parameter such as $1, or the text of a string. A comparison by = does not count: it finds one row that is known by
-// its time, and not the rows that are due.
+// FindsRowsBy reports whether a statement's conditions use a value for which match returns true. The function match
+// gets a parameter such as $1, or the text of a string.
+//
+// Callers look for queries that find due rows by a time, such as run_at <= $1. So a comparison by = does not count: it
+// finds a row whose time is already known.
 func FindsRowsBy(sql string, match func(value string) bool) bool {
 	code, literals := maskQuoted(sql)
 	for _, span := range append(literals, parameter.FindAllStringIndex(code, -1)...) {
@@ -71,8 +73,8 @@ var (
 	negated   = regexp.MustCompile(`(?i)\bnot\s+(?:"?\w+"?\.)*"?(\w+)"?\s*(?:$|[);]|and\b|or\b|order\b|limit\b|for\b)`)
 )
 
-// Equations returns the values that a statement's conditions compare with columns by =. Of a list, only the first value
-// counts.
+// Equations returns the values that a statement's conditions require of columns: by =, IN, = ANY, IS or NOT. For a list
+// such as IN ('a', 'b'), it returns only the first value.
 func Equations(sql string) []Equation {
 	var all []Equation
 	code, literals := maskQuoted(sql)

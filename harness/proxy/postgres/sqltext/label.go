@@ -17,8 +17,8 @@ type Statement struct {
 	Command string
 	// Access is what the statement can do at most.
 	Access fault.Access
-	// HidesWrites says that the statement can change something although its reply says "0". A WITH query in it changes
-	// data, and the reply counts only the rows of the SELECT or INSERT around that.
+	// HidesWrites says that the statement can change rows even if its reply counts 0 rows. That happens if a WITH query
+	// writes: the reply counts only the rows of the main SELECT or INSERT.
 	HidesWrites bool
 	// Notifies says that it calls pg_notify.
 	Notifies bool
@@ -79,8 +79,8 @@ func summarize(tokens []token) Statement {
 		Command: strings.ToUpper(first)}
 }
 
-// summarizeWith summarizes a statement that begins with WITH. Its label names what the main statement changes or, if
-// that only reads, what the first WITH query changes.
+// summarizeWith summarizes a statement that begins with WITH. The label has the verb and table of the main statement.
+// But if the main statement only reads and a WITH query writes, the label has those of the first such query.
 func summarizeWith(tokens []token) Statement {
 	var modifying []token // from the verb of the first WITH query that writes
 	depth := tokens[0].depth
@@ -127,7 +127,8 @@ func isWriteVerb(word string) bool {
 }
 
 // mainTable is a statement's first table: the one after INTO, FROM or UPDATE, outside of parentheses. For a SELECT
-// without a table, it is the function that it calls, or the table of the SELECT in it: `select exists (select …)`.
+// without a table, mainTable is the function that the SELECT calls. For `select exists (select …)`, it is the table of
+// the inner SELECT.
 func mainTable(tokens []token) string {
 	depth := tokens[0].depth
 	switch tokens[0].text {

@@ -22,7 +22,7 @@ func Script(text string) []Part {
 	var parts []Part
 	s := &scanner{text: text}
 	for s.pos < len(text) {
-		if text[s.pos] == '\\' { // no statement has one outside of quotes
+		if text[s.pos] == '\\' { // outside of quotes, a backslash always begins a command for psql
 			command := text[s.pos : s.pos+lineLength(text[s.pos:])]
 			parts = append(parts, Part{At: s.pos, Text: strings.TrimSpace(command)})
 			s.pos += len(command)
@@ -59,7 +59,8 @@ func (s *scanner) appendPart(parts []Part) []Part {
 	return append(parts, part)
 }
 
-// rows returns the lines from begin up to the line \. or the end. The rest begins at next.
+// rows returns the data of a COPY: the lines from the offset begin up to the line `\.`, or to the end of the text. The
+// result next is the offset at which the text goes on.
 func rows(text string, begin int) (rows string, next int) {
 	for pos := begin; pos < len(text); pos = next {
 		next = pos + lineLength(text[pos:])

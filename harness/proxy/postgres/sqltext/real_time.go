@@ -6,14 +6,15 @@ import (
 	"strings"
 )
 
-// RealTimeUses finds what reads the real time instead of the movable clock: keywords such as CURRENT_TIMESTAMP, and
-// literals such as 'now'::timestamptz. It returns each spelling once, in the order of their first use. It also looks
-// into the bodies of functions ($$…$$), but not into comments and other strings.
+// RealTimeUses finds the SQL that reads the real time, and so ignores the clock that lostreply moves: keywords such as
+// CURRENT_TIMESTAMP, and literals such as 'now'::timestamptz. It returns each spelling once, in the order of first use.
+// It also looks into the bodies of functions ($$…$$), but not into comments and other strings.
 func RealTimeUses(sql string) []string {
 	return realTimeUses(sql, func(string, []int) bool { return true })
 }
 
-// RealTimeUsesInConditions is what RealTimeUses finds in conditions, where it decides which rows are found.
+// RealTimeUsesInConditions is like RealTimeUses, but looks only in conditions such as WHERE. There, the time decides
+// which rows are found.
 func RealTimeUsesInConditions(sql string) []string { return realTimeUses(sql, inCondition) }
 
 func realTimeUses(sql string, include func(code string, span []int) bool) []string {

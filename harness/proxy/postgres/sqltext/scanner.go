@@ -24,7 +24,8 @@ type piece struct {
 
 const (
 	maxTokens = 4096 // the most tokens that are kept of a statement
-	// maxNestedTokens is how many tokens are kept after a parenthesis: enough for (UPDATE ONLY schema.table.
+	// maxNestedTokens is how many tokens are kept after an opening parenthesis. That is enough for the label of a WITH
+	// query such as `(UPDATE ONLY schema.table …`.
 	maxNestedTokens = 12
 )
 
@@ -36,7 +37,7 @@ type scanner struct {
 	begin        int     // where the statement begins, with the comments before it
 	first        int     // where its first word begins
 	depth        int     // how many parentheses are open
-	nested       int     // how many tokens came since the last one opened
+	nested       int     // how many tokens came since the last opening parenthesis
 	atomic       int     // how many BEGIN ATOMIC and CASE are open: there, a semicolon ends no statement
 	current      []token // of the statement so far
 	accessFinder accessFinder
@@ -159,7 +160,8 @@ func (s *scanner) word(rest string) {
 	s.pos += length
 }
 
-// functionBody counts what is open in the BEGIN ATOMIC ... END of a CREATE FUNCTION.
+// functionBody updates s.atomic for a word in the BEGIN ATOMIC ... END of a CREATE FUNCTION. It counts CASE too,
+// because that also closes with END.
 func (s *scanner) functionBody(word string) {
 	switch {
 	case len(s.current) == 0 || s.current[0].text != "create":
