@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -35,8 +36,8 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 			return nil, err
 		}
 		for _, process := range processes {
-			if process.Name == "release" && c.Setup == "" {
-				c.Setup = process.Command
+			if process.Name == "release" {
+				c.Setup = cmp.Or(c.Setup, process.Command)
 			} else {
 				all = append(all, process)
 			}
@@ -55,7 +56,7 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 	}
 	// Several arguments without a space may be one command whose quotes were forgotten: try node worker.js.
 	if len(c.Commands) > 1 && !strings.Contains(strings.Join(c.Commands, ""), " ") {
-		if _, err := exec.LookPath(c.Commands[1]); err != nil {
+		if _, err := exec.LookPath(c.Commands[1]); err != nil && npmScripts()[c.Commands[1]] == "" {
 			return nil, fmt.Errorf("%s is not a command: put the whole command in quotes, such as %s try '%s'",
 				c.Commands[1], commandName(), strings.Join(c.Commands, " "))
 		}
