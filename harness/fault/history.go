@@ -83,8 +83,8 @@ type history struct {
 // pageSize is how many events fit on a page.
 const pageSize = 1024
 
-// pagesWithRaw is how many of the latest pages keep Event.Raw. Older pages drop it to save memory, so reports show these
-// events without their Text.
+// pagesWithRaw is how many of the latest pages keep Event.Raw. Older pages drop it to save memory, so reports show
+// these events without their Text.
 const pagesWithRaw = 16
 
 func (h *history) add(e Event) {

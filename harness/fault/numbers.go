@@ -52,8 +52,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 // counters number the events of each worker, for each name and phase, from 1.
 //
 // A scenario must hold the same event in every run, but a worker may poll 3 or 300 times before it finds a job. So idle
-// queries must not count. At a request, we can't know yet whether the query will be idle. So each request takes the next
-// number, and an idle reply gives it back:
+// queries must not count. At a request, we can't know yet whether the query will be idle. So each request takes the
+// next number, and an idle reply gives it back:
 //
 //	1st poll   request #1   reply without rows: no number
 //	2nd poll   request #1   reply #1, with a row
@@ -61,8 +61,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //
 // So a breakpoint at reply #1 holds the poll that finds the job. A breakpoint at request #1 holds the 1st poll.
 //
-// A reply can't just copy the number of its request, because polls on two connections may overlap. Below, the first poll
-// that finds a job has request #2. Its reply must still be #1, so replies have a separate counter:
+// A reply can't just copy the number of its request, because polls on two connections may overlap. Below, the first
+// poll that finds a job has request #2. Its reply must still be #1, so replies have a separate counter:
 //
 //	poll A     request #1
 //	poll B     request #2
@@ -119,8 +119,8 @@ func (c counters) add(worker WorkerID, numbers Numbers, phase Phase, change int)
 }
 
 // CountMissingReply counts the reply to a query as if it had come. A protocol calls it when no reply event will follow
-// a request: the connection broke, or a fault dropped the request. Otherwise the worker's retry would be request #2, but
-// reply #1. Call it before the worker can retry.
+// a request: the connection broke, or a fault dropped the request. Otherwise the worker's retry would be request #2,
+// but reply #1. Call it before the worker can retry.
 func (g *Gate) CountMissingReply(worker WorkerID, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()

@@ -133,8 +133,8 @@ func (s *Secrets) Conceal(text string) string {
 	return strings.Join(parts, ellipsis)
 }
 
-// longestPart finds how much of the start or end of a text is part of a secret. The function `piece` cuts a given length
-// from that text, up to maxLength. longestPart returns the greatest such length, or 0, and what to show instead.
+// longestPart finds how much of the start or end of a text is part of a secret. The function `piece` cuts a given
+// length from that text, up to maxLength. longestPart returns the greatest such length, or 0, and what to show instead.
 func (s *Secrets) longestPart(maxLength int, piece func(length int) string) (length int, replacement string) {
 	if maxLength < minSecretLength || !strings.Contains(s.all, piece(minSecretLength)) {
 		return 0, ""

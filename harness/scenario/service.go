@@ -26,7 +26,7 @@ type Call struct {
 	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
 	Headers Strings              `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
 	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
-	Ref     string               `key:"ref" doc:"The field or header that tells calls apart, such as order_id. Default: id."`
+	Ref     string               `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
 	ID      string               `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
 	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
 	Says    Strings              `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
@@ -38,7 +38,7 @@ type Key struct {
 	At      yaml.Position `key:"-"`
 	Header  string        `key:"header,required" doc:"Name of the header."`
 	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
-	Reused  int           `key:"reused" min:"200" max:"499" doc:"Status for a known key with a different request. 2xx makes it a replay. Default: 422."`
+	Reused  int           `key:"reused" min:"200" max:"499" doc:"Status for a call with a known key but a different request. With 2xx, the call is a replay. Default: 422."`
 }
 
 // Answer tells a fake how to reply, or not to reply. Its headers and its body can use these placeholders:
@@ -67,6 +67,6 @@ type ScriptEntry struct {
 	Request int           `key:"request" min:"1" doc:"Only the nth matching call, from 1. Default: all."`
 	Key     string        `key:"key" doc:"Only calls with this idempotency key."`
 	Ref     string        `key:"ref" doc:"Only calls with this ref."`
-	Accept  *bool         `key:"accept" doc:"Whether the service carries out the call. Required if the status is not 2xx. Default: true."`
+	Accept  *bool         `key:"accept" doc:"Whether the service carries out the call. You must set it if the status is not 2xx. Otherwise the default is true."`
 	Answer  *Answer       `key:"answer" doc:"What the caller gets. Default: the call's usual answer."`
 }

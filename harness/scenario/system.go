@@ -29,8 +29,8 @@ type System struct {
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Your own names for SQL statements."`
 	Facts     yaml.Map[Fact]       `key:"facts" doc:"Named queries for checks."`
-	Evidence  string               `key:"evidence" doc:"Folder of the golden files. Default: evidence."`
-	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"For each scenario, the variant that has its bug. Evidence covers both runs."`
+	Evidence  string               `key:"evidence" doc:"Folder of the evidence. Default: evidence."`
+	PreFix    yaml.Map[yaml.Text]  `key:"pre_fix" doc:"Maps a scenario to the variant that brings back the bug that it tests. Evidence is kept with and without the bug."`
 	Install   *Install             `key:"install" doc:"Packages that lostreply installs."`
 	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
@@ -68,7 +68,7 @@ type Program struct {
 	Ready     *Ready              `key:"ready" doc:"What the start step waits for. Default: nothing; for a sidecar, an open port."`
 	Container *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
 	Host      Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
-	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario, and has no events."`
+	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
 }
 
 // Build says how a program is built.

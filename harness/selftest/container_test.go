@@ -78,7 +78,8 @@ func TestOfflineContainerServesAsPrivateNetwork(t *testing.T) {
 func TestHintOnEnablingPrivateNetworks(t *testing.T) {
 	t.Parallel()
 	output, status := runInContainer(t, "")
-	const line = "\nprograms share the machine's network: only administrators may make private networks here: " +
+	const line = "\nprograms share the machine's network, and can reach real services: " +
+		"only administrators may make private networks here: " +
 		"allow it with `sudo sysctl -w user.max_user_namespaces=10000`\n"
 	if status != 3 || strings.Count("\n"+output, line) != 1 {
 		t.Errorf("exit status %d, and it does not say once %s%s", status, line, output)

@@ -20,7 +20,7 @@ type Breakpoint struct {
 	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, commit or exit."`
 	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
 	Phase  string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: nothing is done yet; reply: it is done, and the worker does not know."`
-	Empty  bool           `key:"empty" doc:"Hold the first query that matches no row, or the COMMIT after it."`
+	Empty  bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
 	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
 
 	breakpoint *scenario.Breakpoint

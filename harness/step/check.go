@@ -24,7 +24,7 @@ type Check struct {
 	As      string        `key:"as" doc:"A name for unchanged_since and changed_since."`
 	Within  time.Duration `key:"within" doc:"Retry for this long, until it passes."`
 	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise nothing was proved."`
-	Exposes string        `key:"exposes" doc:"In a negative control: the damage that this check proves by passing."`
+	Exposes string        `key:"exposes" doc:"In a negative control: the damage that this check expects, such as a second charge."`
 	scenario.Subject
 	scenario.Comparison
 }

@@ -19,7 +19,7 @@ type Schedule struct {
 	At     yaml.Position  `key:"-"`
 	Order  Order          `key:"order" doc:"The turns: a worker's name for one query or call, or a mapping for more."`
 	Finish scenario.Names `key:"finish" doc:"Workers that then run until they exit."`
-	Exit   int            `key:"exit" min:"0" max:"255" doc:"The required exit status, except for workers under finish. Default: 0."`
+	Exit   int            `key:"exit" min:"0" max:"255" doc:"The required exit status. Workers under finish may end with any. Default: 0."`
 
 	mustEnd []string // the workers whose last schedule step this is
 }

@@ -113,8 +113,8 @@ func (t *roundTrips) endPart(endsGroup bool) handling {
 	return pass
 }
 
-// sync handles a Sync, which ends a group. COPY is special: the server ignores a Sync that comes before the COPY's data.
-// So the Sync after the data ends the COPY's group, and starts no round trip of its own.
+// sync handles a Sync, which ends a group. COPY is special: the server ignores a Sync that comes before the COPY's
+// data. So the Sync after the data ends the COPY's group, and starts no round trip of its own.
 func (t *roundTrips) sync() handling {
 	copied := t.copying && t.part.messages == 0
 	t.copying = false
@@ -177,8 +177,8 @@ func (t *roundTrips) markForwarded() {
 	}
 }
 
-// failPart notes that the server will never get the part, and returns a substitute for it: invalid SQL, or a ROLLBACK in
-// place of a COMMIT. The substitute leaves the transaction in the same state as a real failure would.
+// failPart notes that the server will never get the part, and returns a substitute for it: invalid SQL, or a ROLLBACK
+// in place of a COMMIT. The substitute leaves the transaction in the same state as a real failure would.
 func (t *roundTrips) failPart(sqlState string) []byte {
 	p := t.part
 	t.part = part{}

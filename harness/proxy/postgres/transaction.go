@@ -68,8 +68,8 @@ func (c *connection) wroteSoFar() (wrote, known bool) {
 	return false, false
 }
 
-// markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT loses the name `commit`. The exception
-// is a transaction with a write that matched no row: a breakpoint with `empty: true` can hold that COMMIT.
+// markIdleEnd is for a part that ends a transaction that wrote nothing. Its COMMIT loses the name `commit`. The
+// exception is a transaction with a write that matched no row: a breakpoint with `empty: true` can hold that COMMIT.
 func (t *roundTrips) markIdleEnd(p *part) {
 	p.idle = !p.doesWork
 	p.emptyWrite = p.idle && t.transaction.emptyWrite
