@@ -109,8 +109,8 @@ func (c *evidenceCommand) addPreFixRuns(chosen *selected) map[string]*scenario.S
 func resultKey(file, name, variant string) string { return file + "\x00" + name + "\x00" + variant }
 
 // addResult compares or writes the evidence of one result. It never writes an inconclusive result. It writes a failed
-// result only with --into, or for a pre-fix run, which must fail. Any other failure would be committed, and would count
-// as correct from then on.
+// result only with --into, or for a pre-fix run, which must fail. If it wrote other failures, they would be committed,
+// and count as correct from then on.
 func (e *evidenceRun) addResult(r report.Result) {
 	preFix := e.preFix[resultKey(r.File, r.Scenario, r.Variant)]
 	path := filepath.Join(e.folders[r.File], report.FileName(r.Scenario)+".txt")

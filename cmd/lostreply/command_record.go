@@ -85,7 +85,8 @@ func printRecording(recording recording) error {
 	for _, line := range recording.byWorker() {
 		fmt.Println(line)
 	}
-	for _, entry := range recording.Result.Entries { // a recording has no checks of its own
+	// These are the checks that lostreply adds to every run, such as the one for calls to unknown hosts.
+	for _, entry := range recording.Result.Entries {
 		if entry.Kind == report.Check && entry.Line.Verdict != check.Pass {
 			fmt.Printf("%s: %s\n", entry.Line.Title, entry.Line.Why)
 		}

@@ -44,7 +44,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if c.MaxFaults < 0 {
 		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
 	}
-	// The fake replaces these placeholders by JSON values.
+	// An answer is valid JSON only after the fake has filled in its placeholders: see Answer in docs/LANGUAGE.md.
 	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true")
 	for call, body := range c.Answer {
 		if !json.Valid([]byte(filled.Replace(body))) {
@@ -114,7 +114,7 @@ func (n *narrator) say(text string) {
 }
 
 // progress shows how many faults have been tried. Without a terminal, it prints a line after each quarter of the
-// faults. Once all faults are done, it prints every update.
+// faults. After the last fault, it prints every update about the later stages.
 func (n *narrator) progress(done, planned int, activity string) {
 	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, activity)
 	if progress.width() > 0 {

@@ -17,7 +17,7 @@ type variantsCommand struct {
 	Targets  []string `arg:"" optional:"" name:"target" help:"Scenario files, folders, or names of systems. Default: the folder 'scenarios'."`
 	Match    string   `name:"run" help:"Only variants whose SYSTEM/NAME matches this regular expression." placeholder:"REGEX"`
 	Tag      []string `help:"Only scenarios with one of these tags, and the variants that they catch." placeholder:"TAG"`
-	Full     bool     `help:"Run all scenarios against each variant, not only those that it names. This finds every check that catches it, and needless entries in unfailed.yaml."`
+	Full     bool     `help:"Run all scenarios against each variant, not only those that it names. This finds every check that catches it, and excuses in unfailed.yaml that are not needed."`
 	Parallel int      `help:"Run N scenarios at once. Default: two for each CPU core." placeholder:"N"`
 	Out      string   `help:"Also write the table to variants.html in this folder." placeholder:"DIR" type:"path"`
 }
@@ -80,7 +80,7 @@ func writePage(path string, page mutation.Page) (err error) {
 // such a scenario proves nothing by failing against a variant.
 func (r *variantsRun) addCleanRun(run mutation.Run) {
 	r.clean = r.clean.Plus(report.Count(run.Result))
-	r.coverage.Add(run, mutation.Clean, true)
+	r.coverage.Add(run, mutation.Clean, true) // true: the scenario was written for the clean build
 	if run.Result.Skipped != "" {
 		r.skipped++
 		fmt.Printf("skip %s: %s\n", run.Result.Scenario, run.Result.Skipped)

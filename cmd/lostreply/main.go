@@ -68,6 +68,7 @@ func commandName() string {
 }
 
 func main() {
+	// lostreply starts its own binary again, as the keeper and as the spawner. In those processes, these never return.
 	process.KeeperMain()
 	network.SpawnerMain()
 	if os.Getenv("CI") != "" {

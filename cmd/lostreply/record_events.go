@@ -29,8 +29,8 @@ func fixedTextOf(statement postgres.Statement) fixedText {
 	return strings.Split(statement.Shape(), "?")
 }
 
-// eventsBlock writes an `events:` block for system.yaml, which gives each statement a name. An entry finds its
-// statement by the label. If several statements have the same label, it finds it by a piece of the text.
+// eventsBlock writes an `events:` block for system.yaml, which gives each statement a name. Its lines match by
+// `label`, or by `contains` if several statements have the same label.
 func eventsBlock(system *scenario.System, sent []sentStatement) string {
 	groups := groupStatements(sent)
 	if len(groups) == 0 {

@@ -12,8 +12,10 @@ import (
 )
 
 // applyVariant checks --parallel and --variant. It fails if a system does not have the variant, or if a mutation does
-// not fit the source. With --variant, it removes the copies of scenarios that must fail against a variant of their own
-// (see Scenario.MustFail).
+// not fit the source.
+//
+// A scenario that a variant lists under `fails` is loaded twice: as it is, and as a copy that runs against that variant
+// (see Scenario.MustFail). With --variant, all scenarios run against the chosen variant, so these copies are removed.
 func (f *runFlags) applyVariant(chosen *selected) error {
 	if err := checkParallel(f.Parallel); err != nil {
 		return err

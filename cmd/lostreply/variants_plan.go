@@ -20,7 +20,7 @@ type variantsPlan struct {
 	variants []mutation.Variant
 	runs     [][]mutation.Run             // by variant
 	clean    []mutation.Run               // without a variant
-	controls []mutation.Run               // negative controls, run without their bug: their checks should then fail
+	controls []mutation.Run               // negative controls, run without their bug: they should miss the damage, and fail
 	excuses  map[string][]scenario.Excuse // by system
 	// complete is true if neither --run nor a scenario file narrows the choice. Then each check of the chosen scenarios
 	// must fail against some variant, or have an excuse.

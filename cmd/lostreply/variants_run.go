@@ -84,7 +84,7 @@ func (r *variantsRun) collect(ctx context.Context, batches []*batch) error {
 			}
 		default:
 			for _, run := range b.runs {
-				r.coverage.Add(run, mutation.Clean, false)
+				r.coverage.Add(run, mutation.Clean, false) // false: a negative control was written for its variant
 			}
 		}
 		b.runs = nil // free the memory of their histories
@@ -96,7 +96,7 @@ func (r *variantsRun) addVariant(v mutation.Variant, b *batch) error {
 	row := mutation.Judge(v, b.runs, &r.coverage, b.buildErr)
 	row.Took += b.buildTime
 	for _, run := range b.runs {
-		r.coverage.Add(run, v.Label(), run.IsControl)
+		r.coverage.Add(run, v.Label(), run.IsControl) // only its negative control was written for this variant
 	}
 	r.rows = append(r.rows, row)
 	r.tally[row.Verdict]++

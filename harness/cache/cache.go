@@ -1,5 +1,5 @@
 // Package cache manages the folder that keeps expensive files between runs: PostgreSQL, prepared data directories,
-// built programs and installed packages. Each is an entry in a folder of the cache, such as bin/…. Other packages make
+// built programs and installed packages. Each of these is an entry, at the path KIND/NAME. Other packages make
 // and use the entries. This one keeps the cache private and small.
 package cache
 

@@ -36,7 +36,8 @@ const (
 	// as `wait` don't see its end until it is released.
 	ExitName = "exit"
 	// CommitName is the name of a COMMIT statement in PostgreSQL. The COMMIT of a transaction that only read doesn't get
-	// this name: ORMs send many of those, and `commit#1` should be the first one that saves something.
+	// this name: ORMs send many of those, and `commit#1` should be the first one that saves something. If a
+	// transaction tried to write but matched no row, its COMMIT has this name but no number: see Event.EmptyWrite.
 	CommitName = "commit"
 )
 

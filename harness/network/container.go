@@ -56,7 +56,7 @@ func OpenContainer(tlsConfig *tls.Config) (*Container, error) {
 		err = os.WriteFile(resolverFile, []byte("nameserver 127.0.0.1\n"), 0o644)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("this container lets only root create private networks: start it with "+
+		return nil, fmt.Errorf("lostreply must be root to redirect connections in this container: start it with "+
 			"`--user root` (%w)", err)
 	}
 	go c.serveDNS()

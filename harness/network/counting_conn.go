@@ -10,7 +10,7 @@ import (
 )
 
 // CountingConn is a connection that counts what is read from it. Its reader must handle everything that it has read
-// before it reads again. So the connection knows whether everything has been handled.
+// before it reads again. So each Read confirms that the earlier bytes have been handled.
 type CountingConn struct {
 	net.Conn
 	Total         *atomic.Uint64 // counts the bytes of several connections

@@ -23,8 +23,8 @@ func newNameServer(base [4]byte) *nameServer {
 	return &nameServer{base: base, byName: map[string]netip.Addr{}, byAddress: map[netip.Addr]string{}}
 }
 
-// hostAddress is the address of the program's own machine. Its range is for tests of networks (RFC 2544), so no program
-// expects another machine there.
+// hostAddress is the made-up address of the machine that a program sees in its private network. Its range is for tests
+// of networks (RFC 2544), so no program expects another machine there.
 var hostAddress = [4]byte{198, 18, 0, 1}
 
 // addressOf is the address of a name. No other name has it.

@@ -6,8 +6,8 @@
 //   - Guest (container.go) is for a container that allows no namespaces, and has no connection to the outside.
 //   - Shared (below) is the machine's own network, if neither is possible.
 //
-// The spawner makes the private networks. spawner.go sends it requests, and spawner_process.go carries them out, with
-// net_namespace.go, nftables.go, cover.go, pid_namespace.go and intercept_listen.go.
+// A separate process, the spawner, makes the private networks. spawner.go is its client, and spawner_process.go its
+// main loop. It uses net_namespace.go, nftables.go, cover.go, pid_namespace.go and intercept_listen.go.
 //
 // stream.go, counting_conn.go and peer_connection.go have helpers for proxies.
 package network

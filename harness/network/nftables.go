@@ -34,8 +34,9 @@ func refusedSet() *nftables.Set {
 }
 
 // makeRules redirects every new connection to tproxyPort. On localhost, it does so only for the ports of redirectedSet,
-// and only if the program does not listen there itself. Other localhost ports are refused, and added to refusedSet. In
-// the syntax of nft(8):
+// and only if the program does not listen there itself. Other localhost ports are refused, and added to refusedSet.
+// Only lostreply's own socket is transparent, so `socket transparent 0` means that the program listens. In the syntax
+// of nft(8):
 //
 //	chain arriving {
 //	    type filter hook prerouting priority mangle

@@ -28,8 +28,9 @@ type Maker struct {
 	free            []*netNamespace     // no worker uses them now
 }
 
-// OpenMaker starts a Maker. The covers and the TLS configuration apply to all its networks. If private networks are
-// impossible here, the error says in one line why, and how to allow them.
+// OpenMaker starts a Maker. All its networks get the TLS configuration and the covers: files that replace those of the
+// machine (see cover.go). If private networks are impossible here, the error says in one line why, and how to allow
+// them.
 func OpenMaker(covers []Cover, tlsConfig *tls.Config) (*Maker, error) {
 	spawner, err := startSpawner()
 	if err != nil {
@@ -285,7 +286,7 @@ func (p *Private) ForkExec(path string, args []string, attributes *syscall.ProcA
 	start := program{Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env,
 		InterceptListen: p.onListen != nil, Contained: p.contained}
 	response, files, err := p.maker.spawner.call(spawnerRequest{Op: opStart, Start: start}, attached...)
-	if p.onListen != nil && len(files) == 0 && err == nil { // interceptListen has failed
+	if p.onListen != nil && len(files) == 0 && err == nil { // no file to watch listen(2) with: interceptListen has failed
 		p.onListen(0)
 	}
 	for _, requests := range files {
@@ -295,7 +296,8 @@ func (p *Private) ForkExec(path string, args []string, attributes *syscall.ProcA
 	return response.PID, err
 }
 
-// Refused returns the localhost ports to which the worker tried to connect, and at which nobody has listened so far.
+// Refused returns the localhost ports at which the worker's last attempt to connect found nobody listening. A port that
+// it has returned once stays in the result.
 func (p *Private) Refused() []uint16 {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

@@ -31,7 +31,7 @@ type connection struct {
 	mutex       sync.Mutex // guards protocol and the fields below
 	queue       []pending  // the oldest first
 	queueBuffer []pending  // queue's backing array, reused when queue is empty
-	undelivered int        // the number of requests whose reply the worker does not have yet
+	undelivered int        // the requests in queue, plus those whose reply is buffered but not sent yet
 	subscribed  bool       // the server may push messages without a request
 	// delivered is signalled when the worker has all replies, or will get no more.
 	delivered *sync.Cond
@@ -77,7 +77,7 @@ func (c *connection) serve() {
 		_ = c.client.Close()
 	}
 	<-c.clientDone
-	for _, late := range c.queue { // requests that the gate held until after the server closed
+	for _, late := range c.queue { // added after dropQueue: the gate held them until the server had closed
 		late.decision.ReportTooLate(errConnectionEnded)
 	}
 	_, _ = c.client.Close(), c.server.Close()
@@ -278,7 +278,7 @@ func (c *connection) forwardRaw(s *network.Stream, cause error) error {
 }
 
 // dropQueue tells the gate that the server will send no more replies. The gate counts the missing ones, so that the
-// reply to a retry has the same number as its request. So call it before the worker can notice, and retry.
+// reply to a retry has the same number as its request. So call it before the worker has a chance to retry.
 func (c *connection) dropQueue() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

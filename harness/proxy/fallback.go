@@ -17,7 +17,8 @@ type fallback struct {
 // Server returns "": the server is unknown.
 func (f *fallback) Server() string { return "" }
 
-// Request returns an event only for the first bytes after a reply. Later bytes belong to the same request.
+// Request returns an event for the first bytes of a request. All further bytes belong to that request, until the server
+// replies.
 func (f *fallback) Request(data []byte) (Request, int, error) {
 	switch {
 	case len(data) == 0:

@@ -51,18 +51,19 @@ func (r *heldRequest) Fail(code string) {
 // Blackhole sends nothing more to either side until the worker has ended.
 func (r *heldRequest) Blackhole() {
 	defer r.decision.ReportApplied()
-	r.awaitReplies()
+	r.drop()
 	r.blackholed.Store(true)
 }
 
 // Sever ends the connection. The server has not seen the request.
 func (r *heldRequest) Sever() {
 	defer r.decision.ReportApplied()
-	r.awaitReplies()
+	r.drop()
 	r.sever()
 }
 
-// sever ends the connection. The worker notices once the server has finished.
+// sever ends the connection. It closes the worker's side only after the server has closed its own. By then, the server
+// has carried out all earlier requests, so the worker's retry can't overtake them.
 func (c *connection) sever() {
 	c.blackholed.Store(true)
 	_ = c.server.CloseWrite()
@@ -73,8 +74,9 @@ func (c *connection) sever() {
 	_ = c.client.CloseWrite()
 }
 
-// awaitReplies waits until the worker has the replies to all earlier requests. This keeps runs deterministic.
-func (r *heldRequest) awaitReplies() {
+// drop tells the gate that this request gets no reply. Then it waits until the worker has the replies to all earlier
+// requests, so that the fault loses the same messages in every run.
+func (r *heldRequest) drop() {
 	r.err = r.fromWorker.Flush()
 	r.reportMissingReply(r.numbers)
 	r.mutex.Lock()
@@ -115,7 +117,8 @@ func (r *heldReply) Blackhole() {
 	r.blackholed.Store(true)
 }
 
-// Sever ends the connection. It first waits until the server has handled all requests.
+// Sever ends the connection, in the same order as sever. It can't call sever, which waits for the goroutine that reads
+// the server: that is this goroutine.
 func (r *heldReply) Sever() {
 	defer r.decision.ReportApplied()
 	r.err = r.fromServer.Flush()

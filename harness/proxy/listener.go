@@ -21,7 +21,7 @@ type Config struct {
 	Worker      string
 	Incarnation int
 	Gate        *fault.Gate
-	// Named are the names of events that the scenario uses. A request gets its label as a name only if that is among them.
+	// Named are the names of events that the scenario uses. If a request's label is listed here, its event gets that name.
 	Named []string
 }
 

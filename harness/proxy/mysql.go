@@ -17,7 +17,7 @@ var mysqlGreeting = regexp.MustCompile(`(?s)^..\x00\x00\x0a\d`)
 type mysql struct {
 	label        func(text string) string
 	prepared     map[uint32]string // the labels of prepared statements, by id
-	lastPrepared string            // the label of the statement that was prepared last
+	lastPrepared string            // for an EXECUTE that is sent before the reply to its PREPARE has given the id
 	loggedIn     bool
 	unreadable   error // why nothing more can be read, or nil
 	deprecateEOF bool  // there is no packet between definitions and rows (CLIENT_DEPRECATE_EOF)
@@ -73,8 +73,8 @@ func firstPacket(data []byte) []byte {
 // Server returns MySQL.
 func (*mysql) Server() string { return "MySQL" }
 
-// Request reads a packet. Only one with number 0 is a command. The others continue an earlier round trip, such as the
-// login.
+// Request reads a packet. A packet with the sequence number 0 is a command. Other packets continue an earlier round
+// trip, such as the login.
 func (m *mysql) Request(data []byte) (Request, int, error) {
 	if m.unreadable != nil && len(data) > 0 {
 		return Request{}, 0, m.unreadable
@@ -159,7 +159,7 @@ func (m *mysql) readReplyPacket(packet []byte, req *Request) (reply Reply, last 
 			m.definitionsLeft += m.definitionPackets(int(count))
 		}
 		return reply, m.definitionsLeft == 0
-	case first == okHeader || first == eofHeader || req.NoEvent:
+	case first == okHeader || first == eofHeader || req.NoEvent: // an OK packet; with deprecateEOF, it also ends rows
 		m.inRows = false
 		insertID := body[1+numberSize(body[1:]):] // it follows the count of rows
 		status := insertID[numberSize(insertID)]

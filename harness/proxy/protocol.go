@@ -16,8 +16,9 @@ type Protocol interface {
 	// Reply does the same for the server's data. Req is the request that the server must reply to next, or nil.
 	Reply(data []byte, req *Request) (Reply, int, error)
 	// Failure returns the messages that make a request fail. Code is the `code` or `sqlstate` of the step `fail`. The
-	// worker gets errorReply. The server gets substitute instead of the request, and must reply with one message. If both
-	// are nil, the protocol's errors are not known, and the scenario ends as inconclusive.
+	// worker gets errorReply. The server gets substitute instead of the request, and must reply with one message, which
+	// marks the error's place among the replies. If both are nil, the protocol's errors are not known, and the scenario
+	// ends as inconclusive.
 	Failure(code string, req *Request) (errorReply, substitute []byte)
 }
 
@@ -29,7 +30,7 @@ type Request struct {
 	Story string
 	// Aliases are further names, such as the commands of a transaction.
 	Aliases []string
-	// Peer says that it is a peer call. The other program may never reply.
+	// Peer says that it goes to another of the user's programs. Some such requests never get a reply.
 	Peer bool
 	// Detail is extra text for reports, such as the key.
 	Detail string
@@ -39,7 +40,7 @@ type Request struct {
 	NoEvent bool
 	// Replacement is what the server gets in place of the request; nil for the request itself.
 	Replacement []byte
-	// Blocking says that the server replies only when there is work, so the worker has none now.
+	// Blocking says that the server replies only when it has a job for the worker, as with BLPOP.
 	Blocking bool
 	// Subscribes says that the server sends work without a request from now on.
 	Subscribes bool
@@ -56,7 +57,7 @@ const maxDetail = 100
 type Reply struct {
 	// Pushed says that it belongs to no request, such as a message to a subscriber.
 	Pushed bool
-	// Idle marks a request that did nothing, such as a poll that found no work. The gate doesn't count it.
+	// Idle says that the request did nothing, such as a poll that found no work. The gate doesn't count it.
 	Idle bool
 	// Error is the server's error code. It is empty on success.
 	Error string

@@ -101,7 +101,7 @@ func (r *redis) parseCommand(name string, arguments wordReader) Request {
 		req.Story, req.Polls = "takes work from Redis", true
 	case kind == blocks:
 		req.Story = "asks Redis for work"
-		timeout := first // of BLMPOP and BZMPOP, it is the first word; of all others, the last
+		timeout := first // the timeout is the last argument, except in BLMPOP and BZMPOP, where it is the first
 		for word := first; word != nil && !strings.HasSuffix(name, "mpop"); word = arguments.next() {
 			timeout = word
 		}
@@ -141,8 +141,8 @@ func encodeCommand(words ...string) []byte {
 	return text
 }
 
-// longWait is the shortest timeout at which a blocking command means that the worker has no other work. Celery blocks
-// for a second now and then while it starts.
+// longWait is the shortest timeout at which a blocking command means that the worker has no other work. A shorter wait
+// proves nothing: Celery, for one, waits a second for Redis while it is still starting up.
 const longWait = 3 * time.Second
 
 // isLongTimeout reports whether a command's timeout is long. A timeout of 0 is: Redis then waits forever.
@@ -209,6 +209,7 @@ func (r *redis) Reply(data []byte, req *Request) (Reply, int, error) {
 	case first == '>' || first == '*' && r.isSubscribed():
 		array := wordReader{data[bytes.Index(data, crlf)+len(crlf):]}
 		kind := string(array.next())
+		// The confirmation of a SUBSCRIBE looks like a pushed message, but it is the reply to that request.
 		reply.Pushed = strings.HasSuffix(kind, "message") || first == '>' && (req == nil || kind != req.Label)
 	case first == '-':
 		reply.Error, _, _ = strings.Cut(string(data[1:size-len(crlf)]), " ")

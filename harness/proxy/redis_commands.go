@@ -8,14 +8,15 @@ type commandKind int
 const (
 	_          commandKind = iota
 	noEvent                // it is about the connection or the server
-	reads                  // it changes no data. This includes PUBLISH, which Celery uses for heartbeats.
+	reads                  // it changes no data, so it doesn't count as work
 	writes                 // it changes something
 	pops                   // it takes work if there is any
 	blocks                 // it waits for work, and takes it
 	runsScript             // it runs a script or a function
 )
 
-// commandKinds classifies Redis commands (https://redis.io/docs/latest/commands).
+// commandKinds classifies Redis commands (https://redis.io/docs/latest/commands). PUBLISH counts as a read on purpose:
+// Celery sends its heartbeats with it, and would otherwise never seem to be at rest.
 var commandKinds = indexByCommand(map[commandKind]string{
 	noEvent: `acl asking auth client cluster command config debug discard echo function hello info latency memory module
 		monitor multi ping psync quit readonly readwrite replconf reset role script select sentinel slowlog time unwatch
