@@ -174,7 +174,7 @@ func printSummary(r try.Report, interrupted bool) {
 		fmt.Printf("   %s %s got a repeat with the same key, and ignored it.\n", times, service)
 	}
 	if mayIgnoreKeys {
-		fmt.Println("   That is \"at least once\". If the real service doesn't honour keys, add --exactly-once")
+		fmt.Println("   That is \"at least once\", and safe if the real service honours keys. If not, add --exactly-once")
 	}
 	if len(r.NotTested) > 0 {
 		fmt.Printf("   Not tested: %s\n", strings.Join(r.NotTested, ", "))

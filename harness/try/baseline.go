@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -64,7 +65,33 @@ func (t *trial) learnBaseline(ctx context.Context) error {
 	if len(t.baseline.expected) == 0 {
 		return needsInputf("two runs of your worker have no result in common, so there is nothing to compare")
 	}
+	if err := t.checkJobSucceeded(); err != nil {
+		return err
+	}
 	return t.saveSystem()
+}
+
+// errorStatus is narrower than failedStatus: "cancelled" or "rejected" may be the very purpose of a job.
+var errorStatus = regexp.MustCompile(`(?i)^(fail|error|dead)`)
+
+// checkJobSucceeded asks for --answer if the job fails without a fault, after a call whose reply the fake made up.
+// Otherwise, every scenario would expect that failure.
+func (t *trial) checkJobSucceeded() error {
+	if len(t.Answers) > 0 { // the user has chosen the replies, and may want the job to fail
+		return nil
+	}
+	for _, each := range t.facts {
+		for _, value := range without(each.values(&t.jobRun), each.values(&t.beforeJobRun)) {
+			status, _ := value.(string)
+			for _, worker := range t.workers() {
+				if advice := t.answerAdvice(&t.jobRun, worker.name); advice != "" && errorStatus.MatchString(status) {
+					return needsInputf("your worker sets %s.%s to %s, although there was no fault.%s",
+						each.table, each.column, status, advice)
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // expectations returns the checks that a run without a fault yields: the count of each call, and each fact.

@@ -143,7 +143,7 @@ func (f plannedFault) String() string {
 		where = f.worker + ", at " + f.label
 	}
 	if f.nth > 1 {
-		where += fmt.Sprintf(" (number %d)", f.nth)
+		where += fmt.Sprintf(" (occurrence %d)", f.nth)
 	}
 	return where + ": " + f.faultText()
 }
