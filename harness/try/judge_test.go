@@ -82,6 +82,10 @@ func TestImmediateRetryIsDetected(t *testing.T) {
 	if lostReply(twice, fails, ordered[0]).isRepeatedAtOnce() {
 		t.Error("it repeats the call after it saved that it failed: want not at once")
 	}
+	afterLease := lostReply(twice, emptyPoll, ordered[0])
+	if afterLease.then.advanceClock = true; afterLease.isRepeatedAtOnce() {
+		t.Error("it repeats the call only when its lease has expired: want not at once")
+	}
 	oneConnection := lostReply(twice, fails, ordered[0])
 	for i := range oneConnection.run.result.History[:3] {
 		oneConnection.run.result.History[i].Session = 7
