@@ -14,5 +14,5 @@
 //  3. Arrive returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
 //  4. That closes Breakpoint.Done, and the scenario goes on.
 //
-// Read event.go, gate.go, breakpoint.go and action.go first. Each other file adds one feature.
+// Read event.go, gate.go, action.go, race.go and breakpoint.go first. Each other file adds one feature.
 package fault

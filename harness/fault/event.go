@@ -36,8 +36,7 @@ const (
 	// as `wait` don't see its end until it is released.
 	ExitName = "exit"
 	// CommitName is the name of a COMMIT statement in PostgreSQL. The COMMIT of a transaction that only read doesn't get
-	// this name: ORMs send many of those, and `commit#1` should be the first one that saves something. If a
-	// transaction tried to write but matched no row, its COMMIT has this name but no number: see Event.EmptyWrite.
+	// this name: ORMs send many of those, and `commit#1` should be the first one that saves something.
 	CommitName = "commit"
 )
 
@@ -85,7 +84,7 @@ type Event struct {
 	//   - the request and the reply of a COMMIT or ROLLBACK whose transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
 	// EmptyWrite is true for an Idle event that tried to write: an UPDATE that matched no row, for example, or the COMMIT
-	// of a transaction with only such writes.
+	// of a transaction with only such writes. It has no number, but it keeps its names, so that a breakpoint can hold it.
 	EmptyWrite bool `json:"empty_write,omitempty"`
 	// InTransaction is true at a query's reply if a transaction is open after it.
 	InTransaction bool `json:"in_transaction,omitempty"`

@@ -5,16 +5,16 @@ import "slices"
 // race is a breakpoint for several identical workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for
 // each worker, in the order of the step. The worker that reaches its address first wins, and is held.
 //
-// The author of a scenario can't know who will win, but wants to write "kill the winner". So from this step on, `a`
-// means the winner. If b wins, the two workers swap names.
+// The author of a scenario can't know who will win, but wants to write "kill the winner". So in later steps, `a` means
+// the winner. If b wins, the two workers swap names. Protocols know nothing of this: they always report the name that a
+// worker had at its start.
 //
-// Protocols know nothing of this: an event always arrives with the name that its worker had at its start. Two places
-// translate that name. They start to do so at different moments, so each has its own table of swaps:
+// Workers don't wait for the scenario, so b may win while an earlier step is still running. The swap therefore has two
+// stages, each with its own table:
 //
-//   - BreakpointSet.Decide translates it to look up a breakpoint. It starts the moment that b wins, because the loser
-//     may reach one of its own breakpoints right after.
-//   - The Gate translates it in the events that it shows to steps. It starts when the `breakpoint` step calls
-//     SwapNames. That can be later, as workers run ahead of the steps, and earlier steps still use the old names.
+//  1. b wins. From now on, the BreakpointSet applies a's breakpoints to b's events, and the other way round. This can't
+//     wait, because the loser may reach its next breakpoint at any time. Steps still see the old names.
+//  2. The scenario gets to the `breakpoint` step, which calls Gate.SwapNames. From now on, steps see the new names.
 type race []Address
 
 func (r race) isWonBy(e Event) bool {
