@@ -109,7 +109,7 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	}
 	var first *Breakpoint
 	for _, address := range e.Addresses() {
-		key := b.swaps.applyToAddress(address)
+		key := b.swaps.applyToAddress(address) // if b has won a race, its events find the breakpoints that were set for a
 		breakpoint := b.byAddress[key]
 		if breakpoint == nil {
 			continue

@@ -76,15 +76,15 @@ type Event struct {
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"-"`
 
-	// Idle means that a Query found or changed nothing, like a poll that finds no job. An idle event has no number.
-	// These events are idle:
+	// Idle means that a Query found or changed nothing, like a poll that finds no job. An idle event may have
+	// Names, but has no number. Usually only the reply is idle, as the request can't show it. These events are idle:
 	//
 	//   - a reply in which PostgreSQL reports 0 rows;
 	//   - the reply to a Redis command that takes a job, such as LPOP, if it got none;
 	//   - the request and the reply of a COMMIT or ROLLBACK whose transaction changed no row.
 	Idle bool `json:"idle,omitempty"`
 	// EmptyWrite is true for an Idle event that tried to write: an UPDATE that matched no row, for example, or the COMMIT
-	// of a transaction with only such writes. It has no number, but it keeps its names, so that a breakpoint can hold it.
+	// of a transaction with only such writes. It is the only kind of idle event that a breakpoint can hold.
 	EmptyWrite bool `json:"empty_write,omitempty"`
 	// InTransaction is true at a query's reply if a transaction is open after it.
 	InTransaction bool `json:"in_transaction,omitempty"`

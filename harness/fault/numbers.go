@@ -62,7 +62,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 // So a breakpoint at reply #1 holds the poll that finds the job. A breakpoint at request #1 holds the 1st poll.
 //
 // A reply can't just copy the number of its request, because polls on two connections may overlap. Below, the first
-// poll that finds a job has request #2. Its reply must still be #1, so replies have a separate counter:
+// poll that finds a job has request #2, as A has not given #1 back yet. Its reply must still be #1, so replies have a
+// separate counter:
 //
 //	poll A     request #1
 //	poll B     request #2

@@ -44,7 +44,7 @@ func (g *Gate) WithCurrentName(e Event) Event {
 	return g.swaps.apply(e)
 }
 
-// swaps maps the name that a worker had at its start to the name that steps use for it now.
+// swaps maps the name that a worker had at its start to its name after the race.
 type swaps map[WorkerID]WorkerID
 
 func (s swaps) add(a, b WorkerID) { s[a], s[b] = b, a }
