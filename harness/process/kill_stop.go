@@ -113,7 +113,8 @@ func continueVforked(members, running []int) (found bool) {
 }
 
 // Continue sends SIGCONT to the whole worker, and returns when every member has continued. It returns
-// ErrAlreadyEnded if the leader has ended. If ctx ends first, the error lists the members that are still stopped.
+// ErrAlreadyEnded if the leader has ended, and fails if no member is stopped. If ctx ends first, the error lists the
+// members that are still stopped.
 func (g *Group) Continue(ctx context.Context) error {
 	g.controlMutex.Lock()
 	defer g.controlMutex.Unlock()
@@ -121,6 +122,9 @@ func (g *Group) Continue(ctx context.Context) error {
 		return g.alreadyEnded("continue")
 	}
 	stopped, err := g.members()
+	if err == nil && !slices.ContainsFunc(stopped, func(pid int) bool { return anyThreadIn('T', pid) }) {
+		return fmt.Errorf("continue %s: it is not stopped, so it may have worked during the pause", g.spec.Name)
+	}
 	if err == nil {
 		g.signal(stopped, unix.SIGCONT)
 		err = clock.Until(ctx, func(context.Context) (bool, error) {
