@@ -103,13 +103,13 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	}
 	if race := b.races[e.WorkerID()]; race != nil {
 		if !race.isWonBy(e) {
-			return nil // until the race is won, we don't know which breakpoints are meant for this worker
+			return nil // a race may swap the workers' names, so we don't know yet which breakpoints are this one's
 		}
 		b.endRace(race, e.WorkerID())
 	}
 	var first *Breakpoint
 	for _, address := range e.Addresses() {
-		key := b.swaps.applyToAddress(address) // if b has won a race, its events find the breakpoints that were set for a
+		key := b.swaps.applyToAddress(address) // the winner of a race gets the breakpoints of the worker listed first
 		breakpoint := b.byAddress[key]
 		if breakpoint == nil {
 			continue

@@ -49,7 +49,7 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// counters number the events of each worker, for each name and phase, from 1.
+// counters number the events of each worker, for each name and phase, from 1. A restart resets them.
 //
 // A scenario must hold the same event in every run, but a worker may poll 3 or 300 times before it finds a job. So idle
 // queries must not count. At a request, we can't know yet whether the query will be idle. So each request takes the
@@ -61,9 +61,8 @@ func (n *Numbers) UnmarshalJSON(text []byte) error {
 //
 // So a breakpoint at reply #1 holds the poll that finds the job. A breakpoint at request #1 holds the 1st poll.
 //
-// A reply can't just copy the number of its request, because polls on two connections may overlap. Below, the first
-// poll that finds a job has request #2, as A has not given #1 back yet. Its reply must still be #1, so replies have a
-// separate counter:
+// A reply can't just copy the number of its request, because polls on two connections may overlap. The first reply
+// with a row must be #1, even if its request was #2. So replies have a separate counter:
 //
 //	poll A     request #1
 //	poll B     request #2

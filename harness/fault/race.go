@@ -10,7 +10,7 @@ import "slices"
 // worker had at its start.
 //
 // Workers don't wait for the scenario, so b may win while an earlier step is still running. The swap therefore has two
-// stages, each with its own table:
+// stages, so the BreakpointSet and the Gate each keep their own swaps:
 //
 //  1. b wins. From now on, the BreakpointSet applies a's breakpoints to b's events, and the other way round. This can't
 //     wait, because the loser may reach its next breakpoint at any time. Steps still see the old names.
