@@ -103,7 +103,7 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 	}
 	if race := b.races[e.WorkerID()]; race != nil {
 		if !race.isWonBy(e) {
-			return nil // a race may swap the workers' names, so we don't know yet which breakpoints are this one's
+			return nil // the race is this worker's first breakpoint: scenario.Plan refuses any before it
 		}
 		b.endRace(race, e.WorkerID())
 	}

@@ -35,8 +35,12 @@ const (
 	// ExitName is the name of a worker's exit. A breakpoint can hold it: the worker's processes are gone, but steps such
 	// as `wait` don't see its end until it is released.
 	ExitName = "exit"
-	// CommitName is the name of a COMMIT statement in PostgreSQL. The COMMIT of a transaction that only read doesn't get
-	// this name: ORMs send many of those, and `commit#1` should be the first one that saves something.
+	// CommitName is the name of a COMMIT statement in PostgreSQL. `commit#1` should be the first COMMIT that saves
+	// something, so there are three cases:
+	//
+	//   - The transaction changed rows: its COMMIT has this name, and a number.
+	//   - It tried to write, but matched no row: its COMMIT has this name, but no number (see Event.EmptyWrite).
+	//   - It only read: its COMMIT has neither.
 	CommitName = "commit"
 )
 

@@ -119,8 +119,8 @@ func (c counters) add(worker WorkerID, numbers Numbers, phase Phase, change int)
 }
 
 // CountMissingReply counts the reply to a query as if it had come. A protocol calls it when no reply event will follow
-// a request: the connection broke, or a fault dropped the request. Otherwise the worker's retry would be request #2,
-// but reply #1. Call it before the worker can retry.
+// a request: the connection broke, or a fault dropped the request. Such a request never gives its number back, so
+// without this call, all later replies would be one number behind their requests. Call it before the worker can retry.
 func (g *Gate) CountMissingReply(worker WorkerID, requestNumbers Numbers) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
