@@ -15,8 +15,18 @@ import (
 // isRepeatedAtOnce reports whether a call or a statement was done twice because it was repeated at once, after a lost
 // reply. That needs a different fix from a worker that records the failure and retries later.
 func (o *outcome) isRepeatedAtOnce() bool {
-	return o.kind == twice && o.steps != nil && !o.kills && !o.twoWorkers && !o.then.advanceClock &&
-		o.isRepeatedNext(o.run.result.History)
+	return o.kind == twice && o.steps != nil && !o.kills && !o.twoWorkers && o.isRepeatedNext(o.run.beforeTimePasses())
+}
+
+// beforeTimePasses returns the events before the scenario first moves the clock.
+func (r *run) beforeTimePasses() []fault.Event {
+	for _, step := range r.result.Steps {
+		if step.Kind == "advance" {
+			isLater := func(e fault.Event) bool { return e.Sequence > step.After }
+			return slices.DeleteFunc(slices.Clone(r.result.History), isLater)
+		}
+	}
+	return r.result.History
 }
 
 // nameQualifier distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and

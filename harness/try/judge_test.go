@@ -8,6 +8,7 @@ import (
 	"lostreply/harness/fault"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
+	"lostreply/harness/story"
 )
 
 // ordered has the events of a worker that sends an order, up to the lost reply.
@@ -83,8 +84,14 @@ func TestImmediateRetryIsDetected(t *testing.T) {
 		t.Error("it repeats the call after it saved that it failed: want not at once")
 	}
 	afterLease := lostReply(twice, emptyPoll, ordered[0])
-	if afterLease.then.advanceClock = true; afterLease.isRepeatedAtOnce() {
+	for i := range afterLease.run.result.History {
+		afterLease.run.result.History[i].Sequence = i + 1
+	}
+	if afterLease.run.result.Steps = []story.Step{{Kind: "advance", After: 3}}; afterLease.isRepeatedAtOnce() {
 		t.Error("it repeats the call only when its lease has expired: want not at once")
+	}
+	if afterLease.run.result.Steps[0].After = 4; !afterLease.isRepeatedAtOnce() {
+		t.Error("it repeats the call before the clock moves: want at once")
 	}
 	oneConnection := lostReply(twice, fails, ordered[0])
 	for i := range oneConnection.run.result.History[:3] {
