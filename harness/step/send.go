@@ -78,7 +78,7 @@ func (s *Send) Plan(p *scenario.Plan) {
 }
 
 // lint warns if this step waits for the reply, and the next step is a breakpoint for the same worker. Breakpoints are
-// set from the start, so the worker may be held before it replies. Then this step would wait in vain.
+// set from the start, so the worker may be held before it replies. Then this step would wait forever.
 func (s *Send) lint(p *scenario.Plan) {
 	steps := p.Scenario.Steps
 	next := slices.IndexFunc(steps, func(each scenario.Step) bool { return each.Action == scenario.Action(s) }) + 1
