@@ -252,10 +252,9 @@ func TestFalseGreensAreProved(t *testing.T) {
 
 func packageFolder(t *testing.T, name string) (string, bool) {
 	t.Helper()
-	for _, parent := range []string{"harness", "harness/network", "harness/proxy", "examples", "."} {
-		folder := filepath.Join(moduleRoot(t), parent, name)
-		if info, err := os.Stat(folder); err == nil && info.IsDir() {
-			return folder, true
+	for _, parent := range []string{"harness", "harness/*", "harness/*/*", "examples", "."} {
+		if files, _ := filepath.Glob(filepath.Join(moduleRoot(t), parent, name, "*.go")); len(files) > 0 {
+			return filepath.Dir(files[0]), true
 		}
 	}
 	return "", false

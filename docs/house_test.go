@@ -21,15 +21,15 @@ var layers = []string{
 	"harness/try",
 	"harness",
 	"harness/step",
-	"harness/fixture",
-	"harness/build harness/database harness/redis harness/mutation harness/proxy/postgres fakes",
+	"harness/run",
+	"harness/variant harness/store harness/database harness/redis harness/proxy/postgres fakes",
 	"harness/proxy",
-	"harness/process harness/cache harness/network",
+	"harness/sandbox harness/cache",
 	"harness/clock harness/report",
-	"harness/scenario harness/check",
-	"harness/picture",
-	"harness/story",
-	"harness/fault harness/yaml harness/upgrade harness/testinput",
+	"harness/check",
+	"harness/scenario",
+	"harness/history",
+	"harness/fault harness/upgrade harness/testinput",
 }
 
 // placeOf returns the layer and package that a folder belongs to.

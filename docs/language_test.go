@@ -15,8 +15,8 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
-	"lostreply/harness/yaml"
 )
 
 // renamed overrides display names. By default they follow the Go name: NamedEvent is "named event".

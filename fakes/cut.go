@@ -2,7 +2,7 @@ package fakes
 
 import (
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // Connection returns the connection of the last call with the given event name, so that a fault can hit it between two

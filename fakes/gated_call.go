@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 )
 

@@ -14,9 +14,9 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // patience is the timeout for every wait. Only a failing test reaches it.

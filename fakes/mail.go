@@ -13,7 +13,7 @@ import (
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 )
 

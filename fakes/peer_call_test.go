@@ -13,7 +13,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // connectToProgram connects worker a to a program served by handler. It returns the worker's end of the connection and

@@ -8,7 +8,7 @@ import (
 	"net/http"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // reply is what the worker gets for a call.

@@ -4,15 +4,15 @@ import (
 	"slices"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/report/story"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
-	"lostreply/harness/story"
 )
 
 // describeStep describes a step for the pictures and stories of the run.
-func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) story.Step {
+func describeStep(fx *run.Fixture, s scenario.Step, r *report.Result) story.Step {
 	storyStep := story.Step{Kind: s.Kind, After: fx.Recorded()}
 	if action, ok := s.Action.(step.WithStoryText); ok {
 		storyStep.Text = action.StoryText()
@@ -46,7 +46,7 @@ func heldEvent(breakpoint *scenario.Breakpoint, r *report.Result) int {
 }
 
 // lastHeldEvent is the sequence number of the worker's last event that is still held; 0 if none is.
-func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
+func lastHeldEvent(fx *run.Fixture, worker string, r *report.Result) int {
 	current, err := fx.Worker(worker)
 	if err != nil {
 		return 0
@@ -66,7 +66,7 @@ func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
 
 // describeWorkers describes each incarnation of each worker. It sorts them in the order in which the steps name them,
 // because the order in which they start can vary.
-func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
+func describeWorkers(fx *run.Fixture, s *scenario.Scenario, keepOutput bool) []report.Worker {
 	var all []report.Worker
 	for _, worker := range fx.Workers() {
 		record := report.Worker{

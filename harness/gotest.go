@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fixture"
-	"lostreply/harness/network"
-	"lostreply/harness/process"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -49,7 +49,7 @@ func Run(t *testing.T, paths ...string) {
 	if err := openProgramFiles(suite.Systems); err != nil {
 		t.Fatal(err)
 	}
-	shared, err := fixture.Open(fixture.Options{
+	shared, err := run.Open(run.Options{
 		Log: func(line string) { t.Log(line) },
 	})
 	if err != nil {

@@ -11,32 +11,32 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
-	"lostreply/harness/yaml"
 )
 
 // Hooks let a caller observe a run. Each may be nil.
 type Hooks struct {
 	// Statement gets each statement that a worker sends.
-	Statement fixture.Observer
+	Statement run.Observer
 	// End runs after the checks under `expect`, and reads from the same snapshot of the databases. It isn't called if a
 	// step or a check could not be judged. If End returns an error, the scenario is inconclusive.
-	End func(ctx context.Context, fx *fixture.Fixture) error
+	End func(ctx context.Context, fx *run.Fixture) error
 }
 
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
 // entry of the result, which is then inconclusive. The scenario is skipped if the machine lacks something
 // that it needs.
-func RunScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenario, hooks Hooks) report.Result {
+func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, hooks Hooks) report.Result {
 	started := clock.Now()
 	r := report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
 		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
 	}
-	var fx *fixture.Fixture
+	var fx *run.Fixture
 	reason, err := shared.WhySkipped(ctx, s)
 	if reason != "" {
 		r.Skipped = reason
@@ -44,7 +44,7 @@ func RunScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenar
 		return r
 	}
 	if err == nil {
-		fx, err = fixture.New(ctx, shared, s, hooks.Statement)
+		fx, err = run.New(ctx, shared, s, hooks.Statement)
 	}
 	if err != nil {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
@@ -65,7 +65,7 @@ func RunScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenar
 
 // executeWithSidecars runs a scenario while its sidecars run. A sidecar that ends early may have caused every failure.
 // So in that case the failures are removed, and the result is inconclusive.
-func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
+func executeWithSidecars(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks) {
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
 		execute(ctx, fx, r, hooks)
@@ -78,7 +78,7 @@ func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Res
 }
 
 // execute runs the steps, waits until the workers are at rest, and runs the final checks.
-func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
+func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks) {
 	s := fx.Scenario()
 	stepsCtx, cancel := fx.UntilInconclusive(ctx)
 	defer cancel()
@@ -110,7 +110,7 @@ func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks H
 var errStopped = errors.New("an expectation could not be judged")
 
 // addGeneralProblems adds what lostreply looks for in every scenario, whatever its checks are.
-func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
+func addGeneralProblems(fx *run.Fixture, r *report.Result) {
 	start := fx.Scenario().At
 	entriesOf := func(failures []check.Line) (entries []report.Entry) {
 		for _, line := range failures {
@@ -154,7 +154,7 @@ func finalChecksStart(steps []scenario.Step) int {
 var waitingSteps = map[string]bool{"await": true, "breakpoint": true, "wait": true}
 
 // runSteps runs steps in order. It stops at the first one that returns an error, and returns false then.
-func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r *report.Result) bool {
+func runSteps(ctx context.Context, fx *run.Fixture, steps []scenario.Step, r *report.Result) bool {
 	for _, s := range steps {
 		r.Steps = append(r.Steps, describeStep(fx, s, r))
 		entries, err := step.Do(ctx, fx, s)
@@ -202,7 +202,7 @@ func isInconclusive(r *report.Result) bool {
 // the error, and are shown below it.
 func inconclusiveEntry(err error, position yaml.Position, causes ...string) report.Entry {
 	entry := report.Entry{Kind: report.Inconclusive, At: fileAndLine(position), Text: err.Error(), Context: causes}
-	if inconclusive, ok := errors.AsType[fixture.Inconclusive](err); ok {
+	if inconclusive, ok := errors.AsType[run.Inconclusive](err); ok {
 		entry.Context = append(causes, inconclusive.Hints...)
 	}
 	if first, rest, found := strings.Cut(entry.Text, "\n"); found {

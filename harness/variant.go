@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"lostreply/harness/build"
 	"lostreply/harness/check"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
+	"lostreply/harness/variant/build"
 )
 
 // invertExpectedFailures turns around the verdict of each check in s.MustFail, which must fail against the scenario's

@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"lostreply/harness/build"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/variant/build"
 )
 
 // lintCommand checks files without running anything.

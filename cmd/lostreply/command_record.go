@@ -7,8 +7,8 @@ import (
 	"os"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -41,7 +41,7 @@ func (c *recordCommand) Run(ctx context.Context) (err error) {
 		}
 		invocations = append(invocations, invocation)
 	}
-	shared, err := fixture.Open(fixture.Options{Parallel: 1, Log: logToStderr})
+	shared, err := run.Open(run.Options{Parallel: 1, Log: logToStderr})
 	if err != nil {
 		return err
 	}

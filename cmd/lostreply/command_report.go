@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"lostreply/harness/bugreport"
 	"lostreply/harness/check"
 	"lostreply/harness/report"
+	"lostreply/harness/report/bugreport"
 	"lostreply/harness/scenario"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try"
 )
@@ -56,7 +56,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	shared, err := fixture.Open(fixture.Options{Log: logToStderr})
+	shared, err := run.Open(run.Options{Log: logToStderr})
 	if err != nil {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"lostreply/harness/check"
-	"lostreply/harness/mutation"
 	"lostreply/harness/report"
+	"lostreply/harness/variant/mutation"
 )
 
 // variantsCommand runs each variant against the scenarios that must catch it.

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // The exit statuses. docs/COMMANDS.md explains them.

@@ -18,10 +18,10 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/fatih/color"
 
-	"lostreply/harness/network"
-	"lostreply/harness/process"
 	"lostreply/harness/report"
-	"lostreply/harness/yaml"
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/process"
+	"lostreply/harness/scenario/yaml"
 )
 
 // commands is the command line: one field for each command. Kong fills in its flags, and calls its method Run.

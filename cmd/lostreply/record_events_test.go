@@ -5,7 +5,7 @@ import (
 
 	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Some drivers inline values into the SQL. The statement's name must not depend on them.

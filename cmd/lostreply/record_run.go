@@ -10,12 +10,12 @@ import (
 
 	"lostreply/harness"
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
-	"lostreply/harness/yaml"
 )
 
 // recording is the result of one recorded run.
@@ -46,7 +46,7 @@ func (c *statementLog) add(database string, statement postgres.Statement) {
 }
 
 // recordScenario runs a scenario and records its events.
-func recordScenario(ctx context.Context, shared *fixture.Shared, s *scenario.Scenario) recording {
+func recordScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario) recording {
 	statements := &statementLog{}
 	r := harness.RunScenario(ctx, shared, s, harness.Hooks{Statement: statements.add})
 	return recording{Result: r, Events: eventsBlock(s.System, statements.sent)}
@@ -103,7 +103,7 @@ func parseValue(kind, text string) yaml.Value {
 // recordSystem runs programs one after the other, and records their events. If invocations is empty, it runs every
 // program that needs no argument. The next program starts when the previous one has ended or is at rest.
 func recordSystem(
-	ctx context.Context, shared *fixture.Shared, system *scenario.System, invocations []invocation, sql []string,
+	ctx context.Context, shared *run.Shared, system *scenario.System, invocations []invocation, sql []string,
 ) recording {
 	var notRun []string
 	if len(invocations) == 0 {

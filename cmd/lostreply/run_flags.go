@@ -12,8 +12,8 @@ import (
 
 	"lostreply/harness"
 	"lostreply/harness/database"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 )
 
 // runFlags are the flags of every command that runs scenarios.
@@ -34,7 +34,7 @@ func (f *runFlags) runScenarios(
 	ctx context.Context, chosen selected, onResult func(report.Result),
 ) (reported int, err error) {
 	parallel := parallelOrDefault(f.Parallel)
-	shared, err := fixture.Open(fixture.Options{
+	shared, err := run.Open(run.Options{
 		Variant: f.Variant, Parallel: parallel, KeepDatabases: f.Keep, SaveResults: f.saveResults,
 		Log: logToStderr,
 	})
@@ -58,7 +58,7 @@ func (f *runFlags) runScenarios(
 }
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.
-func waitForInterrupt(ctx context.Context, shared *fixture.Shared) {
+func waitForInterrupt(ctx context.Context, shared *run.Shared) {
 	kept := shared.KeptDatabases()
 	switch {
 	case len(kept) == 0:

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // selection has the flags and arguments that choose scenarios.

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/bugreport"
+	"lostreply/harness/report/bugreport"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
-	"lostreply/harness/yaml"
 )
 
 // A target is an argument that names scenarios: a file, a folder, or the name of a system.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/build"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/variant/build"
 )
 
 // applyVariant checks --parallel and --variant. It fails if a system does not have the variant, or if a mutation does

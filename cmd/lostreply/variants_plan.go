@@ -8,11 +8,11 @@ import (
 	"regexp"
 	"slices"
 
-	"lostreply/harness/build"
-	"lostreply/harness/mutation"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
-	"lostreply/harness/yaml"
+	"lostreply/harness/variant/build"
+	"lostreply/harness/variant/mutation"
 )
 
 // variantsPlan is everything that the command variants runs.

@@ -12,9 +12,9 @@ import (
 	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/fixture"
-	"lostreply/harness/mutation"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
+	"lostreply/harness/variant/mutation"
 )
 
 // variantsRun collects the results of the command variants.
@@ -40,7 +40,7 @@ type batch struct {
 // run runs all batches on the same servers. It starts them in this order: the clean runs (without a variant), each
 // variant, and the negative controls without their bug.
 func (r *variantsRun) run(ctx context.Context, parallel int) (err error) {
-	shared, err := fixture.Open(fixture.Options{Parallel: parallel, HideFacts: true, Log: logToStderr})
+	shared, err := run.Open(run.Options{Parallel: parallel, HideFacts: true, Log: logToStderr})
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (r *variantsRun) addVariant(v mutation.Variant, b *batch) error {
 }
 
 // startBatches builds as many batches at once as there are cores, and runs each batch when it is built.
-func startBatches(ctx context.Context, shared *fixture.Shared, batches []*batch, parallel int) {
+func startBatches(ctx context.Context, shared *run.Shared, batches []*batch, parallel int) {
 	building := make(chan struct{}, runtime.NumCPU())
 	slots := make(chan struct{}, parallel)
 	for _, b := range batches {
@@ -122,7 +122,7 @@ func startBatches(ctx context.Context, shared *fixture.Shared, batches []*batch,
 	}
 }
 
-func (b *batch) run(ctx context.Context, shared *fixture.Shared, slots chan struct{}) {
+func (b *batch) run(ctx context.Context, shared *run.Shared, slots chan struct{}) {
 	var running sync.WaitGroup
 	for i := range b.runs {
 		slots <- struct{}{}

@@ -3,7 +3,7 @@ package check
 import (
 	"fmt"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Amount is how many are expected: from Min to Max.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Table is the content of a fact, a journal or a file.

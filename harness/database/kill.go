@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/process"
+	"lostreply/harness/sandbox/process"
 )
 
 // serverProcesses returns the pids of the server on a data directory. It takes each process that runsIn finds. But

@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/process"
+	"lostreply/harness/sandbox/process"
 )
 
 const (

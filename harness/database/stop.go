@@ -8,7 +8,7 @@ import (
 	"syscall"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/process"
+	"lostreply/harness/sandbox/process"
 )
 
 // Stop shuts the server down as an administrator would: open transactions are rolled back. If the server does

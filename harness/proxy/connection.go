@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // connection pairs a worker's connection with the proxy's connection to the server.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/process"
 	"lostreply/harness/redis"
+	"lostreply/harness/sandbox/process"
 )
 
 func TestMain(m *testing.M) {

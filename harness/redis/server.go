@@ -16,7 +16,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/process"
+	"lostreply/harness/sandbox/process"
 )
 
 // programs are the servers that understand Redis's protocol and settings, in order of preference.

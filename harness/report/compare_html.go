@@ -14,7 +14,7 @@ import (
 	"slices"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/picture"
+	"lostreply/harness/report/picture"
 )
 
 //go:embed compare.html

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Reporter writes the results of a run in one format.

@@ -15,7 +15,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
 	"lostreply/harness/report"
-	"lostreply/harness/story"
+	"lostreply/harness/report/story"
 )
 
 // TestFormats compares each format with a golden file that has a result of each kind.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/story"
+	"lostreply/harness/report/story"
 )
 
 // annotations writes text that also contains GitHub's workflow commands. GitHub shows each command as an annotation on

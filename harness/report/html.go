@@ -15,7 +15,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/picture"
+	"lostreply/harness/report/picture"
 )
 
 //go:embed page.html

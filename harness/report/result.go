@@ -10,7 +10,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/story"
+	"lostreply/harness/report/story"
 )
 
 // Kind says what an entry of a result is.

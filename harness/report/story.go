@@ -8,8 +8,8 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/picture"
-	"lostreply/harness/story"
+	"lostreply/harness/report/picture"
+	"lostreply/harness/report/story"
 )
 
 // Story is what happened in the run, line by line.

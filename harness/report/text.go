@@ -10,7 +10,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/story"
+	"lostreply/harness/report/story"
 )
 
 type textReport struct {

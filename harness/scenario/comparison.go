@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Subject says what a check looks at.

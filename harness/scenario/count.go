@@ -3,7 +3,7 @@ package scenario
 import (
 	"slices"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // JournalCounts returns the names of a journal's counts, in the order in which reports show them.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // eventNames returns the names of events that the system defines. A breakpoint can also name a label, such as "update

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // matrixPlaceholder is a pattern for ${matrix.NAME}, which a scenario may have in place of any value.

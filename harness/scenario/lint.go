@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Lint returns warnings about what is valid, but probably not meant.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // SystemFile is the name of the file that describes a folder's system.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // scenarioFiles returns the scenario files below a folder, in natural order.

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/upgrade"
-	"lostreply/harness/yaml"
 )
 
 // Upgrade rewrites files that are in an old form. It takes the same paths as Load. It returns a text for each rewritten

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // matrixCase is one combination of a scenario's matrix. Its document has the values in place of the placeholders.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Mutation is an edit of a system's source code that brings a bug back, and the checks that must fail because of it.

@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Names is a list of names. A file may give a single name without a list.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Place is where programs find something: host, host:port, or either of them with /database. In the host, * stands

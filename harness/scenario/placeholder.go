@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // placeholder matches ${NAME}.

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Plan follows the steps of a scenario without running them. Each step reports its mistakes to the plan, and asks

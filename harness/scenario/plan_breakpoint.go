@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Breakpoint is an event that a step holds. All breakpoints are set before the first worker starts.

@@ -2,7 +2,7 @@ package scenario
 
 import (
 	"lostreply/harness/fault"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // ExpectedExit is an error status that a step expects a worker to end with.

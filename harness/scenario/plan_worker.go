@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Worker is what the steps say about one incarnation of a worker.

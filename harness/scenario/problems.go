@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // problemList collects mistakes, so that a user sees all of them at once.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // argumentTypes returns the types that an argument of a program can have.

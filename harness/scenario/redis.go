@@ -3,7 +3,7 @@ package scenario
 import (
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // RedisName is the name by which steps refer to the system's Redis, as if it were a database.

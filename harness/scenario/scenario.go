@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // defaultDeadline is the longest that a step may take if the scenario sets no deadline.

@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Service describes everything that the fake of a service does.

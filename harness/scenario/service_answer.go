@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // The answers that send no reply.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // readyMade has a file for each ready-made service, in the same form as in system.yaml.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"slices"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // ValidateScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // ValidateService returns the mistakes of a service that the decoder can't find.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // expectProblems checks that each problem's message contains the wanted text.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Step is one step of a scenario. Kind is its key in the file, such as "kill", and Action holds the values below

@@ -3,7 +3,7 @@ package scenario
 import (
 	"path/filepath"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // How the databases' clock can run.

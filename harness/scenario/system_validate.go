@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // validate reports the mistakes of a system file that the decoder can't find.

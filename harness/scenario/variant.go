@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Variant is the system with other versions of packages, or with other environment variables. For changed source

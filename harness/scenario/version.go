@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // proseKeys are the keys that don't change what a scenario does or checks.

@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"testing"
 
-	"lostreply/harness/network"
-	"lostreply/harness/process"
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/process"
 )
 
 var update = flag.Bool("update", false, "write the golden files")

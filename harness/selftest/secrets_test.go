@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"lostreply/harness"
-	"lostreply/harness/fixture"
 	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -19,14 +19,14 @@ import (
 const secret = "sk_live-51H8xAbCdEfGh"
 
 // private opens the shared fixture and loads an archive's only scenario. Workers inherit this test's environment.
-func private(t *testing.T, archive, file string) (*fixture.Shared, *scenario.Scenario) {
+func private(t *testing.T, archive, file string) (*run.Shared, *scenario.Scenario) {
 	t.Helper()
 	t.Setenv("STRIPE_SECRET_KEY", secret)
 	suite, err := scenario.Load(step.All(), filepath.Join(unpack(t, archive), file))
 	if err != nil {
 		t.Fatal(err)
 	}
-	in, err := fixture.Open(fixture.Options{
+	in, err := run.Open(run.Options{
 		SaveResults: true, Log: func(line string) { t.Log(line) },
 	})
 	if err != nil {

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Advance moves the clock of one database forward, and Redis's expiry times.
@@ -40,7 +40,7 @@ func (s *Advance) Plan(p *scenario.Plan) {
 
 // Do moves the clock forward, or with Rows, the timestamps back. A worker that filters rows by its own clock would not
 // notice a moved clock. So after a move without Rows, lostreply watches for such workers.
-func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Advance) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	if s.Database.Value == "" || fx.System().MeansRedis(s.Database) {
 		if err := fx.AdvanceRedis(ctx, s.By); err != nil {
 			return nil, err

@@ -8,10 +8,10 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Await waits until a comparison holds. If the deadline passes first, the scenario is inconclusive, and shows the last
@@ -39,7 +39,7 @@ func (s *Await) Plan(p *scenario.Plan) {
 func (s *Await) extraTime() time.Duration { return s.Within }
 
 // Do compares repeatedly until the comparison holds.
-func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Await) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	// Check.Within is set only so that the check reads the current state, not a snapshot: see Check.fresh.
 	step := &Check{At: s.At, Within: fx.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison}
 	if s.Within > 0 {
@@ -76,7 +76,7 @@ func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 		hints = append(hints, check.Explain(line)...)
 	}
 	hints = append(hints, linesOfRunning(fx)...)
-	return nil, fixture.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Hints: hints}
+	return nil, run.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Hints: hints}
 }
 
 // These errors end a wait before its deadline, because nothing can change the result any more.
@@ -87,7 +87,7 @@ var (
 
 // nothingCanChange returns an error if waiting is useless. Either the workers in `subjects` have ended, or all workers
 // have ended and the databases' clock is frozen.
-func nothingCanChange(fx *fixture.Fixture, subjects scenario.Names) error {
+func nothingCanChange(fx *run.Fixture, subjects scenario.Names) error {
 	if haveEnded(fx, subjects) {
 		return errSubjectEnded
 	}
@@ -104,7 +104,7 @@ func nothingCanChange(fx *fixture.Fixture, subjects scenario.Names) error {
 }
 
 // haveEnded returns true if all these workers have ended, so that their output is final. Without names, it is false.
-func haveEnded(fx *fixture.Fixture, names scenario.Names) bool {
+func haveEnded(fx *run.Fixture, names scenario.Names) bool {
 	for _, name := range names {
 		if worker, err := fx.Worker(name.Value); err != nil || !worker.HasEnded() {
 			return false
@@ -114,7 +114,7 @@ func haveEnded(fx *fixture.Fixture, names scenario.Names) bool {
 }
 
 // linesOfRunning returns the last lines of the workers that still run.
-func linesOfRunning(fx *fixture.Fixture) []string {
+func linesOfRunning(fx *run.Fixture) []string {
 	var lines []string
 	for _, worker := range fx.Workers() {
 		if !worker.HasEnded() {

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Breakpoint holds one event of a worker at a phase. The breakpoint is set before the worker starts. The step waits
@@ -94,13 +94,13 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 }
 
 // Do waits until the event is held. Its entry names the event, so a reader sees where the fault came.
-func (s *Breakpoint) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Breakpoint) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	held, err := fx.AwaitBreakpoint(ctx, s.breakpoint)
 	if err != nil {
 		return nil, err
 	}
 	if held.AwaitsSync || held.ErrorCode != s.Fails {
-		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
+		return nil, run.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
 			s.breakpoint.Address, s.describeMismatch(held))}
 	}
 	return []report.Entry{{

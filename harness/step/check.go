@@ -11,10 +11,10 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Check compares a value with an expectation. It gives one `ok` or `FAIL` line, or one for each named column.
@@ -59,7 +59,7 @@ func (s *Check) Plan(p *scenario.Plan) {
 }
 
 // Do compares once, or repeatedly until the comparison holds or Within has passed.
-func (s *Check) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Check) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	compare := evaluate
 	if s.Within > 0 {
 		compare = evaluateWithRetry
@@ -85,7 +85,7 @@ func (s *Check) fresh() bool { return s.Within > 0 }
 
 // evaluateWithRetry evaluates until the check passes or its time runs out. If the time runs out during a read, the
 // previous result counts.
-func evaluateWithRetry(ctx context.Context, fx *fixture.Fixture, step *Check) (latest []check.Line, err error) {
+func evaluateWithRetry(ctx context.Context, fx *run.Fixture, step *Check) (latest []check.Line, err error) {
 	bounded, cancel := clock.WithDeadline(ctx, step.Within)
 	defer cancel()
 	_ = clock.Until(bounded, func(ctx context.Context) (bool, error) {
@@ -105,7 +105,7 @@ func allPass(lines []check.Line) bool {
 	return !slices.ContainsFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
 }
 
-func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
+func lastLinesOf(fx *run.Fixture, names scenario.Names) []string {
 	var lines []string
 	for _, name := range names {
 		if worker, err := fx.Worker(name.Value); err == nil {
@@ -116,7 +116,7 @@ func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
 }
 
 // evaluate reads the subject once, and compares it.
-func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
+func evaluate(ctx context.Context, fx *run.Fixture, step *Check) ([]check.Line, error) {
 	if len(step.Worker) > 0 {
 		return evaluateWorkers(fx, step)
 	}
@@ -156,7 +156,7 @@ func subjectName(subject *scenario.Subject) string {
 }
 
 // readSubject reads a fact, a journal or a file as a table.
-func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Subject, fresh bool) (check.Table, error) {
+func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject, fresh bool) (check.Table, error) {
 	switch {
 	case subject.Fact.Value != "":
 		return fx.Fact(ctx, subject.Fact.Value, fresh)
@@ -179,7 +179,7 @@ func readFile(path string) (check.Table, error) {
 		return table, nil
 	}
 	if err == nil && !info.Mode().IsRegular() { // reading a pipe or a device may never end
-		return table, fixture.Inconclusive{Reason: filepath.Base(path) + " is not a regular file"}
+		return table, run.Inconclusive{Reason: filepath.Base(path) + " is not a regular file"}
 	}
 	var content []byte
 	if err == nil {

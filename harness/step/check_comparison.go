@@ -5,14 +5,14 @@ import (
 	"regexp"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fixture"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an
 // earlier check is missing.
-func comparisonOf(fx *fixture.Fixture, field string, comparison *scenario.Comparison) (check.Comparison, error) {
+func comparisonOf(fx *run.Fixture, field string, comparison *scenario.Comparison) (check.Comparison, error) {
 	switch {
 	case comparison.Rows != nil:
 		rows, _ := comparison.Rows.Data.([]yaml.Value)

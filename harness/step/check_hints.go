@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fixture"
+	"lostreply/harness/run"
 )
 
 // maxRows is how many rows of each fact are shown.
@@ -14,7 +14,7 @@ const maxRows = 5
 
 // allFacts reads all facts, to help explain a failed check. It reads them from the same place as the check: the
 // snapshot, or the database as it is now (fresh). If a fact can't be read, its line says why.
-func allFacts(ctx context.Context, fx *fixture.Fixture, fresh bool) []string {
+func allFacts(ctx context.Context, fx *run.Fixture, fresh bool) []string {
 	var lines, empty []string
 	for _, entry := range fx.System().Facts.Entries {
 		table, err := fx.FactInSavepoint(ctx, entry.Name, fresh)
@@ -49,7 +49,7 @@ func allFacts(ctx context.Context, fx *fixture.Fixture, fresh bool) []string {
 
 // defaultReplies lists the last reply of each fake if system.yaml sets no answer for that call. The check may have
 // failed because the worker needs more than the default.
-func defaultReplies(fx *fixture.Fixture) []string {
+func defaultReplies(fx *run.Fixture) []string {
 	var lines []string
 	for _, service := range fx.System().Services.Entries {
 		journal := fx.Service(service.Name).Journal()

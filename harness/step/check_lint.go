@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // lint warns of three mistakes: a check that also passes on an empty database, one with a placeholder that is never

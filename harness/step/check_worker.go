@@ -6,13 +6,13 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
-	"lostreply/harness/process"
+	"lostreply/harness/run"
+	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 )
 
 // evaluateWorkers checks how workers ended, how many events they had, or what they printed.
-func evaluateWorkers(fx *fixture.Fixture, step *Check) ([]check.Line, error) {
+func evaluateWorkers(fx *run.Fixture, step *Check) ([]check.Line, error) {
 	workers, err := workersNamed(fx, step.Worker)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func evaluateWorkers(fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 }
 
 // countEvents compares the number of a worker's events of one name. Each is counted at its request.
-func countEvents(fx *fixture.Fixture, worker *fixture.Worker, step *Check) check.Line {
+func countEvents(fx *run.Fixture, worker *run.Worker, step *Check) check.Line {
 	event, requests := step.Event.Value, int64(0)
 	for _, e := range fx.History() {
 		if e.Worker == worker.Name && e.Incarnation == worker.Incarnation && e.Phase == fault.Request && e.Has(event) {
@@ -67,7 +67,7 @@ func wantedEnding(ended *scenario.Ended) check.Ending {
 	return check.Ending{Signal: ended.Signal}
 }
 
-func linesOf(workers []*fixture.Worker) []process.Line {
+func linesOf(workers []*run.Worker) []process.Line {
 	var lines []process.Line
 	for _, worker := range workers {
 		lines = append(lines, worker.Lines()...)
@@ -76,7 +76,7 @@ func linesOf(workers []*fixture.Worker) []process.Line {
 }
 
 // checkPrinted checks that a worker has printed a text.
-func checkPrinted(worker *fixture.Worker, text string) check.Line {
+func checkPrinted(worker *run.Worker, text string) check.Line {
 	printed := worker.Lines()
 	line := check.CompareOutput(worker.Name, text, texts(printed))
 	if line.Verdict == check.Pass {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"lostreply/harness/process"
+	"lostreply/harness/sandbox/process"
 )
 
 // stdout and stderr may be read in either order. Checks must not depend on that.

@@ -3,10 +3,10 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Database crashes or restarts the server of a database, or lets its standby take over. No other scenario shares the
@@ -82,7 +82,7 @@ func (s *Database) Plan(p *scenario.Plan) {
 }
 
 // Do closes lostreply's own connections to the server, and then crashes, restarts or replaces it.
-func (s *Database) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Database) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	if fx.System().MeansRedis(s.Name) {
 		if s.Action == "crash" {
 			return nil, fx.Redis().Crash(ctx)

@@ -7,10 +7,10 @@ import (
 	"strconv"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Fail replies to a held request with an error. The other side never gets the request.
@@ -60,7 +60,7 @@ func (s *Fail) isCall(system *scenario.System) bool {
 }
 
 // Do replies with the error.
-func (s *Fail) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Fail) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	return s.apply(ctx, fx, func(held fault.Target) {
 		if s.Status != 0 {
 			held.Fail(strconv.Itoa(int(s.Status)))

@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // HeldEvent names the held event that a step applies to.
@@ -37,7 +37,7 @@ type Fault struct {
 }
 
 // apply applies the fault to the held event, and returns when that is done.
-func (f *Fault) apply(ctx context.Context, fx *fixture.Fixture, do func(fault.Target)) ([]report.Entry, error) {
+func (f *Fault) apply(ctx context.Context, fx *run.Fixture, do func(fault.Target)) ([]report.Entry, error) {
 	return nil, fx.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
 }
 
@@ -72,7 +72,7 @@ func (c *Cut) Plan(p *scenario.Plan) {
 }
 
 // cut applies the fault to the connection, and returns when that is done.
-func (c *Cut) cut(ctx context.Context, fx *fixture.Fixture, do func(fault.Connection)) ([]report.Entry, error) {
+func (c *Cut) cut(ctx context.Context, fx *run.Fixture, do func(fault.Connection)) ([]report.Entry, error) {
 	if c.unused {
 		return nil, fx.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, do)
 	}

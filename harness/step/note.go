@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Note prints a fact that varies from run to run, such as how workers shared the work. It checks nothing.
@@ -29,7 +29,7 @@ func (*Note) Doc() string {
 func (s *Note) Plan(p *scenario.Plan) { p.ValidateFact(s.Fact) }
 
 // Do reads the fact and prints its rows.
-func (s *Note) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Note) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	table, err := fx.Fact(ctx, s.Fact.Value, false)
 	if err != nil {
 		return nil, err

@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Refuse refuses a worker's new connections to a database until an event comes. It also refuses them if the worker is
@@ -90,8 +90,8 @@ func needsDatabase(p *scenario.Plan, event, database string) bool {
 }
 
 // Do begins to refuse connections.
-func (s *Refuse) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	fx.Refuse(fixture.Refusal{
+func (s *Refuse) Do(_ context.Context, fx *run.Fixture) ([]report.Entry, error) {
+	fx.Refuse(run.Refusal{
 		At: s.At, Worker: s.Worker.Value, Database: fx.System().DatabaseOf(s.Database),
 		UntilWorker: s.endingWorker().Value, UntilEvent: s.Until.Event.Value,
 	})

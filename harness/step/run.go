@@ -3,10 +3,10 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Run runs a program until it ends. It fails if the exit status is not Exit, or a text of Prints is missing.
@@ -34,7 +34,7 @@ func (s *Run) Plan(p *scenario.Plan) {
 }
 
 // Do runs the program, once for each worker.
-func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Run) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	started, err := launch(ctx, fx, s.Program, s.As, s.Args)
 	if err != nil {
 		return nil, err

@@ -13,10 +13,10 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Send sends an HTTP request to a worker, such as a webhook, and checks the reply. With As, the step does not wait
@@ -169,7 +169,7 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 }
 
 // Do sends the request, and checks its reply unless the request has a name.
-func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Send) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	worker, err := fx.Worker(s.To.Value)
 	if err != nil {
 		return nil, err
@@ -235,7 +235,7 @@ func (s *Send) request() (*http.Request, error) {
 }
 
 // checkReply waits for the reply, and checks its status and body.
-func (s *Send) checkReply(ctx context.Context, sent *fixture.SentRequest) ([]report.Entry, error) {
+func (s *Send) checkReply(ctx context.Context, sent *run.SentRequest) ([]report.Entry, error) {
 	remedy := "release it or inject a fault first"
 	if s.As.Value == "" {
 		remedy = useAsHint

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -13,7 +13,7 @@ import (
 var skippedFault string
 
 // skipFault releases the events that the fault would have hit.
-func skipFault(ctx context.Context, fx *fixture.Fixture, action scenario.Action) error {
+func skipFault(ctx context.Context, fx *run.Fixture, action scenario.Action) error {
 	switch step := action.(type) {
 	case *Kill, *Stop:
 		worker, err := fx.Worker(step.(WithWorker).TargetWorker())

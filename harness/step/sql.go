@@ -9,10 +9,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // SQL runs statements over a connection of lostreply. A named session has its own connection until the scenario
@@ -36,7 +36,7 @@ func (s *SQL) StoryText() string { return strings.Join(strings.Fields(s.Run), " 
 func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
 
 // Do runs the statements.
-func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *SQL) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	connection, err := fx.Session(ctx, s.Database, s.Session)
 	if err != nil {
 		return nil, err
@@ -48,18 +48,18 @@ func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 	return nil, s.checkRowCount(results)
 }
 
-// inconclusiveSQL returns fixture.Inconclusive if PostgreSQL refused a statement, or if the time ran out.
+// inconclusiveSQL returns run.Inconclusive if PostgreSQL refused a statement, or if the time ran out.
 func inconclusiveSQL(ctx context.Context, err error) error {
 	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return fixture.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)", pgErr.Message, pgErr.Code)}
+		return run.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)", pgErr.Message, pgErr.Code)}
 	}
 	if ctx.Err() != nil {
-		return fixture.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(ctx))}
+		return run.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(ctx))}
 	}
 	return fmt.Errorf("sql: %w", err)
 }
 
-// checkRowCount returns fixture.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
+// checkRowCount returns run.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
 // expected.
 func (s *SQL) checkRowCount(results []*pgconn.Result) error {
 	for _, result := range slices.Backward(results) {
@@ -70,15 +70,15 @@ func (s *SQL) checkRowCount(results []*pgconn.Result) error {
 		rows := tag.RowsAffected()
 		switch {
 		case s.Changes == nil && rows == 0:
-			return fixture.Inconclusive{Reason: fmt.Sprintf(
+			return run.Inconclusive{Reason: fmt.Sprintf(
 				"sql: %s changed no row; if you expect that, add changes: 0", tag)}
 		case s.Changes != nil && rows != int64(*s.Changes):
-			return fixture.Inconclusive{Reason: fmt.Sprintf("sql: %s changed %d rows, not %d", tag, rows, *s.Changes)}
+			return run.Inconclusive{Reason: fmt.Sprintf("sql: %s changed %d rows, not %d", tag, rows, *s.Changes)}
 		}
 		return nil
 	}
 	if s.Changes != nil {
-		return fixture.Inconclusive{Reason: "sql: changes is given, but there is no INSERT, UPDATE or DELETE"}
+		return run.Inconclusive{Reason: "sql: changes is given, but there is no INSERT, UPDATE or DELETE"}
 	}
 	return nil
 }

@@ -5,10 +5,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Start starts one or more workers, and does not wait for their end.
@@ -26,18 +26,18 @@ func (*Start) Doc() string { return "Start a program and go on while it runs." }
 func (s *Start) Plan(p *scenario.Plan) { p.MarkStarted(s.At, s.Program, s.As, s.Args, true) }
 
 // Do starts the workers.
-func (s *Start) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Start) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	_, err := launch(ctx, fx, s.Program, s.As, s.Args)
 	return nil, err
 }
 
 // launch starts a worker for each name, all at once. Without names, the only worker has the program's name.
 func launch(
-	ctx context.Context, fx *fixture.Fixture, program yaml.Text, as scenario.Names,
+	ctx context.Context, fx *run.Fixture, program yaml.Text, as scenario.Names,
 	args yaml.Map[yaml.Value],
-) ([]*fixture.Worker, error) {
+) ([]*run.Worker, error) {
 	names := as.Or(program).Values()
-	started := make([]*fixture.Worker, len(names))
+	started := make([]*run.Worker, len(names))
 	group, ctx := errgroup.WithContext(ctx)
 	for i, name := range names {
 		group.Go(func() (err error) {

@@ -12,10 +12,10 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Step is one kind of step: a struct whose fields are its keys.
@@ -25,9 +25,9 @@ type Step interface {
 	// Plan reports the step's mistakes before anything runs. It also tells the plan what the step needs.
 	Plan(p *scenario.Plan)
 	// Do runs the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not
-	// an error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
+	// an error. If the step proves nothing, the error is run.Inconclusive. Any other error is a problem of
 	// lostreply. The context ends with the step's deadline.
-	Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error)
+	Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error)
 }
 
 // The story of a run uses these methods of the steps that have them.
@@ -80,7 +80,7 @@ func kind[T any, S interface {
 type withExtraTime interface{ extraTime() time.Duration }
 
 // Do runs one step of a scenario within its deadline. See Step for the errors.
-func Do(ctx context.Context, fx *fixture.Fixture, step scenario.Step) ([]report.Entry, error) {
+func Do(ctx context.Context, fx *run.Fixture, step scenario.Step) ([]report.Entry, error) {
 	limit := fx.Scenario().StepTimeout()
 	if action, ok := step.Action.(withExtraTime); ok {
 		limit += action.extraTime()

@@ -1,9 +1,9 @@
 package step
 
 import (
-	"lostreply/harness/fixture"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Target is the worker that a step does something to.
@@ -23,7 +23,7 @@ type Early struct {
 
 // activeWorker returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would
 // prove nothing.
-func (e Early) activeWorker(fx *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
+func (e Early) activeWorker(fx *run.Fixture, name yaml.Text) (*run.Worker, error) {
 	worker, err := fx.Worker(name.Value)
 	if err == nil && !e.Early {
 		err = worker.RequireActivity()
@@ -31,8 +31,8 @@ func (e Early) activeWorker(fx *fixture.Fixture, name yaml.Text) (*fixture.Worke
 	return worker, err
 }
 
-func workersNamed(fx *fixture.Fixture, names scenario.Names) ([]*fixture.Worker, error) {
-	workers := make([]*fixture.Worker, len(names))
+func workersNamed(fx *run.Fixture, names scenario.Names) ([]*run.Worker, error) {
+	workers := make([]*run.Worker, len(names))
 	for i, name := range names {
 		var err error
 		if workers[i], err = fx.Worker(name.Value); err != nil {

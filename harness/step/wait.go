@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Wait waits until workers end, print a line or have nothing more to do, or until a request gets its reply.
@@ -30,7 +30,7 @@ type Wait struct {
 	// then on the worker would only react to the refusal.
 	StopAtUnknownCall bool `key:"-"`
 	// Restless decides whether to give up on workers that never rest; nil for never.
-	Restless *fixture.Restless `key:"-"`
+	Restless *run.Restless `key:"-"`
 	// Until is what to wait for instead of rest; nil to wait for rest.
 	Until *Await `key:"-"`
 
@@ -83,7 +83,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 }
 
 // Do waits for the workers one after the other, or for all of them to come to rest.
-func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Wait) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	if s.send != nil {
 		return s.send.checkReply(ctx, fx.SentRequest(s.Reply.Value))
 	}
@@ -112,7 +112,7 @@ func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 }
 
 // rest waits until all the workers have nothing more to do. A worker that ends with an error meanwhile is a failure.
-func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Wait) rest(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	workers, err := workersNamed(fx, s.Worker)
 	if err != nil {
 		return nil, err
@@ -147,9 +147,9 @@ func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	return entries, err
 }
 
-func awaitLine(ctx context.Context, worker *fixture.Worker, text string) error {
+func awaitLine(ctx context.Context, worker *run.Worker, text string) error {
 	if err := worker.AwaitLine(ctx, text); err != nil {
-		return fixture.Inconclusive{Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err)}
+		return run.Inconclusive{Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err)}
 	}
 	return nil
 }

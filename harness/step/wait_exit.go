@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/yaml"
+	"lostreply/harness/run"
+	"lostreply/harness/scenario/yaml"
 )
 
 // checkExit waits for a worker's end, and returns an entry if the exit status is not the expected one.
-func checkExit(ctx context.Context, worker *fixture.Worker, exit int, at yaml.Position) ([]report.Entry, error) {
+func checkExit(ctx context.Context, worker *run.Worker, exit int, at yaml.Position) ([]report.Entry, error) {
 	worker.Expected = check.Ending{Exit: exit}.String()
 	if err := awaitExit(ctx, worker); err != nil {
 		return nil, err
@@ -25,7 +25,7 @@ func checkExit(ctx context.Context, worker *fixture.Worker, exit int, at yaml.Po
 }
 
 // awaitExit waits until a worker ends, with any status.
-func awaitExit(ctx context.Context, worker *fixture.Worker) error {
+func awaitExit(ctx context.Context, worker *run.Worker) error {
 	select {
 	case <-worker.Done():
 		return nil
@@ -38,13 +38,13 @@ func awaitExit(ctx context.Context, worker *fixture.Worker) error {
 		if worker.OnlyRequestsRemain() {
 			reason += "; its processes did, but its requests have not finished"
 		}
-		return fixture.Inconclusive{Reason: reason, Hints: worker.LastActivity()}
+		return run.Inconclusive{Reason: reason, Hints: worker.LastActivity()}
 	}
 }
 
 // compareEnding compares how a worker ended with what is wanted. A wrapper such as npm can end by a signal while the
 // program that it started goes on, so the line then explains that.
-func compareEnding(worker *fixture.Worker, wanted check.Ending) check.Line {
+func compareEnding(worker *run.Worker, wanted check.Ending) check.Line {
 	line := check.CompareEnding(worker.Name, wanted, ending(worker))
 	if line.Verdict == check.Pass || !worker.HasEnded() {
 		return line
@@ -57,7 +57,7 @@ func compareEnding(worker *fixture.Worker, wanted check.Ending) check.Line {
 }
 
 // ending returns how a worker ended, or nil while it runs.
-func ending(worker *fixture.Worker) *check.Ending {
+func ending(worker *run.Worker) *check.Ending {
 	if !worker.HasEnded() {
 		return nil
 	}

@@ -20,7 +20,7 @@ type baseline struct {
 	commits  int      // how often the --job command committed in its last run
 }
 
-func (t *trial) newBaseline(r *run) baseline {
+func (t *trial) newBaseline(r *observation) baseline {
 	return baseline{t.expectations(r), r.crashed(), r.ended(), r.commits}
 }
 
@@ -38,7 +38,7 @@ func (e *expectation) name() string { return cmp.Or(e.call, e.fact.name) }
 
 // learnBaseline learns how to tell that the work is done: it keeps the values on which two runs agree.
 func (t *trial) learnBaseline(ctx context.Context) error {
-	var repeat run
+	var repeat observation
 	var group sync.WaitGroup
 	group.Go(func() { t.beforeJobRun = t.runWithoutFault(ctx, t.job) })
 	group.Go(func() { repeat = t.runWithoutFault(ctx, t.job, t.workers()...) })
@@ -95,7 +95,7 @@ func (t *trial) checkJobSucceeded() error {
 }
 
 // expectations returns the checks that a run without a fault yields: the count of each call, and each fact.
-func (t *trial) expectations(r *run) []expectation {
+func (t *trial) expectations(r *observation) []expectation {
 	var all []expectation
 	for _, call := range r.callsWithEffect() {
 		if t.heartbeatCalls[call] {

@@ -8,18 +8,18 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
-	"lostreply/harness/story"
 )
 
 // isRepeatedAtOnce reports whether a call or a statement was done twice because it was repeated at once, after a lost
 // reply. That needs a different fix from a worker that records the failure and retries later.
 func (o *outcome) isRepeatedAtOnce() bool {
-	return o.kind == twice && o.steps != nil && !o.kills && !o.twoWorkers && o.isRepeatedNext(o.run.beforeTimePasses())
+	return o.kind == twice && o.steps != nil && !o.kills && !o.twoWorkers && o.isRepeatedNext(o.observation.beforeTimePasses())
 }
 
 // beforeTimePasses returns the events before the scenario first moves the clock.
-func (r *run) beforeTimePasses() []fault.Event {
+func (r *observation) beforeTimePasses() []fault.Event {
 	for _, step := range r.result.Steps {
 		if step.Kind == "advance" {
 			isLater := func(e fault.Event) bool { return e.Sequence > step.After }
@@ -47,7 +47,7 @@ var numberOrID = regexp.MustCompile(`[0-9a-fA-F-]*\d[0-9a-fA-F-]*`)
 // findingKey is the same for outcomes that are reported as one. Two different start-up errors are two findings.
 func (o *outcome) findingKey() string {
 	reason := ""
-	for _, worker := range o.run.result.Workers {
+	for _, worker := range o.observation.result.Workers {
 		if o.kind == wontStart && slices.Contains(o.broken, worker.Name) {
 			reason = numberOrID.ReplaceAllString(worker.ExitReason(), "")
 		}
@@ -138,7 +138,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "the " + job + " is marked before the work is done, and nothing picks it up if the worker dies",
 			"find jobs that stay in this state too long, and retry them if that is safe"
 	}
-	accepted := o.run.accepted(o.subject)
+	accepted := o.observation.accepted(o.subject)
 	if o.kind != twice || len(accepted) < 2 {
 		return "", ""
 	}
@@ -172,7 +172,7 @@ func (t *trial) isStuckMidway(o *outcome) bool {
 		known := append(f.values(&t.beforeJobRun), f.values(&t.jobRun)...)
 		isJobState := f.table == t.jobTable || t.jobNoun == "run" && statusColumn.MatchString(f.column)
 		return f.name == o.subject && isJobState && f.column != "" &&
-			len(without(distinct(f.values(&o.run)), known)) > 0
+			len(without(distinct(f.values(&o.observation)), known)) > 0
 	})
 }
 

@@ -7,7 +7,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/fault"
 	"lostreply/harness/scenario"
-	"lostreply/harness/yaml"
+	"lostreply/harness/scenario/yaml"
 )
 
 // The worker marks an order, then sends a mail through a service with no built-in fake.
@@ -37,7 +37,7 @@ func TestWhy(t *testing.T) {
 	} {
 		o := &outcome{plannedFault: each.plannedFault, verdict: verdict{kind: each.kind, subject: "mail.send"}}
 		if each.kind == twice {
-			o.run.calls = map[string][]fakes.Record{"mail": {
+			o.observation.calls = map[string][]fakes.Record{"mail": {
 				{Call: "send", Accepted: true, Worker: "w"}, {Call: "send", Accepted: true, Worker: each.second},
 			}}
 		}

@@ -40,7 +40,7 @@ func (f fact) sql() string {
 }
 
 // values are what the fact shows after a run, sorted as text.
-func (f fact) values(r *run) []any {
+func (f fact) values(r *observation) []any {
 	table := r.tables[f.table]
 	if f.table == "" {
 		return []any{int64(len(tablesOf(r.columns)))}
@@ -58,14 +58,14 @@ func (f fact) values(r *run) []any {
 }
 
 // changes reports whether the workers change what the fact shows, and in the same way in two runs.
-func (f fact) changes(before, after, repeat *run) bool {
+func (f fact) changes(before, after, repeat *observation) bool {
 	return !same(f.values(before), f.values(after)) && same(f.values(after), f.values(repeat))
 }
 
 // onlyRecordsStarts reports whether a fact shows only that workers have started. Its table gains rows even without a
 // job, so the number of rows says nothing about the job. A column says something only if the job changes which values
 // occur in it.
-func (f fact) onlyRecordsStarts(before, noJobRun, jobRun *run) bool {
+func (f fact) onlyRecordsStarts(before, noJobRun, jobRun *observation) bool {
 	added := len(noJobRun.tables[f.table].Rows) > len(before.tables[f.table].Rows)
 	return added && (f.column == "" || same(distinct(f.values(noJobRun)), distinct(f.values(jobRun))))
 }
@@ -131,7 +131,7 @@ var camelHump = regexp.MustCompile(`([a-z])([A-Z])`)
 
 // factsOf returns the facts that tell whether the work was done: each column that the workers change in the same way in
 // two runs, and the number of rows of each table in which they add or remove some.
-func factsOf(before, after, repeat *run) []fact {
+func factsOf(before, after, repeat *observation) []fact {
 	var facts []fact
 	if len(tablesOf(before.columns)) < len(tablesOf(after.columns)) {
 		facts = append(facts, fact{name: "tables"})
@@ -183,7 +183,7 @@ func nameFrom(text, separator string) string {
 }
 
 // containIDs reports whether values hold ids that a service gave. After a retry, the ids may differ.
-func containIDs(r *run, values []any) bool {
+func containIDs(r *observation, values []any) bool {
 	for _, calls := range r.calls {
 		for _, record := range calls {
 			for _, value := range values {

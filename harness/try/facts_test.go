@@ -8,12 +8,12 @@ import (
 
 func TestWorkerRegistryTableIsIgnored(t *testing.T) {
 	t.Parallel()
-	with := func(states ...any) *run {
+	with := func(states ...any) *observation {
 		rows := make([][]any, len(states))
 		for i, state := range states {
 			rows[i] = []any{state}
 		}
-		return &run{tables: map[string]check.Table{"starts": {Columns: []string{"active"}, Rows: rows}}}
+		return &observation{tables: map[string]check.Table{"starts": {Columns: []string{"active"}, Rows: rows}}}
 	}
 	number, active := fact{table: "starts"}, fact{table: "starts", column: "active"}
 	if started := with(true); !number.onlyRecordsStarts(with(), started, started) ||

@@ -10,7 +10,7 @@ import (
 
 // heartbeats returns the queries and calls of a run without a job, by workerAndLabel. It leaves out SELECTs, commits
 // and idle queries.
-func (r *run) heartbeats() map[string]bool {
+func (r *observation) heartbeats() map[string]bool {
 	found := map[string]bool{}
 	for _, e := range r.result.History {
 		done := e.Phase == fault.Reply && e.Kind != fault.Exit && !e.Idle
@@ -29,7 +29,7 @@ func workerAndLabel(e fault.Event) string { return e.Worker + " " + e.Label }
 // heartbeats. Then a new run is made, in which a second worker starts when the jobs are done. noJobRun gets a history
 // of two parts: the first run up to its first poll, and the new run from the second worker's start on. beforeNoJobRun
 // becomes the first run, which has done these jobs.
-func (t *trial) learnHeartbeats(ctx context.Context, first run) {
+func (t *trial) learnHeartbeats(ctx context.Context, first observation) {
 	t.noJobRun = first
 	table := first.seededTable(&t.beforeNoJobRun)
 	if table == "" {
@@ -56,7 +56,7 @@ func (t *trial) learnHeartbeats(ctx context.Context, first run) {
 }
 
 // seededTable is the table in which the setup has left jobs that this run has worked on; empty if there is none.
-func (r *run) seededTable(before *run) string {
+func (r *observation) seededTable(before *observation) string {
 	if tables := r.polledTables(); len(tables) > 0 {
 		if len(before.tables[tables[0]].Rows) > 0 && len(r.callsWithEffect()) > 0 || r.changedRows(before, tables[0]) > 0 {
 			return tables[0]
@@ -71,7 +71,7 @@ func (r *run) seededTable(before *run) string {
 }
 
 // changedRows counts the rows that a table had before, and that were changed or removed.
-func (r *run) changedRows(before *run, table string) int {
+func (r *observation) changedRows(before *observation, table string) int {
 	count := 0
 	for _, old := range before.tables[table].Rows {
 		if !slices.ContainsFunc(r.tables[table].Rows, func(row []any) bool { return same(old, row) }) {
@@ -83,7 +83,7 @@ func (r *run) changedRows(before *run, table string) int {
 
 // checkSeededJobs rejects a cron job that does only some of the setup's jobs in each run. After a crash and a restart,
 // it would do the next ones, which looks like duplicate work.
-func (t *trial) checkSeededJobs(ctx context.Context, first *run) error {
+func (t *trial) checkSeededJobs(ctx context.Context, first *observation) error {
 	table := first.seededTable(&t.beforeNoJobRun)
 	if table == "" || !first.ranOnce() {
 		return nil

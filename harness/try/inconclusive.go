@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"lostreply/fakes"
-	"lostreply/harness/process"
 	"lostreply/harness/report"
+	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 )
 
@@ -20,7 +20,7 @@ import (
 func inconclusiveBecause(reason string) verdict { return verdict{kind: inconclusive, reason: reason} }
 
 // whyUnfinished says why a run's final state proves nothing; empty if the programs came to rest.
-func (r *run) whyUnfinished() string {
+func (r *observation) whyUnfinished() string {
 	for _, entry := range r.result.Entries {
 		if entry.Kind == report.Inconclusive && !strings.Contains(entry.Text, process.EndedByItself) {
 			return entry.Text
@@ -32,7 +32,7 @@ func (r *run) whyUnfinished() string {
 // guessedReply looks for a read with which the worker may ask a service whether the work is already done. The fake had
 // to guess the reply, and the worker may have acted on the guess. A read counts if the baseline does not have it, or if
 // it is about `subject`, the call that went wrong. The result is advice for the user; empty if there is no such read.
-func (t *trial) guessedReply(r *run, subject string) string {
+func (t *trial) guessedReply(r *observation, subject string) string {
 	subjectService, call, _ := strings.Cut(subject, ".")
 	for _, service := range slices.Sorted(maps.Keys(r.calls)) {
 		for _, record := range r.calls[service] {

@@ -27,7 +27,7 @@ func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 		"a service that we know all": {"stripe", "/v1/cards", map[string]any{"customer": "cus_17"}, false},
 	} {
 		get := fakes.Record{Kind: fakes.ReadRecord, Method: "GET", Path: each.path, Fields: each.asked}
-		r := run{calls: map[string][]fakes.Record{each.service: {get, post, get, post}}}
+		r := observation{calls: map[string][]fakes.Record{each.service: {get, post, get, post}}}
 		shop := &trial{loaded: &scenario.System{}, jobRun: r}
 		reason := shop.guessedReply(&r, each.service+".email")
 		if (reason != "") != each.inconclusive {

@@ -96,7 +96,7 @@ func (t *trial) attempt(ctx context.Context, f plannedFault, then followUp) (*ou
 			return o, nil
 		case o.hasWorkLeft() && !then.advanceClock: // expireLeases goes on from here
 			return o, nil
-		case o.hasWorkLeft() && t.mayStillWork(&o.run):
+		case o.hasWorkLeft() && t.mayStillWork(&o.observation):
 			if then.newWorker {
 				then.awaited = o.subject
 				t.timerNotice.Do(func() {
@@ -123,7 +123,7 @@ func (t *trial) attempt(ctx context.Context, f plannedFault, then followUp) (*ou
 // cause of the crash: see brokenBy.
 func (o *outcome) mustRestart() bool {
 	switch {
-	case !slices.Contains(o.run.crashed(), o.worker) || !o.reached() || o.then.restarts == maxRestarts:
+	case !slices.Contains(o.observation.crashed(), o.worker) || !o.reached() || o.then.restarts == maxRestarts:
 		return false
 	case o.then.restarts == 0 && !o.kills:
 		return true
@@ -145,7 +145,7 @@ func (t *trial) attemptOnce(ctx context.Context, f plannedFault, then followUp) 
 		o.baseline, err = t.baselineWith(ctx, with)
 		return err
 	})
-	group.Go(func() (err error) { o.run, err = t.runFault(groupCtx, f, then); return err })
+	group.Go(func() (err error) { o.observation, err = t.runFault(groupCtx, f, then); return err })
 	err := group.Wait()
 	if f.twoWorkers && errors.As(err, new(NeedsInput)) { // the second worker may wait for the first one's lock
 		o.verdict = inconclusiveBecause("a second worker never comes to rest, even without a fault")
@@ -165,7 +165,7 @@ func (t *trial) attemptOnce(ctx context.Context, f plannedFault, then followUp) 
 // either before or after the work is done.
 func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
 	crashesAnyway := func(name string) bool { return slices.Contains(o.baseline.crashed, name) }
-	crashed := slices.DeleteFunc(o.run.crashed(), crashesAnyway)
+	crashed := slices.DeleteFunc(o.observation.crashed(), crashesAnyway)
 	if len(crashed) == 0 {
 		return nil, nil
 	}

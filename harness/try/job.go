@@ -38,7 +38,7 @@ func (t *trial) parseJob(text string) {
 
 // findJob finds out what the worker polls. If it is a table, the job is a new row in it. If it is a service, the fake's
 // answer contains the job.
-func (t *trial) findJob(first *run) error {
+func (t *trial) findJob(first *observation) error {
 	poll, service := first.polledCall()
 	if poll != "" && first.getsWorkFrom(poll) {
 		t.jobNoun = rowNoun(poll[strings.LastIndex(poll, "/")+1:])
@@ -85,7 +85,7 @@ var queues = []struct{ schema, job, table, column string }{
 }
 
 // jobFlagFor is the --job that adds a job to a table of a library; empty for any other table.
-func (r *run) jobFlagFor(table string) string {
+func (r *observation) jobFlagFor(table string) string {
 	for _, queue := range queues {
 		if !strings.HasPrefix(strings.ReplaceAll(table, `"`, ""), queue.schema) {
 			continue

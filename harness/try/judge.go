@@ -42,8 +42,8 @@ func (v verdict) cause() string { return fmt.Sprint(v.kind, " ", v.subject) }
 // outcome is a run with a fault, and its verdict.
 type outcome struct {
 	plannedFault
-	then followUp
-	run  run
+	then        followUp
+	observation observation
 	verdict
 	baseline baseline // the same run without the fault
 	broken   []string // workers that ended with an error because of the fault
@@ -52,13 +52,13 @@ type outcome struct {
 // judge returns the verdict of a fault. Each rule overrides those above it. beforeAdvance holds the baseline's
 // expectations before time has passed.
 func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
-	v := t.compare(&o.run, o.event, o.baseline.expected)
+	v := t.compare(&o.observation, o.event, o.baseline.expected)
 	// When the clock moves, the baseline's workers may clean up finished jobs. After a fault, the job may finish too
 	// late for that cleanup. So the state from before the clock moved is correct, too.
-	if t.compare(&o.run, o.event, beforeAdvance).kind == noProblem {
+	if t.compare(&o.observation, o.event, beforeAdvance).kind == noProblem {
 		v = verdict{}
 	}
-	if why := o.run.whyUnfinished(); why != "" {
+	if why := o.observation.whyUnfinished(); why != "" {
 		v = inconclusiveBecause(why)
 	}
 	if o.doesHang() {
@@ -68,7 +68,7 @@ func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 		v = verdict{kind: wontStart, summary: "every later start fails with an error"}
 	}
 	if v.kind != noProblem && v.kind != inconclusive {
-		if why := t.guessedReply(&o.run, v.subject); why != "" {
+		if why := t.guessedReply(&o.observation, v.subject); why != "" {
 			v = inconclusiveBecause(why)
 		}
 	}
@@ -77,7 +77,7 @@ func (t *trial) judge(o *outcome, beforeAdvance []expectation) verdict {
 
 // compare says how a run differs from what is expected. It looks for a call that was made too often, then for a fact
 // that differs, and then for a missing call. `faulted` names the event that got the fault.
-func (t *trial) compare(r *run, faulted string, expected []expectation) verdict {
+func (t *trial) compare(r *observation, faulted string, expected []expectation) verdict {
 	var missing expectation
 	faultedTookEffect := false
 	for _, each := range expected {
@@ -137,7 +137,7 @@ func (t *trial) callSummary(e expectation, got string) string {
 }
 
 // compareCount judges a wrong number of rows, tables or items.
-func (t *trial) compareCount(r *run, e expectation) (kind, string) {
+func (t *trial) compareCount(r *observation, e expectation) (kind, string) {
 	f := e.fact
 	before, got, want := countOf(f.values(&t.beforeJobRun)), countOf(f.values(r)), countOf(e.wantValues)
 	noun := "row"
@@ -164,7 +164,7 @@ func (t *trial) compareCount(r *run, e expectation) (kind, string) {
 var failedStatus = regexp.MustCompile(`(?i)fail|error|dead|cancel|abandon|reject|discard`)
 
 // compareColumn judges wrong values in a column.
-func (t *trial) compareColumn(r *run, e expectation, mayGiveUp bool) (kind, string) {
+func (t *trial) compareColumn(r *observation, e expectation, mayGiveUp bool) (kind, string) {
 	f, got := e.fact, e.fact.values(r)
 	text := check.Text(got)
 	if wrong := without(got, e.wantValues); len(wrong) == 1 {
@@ -206,13 +206,13 @@ func (o *outcome) doesHang() bool {
 	if !slices.Contains(o.baseline.ended, o.worker) || o.kills || o.twoWorkers || o.lateCommit || !o.reached() {
 		return false
 	}
-	for _, worker := range o.run.result.Workers {
+	for _, worker := range o.observation.result.Workers {
 		if worker.Name == o.worker && (worker.Ending != "" || worker.Incarnation > 1) {
 			return false
 		}
 	}
 	requests := map[string]fault.Event{} // by label
-	for _, e := range o.eventsAfter(o.run.result.History) {
+	for _, e := range o.eventsAfter(o.observation.result.History) {
 		switch {
 		case e.Kind == fault.Exit: // lostreply ended it, after the checks
 		case e.Phase == fault.Request:
@@ -226,20 +226,20 @@ func (o *outcome) doesHang() bool {
 
 // reached reports whether the fault took place.
 func (o *outcome) reached() bool {
-	return o.lateCommit || slices.ContainsFunc(o.run.result.Entries, func(e report.Entry) bool {
+	return o.lateCommit || slices.ContainsFunc(o.observation.result.Entries, func(e report.Entry) bool {
 		return e.Kind == report.Held
 	})
 }
 
 // calledAny reports whether a run made any expected call.
-func (t *trial) calledAny(r *run) bool {
+func (t *trial) calledAny(r *observation) bool {
 	return slices.ContainsFunc(t.baseline.expected, func(e expectation) bool {
 		return e.call != "" && r.effects(e.call) > 0
 	})
 }
 
 // effectSummary describes what reached a service, such as 1 charge.
-func (t *trial) effectSummary(r *run) string {
+func (t *trial) effectSummary(r *observation) string {
 	for _, each := range t.baseline.expected {
 		if each.call != "" {
 			return counted(r.effects(each.call), t.callNoun(each.call)) + " arrived"

@@ -7,8 +7,8 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
 	"lostreply/harness/report"
+	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
-	"lostreply/harness/story"
 )
 
 // ordered has the events of a worker that sends an order, up to the lost reply.
@@ -21,7 +21,7 @@ func lostReply(kind kind, after ...fault.Event) *outcome {
 	o := &outcome{verdict: verdict{kind: kind}, baseline: baseline{ended: []string{"w"}}, plannedFault: plannedFault{
 		point: point{worker: "w", event: "POST /orders", nth: 1}, faultType: faultType{phase: fault.Reply, steps: sever},
 	}}
-	o.run.result = report.Result{
+	o.observation.result = report.Result{
 		History: append(ordered[:2:2], after...),
 		Workers: []report.Worker{{Name: "w", Incarnation: 1}},
 		Entries: []report.Entry{{Kind: report.Held}},
@@ -32,12 +32,12 @@ func lostReply(kind kind, after ...fault.Event) *outcome {
 // TestCompare has an example of each rule. The worker charges an order at a shop, and then marks it as paid.
 func TestCompare(t *testing.T) {
 	t.Parallel()
-	orders := func(states ...any) run {
+	orders := func(states ...any) observation {
 		table := check.Table{Columns: []string{"state"}}
 		for _, state := range states {
 			table.Rows = append(table.Rows, []any{state})
 		}
-		return run{tables: map[string]check.Table{"orders": table}, calls: map[string][]fakes.Record{}}
+		return observation{tables: map[string]check.Table{"orders": table}, calls: map[string][]fakes.Record{}}
 	}
 	state := fact{name: "orders_state", table: "orders", column: "state"}
 	rows := fact{name: "orders", table: "orders"}
@@ -84,18 +84,18 @@ func TestImmediateRetryIsDetected(t *testing.T) {
 		t.Error("it repeats the call after it saved that it failed: want not at once")
 	}
 	afterLease := lostReply(twice, emptyPoll, ordered[0])
-	for i := range afterLease.run.result.History {
-		afterLease.run.result.History[i].Sequence = i + 1
+	for i := range afterLease.observation.result.History {
+		afterLease.observation.result.History[i].Sequence = i + 1
 	}
-	if afterLease.run.result.Steps = []story.Step{{Kind: "advance", After: 3}}; afterLease.isRepeatedAtOnce() {
+	if afterLease.observation.result.Steps = []story.Step{{Kind: "advance", After: 3}}; afterLease.isRepeatedAtOnce() {
 		t.Error("it repeats the call only when its lease has expired: want not at once")
 	}
-	if afterLease.run.result.Steps[0].After = 4; !afterLease.isRepeatedAtOnce() {
+	if afterLease.observation.result.Steps[0].After = 4; !afterLease.isRepeatedAtOnce() {
 		t.Error("it repeats the call before the clock moves: want at once")
 	}
 	oneConnection := lostReply(twice, fails, ordered[0])
-	for i := range oneConnection.run.result.History[:3] {
-		oneConnection.run.result.History[i].Session = 7
+	for i := range oneConnection.observation.result.History[:3] {
+		oneConnection.observation.result.History[i].Session = 7
 	}
 	if !oneConnection.isRepeatedAtOnce() {
 		t.Error("it had sent more over the connection that broke, and repeats the call: want at once")
@@ -118,7 +118,7 @@ func TestWorkerThatChangesNothingAndNeverExitsHangs(t *testing.T) {
 		t.Error("it calls again: want that it does not hang")
 	}
 	ended := lostReply(noProblem)
-	ended.run.result.Workers[0].Ending = "exit 0"
+	ended.observation.result.Workers[0].Ending = "exit 0"
 	if ended.doesHang() {
 		t.Error("it has ended: want that it does not hang")
 	}
@@ -127,7 +127,7 @@ func TestWorkerThatChangesNothingAndNeverExitsHangs(t *testing.T) {
 func TestExactlyOnceTrustsTheKeysOfReadyMadeServices(t *testing.T) {
 	t.Parallel()
 	calls := []fakes.Record{{Call: "pay", Accepted: true}, {Call: "pay", Accepted: true, Replayed: true}}
-	r := run{exactlyOnce: true, calls: map[string][]fakes.Record{"stripe": calls, "shop": calls}}
+	r := observation{exactlyOnce: true, calls: map[string][]fakes.Record{"stripe": calls, "shop": calls}}
 	for call, want := range map[string]int{"stripe.pay": 1, "shop.pay": 2} {
 		if got := r.effects(call); got != want {
 			t.Errorf("%s was repeated with the same key: with --exactly-once that counts as %d, want %d", call, got, want)
@@ -142,7 +142,7 @@ func TestChargedButFailedJobIsLostEvenWithoutLaterCalls(t *testing.T) {
 		{call: "shop.charge", wantEffects: 1}, {call: "shop.ship", wantEffects: 1},
 		{fact: fact{table: "orders", column: "state"}, wantValues: []any{"paid"}},
 	}
-	o := &outcome{plannedFault: plannedFault{point: point{event: "shop.charge"}}, baseline: shop.baseline, run: run{
+	o := &outcome{plannedFault: plannedFault{point: point{event: "shop.charge"}}, baseline: shop.baseline, observation: observation{
 		complete: true,
 		tables:   map[string]check.Table{"orders": {Columns: []string{"state"}, Rows: [][]any{{"failed"}}}},
 		calls:    map[string][]fakes.Record{"shop": {{Call: "charge", Accepted: true}}},

@@ -58,7 +58,7 @@ func (t *trial) learn(ctx context.Context) error {
 }
 
 // ranOnce reports whether all programs exited with status 0 and saved something. Each run then counts as one job.
-func (r *run) ranOnce() bool {
+func (r *observation) ranOnce() bool {
 	for _, worker := range r.result.Workers {
 		if worker.Ending != "exit 0" {
 			return false
@@ -71,7 +71,7 @@ func (r *run) ranOnce() bool {
 const maxHosts = 20
 
 // runAndAddFakes runs the workers again and again, until each service that they call has a fake.
-func (t *trial) runAndAddFakes(ctx context.Context, work job) (run, error) {
+func (t *trial) runAndAddFakes(ctx context.Context, work job) (observation, error) {
 	for range maxHosts {
 		r := t.runWithoutFault(ctx, work, t.workers()...)
 		if ctx.Err() != nil {
@@ -92,7 +92,7 @@ func (t *trial) runAndAddFakes(ctx context.Context, work job) (run, error) {
 			return r, t.checkUntil(&r, work)
 		}
 	}
-	return run{}, needsInputf("your worker calls more than %d hosts, which is too many for `try`", maxHosts)
+	return observation{}, needsInputf("your worker calls more than %d hosts, which is too many for `try`", maxHosts)
 }
 
 // valuesClause matches the values in a statement that adds a row.
@@ -123,7 +123,7 @@ func (t *trial) setupAdvice(lines []string) string {
 }
 
 // answerAdvice asks for the answer to a worker's last call, if the fake had to make one up.
-func (t *trial) answerAdvice(r *run, worker string) string {
+func (t *trial) answerAdvice(r *observation, worker string) string {
 	for _, e := range slices.Backward(r.result.History) {
 		if e.Worker != worker || e.Kind != fault.Call || len(e.Names) == 0 {
 			continue

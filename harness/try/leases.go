@@ -43,7 +43,7 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 			if o == nil {
 				o = &outcome{verdict: inconclusiveBecause("it was interrupted before the retry with more time")}
 			}
-			if key, failed := t.parkedJobKey(&o.run); o.hasWorkLeft() && key != "" && !failed {
+			if key, failed := t.parkedJobKey(&o.observation); o.hasWorkLeft() && key != "" && !failed {
 				o.verdict = inconclusiveBecause("the job waits in the Redis key " + key + ". lostreply can't move " +
 					"your worker's own clock: shorten its retry delay or lease to under a minute for this test")
 			}
@@ -60,16 +60,16 @@ func (t *trial) expireLeases(ctx context.Context, all []*outcome) error {
 
 // stateOf returns a key for the state of all expected calls and facts after a fault.
 func (t *trial) stateOf(o *outcome) string {
-	parkedIn, _ := t.parkedJobKey(&o.run)
+	parkedIn, _ := t.parkedJobKey(&o.observation)
 	state := fmt.Sprint(o.twoWorkers, o.lateCommit, o.then, parkedIn)
 	if !o.kills && o.then.restarts == 0 { // the worker keeps running, and remembers what happened
 		state += fmt.Sprint(o.point, o.faultType.name)
 	}
 	for _, each := range t.baseline.expected {
 		if each.call != "" {
-			state += fmt.Sprint(" ", o.run.effects(each.call))
+			state += fmt.Sprint(" ", o.observation.effects(each.call))
 		} else {
-			state += " " + check.Text(each.fact.values(&o.run))
+			state += " " + check.Text(each.fact.values(&o.observation))
 		}
 	}
 	return state
@@ -82,7 +82,7 @@ const longestTimer = 150 * time.Second
 // mayStillWork reports whether a worker's timer may still finish the work. A timer is invisible until it fires. So the
 // result is false in only two cases. Either no worker runs. Or, since the clock moved, the workers have queried all
 // unfinished work and changed nothing.
-func (t *trial) mayStillWork(r *run) bool {
+func (t *trial) mayStillWork(r *observation) bool {
 	isRunning := func(w report.Worker) bool { return w.Ending == "" }
 	if !slices.ContainsFunc(r.result.Workers, isRunning) {
 		return false
@@ -96,7 +96,7 @@ func (t *trial) mayStillWork(r *run) bool {
 // queriedAllTimestamps reports whether, since the clock moved, workers have filtered a fact's table by each of its
 // timestamp columns. If so, they have had the chance to see an expired lease. The columns of bookkeeping tables count
 // too, because some libraries track live workers there. The result is false for Redis, where filters are unknown.
-func (r *run) queriedAllTimestamps(f fact) bool {
+func (r *observation) queriedAllTimestamps(f fact) bool {
 	return f.command == "" && r.queriedBy(f.table, "") && !slices.ContainsFunc(r.columns, func(c column) bool {
 		return (c.table == f.table || bookkeepingTable(c.table)) &&
 			r.hasTimestamps(c) && !r.queriedBy(c.table, c.name)
@@ -105,7 +105,7 @@ func (r *run) queriedAllTimestamps(f fact) bool {
 
 // changedSinceAdvance reports whether a worker has changed something since the clock moved: it may be in the middle of
 // the work.
-func (r *run) changedSinceAdvance() bool {
+func (r *observation) changedSinceAdvance() bool {
 	requests := map[string]fault.Event{}
 	return slices.ContainsFunc(r.result.History, func(e fault.Event) bool {
 		key := workerAndLabel(e)
@@ -122,7 +122,7 @@ func (r *run) changedSinceAdvance() bool {
 var timestampText = regexp.MustCompile(`^\W?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d|1\d{9}(\d{3}){0,3}(\.\d*)?\W?$)`)
 
 // hasTimestamps reports whether a column has a timestamp in any row.
-func (r *run) hasTimestamps(c column) bool {
+func (r *observation) hasTimestamps(c column) bool {
 	return slices.ContainsFunc(valuesOf(r.tables[c.table], c.name), func(value any) bool {
 		return value != nil && (c.category == "D" || timestampText.MatchString(check.Text(value)))
 	})
@@ -130,7 +130,7 @@ func (r *run) hasTimestamps(c column) bool {
 
 // queriedBy reports whether a worker has queried a table since the clock moved. If column is set, the query must filter
 // by it.
-func (r *run) queriedBy(table, column string) bool {
+func (r *observation) queriedBy(table, column string) bool {
 	schema, name, hasSchema := strings.Cut(table, ".")
 	if !hasSchema {
 		schema, name = "public", table

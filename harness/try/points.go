@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
-	"lostreply/harness/story"
 )
 
 // point is an event at which a fault can hurt: a call with an effect, or a write.
@@ -27,7 +27,7 @@ type point struct {
 const maxPointsPerEvent = 2
 
 // points returns the points of a run in order, except at heartbeats.
-func (r *run) points(heartbeats map[string]bool) []point {
+func (r *observation) points(heartbeats map[string]bool) []point {
 	var points []point
 	counts := map[string]int{}
 	requests := map[string]fault.Event{} // the last request, by worker and label

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
-	"lostreply/harness/story"
+	"lostreply/harness/report/story"
+	"lostreply/harness/run"
 )
 
 // pollLabel matches the label of a statement that may be a poll, and the table in it.
@@ -26,7 +26,7 @@ func emptyPollTable(e fault.Event) string {
 }
 
 // polledTables returns the tables that had empty polls, the most frequent first. Names are spelled as in r.columns.
-func (r *run) polledTables() []string {
+func (r *observation) polledTables() []string {
 	counts := map[string]int{}
 	var tables []string
 	for _, e := range r.result.History {
@@ -50,7 +50,7 @@ func (r *run) polledTables() []string {
 }
 
 // polledCall returns the read that the workers repeated most, and its service. Both are empty if no read was repeated.
-func (r *run) polledCall() (call, service string) {
+func (r *observation) polledCall() (call, service string) {
 	counts, most := map[string]int{}, 1
 	for _, e := range r.result.History {
 		if e.Kind != fault.Call || e.Phase != fault.Reply || !story.Reads(e.Label) || len(e.Names) == 0 {
@@ -66,7 +66,7 @@ func (r *run) polledCall() (call, service string) {
 
 // getsWorkFrom reports whether the workers got a job from the call `poll`. The sign is an action (a write, or a call
 // with an effect) that stops while the polls go on. A heartbeat would keep coming between the polls.
-func (r *run) getsWorkFrom(poll string) bool {
+func (r *observation) getsWorkFrom(poll string) bool {
 	pollsSince := map[string]int{} // by action: how many polls followed it
 	for _, each := range r.points(nil) {
 		pollsSince[each.label] = 0
@@ -85,7 +85,7 @@ func (r *run) getsWorkFrom(poll string) bool {
 
 // wantedValues returns the values that a row must have for the worker to find it. They come from the statement that
 // found nothing most often in this table.
-func (r *run) wantedValues(table string) fixture.Conditions {
+func (r *observation) wantedValues(table string) run.Conditions {
 	most, label := 0, ""
 	counts := map[string]int{}
 	for _, e := range r.result.History {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/fixture"
+	"lostreply/harness/run"
 )
 
 // bookkeepingKey matches keys in which libraries keep their own counts and notes. Keys whose names match
@@ -14,7 +14,7 @@ var bookkeepingKey = regexp.MustCompile(`(?i)event|meta|metric|marker|stalled|li
 
 // redisFacts returns the keys that the worker changes in the same way in two runs: a list's length, or a string's
 // value.
-func redisFacts(before, after, repeat *run) []fact {
+func redisFacts(before, after, repeat *observation) []fact {
 	var lengths, values []fact
 	for _, key := range after.keys {
 		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
@@ -37,8 +37,8 @@ func redisFacts(before, after, repeat *run) []fact {
 	return append(lengths, values...)
 }
 
-func hasKey(r *run, key fixture.Key) bool {
-	return slices.ContainsFunc(r.keys, func(other fixture.Key) bool {
+func hasKey(r *observation, key run.Key) bool {
+	return slices.ContainsFunc(r.keys, func(other run.Key) bool {
 		return other.Name == key.Name && other.CountCommand == key.CountCommand
 	})
 }
@@ -47,7 +47,7 @@ func hasKey(r *run, key fixture.Key) bool {
 // Sidekiq, Celery, RQ and asynq all use sorted sets for that, and Redis deletes an empty set. So it looks for a sorted
 // set that the run without a fault does not have. `failed` is true if the library has given up. Otherwise the job waits
 // for a retry, or for the end of a lease.
-func (t *trial) parkedJobKey(r *run) (name string, failed bool) {
+func (t *trial) parkedJobKey(r *observation) (name string, failed bool) {
 	for _, key := range r.keys {
 		suffix := key.Name[strings.LastIndex(key.Name, ":")+1:]
 		if key.CountCommand != "ZCARD" || hasKey(&t.jobRun, key) || bookkeepingKey.MatchString(suffix) {

@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/report"
-	"lostreply/harness/story"
+	"lostreply/harness/report/story"
 )
 
 // reportFinding reports a finding at once, and writes a scenario for it. Outcomes with the same finding are reported
@@ -23,7 +23,7 @@ func (t *trial) reportFinding(o *outcome) error {
 	if o.kind == noProblem || o.kind == inconclusive || t.findings[o.findingKey()] != nil {
 		return nil
 	}
-	result := o.run.result
+	result := o.observation.result
 	result.History = t.withoutHeartbeats(&result)
 	finding := &Finding{Headline: t.headline(o), Summary: o.summary, Story: story.Text(t.story(o, &result))}
 	finding.Why, finding.Fix = t.explain(o)
@@ -140,7 +140,7 @@ func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 
 // countRepeats adds 1 for each service that got a call again with the same key.
 func (t *trial) countRepeats(o *outcome, counts map[string]int) {
-	for service, records := range o.run.calls {
+	for service, records := range o.observation.calls {
 		if slices.ContainsFunc(records, func(r fakes.Record) bool { return r.Replayed }) {
 			counts[t.loadedSystem().ServiceName(service)]++
 		}

@@ -13,31 +13,31 @@ import (
 	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/report/story"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
-	"lostreply/harness/story"
-	"lostreply/harness/yaml"
 )
 
-// run is what happened in one run of the workers, and what it left behind.
-type run struct {
+// observation is what happened in one run of the workers, and what it left behind.
+type observation struct {
 	result   report.Result
 	complete bool // all steps ran, and all fields below were read
 
-	calls        map[string][]fakes.Record   // by service
-	exactlyOnce  bool                        // a call that is repeated with the same key may count again
-	refusedCalls []fixture.RefusedConnection // calls to services that have no fake yet
-	whyNoFake    string                      // why one of these services can't have a fake
+	calls        map[string][]fakes.Record // by service
+	exactlyOnce  bool                      // a call that is repeated with the same key may count again
+	refusedCalls []run.RefusedConnection   // calls to services that have no fake yet
+	whyNoFake    string                    // why one of these services can't have a fake
 
 	columns []column
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
-	keys    []fixture.Key          // of Redis
+	keys    []run.Key              // of Redis
 
-	commits        int                           // how often the --job command committed in its last run
-	listening      []string                      // workers that listen on a port
-	pollConditions map[string]fixture.Conditions // for each label, the values that its statement looks for
+	commits        int                       // how often the --job command committed in its last run
+	listening      []string                  // workers that listen on a port
+	pollConditions map[string]run.Conditions // for each label, the values that its statement looks for
 
 	statements []string // the statements since the timestamps were moved back, or since the start
 	advancedAt int      // the length of the history at that moment
@@ -50,9 +50,9 @@ type run struct {
 const maxRows = 1000
 
 // observe runs a scenario, and reads the final state.
-func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
-	r := run{exactlyOnce: t.ExactlyOnce}
-	hooks := harness.Hooks{End: func(ctx context.Context, on *fixture.Fixture) error {
+func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
+	r := observation{exactlyOnce: t.ExactlyOnce}
+	hooks := harness.Hooks{End: func(ctx context.Context, on *run.Fixture) error {
 		r.calls, r.refusedCalls, r.pollConditions = on.Journals(), on.RefusedConnections(), on.PollConditions()
 		r.statements, r.advancedAt = on.RecentStatements()
 		for _, worker := range on.Workers() {
@@ -88,7 +88,7 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) run {
 }
 
 // runWithoutFault runs the programs without a fault until they have nothing more to do.
-func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...program) run {
+func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...program) observation {
 	s := &scenario.Scenario{
 		ID: yaml.Text{Value: "watch"}, Title: "without a fault", System: t.loadedSystem(), File: t.loadedSystem().File,
 		Deadline: stepTimeout, DiscoveryOnly: true, Heartbeats: t.noJobRun.heartbeats(),
@@ -134,7 +134,7 @@ func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...progr
 }
 
 // problem says why a run did not finish; empty if it did.
-func (r *run) problem() string {
+func (r *observation) problem() string {
 	if why := cmp.Or(r.result.Skipped, r.whyNoFake); why != "" {
 		return why
 	}
@@ -150,7 +150,7 @@ func (r *run) problem() string {
 }
 
 // firstFailure is a program that ended with an error, and its last lines; empty if none did.
-func (r *run) firstFailure() (name string, lines []string) {
+func (r *observation) firstFailure() (name string, lines []string) {
 	for _, worker := range r.result.Workers {
 		if worker.Ending != "" && worker.Ending != "exit 0" {
 			return worker.Name, append(worker.Lines, "it ended: "+worker.Ending)
@@ -160,7 +160,7 @@ func (r *run) firstFailure() (name string, lines []string) {
 }
 
 // jobOutput is what the command of --job printed: it may say why it added no job.
-func (r *run) jobOutput() string {
+func (r *observation) jobOutput() string {
 	for _, worker := range r.result.Workers {
 		if worker.Name == jobProgram && len(worker.Lines) > 1 {
 			return "\nYour command printed:\n" + strings.Join(worker.Lines[1:], "\n")
@@ -171,7 +171,7 @@ func (r *run) jobOutput() string {
 
 // callsWithEffect returns a run's distinct calls that have an effect. Getting an access token (RFC 6749, section 3.2)
 // does not count: every start of a worker may need a new one.
-func (r *run) callsWithEffect() []string {
+func (r *observation) callsWithEffect() []string {
 	var calls []string
 	for _, e := range r.result.History {
 		harmless := story.Reads(e.Label) || strings.HasSuffix(e.Label, "/token")
@@ -184,12 +184,12 @@ func (r *run) callsWithEffect() []string {
 
 // countsRepeats reports whether a call counts again if it is repeated with the same key. Ready-made services are known
 // to honour keys.
-func (r *run) countsRepeats(service string) bool {
+func (r *observation) countsRepeats(service string) bool {
 	return r.exactlyOnce && !isReadyMade(service)
 }
 
 // accepted returns the records of a call that the service accepted, without repeats that do not count.
-func (r *run) accepted(name string) []fakes.Record {
+func (r *observation) accepted(name string) []fakes.Record {
 	service, call, _ := strings.Cut(name, ".")
 	repeats := r.countsRepeats(service)
 	return slices.DeleteFunc(slices.Clone(r.calls[service]), func(record fakes.Record) bool {
@@ -198,10 +198,10 @@ func (r *run) accepted(name string) []fakes.Record {
 }
 
 // effects is how often a call was accepted.
-func (r *run) effects(name string) int { return len(r.accepted(name)) }
+func (r *observation) effects(name string) int { return len(r.accepted(name)) }
 
 // crashed returns the workers whose last incarnation exited with an error.
-func (r *run) crashed() []string {
+func (r *observation) crashed() []string {
 	last := map[string]string{}
 	for _, worker := range r.result.Workers {
 		last[worker.Name] = worker.Ending
@@ -213,7 +213,7 @@ func (r *run) crashed() []string {
 }
 
 // ended returns the workers that have exited with status 0.
-func (r *run) ended() []string {
+func (r *observation) ended() []string {
 	var names []string
 	for _, worker := range r.result.Workers {
 		if worker.Ending == "exit 0" && worker.Name != jobProgram {

@@ -156,14 +156,14 @@ func (t *trial) writeFollowUp(w *scenarioWriter, worker string, then followUp, e
 // runFault runs a fault and what follows it. The programs may call a service that they never called before, such as
 // an alert hook. That call is refused, which no real service would do. So runFault adds a fake for the service, and
 // starts over.
-func (t *trial) runFault(ctx context.Context, f plannedFault, then followUp) (r run, err error) {
+func (t *trial) runFault(ctx context.Context, f plannedFault, then followUp) (r observation, err error) {
 	const name = "tried"
 	text := t.scenarioText(name, "what is left", f, then, t.baseline.expected)
 	for range maxHosts {
 		system := t.loadedSystem()
 		s, err := scenario.LoadText(step.All(), t.fileOf(name), []byte(text), system)
 		if err != nil {
-			return run{}, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
+			return observation{}, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
 		}
 		s.Deadline, s.Heartbeats = stepTimeout, t.noJobRun.heartbeats()
 		if then.awaited != "" {

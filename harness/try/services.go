@@ -11,13 +11,13 @@ import (
 	"strings"
 
 	"lostreply/fakes"
-	"lostreply/harness/fixture"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
 // addNewServices adds the services and calls that a run used, and that system.yaml does not list yet. If anything
 // changes, loadedSystem returns a new pointer, so callers can tell. Several runs may call this at the same time.
-func (t *trial) addNewServices(r *run) error {
+func (t *trial) addNewServices(r *observation) error {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	old := t.system.text()
@@ -70,7 +70,7 @@ var unsupported = map[string]string{
 }
 
 // warnUnsupported warns if a worker connects to an unsupported server. The worker may not need it, so try goes on.
-func (t *trial) warnUnsupported(call fixture.RefusedConnection, address string) {
+func (t *trial) warnUnsupported(call run.RefusedConnection, address string) {
 	first, _, _ := strings.Cut(call.Host, ".")
 	name := cmp.Or(unsupported[strconv.Itoa(int(call.Port))], unsupported[first])
 	if name != "" && !slices.Contains(t.system.ignored, address) {
@@ -148,7 +148,7 @@ func (s *service) findRefs(records []fakes.Record) {
 	}
 }
 
-func hostOf(call fixture.RefusedConnection) string {
+func hostOf(call run.RefusedConnection) string {
 	if call.Port == 80 || call.Port == 443 {
 		return call.Host
 	}
@@ -156,7 +156,7 @@ func hostOf(call fixture.RefusedConnection) string {
 }
 
 // serviceNameOf is the name of a service in system.yaml: partner for api.partner.example.
-func serviceNameOf(call fixture.RefusedConnection) string {
+func serviceNameOf(call run.RefusedConnection) string {
 	parts := strings.Split(call.Host, ".")
 	if net.ParseIP(call.Host) != nil || len(parts) == 1 {
 		return nameFrom(hostOf(call), "_")

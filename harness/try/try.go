@@ -21,8 +21,8 @@ import (
 	"sync"
 	"time"
 
-	"lostreply/harness/fixture"
 	"lostreply/harness/report"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -100,7 +100,7 @@ type trial struct {
 	Options
 	started time.Time
 
-	shared *fixture.Shared
+	shared *run.Shared
 	system system           // what system.yaml says
 	loaded *scenario.System // the same, as scenarios use it
 	mutex  sync.Mutex       // for system, loaded and baselines
@@ -111,10 +111,10 @@ type trial struct {
 	commits     int      // how often the --job command commits; the last commit makes the job visible
 	cronWorkers []string // workers that do what is due and exit; restarted after the clock moves
 
-	beforeNoJobRun run             // the database before noJobRun's workers start; see also learnHeartbeats
-	noJobRun       run             // shows the heartbeats
-	beforeJobRun   run             // the database with the job, before any worker starts
-	jobRun         run             // shows what the workers do with the job
+	beforeNoJobRun observation     // the database before noJobRun's workers start; see also learnHeartbeats
+	noJobRun       observation     // shows the heartbeats
+	beforeJobRun   observation     // the database with the job, before any worker starts
+	jobRun         observation     // shows what the workers do with the job
 	facts          []fact          // the values that show whether the work was done
 	heartbeatCalls map[string]bool // calls that occur without a job, or whose number varies; they are not compared
 	baseline       baseline        // the final state without a fault
@@ -140,7 +140,7 @@ func (t *trial) workers() []program {
 func (t *trial) fileOf(name string) string { return filepath.Join(t.Folder, name+".yaml") }
 
 // Run tries a worker. Its error is NeedsInput if the caller must supply more options.
-func Run(ctx context.Context, shared *fixture.Shared, options Options) (result Report, err error) {
+func Run(ctx context.Context, shared *run.Shared, options Options) (result Report, err error) {
 	t := &trial{
 		Options: options, started: time.Now(), shared: shared, heartbeatCalls: map[string]bool{},
 		baselines: map[extras]func() (baseline, error){},

@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"lostreply/harness/fixture"
+	"lostreply/harness/run"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
-	"lostreply/harness/yaml"
 )
 
 // Some workers never come to rest: they write or call something new all the time. Then --until says when the work is
@@ -37,7 +37,7 @@ const (
 // a worker that never rests, it stores in `restless` what the worker repeats, such as "update heartbeat".
 func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Pointer[string]) *step.Wait {
 	wait := &step.Wait{Worker: names, Rest: true, Recording: true, StopAtUnknownCall: true}
-	wait.Restless = &fixture.Restless{After: restlessAfter, GiveUp: func(repeated string, polled bool) bool {
+	wait.Restless = &run.Restless{After: restlessAfter, GiveUp: func(repeated string, polled bool) bool {
 		if polled || t.Until != "" {
 			restless.Store(&repeated)
 			return true
@@ -62,7 +62,7 @@ func (t *trial) untilRest(names scenario.Names, work job, restless *atomic.Point
 }
 
 // readUntil runs the query of --until, and sets r.whyNotDone.
-func (r *run) readUntil(ctx context.Context, on *fixture.Fixture, until string) {
+func (r *observation) readUntil(ctx context.Context, on *run.Fixture, until string) {
 	if until == "" {
 		return
 	}
@@ -92,7 +92,7 @@ func whyNotTrue(rows [][]any) string {
 
 // checkUntil asks the user for --until if a worker does not come to rest. It rejects an --until whose query is not true
 // after the work.
-func (t *trial) checkUntil(r *run, work job) error {
+func (t *trial) checkUntil(r *observation, work job) error {
 	switch {
 	case t.Until != "" && !work.isEmpty() && r.whyNotDone != "":
 		return needsInputf("--until is not true when your worker has done its work: %s", r.whyNotDone)
@@ -104,7 +104,7 @@ func (t *trial) checkUntil(r *run, work job) error {
 }
 
 // untilExample is an example of --until, for the table that the workers poll.
-func (t *trial) untilExample(r *run) string {
+func (t *trial) untilExample(r *observation) string {
 	for _, table := range append([]string{t.jobTable}, r.polledTables()...) {
 		at := slices.IndexFunc(r.columns, func(c column) bool { return c.table == table && c.isStatus() })
 		switch {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // Many drivers describe a statement only once. Later replies contain only binary rows.

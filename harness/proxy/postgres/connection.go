@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // connection is a connection of the worker, with the connection to the server that serves it.

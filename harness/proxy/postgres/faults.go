@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // failureText is the message of an error that the proxy makes up.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // forwardBoth forwards both directions until the server's side has ended.

@@ -13,8 +13,8 @@ import (
 	"lostreply/harness/clock"
 	"lostreply/harness/database/databasetest"
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
 	"lostreply/harness/proxy/postgres"
+	"lostreply/harness/sandbox/network"
 )
 
 func TestMain(m *testing.M) {

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network/trust"
+	"lostreply/harness/sandbox/network/trust"
 )
 
 // Config says which worker a Listener serves, and how it reaches the server. Several connections call its functions at

@@ -15,8 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"lostreply/harness/network"
-	"lostreply/harness/network/trust"
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/network/trust"
 )
 
 // Port is the port on which PostgreSQL listens by default.

@@ -15,8 +15,8 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
-	"lostreply/harness/network/trust"
 	"lostreply/harness/proxy/postgres"
+	"lostreply/harness/sandbox/network/trust"
 )
 
 func TestAClientThatDemandsTLSGetsIt(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // The kinds of messages from a worker.

@@ -9,7 +9,7 @@ import (
 	"testing/iotest"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network"
+	"lostreply/harness/sandbox/network"
 )
 
 // message frames a type byte and a body. In the body, "_" stands for a zero byte.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/network/trust"
+	"lostreply/harness/sandbox/network/trust"
 )
 
 // A client may disconnect during login: a killed worker, a driver timeout or a port probe. That must not make the run

@@ -1,0 +1,233 @@
+package picture
+
+import (
+	_ "embed" // the CSS
+	"fmt"
+	"html"
+	"slices"
+	"strings"
+
+	"lostreply/harness/report/story"
+)
+
+// Style is the CSS for pages that contain pictures.
+//
+//go:embed picture.css
+var Style string
+
+// SVG is the picture as a file of its own. It loads nothing, and has colours for light and dark screens.
+func (p Picture) SVG() string { return p.draw("<style>" + Style + "</style>\n") }
+
+// Inline is the picture as SVG for a page that contains Style.
+func (p Picture) Inline() string { return p.draw("") }
+
+func (p Picture) draw(style string) string {
+	d := drawing{layout: layOut(p)}
+	fmt.Fprintf(&d.out, `<svg xmlns="http://www.w3.org/2000/svg" class="lostreply" width="%d" height="%d" `+
+		`viewBox="0 0 %[1]d %[2]d" style="min-width:%[3]dpx" role="img">`, d.width, d.height, d.width*minScalePercent/100)
+	fmt.Fprintf(&d.out, "\n<title>%s</title>\n<desc>%s</desc>\n%s", html.EscapeString(p.Title),
+		html.EscapeString(strings.Join(story.Text(p.Lines), "\n")), style)
+	d.out.WriteString(`<rect class="paper" width="100%" height="100%"/>` + "\n")
+	for i, line := range d.title {
+		d.text(textMargin, 24+i*lineHeight, "start", span{"title", line})
+	}
+	for _, each := range d.lanes {
+		d.lane(each)
+	}
+	for i, each := range d.rows {
+		d.row(i, each)
+	}
+	for i, each := range d.footer {
+		d.text(textMargin, d.lanesBottom+30+i*lineHeight, "start", each)
+	}
+	d.out.WriteString("</svg>\n")
+	return d.out.String()
+}
+
+// drawing is the SVG while it is written.
+type drawing struct {
+	layout
+	out strings.Builder
+}
+
+// span is a text with its CSS class.
+type span struct{ class, text string }
+
+func (d *drawing) text(x, y int, anchor string, spans ...span) {
+	fmt.Fprintf(&d.out, `<text x="%d" y="%d" text-anchor="%s">`, x, y, anchor)
+	for _, each := range spans {
+		fmt.Fprintf(&d.out, `<tspan class="%s">%s</tspan>`, each.class, html.EscapeString(each.text))
+	}
+	d.out.WriteString("</text>\n")
+}
+
+// beside writes a text next to a lane, on the right if it fits there, and else on the side with more room.
+func (d *drawing) beside(x, y int, each span) {
+	right, left := d.width-x-textGap-textMargin, x-textGap-textMargin
+	if textWidth(each) <= right || right >= left {
+		d.text(x+textGap, y, "start", truncate(each, right))
+	} else {
+		d.text(x-textGap, y, "end", truncate(each, left))
+	}
+}
+
+func (d *drawing) line(class string, fromX, fromY, toX, toY int) {
+	fmt.Fprintf(&d.out, `<line class="%s" x1="%d" y1="%d" x2="%d" y2="%d"/>`+"\n", class, fromX, fromY, toX, toY)
+}
+
+// lane draws a lane with its name.
+func (d *drawing) lane(column lane) {
+	x := d.x[column]
+	d.text(x, d.top-36, "middle", truncate(span{"name", column.name()}, maxName))
+	if column.worker.Incarnation > 1 {
+		d.text(x, d.top-21, "middle", span{"note", story.Restarted})
+	}
+	d.line("lane", x, d.top-14, x, d.lanesBottom)
+	if column.otherSide == "" {
+		d.bars(column)
+	}
+}
+
+// bars draws a solid bar on a worker's lane, from its first row to its last. A hollow bar covers the rows in which the
+// worker is paused by a `stop` step.
+func (d *drawing) bars(column lane) {
+	x := d.x[column]
+	first, last := -1, -1
+	for i, row := range d.rows {
+		if row.involves(column) {
+			last = i
+			if first < 0 {
+				first = i
+			}
+		}
+	}
+	d.bar("running", x, first, last)
+	stopped := -1 // the row of the `stop`, while the worker is paused
+	for i, row := range d.rows {
+		switch {
+		case workerLane(row.Line) != column:
+		case row.Step == "stop":
+			stopped = i
+		case row.Step == "continue" && stopped >= 0:
+			d.bar("stopped", x, stopped, i)
+			stopped = -1
+		}
+	}
+	if stopped >= 0 {
+		d.bar("stopped", x, stopped, last)
+	}
+}
+
+// bar marks a lane from one row to another.
+func (d *drawing) bar(class string, x, first, last int) {
+	fmt.Fprintf(&d.out, `<rect class="%s" x="%d" y="%d" width="8" height="%d" rx="3"/>`+"\n",
+		class, x-4, d.y(first)-10, (last-first)*rowHeight+24)
+}
+
+// row draws one row. The HTML report uses data-events to show the row's events when somebody clicks on it.
+func (d *drawing) row(i int, each row) {
+	y, from, class := d.y(i), d.x[workerLane(each.Line)], "row"
+	if each.highlighted {
+		class = "row new"
+	}
+	fmt.Fprintf(&d.out, `<g class="%s" data-events="%s"`, class, strings.Trim(fmt.Sprint(each.Events), "[]"))
+	if each.Worker != "" { // a screen reader does not see the lanes, so the label names the worker
+		fmt.Fprintf(&d.out, ` aria-label="%s"`, html.EscapeString(each.String()))
+	}
+	d.out.WriteString(">\n")
+	switch shape := each.Shape(); {
+	case each.isFold():
+		d.across(y, fmt.Sprintf("%d more lines, in which nothing went wrong", len(each.folded)))
+	case shape == story.TimeNote:
+		d.across(y, each.What)
+	case shape == story.GeneralNote:
+		d.text(textMargin, y+4, "start", truncate(each.note(), d.width-2*textMargin))
+	case shape == story.WorkerNote:
+		d.beside(from, y+4, each.note())
+	default:
+		d.arrow(from, d.x[lane{otherSide: each.To}], y, each)
+	}
+	d.out.WriteString("</g>\n")
+}
+
+// across writes a text on a dotted line that crosses all lanes.
+func (d *drawing) across(y int, text string) {
+	half := textWidth(span{"note", text})/2 + textGap
+	d.line("time", textMargin, y, d.width/2-half, y)
+	d.text(d.width/2, y+4, "middle", span{"note", text})
+	d.line("time", d.width/2+half, y, d.width-textMargin, y)
+}
+
+// arrow draws a row's arrow, with its text above. `from` and `to` are the x positions of the worker's lane and of the
+// other side's.
+func (d *drawing) arrow(from, to, y int, each row) {
+	direction, anchor := 1, "start"
+	if to < from {
+		direction, anchor = -1, "end"
+	}
+	d.text(from+textGap*direction, y, anchor, arrowText(each.Line)...)
+	y += arrowBelow
+	switch each.Shape() {
+	case story.LostReply:
+		d.line("lost", to-2*direction, y, from+3*textGap*direction, y)
+		d.cross(from+3*textGap*direction, y)
+	case story.LostRequest:
+		d.line("lost", from+5*direction, y, to-3*textGap*direction, y)
+		d.cross(to-3*textGap*direction, y)
+	default:
+		d.line("arrow", from+5*direction, y, to-2*direction, y)
+		fmt.Fprintf(&d.out, `<path class="head" d="M%d %dl%d -4v8z"/>`+"\n", to-2*direction, y, -7*direction)
+	}
+}
+
+func (d *drawing) cross(x, y int) {
+	d.line("cross", x-4, y-4, x+4, y+4)
+	d.line("cross", x-4, y+4, x+4, y-4)
+}
+
+// note is the text of a row without an arrow.
+func (r row) note() span {
+	switch {
+	case r.Fault:
+		return span{"fault", story.Mark + r.What}
+	case r.Shape() == story.WorkerNote:
+		return span{"what", r.What}
+	}
+	return span{"note", r.What}
+}
+
+// arrowText is the text above an arrow.
+func arrowText(line story.Line) []span {
+	if line.Fault {
+		return []span{{"fault", story.Mark + line.What}}
+	}
+	all := []span{{"what", line.Request()}}
+	if outcome := line.Outcome(); outcome != "" {
+		class := "ok"
+		if line.Again || line.Refused != "" { // a duplicate or an error status is red, and gets no check mark
+			class, outcome = "fault", strings.TrimPrefix(outcome, "✓ ")
+		}
+		all = append(all, span{class, " " + outcome})
+	}
+	return all
+}
+
+// footer returns the lines with the results of the checks.
+func footer(p Picture, width int) []span {
+	var lines []span
+	for _, each := range slices.Concat(p.Failed, p.Exposed) {
+		for i, line := range wrapped(story.Mark+each, width, "fault") {
+			if i > 0 {
+				line = "   " + line
+			}
+			lines = append(lines, span{"fault", line})
+		}
+	}
+	switch {
+	case len(lines) > 0:
+		return append([]span{{"note", "In the end:"}}, lines...)
+	case p.Passed > 0:
+		return []span{{"ok", "✓ all checks passed"}}
+	}
+	return nil
+}

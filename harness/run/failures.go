@@ -1,0 +1,90 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/fakes"
+	"lostreply/harness/check"
+	"lostreply/harness/clock"
+)
+
+// BadCalls returns failures that count in every scenario: violations, connections that lostreply refused, and
+// connections to a database that is not the system's.
+func (fx *Fixture) BadCalls() []check.Line {
+	var failures []check.Line
+	for _, name := range slices.Sorted(maps.Keys(fx.services)) {
+		failures = append(failures, violationsOf(name, fx.services[name].Journal())...)
+	}
+	for _, w := range fx.Workers() {
+		for _, name := range slices.Sorted(maps.Keys(w.dbListeners)) {
+			for _, requested := range w.dbListeners[name].WrongDatabases() {
+				failures = append(failures, check.Line{Verdict: check.Fail, Title: fmt.Sprintf(
+					"%s.%d asked for the database %s, which isn't the one it was given",
+					w.Name, w.Incarnation, check.Text(requested))})
+			}
+		}
+		for _, refused := range w.refusedConnections() {
+			failures = append(failures, check.Line{
+				Verdict: check.Fail, Title: fmt.Sprintf("%s.%d %s", w.Name, w.Incarnation, refused.problem()),
+				Why: refused.remedy(),
+			})
+		}
+	}
+	return failures
+}
+
+func violationsOf(service string, journal []fakes.Record) []check.Line {
+	var violations []string
+	for _, record := range journal {
+		if record.Violation != "" {
+			violations = append(violations, fmt.Sprintf("%s %d of worker %s (%s %s): %s", record.Kind, record.Nth,
+				record.Worker, record.Method, record.Path, record.Violation))
+		}
+	}
+	if len(violations) == 0 {
+		return nil
+	}
+	return []check.Line{{
+		Verdict: check.Fail, Title: service + " violations",
+		Expected: "none", Actual: fmt.Sprint(len(violations)), Difference: violations,
+	}}
+}
+
+// LeftoverProcesses returns a failure for each worker that has left processes behind.
+func (fx *Fixture) LeftoverProcesses() []check.Line {
+	var failures []check.Line
+	for _, worker := range fx.Workers() {
+		if leftovers := worker.awaitLeftovers(fx.context); len(leftovers) > 0 {
+			failures = append(failures, check.Line{
+				Verdict: check.Fail, Title: worker.Name + " leftover processes",
+				Expected: "none", Actual: check.Text(strings.Join(leftovers, " | ")),
+			})
+		}
+	}
+	return failures
+}
+
+// exitGrace is how long a worker's other processes may live after its first process has ended.
+const exitGrace = time.Second
+
+// awaitLeftovers returns the command lines of the processes that lived on after the worker's first process.
+func (w *Worker) awaitLeftovers(ctx context.Context) []string {
+	if !w.HasEnded() && !w.terminated && len(w.Leftovers()) > 0 {
+		ctx, cancel := clock.WithDeadline(ctx, exitGrace)
+		defer cancel()
+		select {
+		case <-w.ended:
+		case <-ctx.Done():
+			return w.Leftovers()
+		}
+	}
+	if !w.HasEnded() {
+		return nil
+	}
+	return w.Ending().Leftovers
+}

@@ -1,0 +1,202 @@
+// Package run provides what a running scenario uses. Each run has its own Fixture: databases, fakes, workers and
+// their events. Shared has what all runs share: PostgreSQL servers, built programs and loaded schemas.
+//
+// Read these files first, in this order:
+//
+//   - fixture.go sets up a run, and tears it down.
+//   - launch.go starts a worker, and worker.go ends it.
+//   - router.go decides where a worker's connections lead.
+//   - breakpoint.go waits for a held event, and applies a fault to it.
+//   - rest.go decides when a worker has nothing more to do.
+//   - failures.go and inconclusive.go find the problems that no check of the scenario asks about.
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/jackc/pgx/v5"
+
+	"lostreply/fakes"
+	"lostreply/harness/check"
+	"lostreply/harness/fault"
+	"lostreply/harness/proxy/postgres"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Fixture holds the resources of one run of a scenario. Steps use it one at a time, but workers can exit at any time.
+type Fixture struct {
+	scenario        *scenario.Scenario
+	system          *scenario.System
+	shared          *Shared
+	name            string // the unique name of this run: see nameRun
+	observe         Observer
+	unlockContainer func()
+
+	gate *fault.Gate
+	// scheduler tells the gate which events to hold: all events of scheduled workers, and the breakpoints of the
+	// others.
+	scheduler   *fault.Scheduler
+	breakpoints map[*scenario.Breakpoint]*fault.Breakpoint
+
+	databases  map[string]*Database
+	redis      *redisServer // nil if the system has none
+	services   map[string]*fakes.Service
+	peers      peers
+	statements *statementTracker
+
+	lockQueryMutex sync.Mutex // see lockHolders
+
+	mutex    sync.Mutex         // guards this group of fields
+	workers  []*Worker          // every incarnation of every worker
+	current  map[string]*Worker // the last incarnation of each worker, by name
+	sidecars []*Worker
+	refusals []activeRefusal
+	sessions map[sessionKey]*pgx.Conn
+	scratch  string // the folder for ${scratch}; empty if no worker has needed it
+
+	repeatedFaults []repeatedFault
+	remembered     map[string]check.Table  // see Remember
+	sentRequests   map[string]*SentRequest // see RememberRequest
+	snapshots      map[string]pgx.Tx       // by database; nil outside of InSnapshot
+	snapshotFacts  map[string]check.Table  // the facts that were read in the snapshots
+
+	context context.Context // ends in TearDown
+	cancel  context.CancelFunc
+	aborted context.Context // ends early, with the reason, if the run becomes inconclusive
+	abort   context.CancelCauseFunc
+}
+
+// Observer gets each statement that workers send to a database, without secrets. Several goroutines call it at once.
+type Observer func(database string, statement postgres.Statement)
+
+// New creates the scenario's databases and services, and sets its breakpoints. It starts no worker. Call TearDown at
+// the end, also if a step fails. If New itself fails, it has cleaned up.
+func New(ctx context.Context, shared *Shared, s *scenario.Scenario, observe Observer) (*Fixture, error) {
+	fx := &Fixture{
+		scenario: s, system: s.System, shared: shared, name: shared.nameRun(s), observe: observe,
+		breakpoints: map[*scenario.Breakpoint]*fault.Breakpoint{},
+		databases:   map[string]*Database{}, services: map[string]*fakes.Service{},
+		current: map[string]*Worker{}, sessions: map[sessionKey]*pgx.Conn{},
+		remembered: map[string]check.Table{}, sentRequests: map[string]*SentRequest{},
+		statements: newStatementTracker(),
+	}
+	for _, program := range s.System.Programs.Entries {
+		fx.peers.addresses = append(fx.peers.addresses, program.Value.Host...)
+	}
+	fx.context, fx.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	fx.aborted, fx.abort = context.WithCancelCause(fx.context)
+	breakpoints := fault.NewBreakpointSet()
+	for _, breakpoint := range s.Breakpoints() {
+		armed, err := breakpoints.Set(breakpoint.Address, breakpoint.Rivals...)
+		if err != nil {
+			return nil, fmt.Errorf("arm %s: %w", breakpoint.At, err)
+		}
+		fx.breakpoints[breakpoint] = armed
+	}
+	fx.scheduler = fault.NewScheduler(breakpoints)
+	fx.gate = fault.New(fx.scheduler)
+	for _, service := range s.System.Services.Entries {
+		script := fakes.Script{}
+		for _, call := range service.Value.Calls.Names() {
+			script[call], _ = s.Services.Get(scenario.CallName(service.Name, call))
+		}
+		fx.services[service.Name] = fakes.New(service.Name, service.Value, script, fx.gate)
+	}
+	shared.buildFor(ctx, s)
+	var err error
+	if fx.unlockContainer, err = shared.lockContainer(ctx); err == nil {
+		err = fx.openDatabases(ctx)
+	}
+	if err == nil {
+		fx.redis, err = shared.openRedis(ctx, s, fx.name)
+	}
+	if err != nil {
+		return nil, errors.Join(err, fx.TearDown(ctx))
+	}
+	return fx, nil
+}
+
+// System returns the system that the scenario tests.
+func (fx *Fixture) System() *scenario.System { return fx.system }
+
+// Scenario returns the scenario that runs.
+func (fx *Fixture) Scenario() *scenario.Scenario { return fx.scenario }
+
+// History returns all events so far.
+func (fx *Fixture) History() []fault.Event { return fx.gate.History() }
+
+// Recorded returns the number of events so far.
+func (fx *Fixture) Recorded() int { return fx.gate.Recorded() }
+
+// Workers returns every incarnation of every worker, in the order in which they started.
+func (fx *Fixture) Workers() []*Worker {
+	fx.mutex.Lock()
+	defer fx.mutex.Unlock()
+	return slices.Clone(fx.workers)
+}
+
+// Worker returns the last incarnation of a worker. Its error is Inconclusive if the worker was never started.
+func (fx *Fixture) Worker(name string) (*Worker, error) {
+	fx.mutex.Lock()
+	defer fx.mutex.Unlock()
+	worker := fx.current[name]
+	if worker == nil {
+		return nil, Inconclusive{Reason: fmt.Sprintf("worker %s was never started", name)}
+	}
+	return worker, nil
+}
+
+// Remember stores the value of a named check, for unchanged_since.
+func (fx *Fixture) Remember(name string, value check.Table) { fx.remembered[name] = value }
+
+// Recall returns a value that Remember has stored. Its error is Inconclusive if there is none.
+func (fx *Fixture) Recall(name string) (check.Table, error) {
+	value, known := fx.remembered[name]
+	if !known {
+		return check.Table{}, Inconclusive{Reason: fmt.Sprintf("check %s read nothing", name)}
+	}
+	return value, nil
+}
+
+// TearDown ends the workers and frees the run's resources. Call it once.
+func (fx *Fixture) TearDown(ctx context.Context) error {
+	fx.gate.Close()
+	failures := []error{fx.endWorkers(ctx)}
+	for _, service := range fx.services {
+		service.Close()
+	}
+	failures = append(failures, fx.releaseSessions(ctx))
+	for _, name := range slices.Sorted(maps.Keys(fx.databases)) {
+		failures = append(failures, fx.databases[name].close(ctx))
+	}
+	if fx.redis != nil {
+		failures = append(failures, fx.redis.Close(ctx))
+	}
+	fx.cancel()
+	failures = append(failures, fx.removeScratch())
+	fx.unlockContainer()
+	return errors.Join(failures...)
+}
+
+// endWorkers ends all workers at the same time: a worker may be unable to end while another one waits for its reply.
+func (fx *Fixture) endWorkers(ctx context.Context) error {
+	workers := append(fx.Workers(), fx.sidecars...)
+	failures := make([]error, len(workers))
+	var ended sync.WaitGroup
+	for i, worker := range workers {
+		ended.Go(func() { failures[i] = worker.tearDown(ctx) })
+	}
+	ended.Wait()
+	return errors.Join(failures...)
+}
+
+// Database returns a database of the system: the only one if the name is empty. The loader has checked the name.
+func (fx *Fixture) Database(name yaml.Text) *Database {
+	return fx.databases[fx.system.DatabaseOf(name)]
+}

@@ -1,0 +1,148 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"syscall"
+
+	"lostreply/harness/check"
+	"lostreply/harness/sandbox/process"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Inconclusive says why a run proves nothing about the system. For example, a breakpoint was not reached, or a worker
+// had ended before it was killed.
+type Inconclusive struct {
+	Reason string
+	// Hints are lines that help to find the cause, such as the events that did happen.
+	Hints []string
+	// At is the place in the scenario, if WhyInconclusive knows one. A step's error has the step's place instead.
+	At yaml.Position
+}
+
+// Error returns the reason.
+func (i Inconclusive) Error() string { return i.Reason }
+
+// asInconclusive turns an error into an Inconclusive. It returns nil for nil.
+func asInconclusive(err error) error {
+	if err == nil {
+		return nil
+	}
+	return Inconclusive{Reason: err.Error()}
+}
+
+// UntilInconclusive returns a context for the steps. It also ends if the run becomes inconclusive.
+func (fx *Fixture) UntilInconclusive(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	unregister := context.AfterFunc(fx.aborted, func() { cancel(context.Cause(fx.aborted)) })
+	return ctx, func() { unregister(); cancel(nil) }
+}
+
+// WhyInconclusive returns the reasons why the run may prove nothing although every check ran. For example, a worker
+// may have reached its database without lostreply, or a fault hit fewer events than planned.
+func (fx *Fixture) WhyInconclusive() []Inconclusive {
+	reasons := fx.unusedScriptEntries()
+	for _, w := range fx.Workers() {
+		for _, text := range slices.Concat(w.bypassedProxy(), w.unexpectedExit(), w.proxyProblems()) {
+			reasons = append(reasons, Inconclusive{Reason: text})
+		}
+		reasons = append(reasons, w.unexplainedExit()...)
+	}
+	return slices.Concat(reasons,
+		fx.peers.unreachable(), fx.unfinishedRepeats(), fx.statements.unmovedClocks(), fx.ineffectiveRefusals())
+}
+
+// bypassedProxy returns a reason if the worker must have used a database, but never connected through lostreply.
+func (w *Worker) bypassedProxy() []string {
+	healthy := !w.HasEnded() || w.Ending().String() == "exit 0"
+	if w.isPrivate() || !healthy || w.hasConnected() || len(w.dbListeners) == 0 || !w.fixture.usesDatabases(w.Program) {
+		return nil
+	}
+	return []string{fmt.Sprintf("worker %s never connected through the database proxy: it bypasses "+
+		"the proxy, logs in with its own password, or needs no database (then set databases: [])", w.Name)}
+}
+
+// unexpectedExit returns a reason if the worker ended with an error that no step expects. The checks may pass only
+// because the worker did not get further.
+func (w *Worker) unexpectedExit() []string {
+	if !w.HasEnded() || w.ExitReported || w.Ending().String() == "exit 0" || w.fixture.MayFail(w) {
+		return nil
+	}
+	lastOutput := ""
+	if lines := w.Lines(); len(lines) > 0 {
+		lastOutput = fmt.Sprintf(", and printed last: %s", check.Shorten(lines[len(lines)-1].Printable()))
+	}
+	return []string{fmt.Sprintf("worker %s "+process.EndedByItself+" (%s)%s. If you expect that, add "+
+		"`check: {worker: %s, ended: {any: true}}`; or start it again, as your deployment does", w.Name, w.Ending(),
+		lastOutput, w.Name)}
+}
+
+// proxyProblems returns the reasons why the worker's events may be incomplete.
+func (w *Worker) proxyProblems() []string {
+	var reasons []string
+	add := func(problem any) { reasons = append(reasons, fmt.Sprintf("worker %s: %v", w.Name, problem)) }
+	for _, database := range slices.Sorted(maps.Keys(w.dbListeners)) {
+		for _, err := range w.dbListeners[database].Errors() {
+			if !w.fixture.scenario.NeedsOwnServer() || !isServerDown(err) {
+				add(err)
+			}
+		}
+	}
+	for _, reason := range w.uncertainEvents(w.fixture.scenario.Uses) {
+		add(reason)
+	}
+	if w.HasEnded() && w.closeErr != nil {
+		add(w.closeErr)
+	}
+	return reasons
+}
+
+// uncertainEvents covers the events of which the proxy can't tell whether they happened. It returns the reason for each
+// one whose name passes the filter wanted.
+func (w *Worker) uncertainEvents(wanted func(event string) bool) []string {
+	var reasons []string
+	for _, database := range slices.Sorted(maps.Keys(w.dbListeners)) {
+		for _, event := range w.dbListeners[database].InconclusiveEvents() {
+			if wanted(event.Event) {
+				reasons = append(reasons, event.String())
+			}
+		}
+	}
+	return reasons
+}
+
+// isServerDown reports whether an error means that the server is down. That is expected if the scenario crashes it.
+func isServerDown(err error) bool {
+	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ENOENT) ||
+		errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+}
+
+func (fx *Fixture) usesDatabases(program string) bool {
+	definition, _ := fx.system.Programs.Get(program)
+	return definition.Databases == nil || len(*definition.Databases) > 0
+}
+
+// unexplainedExit returns a reason if the worker failed as expected but no step checks its output. It may have failed
+// for another reason. For example, it could not even start.
+func (w *Worker) unexplainedExit() []Inconclusive {
+	expected, found := w.fixture.scenario.UnexplainedExit(w.id())
+	if !found || !w.HasEnded() || w.Ending().Exit != expected.Status {
+		return nil
+	}
+	last := ""
+	for _, line := range w.Lines() {
+		if line.Stream == process.Stderr || line.Stream == process.Stdout && last == "" {
+			last = line.Printable()
+		}
+	}
+	if last == "" {
+		return nil
+	}
+	return []Inconclusive{{At: expected.At, Reason: fmt.Sprintf("worker %[1]s ended with exit %[2]d, as expected, "+
+		"but maybe for the wrong reason: it printed %[3]s. Say what it must print (prints: TEXT for run, line: "+
+		"TEXT for wait, or check: {worker: %[1]s, line: TEXT})",
+		w.Name, expected.Status, check.Text(check.Shorten(last)))}}
+}

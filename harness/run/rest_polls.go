@@ -1,0 +1,143 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/fault"
+)
+
+// pollsAtRest is how many times in a row the same poll must find nothing before a worker is at rest. A program that
+// polls only once or twice may have other work.
+const pollsAtRest = 3
+
+// watchPolls watches a worker's polls until the context ends. It returns two channels.
+//
+// The channel atRest gets a signal for each empty poll, once there are pollsAtRest in a row and emptyPolls.grace is
+// over. Before that, the channel progress gets a signal whenever the worker has more empty polls in a row than ever
+// before. Only such a record counts. Otherwise a worker that keeps finding work between empty polls could extend its
+// deadline forever.
+func (fx *Fixture) watchPolls(ctx context.Context, worker *Worker) (progress, atRest <-chan struct{}) {
+	progressed, rested := make(chan struct{}, 1), make(chan struct{}, 1)
+	polls, longest := newEmptyPolls(), 0
+	fx.gate.Watch(func(e fault.Event) (done bool) {
+		if ctx.Err() != nil {
+			return true
+		}
+		if !worker.owns(e) || e.Label == "begin" || worker.isHeartbeat(e) {
+			return false
+		}
+		count := polls.count(e)
+		switch {
+		case count >= pollsAtRest && clock.Since(polls.lastWorkAt) > polls.grace:
+			signal(rested)
+		case count > longest:
+			longest = count
+			signal(progressed)
+		}
+		return false
+	})
+	return progressed, rested
+}
+
+// signal sends to a channel unless its buffer is full.
+func signal(ch chan<- struct{}) {
+	select {
+	case ch <- struct{}{}:
+	default:
+	}
+}
+
+// emptyPolls counts one worker's consecutive empty polls.
+type emptyPolls struct {
+	repeats     *repeatDetector
+	lastRequest map[uint32]int // by session: the sequence number of the last request
+	lastEmpty   map[string]int // by label: the sequence number of the last empty poll's reply
+	streaks     map[string]int // by label: consecutive empty polls
+	lastWork    int            // the sequence number of the last reply that was new work
+	lastWorkAt  time.Time
+	grace       time.Duration // how long after lastWorkAt the worker may still be busy: see gracePeriod
+}
+
+func newEmptyPolls() *emptyPolls {
+	return &emptyPolls{
+		repeats: newRepeatDetector(), lastRequest: map[uint32]int{}, lastEmpty: map[string]int{},
+		streaks: map[string]int{}, lastWorkAt: clock.Now(),
+	}
+}
+
+// count returns how many times in a row this poll has found nothing; 0 if e is not the reply to an empty poll.
+func (p *emptyPolls) count(e fault.Event) int {
+	request, repeat := p.repeats.observe(e)
+	if e.Phase == fault.Request {
+		p.lastRequest[e.Session] = e.Sequence
+		return 0
+	}
+	if !e.Idle && e.Server != "" && request.Access == fault.Reads { // a Redis read is neither work nor a poll
+		return 0
+	}
+	if !e.Idle && repeat == isNew {
+		clear(p.streaks)
+		p.lastWork, p.lastWorkAt, p.grace = e.Sequence, clock.Now(), 0
+		return 0
+	}
+	// Any SELECT can be a poll, even one that takes a lock, such as pg_try_advisory_lock.
+	isPoll := e.Idle || request.Access == fault.Reads || strings.HasPrefix(e.Label, "select")
+	// Skip a poll that was sent before the last work or the last empty poll got its reply. It may have missed that
+	// work, and polls that run at the same time count as one.
+	if isPoll && p.lastRequest[e.Session] < max(p.lastWork, p.lastEmpty[e.Label]) {
+		return 0
+	}
+	if !e.Idle {
+		p.grace = max(p.grace, repeat.gracePeriod())
+	}
+	if !isPoll { // a heartbeat
+		return 0
+	}
+	p.lastEmpty[e.Label] = e.Sequence
+	p.streaks[e.Label]++
+	return p.streaks[e.Label]
+}
+
+// isHeartbeat reports whether e is the reply to a known heartbeat of the worker's program.
+func (w *Worker) isHeartbeat(e fault.Event) bool {
+	return e.Phase == fault.Reply && !e.Idle && w.fixture.scenario.Heartbeats[w.Program+" "+e.Label]
+}
+
+// pollsByItself reports whether a worker polls without being called. Each call to the worker may cause one empty query,
+// and one more is allowed. If the same query came back empty more often than that, the worker polls by itself.
+func (w *Worker) pollsByItself() bool {
+	empties, calls := map[string]int{}, int(w.requestsSent.Load())
+	for _, e := range w.fixture.History() {
+		switch {
+		case w.owns(e) && e.Blocking: // no need to poll: the server replies when there is work
+			return false
+		case e.Phase == fault.Request && (w.isCalledBy(e) || w.owns(e) && isListen(e)):
+			calls++ // LISTEN counts too: the worker then polls once, for jobs that came earlier
+		case w.owns(e) && e.Phase == fault.Reply && e.Idle && !e.Has(fault.CommitName):
+			empties[e.Label]++
+		}
+	}
+	for _, count := range empties {
+		if count > calls+1 {
+			return true
+		}
+	}
+	return false
+}
+
+// hadEmptyPoll reports whether a worker has ever polled and found nothing.
+func (w *Worker) hadEmptyPoll() bool {
+	return slices.ContainsFunc(w.fixture.History(), func(e fault.Event) bool {
+		return w.owns(e) && e.Phase == fault.Reply && e.Idle && e.Kind == fault.Query && !e.Has(fault.CommitName)
+	})
+}
+
+// isCalledBy reports whether an event is a call of another worker to this one's program.
+func (w *Worker) isCalledBy(e fault.Event) bool { return e.Kind == fault.PeerCall && e.Has(w.Program) }
+
+// isListen reports whether an event is the statement LISTEN: the database then notifies the worker.
+func isListen(e fault.Event) bool { return strings.HasPrefix(e.Label, "listen") }

@@ -1,0 +1,148 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"lostreply/fakes"
+	"lostreply/harness/clock"
+	"lostreply/harness/fault"
+)
+
+// batchDelay is how long a worker that serves calls must send nothing to be at rest. Some libraries collect results for
+// a while before they save them, and lostreply can't see that. The job library River does so for 250 ms.
+const batchDelay = 500 * time.Millisecond
+
+// pollDelay replaces batchDelay for a worker that had an empty poll: it may poll every few seconds.
+const pollDelay = 5 * time.Second
+
+// awaitServerAtRest waits until a worker that serves calls is at rest: it has no unfinished work, all its threads
+// sleep, and it then sends nothing for a while. The delay is needed because a server may reply first and work
+// afterwards. This rule never applies to a worker that polls on its own.
+func (fx *Fixture) awaitServerAtRest(ctx context.Context, worker *Worker) error {
+	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
+		if !fx.canBeCalled(worker) || worker.pollsByItself() {
+			return false, nil
+		}
+		before := worker.traffic()
+		const ignoreQueries = false
+		if fx.unfinishedWork(worker, ignoreQueries) != "" {
+			return false, nil
+		}
+		if err := fx.catchUp(ctx, worker); err != nil || fx.unfinishedWork(worker, ignoreQueries) != "" {
+			return false, err
+		}
+		delay := batchDelay
+		if worker.hadEmptyPoll() {
+			delay = pollDelay
+		}
+		waiting, cancel := clock.WithDeadline(ctx, delay)
+		defer cancel()
+		hasSent := func(context.Context) (bool, error) { return worker.traffic() != before, nil }
+		active := clock.Until(waiting, hasSent) == nil
+		return !active && ctx.Err() == nil && fx.canBeCalled(worker), nil // a connection that was cut is gone by now
+	})
+}
+
+// catchUp waits until all threads of a worker sleep, and what it has sent has arrived. On a busy machine, a worker that
+// is in the middle of its work may wait a long time for a CPU.
+func (fx *Fixture) catchUp(ctx context.Context, worker *Worker) error {
+	return errors.Join(worker.awaitSleep(ctx), fx.awaitSidecars(ctx), worker.network.CatchUp(), fx.catchUpRedis(ctx))
+}
+
+// traffic counts a worker's traffic so far: its events, and bytes outside of events. Traffic between others does not
+// count.
+func (w *Worker) traffic() uint64 {
+	var total uint64
+	for _, e := range w.fixture.History() {
+		if w.owns(e) || w.isCalledBy(e) {
+			total++
+		}
+	}
+	for _, listener := range w.dbListeners {
+		bytes, _ := listener.Traffic()
+		total += bytes
+	}
+	return total + w.proxy.Traffic()
+}
+
+// wasCalled reports whether steps or other workers have called a worker.
+func (fx *Fixture) wasCalled(worker *Worker) bool {
+	return fx.scenario.Serves(worker.id()) || slices.ContainsFunc(fx.History(), worker.isCalledBy)
+}
+
+// canBeCalled reports whether something can still give a worker work: a request, Redis, or a session that listens.
+func (fx *Fixture) canBeCalled(worker *Worker) bool {
+	_, waitsForWork := worker.proxy.PendingRequest()
+	return waitsForWork || fx.wasCalled(worker) || worker.isPrivate() && len(worker.Ports()) > 0 || worker.isListening()
+}
+
+// isListening reports whether the worker has run LISTEN in a session that is still open, and has had another reply
+// since. Right after LISTEN, it does not wait yet: it usually polls once, for jobs that came earlier.
+func (w *Worker) isListening() bool {
+	var sessions []uint32
+	for _, listener := range w.dbListeners {
+		sessions = append(sessions, listener.Backends()...)
+	}
+	listening := false
+	for _, e := range w.fixture.History() {
+		switch {
+		case !w.owns(e) || e.Phase != fault.Reply:
+		case !isListen(e):
+			if listening {
+				return true
+			}
+		case slices.Contains(sessions, e.Session):
+			listening = true
+		}
+	}
+	return false
+}
+
+// unfinishedWork describes a worker's unfinished work: a call, or a transaction. It is empty if there is nothing. With
+// ignoreQueries, a query that has no reply yet is not work: a polling worker nearly always waits for one.
+func (fx *Fixture) unfinishedWork(worker *Worker, ignoreQueries bool) string {
+	for _, name := range slices.Sorted(maps.Keys(fx.services)) {
+		for _, record := range fx.services[name].Journal() {
+			if record.Worker == worker.Name && record.Outcome == fakes.OutcomePending {
+				return fmt.Sprintf("a call in flight (%s %s)", record.Method, record.Path)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(fx.sentRequests)) {
+		if sent := fx.sentRequests[name]; sent.Worker == worker && !isClosed(sent.replied) {
+			return "not replied to " + sent.label
+		}
+	}
+	if label, _ := worker.proxy.PendingRequest(); label != "" && !ignoreQueries {
+		return "no reply yet to " + label
+	}
+	replies, requests := map[uint32]fault.Event{}, map[uint32]fault.Event{} // the last of each session
+	for _, e := range fx.History() {
+		switch {
+		case !worker.owns(e) || e.Kind != fault.Query:
+		case e.Phase == fault.Reply:
+			replies[e.Session] = e
+		default:
+			requests[e.Session] = e
+		}
+	}
+	for _, listener := range worker.dbListeners {
+		if _, busy := listener.Traffic(); busy && !ignoreQueries {
+			return "database traffic in flight"
+		}
+		for _, session := range listener.Backends() {
+			if e := replies[session]; e.InTransaction && !e.Idle {
+				return fmt.Sprintf("a transaction open since event %d (%s)", e.Sequence, e.Label)
+			}
+			if e := requests[session]; !ignoreQueries && e.Sequence > replies[session].Sequence {
+				return fmt.Sprintf("no reply yet to event %d (%s)", e.Sequence, e.Label)
+			}
+		}
+	}
+	return ""
+}

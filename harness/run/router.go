@@ -1,0 +1,177 @@
+package run
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"sync"
+
+	"lostreply/fakes"
+	"lostreply/harness/proxy"
+	"lostreply/harness/proxy/postgres"
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/network/trust"
+	"lostreply/harness/sandbox/process"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// router has the network of one incarnation of a worker, and decides where its connections lead: to databases, fakes,
+// Redis or other programs. In a private network, the worker can call any address. The first of the handlers that
+// recognises a connection takes it.
+type router struct {
+	shared      *Shared
+	system      *scenario.System
+	program     string
+	authority   savedAuthority
+	abort       context.CancelCauseFunc // ends the run as inconclusive, with a reason
+	network     network.Network
+	password    string // for the databases; empty in a private network, where nobody else reaches them
+	peers       *peers
+	listensAt   scenario.Places               // where the worker itself listens; the peers' mutex guards it
+	listening   chan struct{}                 // closed when the worker listens, or if that can't be known
+	dbListeners map[string]*postgres.Listener // by database
+	redis       *redisServer                  // nil if the system has none
+	proxy       *proxy.Listener               // for Redis, and for peer calls that are not HTTP
+	services    map[string]*fakes.Server      // by service, or otherPrograms
+
+	mutex   sync.Mutex // guards refused
+	refused []RefusedConnection
+}
+
+// otherPrograms is the key in router.services for calls to the system's other programs.
+const otherPrograms = ""
+
+// handlers returns the functions that route a connection. Each function returns false to leave the connection to the
+// next one. The order matters: decrypt waits for the client's first bytes. So it must come after the functions for
+// protocols in which the server speaks first, such as SMTP.
+func (r *router) handlers() []network.Handler {
+	return []network.Handler{
+		r.toProgram, r.toMail, r.refuseUnknownPort, r.decrypt, r.toService, r.toDatabase, r.toRedis, r.refuseUnknown,
+	}
+}
+
+// connect makes the network and the router for one incarnation of a worker. Call disconnect at the end. The router
+// calls abort, with the reason, if it finds that the run is inconclusive.
+func (shared *Shared) connect(
+	ctx context.Context, system *scenario.System, program string, others *peers, abort context.CancelCauseFunc,
+) (*router, error) {
+	authority, err := shared.authority.get(ctx)
+	if err != nil {
+		return nil, err
+	}
+	definition, _ := system.Programs.Get(program)
+	r := &router{shared: shared, system: system, program: program, authority: authority,
+		abort: abort, network: &network.Shared{},
+		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}),
+		dbListeners: map[string]*postgres.Listener{}, services: map[string]*fakes.Server{}}
+	networks, err := shared.networks.get(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if networks.whyShared != nil {
+		r.password = rand.Text()
+		return r, nil
+	}
+	if networks.container != nil {
+		return r, r.joinContainer(networks.container)
+	}
+	return r, others.add(r, func(ports []uint16) error {
+		private, err := networks.private.Network(ports, r.handlers()...)
+		if err == nil {
+			private.OnListen(func(port uint16) { others.noteListening(r, port) })
+			r.network = private
+		}
+		return err
+	})
+}
+
+// disconnect removes the network. The worker must have ended.
+func (r *router) disconnect() {
+	if r.isPrivate() {
+		r.peers.remove(r)
+	}
+	r.network.Close()
+}
+
+// spec returns what to execute for the worker, and adds the missing placeholders to values. DATABASE_URL points to the
+// given database; it is not set if that name is empty. The caller sets Name and Marker in the result.
+func (r *router) spec(
+	ctx context.Context, s *scenario.Scenario, database string,
+	arguments yaml.Map[yaml.Value], values placeholders,
+) (process.Spec, error) {
+	program := r.shared.programOf(s, r.program)
+	names, given := program.Arguments(arguments)
+	values.addArguments(given)
+	values[authorityFileKey] = r.authority.files.PEM
+	if err := r.shared.provideRequirements(ctx, s, &program, values); err != nil {
+		return process.Spec{}, err
+	}
+	if err := values.choosePorts(&program); err != nil {
+		return process.Spec{}, err
+	}
+	spec, err := commandSpec(r.system, &program, names, values, database, r.isPrivate())
+	if err != nil {
+		return process.Spec{}, err
+	}
+	if spec.Path, err = r.shared.executable(ctx, s, &program, spec.Path); err != nil {
+		return process.Spec{}, err
+	}
+	err = r.useNetwork(&spec)
+	return spec, err
+}
+
+// useNetwork makes a program start in the network, and trust the certificates of the fakes.
+func (r *router) useNetwork(spec *process.Spec) error {
+	spec.Fork = r.network.ForkExec
+	private, ok := r.network.(*network.Private)
+	if !ok {
+		return nil
+	}
+	spec.Owns = private.Has
+	if definition, _ := r.system.Programs.Get(r.program); definition.Build != nil {
+		// A Go program needs no covers of its own. It trusts the machine's certificate bundles, and openNetworks
+		// replaces those for all programs.
+		return private.Cover()
+	}
+	program := trust.Program{Command: spec.Path, Folder: spec.Dir, Environment: spec.Env}
+	covers, cached := r.shared.bundles.Load(program.Key())
+	if !cached {
+		covers, _ = r.shared.bundles.LoadOrStore(program.Key(), coversOf(r.authority.files.Bundles(program)))
+	}
+	return private.Cover(covers.([]network.Cover)...)
+}
+
+// coversOf returns covers that replace the machine's certificate bundles with copies that include the run's authority.
+func coversOf(bundles []trust.Bundle) []network.Cover {
+	covers := make([]network.Cover, 0, len(bundles))
+	for _, bundle := range bundles {
+		covers = append(covers, network.Cover{Target: bundle.Target, With: bundle.Source})
+	}
+	return covers
+}
+
+// localPorts returns the ports of the worker's localhost that lead to databases, Redis and fakes.
+func (r *router) localPorts() []uint16 {
+	var ports []uint16
+	if r.system.Databases.Len() > 0 {
+		ports = append(ports, postgres.Port)
+	}
+	for _, database := range r.system.Databases.Entries {
+		ports = append(ports, database.Value.Places.LocalPorts()...)
+	}
+	if r.system.Redis != nil {
+		ports = append(append(ports, redisPorts...), r.system.Redis.Places.LocalPorts()...)
+	}
+	for _, service := range r.system.Services.Entries {
+		ports = append(ports, service.Value.Host.LocalPorts()...)
+	}
+	return ports
+}
+
+// isPrivate reports whether every host name and address leads to lostreply, as in a private network or in a container
+// without internet.
+func (r *router) isPrivate() bool {
+	_, shared := r.network.(*network.Shared)
+	return !shared
+}

@@ -1,0 +1,187 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/agnivade/levenshtein"
+
+	"lostreply/fakes"
+	"lostreply/harness/clock"
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/scenario"
+)
+
+// RefusedConnection is a connection that lostreply has refused: system.yaml has nothing for its address, or the worker
+// does not trust the fake there.
+type RefusedConnection struct {
+	Host    string
+	Port    uint16
+	Request string // what the worker asked for, such as "POST /services" or "database shop"; empty if unknown
+	Key     string // the name of the header with an idempotency key; empty if there was none
+	GRPC    bool
+	Near    string // a host in system.yaml that is spelled almost like this one; empty if there is none
+	// Distrust is why the worker refused the fake's certificate; empty if it did not.
+	Distrust string
+}
+
+// databaseRequest is the first word of the Request of a RefusedConnection to a database.
+const databaseRequest = "database"
+
+// redisRequest is the Request of a RefusedConnection to Redis.
+const redisRequest = "Redis"
+
+// String formats the connection for messages: hooks.slack.com:443 (POST /services/T1).
+func (c RefusedConnection) String() string {
+	text := net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
+	if c.Request != "" {
+		text += " (" + c.Request + ")"
+	}
+	return text
+}
+
+// yamlAddress formats the address as system.yaml does.
+func (c RefusedConnection) yamlAddress() string {
+	if strings.Contains(c.Host, ":") {
+		return c.Host // system.yaml writes an IPv6 address without a port
+	}
+	return net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
+}
+
+// problem says what went wrong. The text follows the worker's name.
+func (c RefusedConnection) problem() string {
+	if c.Distrust != "" {
+		return fmt.Sprintf("did not trust %s (%s)", c, c.Distrust)
+	}
+	return fmt.Sprintf("called %s, which has no fake", c)
+}
+
+// IsRedis reports whether the connection was to Redis.
+func (c RefusedConnection) IsRedis() bool { return c.Request == redisRequest }
+
+// installCommands has the command that downloads packages from each domain.
+var installCommands = map[string]string{
+	"npmjs.org": "npm install", "yarnpkg.com": "yarn install", "golang.org": "go build", "pypi.org": "pip install",
+	"rubygems.org": "bundle install", "crates.io": "cargo build", "maven.apache.org": "mvn package",
+}
+
+// Installs returns a command such as "npm install" if the connection was to a package registry; otherwise "".
+func (c RefusedConnection) Installs() string {
+	for domain, command := range installCommands {
+		if strings.HasSuffix(c.Host, "."+domain) || c.Host == domain {
+			return command
+		}
+	}
+	return ""
+}
+
+// remedy says what the user can do about the refused connection.
+func (c RefusedConnection) remedy() string {
+	method, path, speaksHTTP := strings.Cut(c.Request, " ")
+	switch {
+	case c.Distrust != "":
+		return "it has its own CA bundle, or pins a certificate: have it trust the file that SSL_CERT_FILE names"
+	case c.Near != "":
+		return fmt.Sprintf("system.yaml has `host: %s`: did you mean %s?", c.Near, c.Host)
+	case c.Installs() != "":
+		return fmt.Sprintf("it wants to download a package: run `%s` first, and start what that installs", c.Installs())
+	case method == databaseRequest:
+		return fmt.Sprintf("add it to databases in system.yaml, or give one `at: %s/%s`", c.yamlAddress(), path)
+	case c.IsRedis():
+		return "put `redis: {}` in system.yaml"
+	case c.GRPC:
+		return fmt.Sprintf("add to services `NAME: {host: %s, proto: FILE}`, with the .proto file of that service, or put "+
+			"`ignore: [%s]` in system.yaml", c.Host, c.yamlAddress())
+	case speaksHTTP:
+		if service := scenario.ReadyMadeAt(c.Host, c.Port); service != "" {
+			return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made service", service)
+		}
+		key := ""
+		if c.Key != "" {
+			key = ", key: " + c.Key
+		}
+		return fmt.Sprintf("add to services `NAME: {host: %s, calls: {%s: {%s: %s%s}}}`, or put `ignore: [%s]` in "+
+			"system.yaml", c.Host, fakes.CallNameFor(path), strings.ToLower(method), path, key, c.yamlAddress())
+	case scenario.ReadyMadeAt(c.Host, c.Port) == scenario.MailName:
+		return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made mail server", scenario.MailName)
+	case slices.Contains(databasePorts, c.Port):
+		return fmt.Sprintf("if that is a database, add it to databases in system.yaml, or give one `at: %s`",
+			c.yamlAddress())
+	}
+	if c.Host == "localhost" {
+		return fmt.Sprintf("put `ignore: [%s]` in system.yaml, or add the program that listens there, with "+
+			"`sidecar: true`", c.yamlAddress())
+	}
+	return fmt.Sprintf("put `ignore: [%s]` in system.yaml, or, if it speaks HTTP, add a service with "+
+		"`host: %s`", c.yamlAddress(), c.yamlAddress())
+}
+
+// refuse records a refused connection, unless system.yaml ignores its address.
+func (r *router) refuse(refused RefusedConnection) {
+	for _, service := range r.system.Services.Entries {
+		for _, place := range service.Value.Host {
+			if edits := levenshtein.ComputeDistance(refused.Host, place.Host); edits == 1 || edits == 2 {
+				refused.Near = place.Host
+			}
+		}
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if !r.system.Ignore.Match(refused.Host, refused.Port) && !slices.Contains(r.refused, refused) {
+		r.refused = append(r.refused, refused)
+	}
+}
+
+// refusedConnections returns the worker's refused connections. These include connections to localhost ports on which
+// nobody listened.
+func (r *router) refusedConnections() []RefusedConnection {
+	if private, ok := r.network.(*network.Private); ok {
+		for _, port := range private.Refused() {
+			if _, inSystem := r.peers.listeningAt("localhost", port); !inSystem {
+				refused := RefusedConnection{Host: "localhost", Port: port}
+				if slices.Contains(redisPorts, port) { // no bytes were sent, so go by the port
+					refused.Request = redisRequest
+				}
+				r.refuse(refused)
+			}
+		}
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return slices.Clone(r.refused)
+}
+
+// RefusedConnections returns the connections of all workers that lostreply has refused, each once.
+func (fx *Fixture) RefusedConnections() []RefusedConnection {
+	var all []RefusedConnection
+	for _, worker := range fx.Workers() {
+		for _, refused := range worker.refusedConnections() {
+			if !slices.Contains(all, refused) {
+				all = append(all, refused)
+			}
+		}
+	}
+	return all
+}
+
+// UntilUnknownCall returns a context that also ends when a worker makes a call for which there is no fake, or which the
+// fake does not know.
+func (fx *Fixture) UntilUnknownCall(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, stop := context.WithCancel(ctx)
+	go func() {
+		defer stop()
+		_ = clock.Until(ctx, func(context.Context) (bool, error) {
+			for _, records := range fx.Journals() {
+				if slices.ContainsFunc(records, func(r fakes.Record) bool { return r.Kind == fakes.StrayRecord }) {
+					return true, nil
+				}
+			}
+			return len(fx.RefusedConnections()) > 0, nil
+		})
+	}()
+	return ctx, stop
+}

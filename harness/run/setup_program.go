@@ -1,0 +1,119 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/database"
+	"lostreply/harness/fault"
+	"lostreply/harness/proxy"
+	"lostreply/harness/proxy/postgres"
+	"lostreply/harness/sandbox/process"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// holdNothing is the gate's policy for setup programs: they run before the scenario.
+type holdNothing struct{}
+
+// Decide lets every event pass.
+func (holdNothing) Decide(fault.Event) *fault.Breakpoint { return nil }
+
+// runSetupProgram runs one of the system's programs, such as a migration, on a database that becomes a template.
+func (shared *Shared) runSetupProgram(
+	ctx context.Context, server *database.Server, physicalName string, s *scenario.Scenario,
+	database, program string,
+) (err error) {
+	target := &Database{Name: database, physicalName: physicalName, server: server,
+		superuser: wantsSuperuser(s, database)}
+	defer target.closePool(context.WithoutCancel(ctx)) // a database can be copied only if nobody is connected to it
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	routes, err := shared.connect(ctx, s.System, program, &peers{}, stop)
+	if err != nil {
+		return err
+	}
+	defer routes.disconnect()
+	listener, err := postgres.New(ctx, postgres.Config{
+		Worker: program, Incarnation: 1, Database: database,
+		Password: routes.password, Login: target.login(), OnDatabaseName: routes.checkDatabaseName,
+		Dial: target.dial, Gate: fault.New(holdNothing{}), Terminate: target.terminate,
+		Authority: routes.authority.Authority,
+	})
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			listener.GiveUp()
+		}
+		err = errors.Join(err, listener.Close(context.WithoutCancel(ctx)))
+	}()
+	routes.dbListeners[database] = listener
+	address, err := routes.network.Serve(database, postgres.Port, listener.Serve)
+	if err != nil {
+		return err
+	}
+	values := newPlaceholders(program)
+	values.addDatabase(database, listener.URL(address))
+	// This Redis is only for the program: what it writes there does not reach the scenario.
+	if routes.redis, err = shared.openRedis(ctx, s, "setup:"+physicalName); err != nil {
+		return err
+	}
+	if routes.redis != nil {
+		defer func() { err = errors.Join(err, routes.redis.Close(context.WithoutCancel(ctx))) }()
+	}
+	proxyConfig := proxy.Config{Worker: program, Gate: fault.New(holdNothing{})}
+	if err := routes.startProxy(ctx, proxyConfig, values); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, routes.proxy.Close(context.WithoutCancel(ctx))) }()
+	spec, err := routes.spec(ctx, s, database, yaml.Map[yaml.Value]{}, values)
+	if err != nil {
+		return err
+	}
+	spec.Name = "setup program " + program
+	spec.Marker = process.Marker(shared.runID, "setup:"+physicalName+":"+program, 1)
+	if err = runToCompletion(ctx, spec, s); err != nil {
+		err = concealedError{err, shared.secrets.With(routes.password, passwordMask)}
+	}
+	for _, call := range routes.refusedConnections() {
+		err = errors.Join(err, fmt.Errorf("it %s: %s", call.problem(), call.remedy()))
+	}
+	for _, requested := range listener.WrongDatabases() {
+		err = errors.Join(err, fmt.Errorf("it asked for the database %s, but was given %s",
+			requested, physicalName))
+	}
+	return err
+}
+
+// runToCompletion runs a program, and returns an error unless it exits with status 0.
+func runToCompletion(ctx context.Context, spec process.Spec, s *scenario.Scenario) error {
+	group, err := process.Start(ctx, spec)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := clock.WithDeadline(ctx, s.StepTimeout())
+	defer cancel()
+	select {
+	case <-group.Ended():
+	case <-ctx.Done():
+		return errors.Join(fmt.Errorf("it did not end: %w", context.Cause(ctx)),
+			group.KillIfAlive(context.WithoutCancel(ctx)))
+	}
+	ending := group.Ending()
+	if ending.Signal == "" && ending.Exit == 0 {
+		return nil
+	}
+	var last []string
+	for _, line := range group.LastLines(20) {
+		last = append(last, "  "+line.Printable())
+	}
+	if lines := strings.Join(last, "\n"); missingPrivilege.MatchString(lines) {
+		last = append(last, superuserHint)
+	}
+	return fmt.Errorf("it ended with %s; its last lines:\n%s", ending, strings.Join(last, "\n"))
+}

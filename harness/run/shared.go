@@ -1,0 +1,223 @@
+package run
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"lostreply/harness/cache"
+	"lostreply/harness/sandbox/process"
+	"lostreply/harness/scenario"
+	"lostreply/harness/variant/build"
+)
+
+// Options are the settings for all scenarios of one lostreply command.
+type Options struct {
+	// Variant is a mutation, or a variant in system.yaml. It replaces the variants of the scenarios.
+	Variant string
+	// Parallel is how many scenarios run at the same time. Default: twice the cores.
+	Parallel int
+	// KeepDatabases keeps the databases after the run. KeptDatabases says how to connect to them.
+	KeepDatabases bool
+	// HideFacts omits the facts from a failed check.
+	HideFacts bool
+	// SaveResults is true if the results are saved. They then include the workers' full output.
+	SaveResults bool
+	// Log gets a line for each slow operation, and for warnings. It may be nil.
+	Log func(line string)
+}
+
+// Shared holds the resources that all scenarios of one lostreply command share.
+type Shared struct {
+	options Options
+	runID   string // a random name, in the markers of all processes
+	keeper  *process.Keeper
+	cache   string // the cache's folder
+	// releaseCache allows others to delete from the cache. Call it only when nothing uses the cache.
+	releaseCache func() error
+	secrets      *process.Secrets // in the environment variables that programs inherit; nil if they inherit none
+	runs         atomic.Int64     // how many runs of scenarios nameRun has named
+
+	builder   build.Builder
+	installer *build.Installer
+
+	authority     *once[savedAuthority]
+	networks      *once[*networks]
+	bundles       sync.Map // []network.Cover by trust.Program.Key
+	databaseNames sync.Map // by system file: the name by which programs connect to the system's only database
+
+	mutex     sync.Mutex              // guards the fields below
+	servers   map[int]*sharedPostgres // by major version; 0 for any
+	templates map[templateKey]*once[string]
+	installs  map[string]*once[string]
+	closers   []func(context.Context) error // see onClose
+	kept      []string                      // see KeptDatabases
+}
+
+// Open starts the keeper. Everything else starts when a scenario needs it. Call Close at the end.
+func Open(options Options) (*Shared, error) {
+	if options.Parallel < 1 {
+		options.Parallel = 2 * runtime.NumCPU()
+	}
+	options.Log = deduplicated(options.Log)
+	if err := process.BecomeSubreaper(); err != nil {
+		return nil, fmt.Errorf("prepare the run: %w", err)
+	}
+	name := make([]byte, 6)
+	_, _ = rand.Read(name) // it never fails
+	folder := cache.Folder()
+	release, err := cache.Use(folder)
+	if err != nil {
+		return nil, err
+	}
+	shared := &Shared{
+		options: options, runID: hex.EncodeToString(name), cache: folder, releaseCache: release,
+		builder: build.Builder{CacheDir: folder},
+		servers: map[int]*sharedPostgres{}, templates: map[templateKey]*once[string]{},
+		installs: map[string]*once[string]{},
+	}
+	shared.authority = newOnce(shared.makeAuthority)
+	shared.networks = newOnce(shared.openNetworks)
+	shared.installer = &build.Installer{CacheDir: folder, Log: options.Log}
+	keeper, err := process.StartKeeper(shared.runID)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("prepare the run: %w", err), release())
+	}
+	shared.keeper = keeper
+	return shared, nil
+}
+
+// deduplicated returns a function that logs each line only the first time. If log is nil, nothing is logged.
+func deduplicated(log func(string)) func(string) {
+	var mutex sync.Mutex
+	logged := map[string]bool{}
+	return func(line string) {
+		mutex.Lock()
+		defer mutex.Unlock()
+		if log != nil && !logged[line] {
+			log(line)
+		}
+		logged[line] = true
+	}
+}
+
+// SavesResults returns Options.SaveResults.
+func (shared *Shared) SavesResults() bool { return shared.options.SaveResults }
+
+// nameRun returns a unique name for one run of a scenario. The name is part of each marker: the environment variable by
+// which lostreply finds a worker's processes. If two runs had the same name, one would end the other's processes.
+func (shared *Shared) nameRun(s *scenario.Scenario) string {
+	return fmt.Sprintf("%s:%s:%d", s.System.Name.Value, s.Name(), shared.runs.Add(1))
+}
+
+// Prepare starts and builds everything that the scenarios need, in parallel. Its error is the first failure: for
+// example, there is no PostgreSQL, or a program does not compile.
+func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenario) error {
+	group, ctx := errgroup.WithContext(ctx)
+	started := map[*sharedPostgres]bool{}
+	for _, s := range scenarios {
+		if s.System.Databases.Len() > 0 && !started[shared.postgres(s.System)] {
+			started[shared.postgres(s.System)] = true
+			group.Go(func() error {
+				_, err := shared.serverFor(ctx, s.System)
+				return err
+			})
+		}
+	}
+	group.Go(func() error {
+		_, err := shared.networks.get(ctx)
+		return err
+	})
+	runnable := shared.runnable(ctx, scenarios)
+	group.Go(func() error { return shared.prepareTemplates(ctx, runnable) })
+	group.Go(func() error { return shared.prepareBuilds(ctx, runnable, shared.options.Log) })
+	return group.Wait()
+}
+
+func (shared *Shared) prepareTemplates(ctx context.Context, scenarios []*scenario.Scenario) error {
+	for _, s := range scenarios {
+		for _, database := range s.System.Databases.Names() {
+			if s.NeedsServerFor(database) {
+				continue
+			}
+			if _, err := shared.template(s, database).get(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// onClose adds a function for Close to call. Close calls these functions in reverse order.
+func (shared *Shared) onClose(closer func(context.Context) error) {
+	shared.mutex.Lock()
+	defer shared.mutex.Unlock()
+	shared.closers = append(shared.closers, closer)
+}
+
+// Close frees the shared resources. Its error names each process that should have ended before.
+func (shared *Shared) Close(ctx context.Context) error {
+	shared.mutex.Lock()
+	closers := shared.closers
+	shared.closers = nil
+	shared.mutex.Unlock()
+	var failures []error
+	for _, closer := range slices.Backward(closers) {
+		failures = append(failures, closer(ctx))
+	}
+	leftovers, err := shared.keeper.Close()
+	failures = append(failures, err)
+	for _, line := range leftovers {
+		failures = append(failures, errors.New(shared.Conceal(line)))
+	}
+	if err := shared.releaseCache(); err != nil {
+		shared.options.Log(err.Error()) // harmless: the cache just stays larger
+	}
+	return errors.Join(failures...)
+}
+
+// addKept adds a line to KeptDatabases.
+func (shared *Shared) addKept(line string) {
+	shared.mutex.Lock()
+	defer shared.mutex.Unlock()
+	shared.kept = append(shared.kept, line)
+}
+
+// KeptDatabases returns a line for each database that Options.KeepDatabases has kept: how to connect to it.
+func (shared *Shared) KeptDatabases() []string {
+	shared.mutex.Lock()
+	defer shared.mutex.Unlock()
+	return slices.Clone(shared.kept)
+}
+
+// once makes a value at the first call of get. Later calls return the same value or error. If making it failed because
+// the context had ended, the next call tries again.
+type once[T any] struct {
+	make  func(ctx context.Context) (T, error)
+	mutex sync.Mutex
+	made  bool
+	value T
+	err   error
+}
+
+func newOnce[T any](make func(ctx context.Context) (T, error)) *once[T] {
+	return &once[T]{make: make}
+}
+
+func (o *once[T]) get(ctx context.Context) (T, error) {
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	if !o.made {
+		o.value, o.err = o.make(ctx)
+		o.made = o.err == nil || ctx.Err() == nil
+	}
+	return o.value, o.err
+}

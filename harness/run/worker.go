@@ -1,0 +1,329 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/fault"
+	"lostreply/harness/sandbox/process"
+)
+
+// linesShown is how many of a worker's last lines LastLines returns.
+const linesShown = 10
+
+// Worker is one incarnation of a worker: a process group, and its connections.
+type Worker struct {
+	Name        string
+	Incarnation int            // the number of this incarnation, from 1; 0 for a sidecar
+	originalID  fault.WorkerID // its name at the start, by which the gate knows it: see swapNames
+	Program     string
+	Command     []string
+	// Expected is how a step expected the worker to end; empty if no step has waited for its end.
+	Expected string
+	// ExitReported is true if a failed check already says how the worker ended.
+	ExitReported bool
+
+	// faulted has the events to which a step has applied a fault. In these copies, Sequence is not the event's own
+	// number. It is the length of the history at the time of the fault, so that mayRetry can find the later events.
+	faulted []fault.Event
+
+	*router
+	values       placeholders // what ${main.url} and the like stand for in this incarnation
+	fixture      *Fixture
+	group        *process.Group
+	active       atomic.Bool   // see MarkActive
+	requestsSent atomic.Int32  // how many requests the steps have sent to it
+	terminated   bool          // it got SIGTERM from Terminate
+	exiting      sync.Mutex    // makes the exit event appear at the moment HasEnded turns true
+	ended        chan struct{} // closed when its processes, connections and calls have ended
+	done         chan struct{} // closed after ended, when its exit has also passed the gate
+	closeErr     error         // what went wrong at its end; valid once ended is closed
+}
+
+// watch waits for the worker's end, and then reports its exit to the gate. By then, the worker's database sessions have
+// ended, so it holds no locks any more.
+func (w *Worker) watch(ctx context.Context) {
+	<-w.group.Ended()
+	w.closeErr = errors.Join(w.closeListeners(ctx), w.finishCalls(ctx))
+	w.disconnect()
+	w.exiting.Lock()
+	_, breakpoint, decision := w.fixture.gate.Admit(fault.Event{
+		Worker: w.originalID.Worker, Incarnation: w.originalID.Incarnation, Kind: fault.Exit, Phase: fault.Reply,
+		Names: []string{fault.ExitName}, Label: w.group.Ending().String(),
+	})
+	close(w.ended)
+	w.exiting.Unlock()
+	if breakpoint != nil {
+		_, decision, _ = w.fixture.gate.Await(ctx, breakpoint)
+	}
+	close(w.done)
+	decision.ReportApplied()
+}
+
+// finishCalls waits until the services have finished the calls of a worker that has ended. If the gate holds an event
+// of the worker, finishCalls does not wait for the services: a later step decides when that event goes on.
+func (w *Worker) finishCalls(ctx context.Context) error {
+	failures := []error{w.network.CatchUp()}
+	if w.isHeld() {
+		return failures[0]
+	}
+	for _, server := range w.services {
+		failures = append(failures, server.Settle(ctx))
+	}
+	return errors.Join(failures...)
+}
+
+func (w *Worker) closeListeners(ctx context.Context) error {
+	var failures []error
+	for _, database := range slices.Sorted(maps.Keys(w.dbListeners)) {
+		failures = append(failures, w.dbListeners[database].Close(ctx))
+	}
+	if w.proxy != nil {
+		failures = append(failures, w.proxy.Close(ctx))
+	}
+	return errors.Join(failures...)
+}
+
+func (w *Worker) closeServices() {
+	for _, server := range w.services {
+		server.Close()
+	}
+}
+
+// Done returns a channel that is closed when the worker has ended and no step holds its exit.
+func (w *Worker) Done() <-chan struct{} { return w.done }
+
+// owns reports whether an event belongs to this incarnation of the worker.
+func (w *Worker) owns(e fault.Event) bool {
+	return e.Worker == w.Name && e.Incarnation == w.Incarnation
+}
+
+// isHeld reports whether the gate holds an event of the worker now.
+func (w *Worker) isHeld() bool {
+	return w.fixture.gate.IsHolding(w.originalID)
+}
+
+func (w *Worker) id() fault.WorkerID {
+	return fault.WorkerID{Worker: w.Name, Incarnation: w.Incarnation}
+}
+
+// HasEnded reports whether the worker has ended. Its exit may still be held.
+func (w *Worker) HasEnded() bool {
+	w.exiting.Lock()
+	defer w.exiting.Unlock()
+	return isClosed(w.ended)
+}
+
+func isClosed(ch <-chan struct{}) bool {
+	select {
+	case <-ch:
+		return true
+	default:
+		return false
+	}
+}
+
+// Leftovers returns the command lines of processes that have outlived the worker's first process. It returns none while
+// the first process runs.
+func (w *Worker) Leftovers() []string { return w.group.Leftovers() }
+
+// Ending returns how the worker ended. It is valid once HasEnded is true.
+func (w *Worker) Ending() process.Ending { return w.group.Ending() }
+
+// Lines returns what the worker has printed so far.
+func (w *Worker) Lines() []process.Line { return w.group.Lines() }
+
+// LastLines returns the last lines that the worker has printed, below a heading.
+func (w *Worker) LastLines() []string {
+	lines := w.group.LastLines(linesShown)
+	texts := make([]string, 0, len(lines)+1)
+	texts = append(texts, fmt.Sprintf("last lines of worker %s:", w.Name))
+	for _, line := range lines {
+		texts = append(texts, "  "+line.Printable())
+	}
+	if len(lines) == 0 {
+		texts = append(texts, "  (it printed nothing)")
+	}
+	return texts
+}
+
+// LastActivity returns a running worker's last request, and LastLines.
+func (w *Worker) LastActivity() []string {
+	lines := w.LastLines()
+	if request, found := w.lastRequest(); found {
+		lines = append([]string{"last request: " + request.String()}, lines...)
+	}
+	return lines
+}
+
+// OnlyRequestsRemain reports whether all processes of the worker have ended, but a server still handles their requests.
+func (w *Worker) OnlyRequestsRemain() bool { return isClosed(w.group.Ended()) && !w.HasEnded() }
+
+// AwaitLine waits until the worker prints a line with this text. Its error wraps process.ErrEnded if the worker ends
+// without such a line; HasEnded is true by then.
+func (w *Worker) AwaitLine(ctx context.Context, text string) error {
+	err := w.group.WaitLine(ctx, func(line process.Line) bool { return strings.Contains(line.Text, text) })
+	if errors.Is(err, process.ErrEnded) {
+		select {
+		case <-w.ended:
+		case <-ctx.Done():
+		}
+	}
+	if err == nil {
+		w.MarkActive()
+	}
+	return err
+}
+
+// Kill ends the worker by SIGKILL. Its unhandled requests are dropped. When Kill returns, all its processes and
+// database sessions have ended.
+func (w *Worker) Kill(ctx context.Context) error {
+	w.fixture.gate.MarkDead(w.originalID)
+	if err := w.group.Kill(ctx); err != nil {
+		return asInconclusive(err)
+	}
+	select {
+	case <-w.ended:
+		return w.closeErr
+	case <-ctx.Done():
+		return Inconclusive{Hints: w.LastActivity(), Reason: fmt.Sprintf("worker %s was killed, but "+
+			"its requests have not finished: %v", w.Name, context.Cause(ctx))}
+	}
+}
+
+// Stop halts all processes of the worker by SIGSTOP. Then it lets the worker's held events go on: the server handles
+// them, but the worker does not see the replies.
+func (w *Worker) Stop(ctx context.Context) error {
+	if err := w.group.Stop(ctx); err != nil {
+		return asInconclusive(err)
+	}
+	return w.ReleaseAll(ctx)
+}
+
+// ReleaseAll lets the worker's held events go on.
+func (w *Worker) ReleaseAll(ctx context.Context) error {
+	for _, breakpoint := range w.fixture.gate.ReleaseAll(w.originalID) {
+		if breakpoint.Event().Phase == fault.Reply {
+			continue // a stopped worker takes the reply only after Continue
+		}
+		if err := w.fixture.awaitApplied(ctx, breakpoint, "stop"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Signal sends a signal to the worker as its deployment would: see process.Group.Signal.
+func (w *Worker) Signal(ctx context.Context, name string) error {
+	return asInconclusive(w.group.Signal(ctx, name))
+}
+
+// awaitSleep waits until all threads of the worker sleep.
+func (w *Worker) awaitSleep(ctx context.Context) error {
+	return asInconclusive(w.group.AwaitSleep(ctx))
+}
+
+// AwaitSignal waits until the worker has handled its last signal. One of the worker's events must be held.
+func (w *Worker) AwaitSignal(ctx context.Context) error {
+	return asInconclusive(w.group.AwaitSignal(ctx))
+}
+
+// Terminate sends SIGTERM to the worker and returns at once. If the worker outlives the grace period, it is killed.
+func (w *Worker) Terminate(ctx context.Context, grace time.Duration) error {
+	if err := w.Signal(ctx, "TERM"); err != nil {
+		return err
+	}
+	w.terminated = true
+	go func() {
+		deadline, cancel := clock.WithDeadline(w.fixture.context, grace)
+		defer cancel()
+		select {
+		case <-w.group.Ended():
+		case <-deadline.Done():
+			// Kill fails if the worker has just ended by itself, which is fine. If Kill fails otherwise, the worker
+			// keeps running, and the scenario shows that.
+			_ = w.Kill(w.fixture.context)
+		}
+	}()
+	return nil
+}
+
+// Continue lets a stopped worker go on.
+func (w *Worker) Continue(ctx context.Context) error {
+	return asInconclusive(w.group.Continue(ctx))
+}
+
+// tearDown ends the worker if it still runs. The gate drops what the worker still sends.
+func (w *Worker) tearDown(ctx context.Context) error {
+	if !w.HasEnded() {
+		w.fixture.gate.MarkDead(w.originalID)
+		if err := w.group.KillIfAlive(ctx); err != nil {
+			return err
+		}
+		for _, listener := range w.dbListeners {
+			listener.GiveUp()
+		}
+	}
+	w.closeServices()
+	select {
+	case <-w.done:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("worker %s did not end: %w", w.Name, context.Cause(ctx))
+	}
+}
+
+// RequireActivity returns an Inconclusive if the worker runs and has not done anything yet. A fault then proves
+// nothing: the worker's interpreter may still be starting.
+func (w *Worker) RequireActivity() error {
+	if w.HasEnded() || w.wasActive() {
+		return nil
+	}
+	return Inconclusive{Reason: fmt.Sprintf("worker %[1]s had done nothing yet: no query, no "+
+		"call. Wait for its first work before this step (by breakpoint, await, or wait: {worker: %[1]s, line: TEXT}), or "+
+		"add early: true if you intend this", w.Name)}
+}
+
+// wasActive reports whether the worker has done anything yet. Its output counts only after MarkActive: other lines may
+// come from a wrapper, such as npm.
+func (w *Worker) wasActive() bool {
+	_, sentRequest := w.lastRequest()
+	return sentRequest || w.isHeld() || w.hasConnected() || w.active.Load()
+}
+
+// MarkActive notes that the worker has become ready, printed a line that a step waits for, or accepted a connection.
+func (w *Worker) MarkActive() { w.active.Store(true) }
+
+// hasConnected reports whether the worker has ever connected to a database through lostreply.
+func (w *Worker) hasConnected() bool {
+	for _, listener := range w.dbListeners {
+		if listener.Connections() > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// lastRequest returns the worker's last request, or false if it has sent none.
+func (w *Worker) lastRequest() (fault.Event, bool) {
+	for _, e := range slices.Backward(w.fixture.History()) {
+		if w.owns(e) && e.Phase == fault.Request {
+			e.Detail = "" // it may differ from run to run
+			return e, true
+		}
+	}
+	return fault.Event{}, false
+}
+
+// MayFail reports whether a worker may end with an error: see scenario.Scenario.MayFail.
+func (fx *Fixture) MayFail(worker *Worker) bool {
+	return fx.scenario.MayFail(worker.id())
+}
