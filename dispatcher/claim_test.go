@@ -10,10 +10,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lostreply/examples/program"
-	"lostreply/harness/database/databasetest"
+	"lostreply/harness/store/postgres/postgrestest"
 )
 
-func TestMain(m *testing.M) { databasetest.Main(m) }
+func TestMain(m *testing.M) { postgrestest.Main(m) }
 
 // fill inserts one due task and a given number of others.
 const fill = `
@@ -35,7 +35,7 @@ const pagesSoFar = `
 
 func TestAClaimCostsTheSameBesideManyTasks(t *testing.T) {
 	const few, many = 100, 10_000
-	sql := databasetest.Connect(t, databasetest.Database(t, "schema.sql"))
+	sql := postgrestest.Connect(t, postgrestest.Database(t, "schema.sql"))
 	worker := workerOn(t, sql)
 	pagesBeside := func(size int, columns string) (pages int64) {
 		execute(t, sql, fmt.Sprintf(fill, size, columns))
@@ -69,7 +69,7 @@ func TestAClaimCostsTheSameBesideManyTasks(t *testing.T) {
 }
 
 func TestTheLongestDueOfOnesChannelsGoesFirst(t *testing.T) {
-	sql := databasetest.Connect(t, databasetest.Database(t, "schema.sql"))
+	sql := postgrestest.Connect(t, postgrestest.Database(t, "schema.sql"))
 	execute(t, sql, fmt.Sprintf(fill, 2, "'PENDING', now() - interval '1 hour' * id, false"))
 	execute(t, sql, "UPDATE delivery_task SET channel = 'pigeon' WHERE id = 2")
 	worker := workerOn(t, sql)

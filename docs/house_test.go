@@ -22,7 +22,7 @@ var layers = []string{
 	"harness",
 	"harness/step",
 	"harness/run",
-	"harness/variant harness/store harness/database harness/redis harness/proxy/postgres fakes",
+	"harness/variant harness/store fakes",
 	"harness/proxy",
 	"harness/sandbox harness/cache",
 	"harness/clock harness/report",

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // statementGroup is the distinct statements that have one label.
@@ -22,7 +22,7 @@ type statementGroup struct {
 // are parameters, it is the whole statement.
 type fixedText []string
 
-func fixedTextOf(statement postgres.Statement) fixedText {
+func fixedTextOf(statement wire.Statement) fixedText {
 	if strings.Contains(statement.Text, "$1") { // the values are parameters
 		return fixedText{strings.Join(strings.Fields(statement.Text), " ")}
 	}
@@ -81,7 +81,7 @@ func groupStatements(sent []sentStatement) []*statementGroup {
 
 // isControlStatement reports whether a statement only controls a session or transaction. COMMIT is an event already,
 // and nobody needs a name for the others.
-func isControlStatement(statement postgres.Statement) bool {
+func isControlStatement(statement wire.Statement) bool {
 	switch strings.ToUpper(strings.Fields(statement.Label + " ?")[0]) {
 	case "BEGIN", "START", "COMMIT", "END", "ROLLBACK", "SET", "RESET", "SHOW", "DISCARD",
 		"DEALLOCATE", "SAVEPOINT", "RELEASE", "?":

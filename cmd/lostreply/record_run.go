@@ -10,12 +10,12 @@ import (
 
 	"lostreply/harness"
 	"lostreply/harness/fault"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // recording is the result of one recorded run.
@@ -30,7 +30,7 @@ type recording struct {
 // sentStatement is a statement that a worker sent to a database.
 type sentStatement struct {
 	database  string
-	statement postgres.Statement
+	statement wire.Statement
 }
 
 // statementLog collects the statements of all connections.
@@ -39,7 +39,7 @@ type statementLog struct {
 	sent  []sentStatement
 }
 
-func (c *statementLog) add(database string, statement postgres.Statement) {
+func (c *statementLog) add(database string, statement wire.Statement) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.sent = append(c.sent, sentStatement{database, statement})

@@ -11,9 +11,9 @@ import (
 	"golang.org/x/term"
 
 	"lostreply/harness"
-	"lostreply/harness/database"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
+	"lostreply/harness/store/postgres/cluster"
 )
 
 // runFlags are the flags of every command that runs scenarios.
@@ -26,7 +26,7 @@ type runFlags struct {
 
 // rerun describes the command that runs a scenario again with these flags.
 func (f *runFlags) rerun() report.Rerun {
-	return report.Rerun{Command: commandName(), Variant: f.Variant, Binaries: os.Getenv(database.DirectoryVariable)}
+	return report.Rerun{Command: commandName(), Variant: f.Variant, Binaries: os.Getenv(cluster.DirectoryVariable)}
 }
 
 // runScenarios runs the scenarios, and calls onResult with each result. It returns the number of these calls.

@@ -16,11 +16,11 @@ import (
 
 	"lostreply/examples/program"
 	"lostreply/examples/relay"
-	"lostreply/harness/clock"
-	"lostreply/harness/database/databasetest"
+	"lostreply/harness/store/postgres/dbclock"
+	"lostreply/harness/store/postgres/postgrestest"
 )
 
-func TestMain(m *testing.M) { databasetest.Main(m) }
+func TestMain(m *testing.M) { postgrestest.Main(m) }
 
 const (
 	timeout    = 10 * time.Second
@@ -42,8 +42,8 @@ type world struct {
 
 func newWorld(t testing.TB, contract *relay.Contract) *world {
 	t.Helper()
-	w := &world{t: t, url: databasetest.Database(t, "schema.sql"), contract: contract}
-	w.sql = databasetest.Connect(t, w.url)
+	w := &world{t: t, url: postgrestest.Database(t, "schema.sql"), contract: contract}
+	w.sql = postgrestest.Connect(t, w.url)
 	w.sink = newSink(t)
 	w.restart()
 	return w
@@ -201,7 +201,7 @@ func (s *sink) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // advance moves the database's clock, with an extra second so that items delayed by that long are due.
 func (w *world) advance(by time.Duration) {
 	w.t.Helper()
-	if err := clock.Advance(context.Background(), w.sql, by+time.Second); err != nil {
+	if err := dbclock.Advance(context.Background(), w.sql, by+time.Second); err != nil {
 		w.t.Fatal(err)
 	}
 }

@@ -1,6 +1,6 @@
 // Package clock waits until a condition is true. If a deadline passes first, the wait returns an error, and the
-// scenario is inconclusive: the condition might still have become true later. The package also moves the time that a
-// database shows. No other package of lostreply may sleep or use a timer.
+// scenario is inconclusive: the condition might still have become true later. No other package of lostreply may sleep
+// or use a timer.
 package clock
 
 import (

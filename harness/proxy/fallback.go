@@ -66,5 +66,5 @@ func firstText(data []byte) string {
 // detailOf returns the beginning of a text, on one line.
 func detailOf(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
-	return text[:min(len(text), maxDetail)]
+	return text[:min(len(text), MaxDetail)]
 }

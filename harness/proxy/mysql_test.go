@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"lostreply/harness/proxy"
+	"lostreply/harness/proxy/proxytest"
 )
 
 // packets frames bodies as MySQL packets, numbered from first.
@@ -42,7 +43,7 @@ func TestMySQLParsing(t *testing.T) {
 	} {
 		for _, pieces := range []bool{false, true} {
 			speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower)
-			if got := follow(t, speaks, each.sent, each.said, pieces); got != each.want {
+			if got := proxytest.Follow(t, speaks, each.sent, each.said, pieces); got != each.want {
 				t.Errorf("%s: %s, want %s", each.name, got, each.want)
 			}
 		}

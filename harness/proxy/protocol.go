@@ -1,6 +1,6 @@
 // Package proxy is the proxy between workers and servers other than PostgreSQL. It splits their traffic into requests
 // and replies, and reports each to the gate. Read protocol.go first, then connection.go, which forwards the messages,
-// and faults.go. The protocols are in redis.go, mysql.go and fallback.go.
+// and faults.go. The protocols are in mysql.go and fallback.go.
 package proxy
 
 import "lostreply/harness/fault"
@@ -50,8 +50,8 @@ type Request struct {
 	Replies int
 }
 
-// maxDetail is the longest Request.Detail, in bytes.
-const maxDetail = 100
+// MaxDetail is the longest Request.Detail, in bytes.
+const MaxDetail = 100
 
 // Reply is a message of a server.
 type Reply struct {

@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/proxy"
+	"lostreply/harness/store/redis"
 )
 
 // server records and acknowledges each command.
@@ -116,7 +117,7 @@ func connect(t *testing.T, breakpoints ...string) *world {
 	far, upstream := pair(t)
 	go w.serve(upstream)
 	w.worker, w.replies = near, bufio.NewReader(near)
-	w.listener.Serve(client, far, new(proxy.Redis).Connection())
+	w.listener.Serve(client, far, new(redis.Wire).Connection())
 	return w
 }
 
@@ -290,4 +291,13 @@ func TestSelectAlwaysUsesDatabaseZero(t *testing.T) {
 	w.says("SELECT 1", "get a")
 	w.hears("+SELECT", "+get a done")
 	w.got("SELECT 0,get a")
+}
+
+// command encodes a command in RESP.
+func command(words ...string) string {
+	text := fmt.Sprintf("*%d\r\n", len(words))
+	for _, word := range words {
+		text += fmt.Sprintf("$%d\r\n%s\r\n", len(word), word)
+	}
+	return text
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/harness/database"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/postgres/cluster"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // Database is one database of one scenario.
@@ -19,14 +19,14 @@ type Database struct {
 	// Name is its name in system.yaml.
 	Name string
 
-	physicalName string            // its name in the server
-	superuser    bool              // whether workers log in as a superuser
-	dedicated    *database.Server  // nil if other scenarios use the server too
-	standby      *database.Standby // nil if the server has none
+	physicalName string           // its name in the server
+	superuser    bool             // whether workers log in as a superuser
+	dedicated    *cluster.Server  // nil if other scenarios use the server too
+	standby      *cluster.Standby // nil if the server has none
 	drop         func(ctx context.Context) error
 
 	mutex  sync.Mutex // guards the fields below
-	server *database.Server
+	server *cluster.Server
 	pool   []*pgx.Conn // lostreply's own connections that are not in use
 }
 
@@ -93,7 +93,7 @@ func (shared *Shared) dedicatedDatabase(ctx context.Context, s *scenario.Scenari
 }
 
 // currentServer returns the server that has the database now. Promote changes it.
-func (d *Database) currentServer() *database.Server {
+func (d *Database) currentServer() *cluster.Server {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
 	return d.server
@@ -103,8 +103,8 @@ func (d *Database) currentServer() *database.Server {
 func (d *Database) dial(ctx context.Context) (net.Conn, error) { return d.currentServer().Dial(ctx) }
 
 // login returns how lostreply logs in for a worker.
-func (d *Database) login() postgres.Login {
-	return postgres.Login{Database: d.physicalName, User: database.Role(d.superuser), AnyUser: d.superuser}
+func (d *Database) login() wire.Login {
+	return wire.Login{Database: d.physicalName, User: cluster.Role(d.superuser), AnyUser: d.superuser}
 }
 
 // terminate ends a session whose client has gone. PostgreSQL itself does not notice that while the session works or
@@ -114,11 +114,11 @@ func (d *Database) terminate(ctx context.Context, backend uint32, evenIfBusy boo
 	if err != nil {
 		return fmt.Errorf("end backend %d: %w", backend, err)
 	}
-	_, err = connection.Exec(ctx, postgres.TerminateSQL, int32(backend), evenIfBusy)
+	_, err = connection.Exec(ctx, wire.TerminateSQL, int32(backend), evenIfBusy)
 	return errors.Join(err, d.release(ctx, connection))
 }
 
-// wrote reports whether the open transaction of a session has written: see postgres.Config.Wrote for the arguments.
+// wrote reports whether the open transaction of a session has written: see wire.Config.Wrote for the arguments.
 //
 // It puts its connection back into the pool without the reset that release does. That saves time, as wrote is called
 // often. It is safe, as the query changes nothing in the connection.
@@ -127,7 +127,7 @@ func (d *Database) wrote(ctx context.Context, backend uint32, found, emptyWrite 
 	if err != nil {
 		return false, fmt.Errorf("ask whether backend %d has written: %w", backend, err)
 	}
-	err = connection.QueryRow(ctx, postgres.WroteSQL, pgx.QueryExecModeSimpleProtocol,
+	err = connection.QueryRow(ctx, wire.WroteSQL, pgx.QueryExecModeSimpleProtocol,
 		int32(backend), found, emptyWrite).Scan(&wrote)
 	if err != nil {
 		return wrote, errors.Join(err, connection.Close(ctx))

@@ -8,9 +8,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/harness/clock"
-	"lostreply/harness/database"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/postgres/cluster"
+	"lostreply/harness/store/postgres/dbclock"
 )
 
 // templateKey identifies a template. Systems with the same schema files and clock share it. The fields system, database
@@ -62,7 +62,7 @@ func templateName(number int, parts ...string) string {
 
 // makeDatabase makes a database with the system's schema and the scenario's clock.
 func (shared *Shared) makeDatabase(
-	ctx context.Context, server *database.Server, physicalName string, s *scenario.Scenario, dbName string,
+	ctx context.Context, server *cluster.Server, physicalName string, s *scenario.Scenario, dbName string,
 ) error {
 	err := server.Create(ctx, physicalName, clockOf(s), func(ctx context.Context, conn *pgx.Conn) error {
 		return shared.initDatabase(ctx, server, conn, s, dbName)
@@ -80,19 +80,19 @@ func wantsSuperuser(s *scenario.Scenario, dbName string) bool {
 }
 
 // clockOf returns the kind of clock of the scenario's databases.
-func clockOf(s *scenario.Scenario) database.Clock {
+func clockOf(s *scenario.Scenario) cluster.Clock {
 	if s.ClockMode() == scenario.ClockReal {
-		return database.RealClock
+		return cluster.RealClock
 	}
-	return database.MovableClock
+	return cluster.MovableClock
 }
 
 // initDatabase sets the clock of a new database, loads the schema files, and then runs the setup programs.
 func (shared *Shared) initDatabase(
-	ctx context.Context, server *database.Server, conn *pgx.Conn, s *scenario.Scenario, dbName string,
+	ctx context.Context, server *cluster.Server, conn *pgx.Conn, s *scenario.Scenario, dbName string,
 ) error {
 	if mode := s.ClockMode(); mode != scenario.ClockReal {
-		if err := clock.Start(ctx, conn, clock.Mode(mode)); err != nil {
+		if err := dbclock.Start(ctx, conn, dbclock.Mode(mode)); err != nil {
 			return err
 		}
 	}

@@ -24,9 +24,9 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // Fixture holds the resources of one run of a scenario. Steps use it one at a time, but workers can exit at any time.
@@ -73,7 +73,7 @@ type Fixture struct {
 }
 
 // Observer gets each statement that workers send to a database, without secrets. Several goroutines call it at once.
-type Observer func(database string, statement postgres.Statement)
+type Observer func(database string, statement wire.Statement)
 
 // New creates the scenario's databases and services, and sets its breakpoints. It starts no worker. Call TearDown at
 // the end, also if a step fails. If New itself fails, it has cleaned up.

@@ -9,11 +9,11 @@ import (
 	"strconv"
 
 	"lostreply/fakes"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // Launch starts a worker: its first incarnation, or the next one. It returns when the worker is ready, as `ready` in
@@ -109,8 +109,8 @@ func (fx *Fixture) addWorker(worker *Worker) {
 }
 
 // observerOf returns the listener's callback for each statement sent to a database.
-func (fx *Fixture) observerOf(database string) func(postgres.Statement) {
-	return func(statement postgres.Statement) {
+func (fx *Fixture) observerOf(database string) func(wire.Statement) {
+	return func(statement wire.Statement) {
 		fx.statements.noteStatement(database, statement)
 		if fx.observe != nil {
 			statement.Text = fx.shared.Conceal(statement.Text)
@@ -124,14 +124,14 @@ func (fx *Fixture) openListeners(worker *Worker) error {
 	for _, name := range slices.Sorted(maps.Keys(fx.databases)) {
 		database := fx.databases[name]
 		definition, _ := fx.system.Databases.Get(name)
-		listener, err := postgres.New(fx.context, postgres.Config{
+		listener, err := wire.New(fx.context, wire.Config{
 			Worker: worker.Name, Incarnation: worker.Incarnation, Database: name,
 			Password: worker.password, Login: database.login(), OnDatabaseName: worker.checkDatabaseName,
 			Dial: database.dial,
 			Gate: fx.gate, Authority: worker.authority.Authority,
 			Events: fx.namedEvents(name), Ignore: definition.Ignore,
 			Observe: fx.observerOf(name), Terminate: database.terminate, Wrote: database.wrote,
-			OnParams: func(bound []postgres.BoundParam) { fx.statements.noteBound(name, bound) },
+			OnParams: func(bound []wire.BoundParam) { fx.statements.noteBound(name, bound) },
 		})
 		if err != nil {
 			return err
@@ -141,7 +141,7 @@ func (fx *Fixture) openListeners(worker *Worker) error {
 		if fx.statements.wasAdvanced(name) || fx.scenario.DiscoveryOnly {
 			listener.WatchParams()
 		}
-		address, err := worker.network.Serve(name, postgres.Port, listener.Serve)
+		address, err := worker.network.Serve(name, wire.Port, listener.Serve)
 		if err != nil {
 			return err
 		}
@@ -178,19 +178,19 @@ func (fx *Fixture) openServices(worker *Worker, program *scenario.Program) error
 
 // namedEvents returns the named events of a database: those in system.yaml, and the labels that the scenario uses as
 // names.
-func (fx *Fixture) namedEvents(database string) []postgres.NamedEvent {
-	var names []postgres.NamedEvent
+func (fx *Fixture) namedEvents(database string) []wire.NamedEvent {
+	var names []wire.NamedEvent
 	for _, entry := range fx.system.Events.Entries {
 		if fx.system.DatabaseOf(entry.Value.Database) != database {
 			continue
 		}
-		names = append(names, postgres.NamedEvent{
+		names = append(names, wire.NamedEvent{
 			Name: entry.Name, Contains: entry.Value.Contains, Label: entry.Value.Label,
 			Params: parameters(entry.Value.Params),
 		})
 	}
 	for _, label := range fx.scenario.Labels() {
-		names = append(names, postgres.NamedEvent{Name: label, Label: label})
+		names = append(names, wire.NamedEvent{Name: label, Label: label})
 	}
 	return names
 }

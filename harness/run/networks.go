@@ -9,12 +9,12 @@ import (
 	"os"
 	"slices"
 
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // networkVariable is the environment variable that turns private networks off, with the value "shared".
@@ -95,7 +95,7 @@ func (r *router) joinContainer(container *network.Container) (err error) {
 			hosts = append(hosts, place.Host)
 		}
 	}
-	ports := []uint16{80, 443, postgres.Port}
+	ports := []uint16{80, 443, wire.Port}
 	for _, service := range r.system.Services.Entries {
 		ports = append(ports, service.Value.Host.Ports()...)
 	}

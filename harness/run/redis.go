@@ -10,16 +10,16 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/proxy"
-	"lostreply/harness/redis"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/redis"
 )
 
 // redisServer is the Redis server of one run of a scenario.
 type redisServer struct {
 	*redis.Server
-	state proxy.Redis // state that its connections share
+	state redis.Wire // state that its connections share
 }
 
 // openRedis starts a Redis server for a run. It returns nil if the system has none.
@@ -62,7 +62,7 @@ func (r *router) startProxy(ctx context.Context, config proxy.Config, values pla
 	if r.redis == nil {
 		return nil
 	}
-	address, err := r.network.Serve(scenario.RedisName, proxy.RedisPort, func(client net.Conn) {
+	address, err := r.network.Serve(scenario.RedisName, redis.Port, func(client net.Conn) {
 		go r.redis.serve(r.proxy, client) // Serve must not block: it would delay the next connection
 	})
 	if err != nil {

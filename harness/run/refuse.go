@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // Refusal says which new connections to refuse: those of Worker to Database. The refusal ends when the worker named in
@@ -19,7 +19,7 @@ type Refusal struct {
 // activeRefusal is a Refusal that has begun.
 type activeRefusal struct {
 	Refusal
-	atProxy *postgres.Refusal // all incarnations of the worker share it
+	atProxy *wire.Refusal // all incarnations of the worker share it
 }
 
 // Refuse makes lostreply refuse new connections of a worker to a database from now on. Later incarnations of the worker
@@ -28,7 +28,7 @@ func (fx *Fixture) Refuse(step Refusal) {
 	until := fx.gate.Watch(func(e fault.Event) bool {
 		return e.Worker == step.UntilWorker && e.Has(step.UntilEvent) && e.Phase == fault.Reply && !e.Idle
 	})
-	active := activeRefusal{Refusal: step, atProxy: postgres.NewRefusal(until)}
+	active := activeRefusal{Refusal: step, atProxy: wire.NewRefusal(until)}
 	fx.mutex.Lock()
 	defer fx.mutex.Unlock()
 	fx.refusals = append(fx.refusals, active)
@@ -38,7 +38,7 @@ func (fx *Fixture) Refuse(step Refusal) {
 }
 
 // refuseAtStart applies the worker's refusals to a listener of its new incarnation.
-func (fx *Fixture) refuseAtStart(worker, database string, listener *postgres.Listener) {
+func (fx *Fixture) refuseAtStart(worker, database string, listener *wire.Listener) {
 	fx.mutex.Lock()
 	defer fx.mutex.Unlock()
 	for _, active := range fx.refusals {

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/redis"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/redis"
 	"lostreply/harness/variant/build"
 )
 

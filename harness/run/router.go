@@ -8,12 +8,12 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/proxy"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // router has the network of one incarnation of a worker, and decides where its connections lead: to databases, fakes,
@@ -28,12 +28,12 @@ type router struct {
 	network     network.Network
 	password    string // for the databases; empty in a private network, where nobody else reaches them
 	peers       *peers
-	listensAt   scenario.Places               // where the worker itself listens; the peers' mutex guards it
-	listening   chan struct{}                 // closed when the worker listens, or if that can't be known
-	dbListeners map[string]*postgres.Listener // by database
-	redis       *redisServer                  // nil if the system has none
-	proxy       *proxy.Listener               // for Redis, and for peer calls that are not HTTP
-	services    map[string]*fakes.Server      // by service, or otherPrograms
+	listensAt   scenario.Places           // where the worker itself listens; the peers' mutex guards it
+	listening   chan struct{}             // closed when the worker listens, or if that can't be known
+	dbListeners map[string]*wire.Listener // by database
+	redis       *redisServer              // nil if the system has none
+	proxy       *proxy.Listener           // for Redis, and for peer calls that are not HTTP
+	services    map[string]*fakes.Server  // by service, or otherPrograms
 
 	mutex   sync.Mutex // guards refused
 	refused []RefusedConnection
@@ -64,7 +64,7 @@ func (shared *Shared) connect(
 	r := &router{shared: shared, system: system, program: program, authority: authority,
 		abort: abort, network: &network.Shared{},
 		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}),
-		dbListeners: map[string]*postgres.Listener{}, services: map[string]*fakes.Server{}}
+		dbListeners: map[string]*wire.Listener{}, services: map[string]*fakes.Server{}}
 	networks, err := shared.networks.get(ctx)
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func coversOf(bundles []trust.Bundle) []network.Cover {
 func (r *router) localPorts() []uint16 {
 	var ports []uint16
 	if r.system.Databases.Len() > 0 {
-		ports = append(ports, postgres.Port)
+		ports = append(ports, wire.Port)
 	}
 	for _, database := range r.system.Databases.Entries {
 		ports = append(ports, database.Value.Places.LocalPorts()...)

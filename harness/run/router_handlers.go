@@ -13,14 +13,15 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/proxy"
-	"lostreply/harness/proxy/postgres"
-	"lostreply/harness/proxy/postgres/sqltext"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/postgres/sqltext"
+	"lostreply/harness/store/postgres/wire"
+	"lostreply/harness/store/redis"
 )
 
 // databasePorts are the usual ports of PostgreSQL and of its poolers.
-var databasePorts = []uint16{postgres.Port, 6432, 6543}
+var databasePorts = []uint16{wire.Port, 6432, 6543}
 
 // clientFirstPorts are the usual ports of protocols in which the client speaks first: HTTP, gRPC, PostgreSQL and Redis.
 var clientFirstPorts = append([]uint16{80, 443, 3000, 8000, 8080, 8443, 50051},
@@ -143,11 +144,11 @@ func (r *router) toMail(conn *network.Connection) bool {
 }
 
 // redisPorts are the usual ports of Redis, without TLS and with it.
-var redisPorts = []uint16{proxy.RedisPort, 6380}
+var redisPorts = []uint16{redis.Port, 6380}
 
 // toRedis handles connections that speak the protocol of Redis, whatever their address.
 func (r *router) toRedis(conn *network.Connection) bool {
-	if !proxy.IsRedis(conn.Peek(2)) {
+	if !redis.IsRedis(conn.Peek(2)) {
 		return false
 	}
 	if r.redis == nil {
@@ -162,19 +163,19 @@ func (r *router) toRedis(conn *network.Connection) bool {
 // toDatabase handles connections that speak PostgreSQL, whatever their address. If the system has several databases,
 // the address and the name decide which one is meant.
 func (r *router) toDatabase(conn *network.Connection) bool {
-	first := conn.Peek(postgres.StartupHeaderSize)
+	first := conn.Peek(wire.StartupHeaderSize)
 	if len(r.dbListeners) > 0 && len(first) == 0 && slices.Contains(databasePorts, conn.Port) {
 		_ = conn.Close() // the worker exited before it sent anything, such as a cancel request
 		return true
 	}
-	if len(r.dbListeners) == 0 || !postgres.IsStartup(first) {
+	if len(r.dbListeners) == 0 || !wire.IsStartup(first) {
 		return false
 	}
 	if name := r.system.OnlyDatabase(); name != "" && r.dbListeners[name] != nil {
 		r.dbListeners[name].Serve(conn)
 		return true
 	}
-	client, requested, err := postgres.RequestedDatabase(context.Background(), conn, r.authority.Authority)
+	client, requested, err := wire.RequestedDatabase(context.Background(), conn, r.authority.Authority)
 	if err != nil {
 		_ = conn.Close()
 		return true

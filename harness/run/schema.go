@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"lostreply/harness/database"
-	"lostreply/harness/proxy/postgres/sqltext"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/postgres/cluster"
+	"lostreply/harness/store/postgres/sqltext"
 )
 
 // schemaFile is an SQL file that is loaded as psql would load it: a schema, or a dump.
@@ -33,7 +33,7 @@ func (shared *Shared) loadSchemaFile(
 		return fmt.Errorf("read schema: %w", err)
 	}
 	file := &schemaFile{path: path, text: strings.TrimPrefix(string(content), "\ufeff"), conn: conn,
-		superuser: superuser, login: database.Role(superuser)}
+		superuser: superuser, login: cluster.Role(superuser)}
 	parts, err := file.parts()
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func (shared *Shared) loadSchemaFile(
 			}
 		}
 	}
-	err = database.AsRole(ctx, conn, file.login, func() error {
+	err = cluster.AsRole(ctx, conn, file.login, func() error {
 		for _, part := range parts {
 			if err := file.run(ctx, part); err != nil {
 				return file.explain(part, err)

@@ -9,9 +9,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"lostreply/harness/proxy/postgres/sqltext"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/sqltext"
 )
 
 // insufficientPrivilege is PostgreSQL's SQLSTATE for a missing privilege.

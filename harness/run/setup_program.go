@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/database"
 	"lostreply/harness/fault"
 	"lostreply/harness/proxy"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/cluster"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // holdNothing is the gate's policy for setup programs: they run before the scenario.
@@ -24,7 +24,7 @@ func (holdNothing) Decide(fault.Event) *fault.Breakpoint { return nil }
 
 // runSetupProgram runs one of the system's programs, such as a migration, on a database that becomes a template.
 func (shared *Shared) runSetupProgram(
-	ctx context.Context, server *database.Server, physicalName string, s *scenario.Scenario,
+	ctx context.Context, server *cluster.Server, physicalName string, s *scenario.Scenario,
 	database, program string,
 ) (err error) {
 	target := &Database{Name: database, physicalName: physicalName, server: server,
@@ -37,7 +37,7 @@ func (shared *Shared) runSetupProgram(
 		return err
 	}
 	defer routes.disconnect()
-	listener, err := postgres.New(ctx, postgres.Config{
+	listener, err := wire.New(ctx, wire.Config{
 		Worker: program, Incarnation: 1, Database: database,
 		Password: routes.password, Login: target.login(), OnDatabaseName: routes.checkDatabaseName,
 		Dial: target.dial, Gate: fault.New(holdNothing{}), Terminate: target.terminate,
@@ -53,7 +53,7 @@ func (shared *Shared) runSetupProgram(
 		err = errors.Join(err, listener.Close(context.WithoutCancel(ctx)))
 	}()
 	routes.dbListeners[database] = listener
-	address, err := routes.network.Serve(database, postgres.Port, listener.Serve)
+	address, err := routes.network.Serve(database, wire.Port, listener.Serve)
 	if err != nil {
 		return err
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // statementTracker tracks two things about the workers' statements: by which clock they filter rows
@@ -19,9 +19,9 @@ type statementTracker struct {
 	// clockProblems has a message for each statement that finds rows by a clock which an `advance` did not move. The
 	// message is the key, and that `advance` is the value.
 	clockProblems map[string]advance
-	filters       map[postgres.Statement]*rowFilter // the values that each statement filters by
-	timestamps    map[string]boundTime              // the last value of each parameter: see tracksRealTime
-	rowsMovedAt   int                               // the length of the history at the last NoteRowsMovedBack
+	filters       map[wire.Statement]*rowFilter // the values that each statement filters by
+	timestamps    map[string]boundTime          // the last value of each parameter: see tracksRealTime
+	rowsMovedAt   int                           // the length of the history at the last NoteRowsMovedBack
 }
 
 // advance is an `advance` step that has moved a database's clock.
@@ -36,7 +36,7 @@ type sentText struct{ database, text string }
 func newStatementTracker() *statementTracker {
 	return &statementTracker{
 		sent: map[sentText]bool{}, advances: map[string]advance{}, clockProblems: map[string]advance{},
-		filters: map[postgres.Statement]*rowFilter{}, timestamps: map[string]boundTime{},
+		filters: map[wire.Statement]*rowFilter{}, timestamps: map[string]boundTime{},
 	}
 }
 
@@ -44,7 +44,7 @@ func newStatementTracker() *statementTracker {
 const maxTexts = 4096
 
 // noteStatement records a worker's statement. It inspects each text once.
-func (s *statementTracker) noteStatement(database string, statement postgres.Statement) {
+func (s *statementTracker) noteStatement(database string, statement wire.Statement) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if filter := s.filters[statement]; filter != nil {

@@ -9,13 +9,13 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/proxy/postgres"
-	"lostreply/harness/proxy/postgres/sqltext"
+	"lostreply/harness/store/postgres/sqltext"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // noteClock notes a statement that finds rows by a time which `advance` has not moved: the server's real clock, or
 // the program's own. A statement that only stores such a time does no harm.
-func (s *statementTracker) noteClock(database string, statement postgres.Statement) {
+func (s *statementTracker) noteClock(database string, statement wire.Statement) {
 	last, advanced := s.advances[database]
 	if !advanced {
 		return
@@ -24,7 +24,7 @@ func (s *statementTracker) noteClock(database string, statement postgres.Stateme
 		s.addClockProblem(spelling, "Add rows: true, or write now()", last, statement)
 	}
 	if sqltext.FindsRowsBy(statement.Text, func(value string) bool {
-		at, ok := postgres.ParseTime(value)
+		at, ok := wire.ParseTime(value)
 		return ok && last.fromWorkerClock(at)
 	}) {
 		s.addClockProblem(workerClock, moveRowsHint, last, statement)
@@ -33,7 +33,7 @@ func (s *statementTracker) noteClock(database string, statement postgres.Stateme
 
 // noteBound inspects the parameters that a worker has bound. It notes which values the worker filters by, and whether
 // it finds rows by its own clock after an `advance`.
-func (s *statementTracker) noteBound(database string, bound []postgres.BoundParam) {
+func (s *statementTracker) noteBound(database string, bound []wire.BoundParam) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	last := s.advances[database]
@@ -51,7 +51,7 @@ func (s *statementTracker) noteBound(database string, bound []postgres.BoundPara
 // tracksRealTime reports whether a timestamp parameter has kept pace with real time since it was last bound. If so, the
 // program computes it from its own clock, as in "an hour ago". Times in the future do not count: after an `advance`,
 // they may come from the database's clock.
-func (s *statementTracker) tracksRealTime(database string, bound postgres.BoundParam) bool {
+func (s *statementTracker) tracksRealTime(database string, bound wire.BoundParam) bool {
 	if _, advanced := s.advances[database]; !advanced || bound.Time.IsZero() {
 		return false
 	}
@@ -80,7 +80,7 @@ const (
 )
 
 // addClockProblem notes a statement that finds rows by a clock which `advance` does not move.
-func (s *statementTracker) addClockProblem(clockName, remedy string, last advance, statement postgres.Statement) {
+func (s *statementTracker) addClockProblem(clockName, remedy string, last advance, statement wire.Statement) {
 	s.clockProblems[fmt.Sprintf("a worker looks for rows by %s, which advance does not move: %q. %s", clockName,
 		check.Shorten(statement.Shape()), remedy)] = last
 }

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"lostreply/harness/proxy/postgres"
-	"lostreply/harness/proxy/postgres/sqltext"
+	"lostreply/harness/store/postgres/sqltext"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // Conditions has, by column, the value that a row must have for a statement to find it.
@@ -37,7 +37,7 @@ func (fx *Fixture) PollConditions() map[string]Conditions {
 // noteConditions notes which values a statement filters by. If parameter is empty, it notes the values in the
 // statement's text. If parameter is a name such as "$1", it notes the given value for each column that must equal that
 // parameter. For each column, the first value stays.
-func (s *statementTracker) noteConditions(statement postgres.Statement, parameter, value string) {
+func (s *statementTracker) noteConditions(statement wire.Statement, parameter, value string) {
 	filter := s.filters[statement]
 	if filter == nil {
 		filter = &rowFilter{conditions: Conditions{}, order: len(s.filters), count: 1}

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"lostreply/harness"
-	"lostreply/harness/proxy/postgres"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
+	"lostreply/harness/store/postgres/wire"
 )
 
 // secret is in the environment of these tests, and in no file.
@@ -53,7 +53,7 @@ func expectConcealed(t *testing.T, where, text string) {
 
 func TestNoReportShowsASecretOfTheCaller(t *testing.T) {
 	in, s := private(t, "secrets", "everywhere.yaml")
-	r := harness.RunScenario(t.Context(), in, s, harness.Hooks{Statement: func(_ string, statement postgres.Statement) {
+	r := harness.RunScenario(t.Context(), in, s, harness.Hooks{Statement: func(_ string, statement wire.Statement) {
 		expectConcealed(t, "a recorded statement", statement.Text)
 	}})
 	told := report.Evidence(r)

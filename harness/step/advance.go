@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/postgres/dbclock"
 )
 
 // Advance moves the clock of one database forward, and Redis's expiry times.
@@ -55,10 +55,10 @@ func (s *Advance) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, erro
 	}
 	if s.Rows {
 		fx.NoteRowsMovedBack(s.Database)
-		return nil, clock.Age(ctx, connection, s.By)
+		return nil, dbclock.Age(ctx, connection, s.By)
 	}
 	fx.NoteClockAdvanced(s.Database, s.At)
-	if err := clock.Advance(ctx, connection, s.By); err != nil {
+	if err := dbclock.Advance(ctx, connection, s.By); err != nil {
 		return nil, fmt.Errorf("advance by %s: %w", s.By, err)
 	}
 	return nil, nil

@@ -13,8 +13,8 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
-	"lostreply/harness/proxy/postgres/sqltext"
 	"lostreply/harness/report"
+	"lostreply/harness/store/postgres/sqltext"
 )
 
 // expireLeases reruns the faults that left work undone, and lets time pass: a lease or a delay may have to expire

@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"lostreply/examples/program/programtest"
-	"lostreply/harness/database/databasetest"
+	"lostreply/harness/store/postgres/postgrestest"
 )
 
 func TestMain(m *testing.M) { programtest.Main(m) }
 
 // If a channel's queries lag, the worker queries again after the settle time before it resends.
 func TestASettleTimeIsWaitedFor(t *testing.T) {
-	url := databasetest.Database(t, "../../schema.sql")
-	sql := databasetest.Connect(t, url)
+	url := postgrestest.Database(t, "../../schema.sql")
+	sql := postgrestest.Connect(t, url)
 	execute := func(statement string) {
 		t.Helper()
 		if _, err := sql.Exec(t.Context(), statement); err != nil {

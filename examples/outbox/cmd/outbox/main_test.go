@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"lostreply/examples/program/programtest"
-	"lostreply/harness/database/databasetest"
+	"lostreply/harness/store/postgres/postgrestest"
 )
 
 func TestMain(m *testing.M) { programtest.Main(m) }
@@ -14,7 +14,7 @@ func TestTheCommandLine(t *testing.T) {
 	sender := "SENDER_URL=postgres://127.0.0.1:1/none"
 	queue := "QUEUE_URL=postgres://127.0.0.1:1/none"
 	receiver := "RECEIVER_URL=postgres://127.0.0.1:1/none"
-	contracts := "SENDER_URL=" + databasetest.Database(t, "../../schema/sender.sql")
+	contracts := "SENDER_URL=" + postgrestest.Database(t, "../../schema/sender.sql")
 	for _, row := range []struct {
 		environment []string
 		arguments   string

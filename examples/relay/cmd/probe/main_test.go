@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/database/databasetest"
+	"lostreply/harness/store/postgres/postgrestest"
 )
 
 // Shared code would give the probe the same bugs as the relay.
@@ -42,8 +42,8 @@ const item = `{"evt_id":"e","tenant_id":"t1","seq_no":1,"core_version":"2.0"}`
 func honest(t *testing.T) *stand {
 	t.Helper()
 	s := &stand{t: t, report: filepath.Join(t.TempDir(), "report.json")}
-	url := databasetest.Database(t, "../../schema.sql")
-	sql := databasetest.Connect(t, url)
+	url := postgrestest.Database(t, "../../schema.sql")
+	sql := postgrestest.Connect(t, url)
 	_, err := sql.Exec(t.Context(), `
 		WITH t AS (INSERT INTO tenant VALUES ('t1') RETURNING name),
 		     q AS (INSERT INTO queue (capacity_bytes) VALUES (262144))
@@ -144,7 +144,7 @@ func TestWhatCantBeJudged(t *testing.T) {
 	s.log = "{}"
 	s.expect(2, "can't judge: read the sink's log: it is none")
 	s = honest(t)
-	s.environment["DATABASE_URL"] = databasetest.Database(t, "../../schema.sql")
+	s.environment["DATABASE_URL"] = postgrestest.Database(t, "../../schema.sql")
 	s.expect(2, "can't judge: there is no queue")
 	s.environment["DATABASE_URL"] = ""
 	s.expect(2, "can't judge: the queue's address")
@@ -153,4 +153,4 @@ func TestWhatCantBeJudged(t *testing.T) {
 	s.expect(2, "can't judge: read the relay's claims")
 }
 
-func TestMain(m *testing.M) { databasetest.Main(m) }
+func TestMain(m *testing.M) { postgrestest.Main(m) }

@@ -1,0 +1,84 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sync/errgroup"
+)
+
+const (
+	copiers    = 2         // a data directory has a thousand small files: two goroutines copy them faster
+	copyBuffer = 256 << 10 // bytes
+)
+
+// copyTree copies a folder, which may hold only folders and regular files, as a data directory does. It takes half as
+// long as os.CopyFS, and every start of a server waits for it.
+func copyTree(from, to string) error {
+	paths := make(chan string)
+	var group errgroup.Group
+	for range copiers {
+		group.Go(func() error {
+			buffer := make([]byte, copyBuffer)
+			var copyErr error
+			for path := range paths { // to the end even after an error, or the send below would block
+				if copyErr == nil {
+					copyErr = copyFile(filepath.Join(from, path), filepath.Join(to, path), buffer)
+				}
+			}
+			return copyErr
+		})
+	}
+	walkErr := fs.WalkDir(os.DirFS(from), ".", func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir():
+			return os.MkdirAll(filepath.Join(to, path), 0o777)
+		case !entry.Type().IsRegular():
+			return fmt.Errorf("%s is neither a file nor a folder", filepath.Join(from, path))
+		}
+		paths <- path
+		return nil
+	})
+	close(paths)
+	if err := errors.Join(walkErr, group.Wait()); err != nil {
+		return fmt.Errorf("copy %s: %w", from, err)
+	}
+	return nil
+}
+
+func copyFile(from, to string, buffer []byte) (err error) {
+	source, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	info, err := source.Stat()
+	if err != nil {
+		return err
+	}
+	target, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666|info.Mode()&0o777)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, target.Close()) }()
+	for {
+		n, err := source.Read(buffer)
+		if n > 0 {
+			if _, err := target.Write(buffer[:n]); err != nil {
+				return err
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}

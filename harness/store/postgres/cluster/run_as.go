@@ -1,0 +1,83 @@
+package cluster
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"os/user"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// identity is the user that PostgreSQL's programs run as, normally the current one. But they refuse to run as root, and
+// initdb refuses a user without an account, as in `docker run --user 1234`. Then they use an ordinary account instead.
+type identity struct {
+	account *syscall.Credential // nil for the current user
+	// mapped says how the programs get the account. If true, they run as the current user, in a user namespace where
+	// that user looks like the account. If false, root really switches to the account. The programs then keep root's
+	// right to open all files, because the binaries can be in root's home folder.
+	mapped bool
+}
+
+// chooseIdentity returns the current user. If that is root, or has no account, it picks an ordinary account instead.
+func chooseIdentity() (identity, error) {
+	isRoot := os.Geteuid() == 0
+	if _, err := user.LookupId(strconv.Itoa(os.Geteuid())); err == nil && !isRoot {
+		return identity{}, nil
+	}
+	// Common system accounts. "nobody" comes last: other programs run as nobody too, and could reach the server.
+	for _, uid := range []uint32{1, 2, 33, 99, 100, 1000, 65534} {
+		account, err := user.LookupId(strconv.Itoa(int(uid)))
+		if err != nil {
+			continue
+		}
+		if group, err := strconv.ParseUint(account.Gid, 10, 32); err == nil {
+			return identity{account: &syscall.Credential{Uid: uid, Gid: uint32(group)}, mapped: !isRoot || isOnlyUser()}, nil
+		}
+	}
+	return identity{}, errors.New("PostgreSQL runs only as a non-root user, and this machine has none: add one (useradd)")
+}
+
+// isOnlyUser reports whether this user namespace has no other user, as in some containers of ordinary users.
+func isOnlyUser() bool {
+	users, _ := os.ReadFile("/proc/self/uid_map") // lines of three numbers; the last is how many users there are
+	fields := strings.Fields(string(users))
+	return len(fields) == 3 && fields[2] == "1"
+}
+
+// applyTo makes a command run as this identity. It must be called on the thread that starts the command, and that
+// thread must not be used for anything else.
+func (id identity) applyTo(command *exec.Cmd) error {
+	if id.account == nil {
+		return nil
+	}
+	if id.mapped {
+		command.SysProcAttr.Cloneflags = unix.CLONE_NEWUSER
+		command.SysProcAttr.UidMappings = []syscall.SysProcIDMap{
+			{ContainerID: int(id.account.Uid), HostID: os.Geteuid(), Size: 1}}
+		command.SysProcAttr.GidMappings = []syscall.SysProcIDMap{
+			{ContainerID: int(id.account.Gid), HostID: os.Getegid(), Size: 1}}
+		return nil
+	}
+	command.SysProcAttr.Credential = id.account
+	command.SysProcAttr.AmbientCaps = []uintptr{unix.CAP_DAC_OVERRIDE}
+	const noSetuidFixup = 1 << 2 // capabilities(7): the capability also applies before exec, and for access(2)
+	return unix.Prctl(unix.PR_SET_SECUREBITS, noSetuidFixup, 0, 0, 0)
+}
+
+// chown makes the identity the owner of a path and everything below it, unless it is the current user.
+func (id identity) chown(path string) error {
+	if id.account == nil || id.mapped {
+		return nil
+	}
+	return filepath.WalkDir(path, func(entry string, _ os.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		return os.Lchown(entry, int(id.account.Uid), int(id.account.Gid))
+	})
+}

@@ -1,0 +1,113 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"syscall"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/sandbox/process"
+)
+
+// Stop shuts the server down as an administrator would: open transactions are rolled back. If the server does
+// not end by itself, Stop kills it. Restart starts the server again with the same data.
+func (s *Server) Stop(ctx context.Context) error {
+	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGQUIT} {
+		ended, err := s.signalAndWait(ctx, signal)
+		if err != nil {
+			return fmt.Errorf("stop PostgreSQL: %w", err)
+		}
+		if ended {
+			s.closeIdle()
+			return nil
+		}
+	}
+	return s.Crash(ctx)
+}
+
+// Crash kills the postmaster and every backend with SIGKILL, and returns when all of them are gone. Committed
+// data is there again after Restart.
+func (s *Server) Crash(ctx context.Context) error {
+	ctx, cancel := clock.WithDeadline(ctx, stopTimeout)
+	defer cancel()
+	if err := s.crash(ctx); err != nil {
+		return fmt.Errorf("crash PostgreSQL: %w", err)
+	}
+	s.closeIdle()
+	return nil
+}
+
+// crash first pauses the postmaster with SIGSTOP, so that it starts no new backend while the server's processes are
+// listed and killed.
+func (s *Server) crash(ctx context.Context) error {
+	running, postmaster := s.running(), 0
+	if running != nil {
+		postmaster = running.pid
+		if err := running.signal(syscall.SIGSTOP); err != nil {
+			return fmt.Errorf("stop process %d: %w", postmaster, err)
+		}
+		err := clock.Until(ctx, func(context.Context) (bool, error) {
+			info, found := process.Inspect(postmaster)
+			return !found || info.State == 'T' || info.State == 'Z', nil
+		})
+		if err != nil {
+			return fmt.Errorf("wait for process %d to be stopped: %w", postmaster, err)
+		}
+	}
+	killed, err := killServer(ctx, s.dir.data(), postmaster)
+	if err != nil {
+		return err
+	}
+	if running != nil {
+		select { // spawn reaps the postmaster, and awaitGone the backends
+		case <-running.exited:
+		case <-ctx.Done():
+			return fmt.Errorf("wait for process %d to exit: %w", postmaster, context.Cause(ctx))
+		}
+	}
+	backends := slices.DeleteFunc(killed, func(pid int) bool { return pid == postmaster })
+	return awaitGone(ctx, backends)
+}
+
+// signalAndWait signals the postmaster, and waits until it has ended. It returns false if that takes longer than
+// stopTimeout.
+func (s *Server) signalAndWait(ctx context.Context, signal syscall.Signal) (bool, error) {
+	postmaster := s.running()
+	if postmaster == nil {
+		return true, nil
+	}
+	if err := postmaster.signal(signal); err != nil && !errors.Is(err, syscall.ESRCH) {
+		return false, fmt.Errorf("send %s to process %d: %w", signal, postmaster.pid, err)
+	}
+	waitCtx, cancel := clock.WithDeadline(ctx, stopTimeout)
+	defer cancel()
+	select {
+	case <-postmaster.exited:
+		return true, nil
+	case <-waitCtx.Done():
+		return false, ctx.Err()
+	}
+}
+
+// Restart starts the server with the data that it had, and returns when it accepts connections. It first stops
+// a server that runs.
+func (s *Server) Restart(ctx context.Context) error {
+	if err := s.Stop(ctx); err != nil {
+		return err
+	}
+	if err := s.launch(ctx); err != nil {
+		return fmt.Errorf("restart PostgreSQL: %w", err)
+	}
+	return nil
+}
+
+// Close ends the server and removes its directory with all data. It does so even if ctx has ended, so that an
+// interrupted run leaves nothing behind.
+func (s *Server) Close(ctx context.Context) error {
+	ctx = context.WithoutCancel(ctx)
+	_, err := s.signalAndWait(ctx, syscall.SIGQUIT) // the quickest orderly end: backends end too, without a checkpoint
+	s.closeIdle()
+	return errors.Join(err, s.Crash(ctx), s.dir.remove())
+}

@@ -1,0 +1,189 @@
+package wire
+
+import (
+	"bytes"
+	"slices"
+
+	"lostreply/harness/fault"
+)
+
+// part describes messages of the worker that are forwarded together. It is built up as they arrive, and afterwards
+// joins its group.
+type part struct {
+	messages  int
+	extended  bool // it uses the extended protocol: Parse, Bind, Execute
+	endsGroup bool // it ends its group: the reply will end with a ReadyForQuery
+	flushes   bool // it ends with a Flush
+	executes  bool // it executes more than pings, so the gate is asked about it
+	pending   int  // its Executes that have no reply yet
+
+	batches         []*batch // what it executes; consecutive repeats are listed once
+	names           []string
+	labels          labels
+	first           *statement
+	endsTransaction bool // it has a COMMIT or ROLLBACK
+	rollbacks       int  // how many ROLLBACKs it has
+	doesWork        bool // it does more than begin and end transactions
+	mayWrite        bool // it may do more than read
+	notifies        bool // it calls pg_notify
+	hidesWrites     bool // see sqltext.Statement
+
+	idle       bool          // it found nothing, or ends a transaction that wrote nothing
+	emptyWrite bool          // it is idle, and a write of its transaction matched no row
+	numbers    fault.Numbers // given by the gate, at the request
+	describes  []*prepared   // the statements that it asks the server to describe
+	transcript *transcript
+}
+
+// add adds what a Query or an Execute runs.
+func (p *part) add(e execution) {
+	if p.transcript == nil {
+		p.transcript = &transcript{}
+	}
+	p.transcript.executed = append(p.transcript.executed, e.prepared)
+	if !e.batch.isRoundTrip() {
+		return
+	}
+	p.executes = true
+	if last := len(p.batches) - 1; last < 0 || p.batches[last] != e.batch {
+		p.batches = append(p.batches, e.batch)
+	}
+	p.addNames(e.names)
+	p.labels.add(e.batch.label)
+	for _, stmt := range e.batch.statements {
+		if p.first == nil {
+			p.first = stmt
+		}
+		p.endsTransaction = p.endsTransaction || stmt.endsTransaction
+		p.notifies = p.notifies || stmt.Notifies
+		p.hidesWrites = p.hidesWrites || stmt.HidesWrites
+		if !isNeutral(stmt.Command) {
+			p.doesWork = true
+			p.mayWrite = p.mayWrite || stmt.Access != fault.Reads
+		}
+		if stmt.Command == fault.RolledBack {
+			p.rollbacks++
+		}
+	}
+	if e.batch.unknown {
+		p.doesWork, p.mayWrite = true, true
+	}
+}
+
+func (p *part) addNames(names []string) {
+	for _, name := range names {
+		if !slices.Contains(p.names, name) {
+			p.names = append(p.names, name)
+		}
+	}
+}
+
+// group is a Query, or everything up to a Sync. Its reply ends with one ReadyForQuery. It is a round trip if it
+// executes something.
+type group struct {
+	part
+	complete  bool      // its last message has been forwarded
+	described *prepared // the server describes its columns next
+	// flushed are parts that end with a Flush, and have no reply yet. Each is a round trip of its own: the worker may
+	// wait for the reply before it sends more.
+	flushed []part
+	// tooLarge: the reply is too large to withhold. The worker gets everything but the messages that end a statement.
+	tooLarge bool
+	// For COPY in the extended protocol, the worker sends two Syncs, and the server ignores the first. absorbsSync: this
+	// is the COPY, and its second Sync is still to come. endsCopy: this is a second Sync that came before the server
+	// replied to the COPY.
+	absorbsSync, endsCopy bool
+
+	failsWith     string // the SQLSTATE that the scenario wants, if any
+	rolledBack    bool   // the server got a ROLLBACK in its place
+	outcome       outcome
+	before, after byte // the transaction status
+}
+
+// addPart adds a part that is being forwarded.
+func (g *group) addPart(p part) {
+	g.complete = p.endsGroup
+	g.extended = g.extended || p.extended
+	g.describes = append(g.describes, p.describes...)
+	if !p.executes {
+		return
+	}
+	g.rollbacks += p.rollbacks
+	if !p.flushes {
+		p.extended, p.describes, p.rollbacks = g.extended, g.describes, g.rollbacks
+		g.part = p
+	} else if g.outcome.errorCode == "" { // after an error, the server skips the rest of the group
+		g.flushed = append(g.flushed, p)
+	}
+}
+
+// awaitsRest reports whether the server has replied to the forwarded parts of the group, and waits for the rest.
+func (g *group) awaitsRest() bool {
+	return !g.complete && !g.executes && g.failsWith == "" && len(g.flushed) == 0
+}
+
+// withholds reports whether the worker gets the group's reply only after its ReadyForQuery.
+func (g *group) withholds() bool { return g.executes && g.complete && g.failsWith == "" }
+
+// outcome summarizes the server's reply to a round trip.
+type outcome struct {
+	text       []byte // command tags and SQLSTATEs
+	found      bool   // a statement returned or changed something, or failed
+	empty      bool   // a statement found nothing
+	wrote      bool   // a statement changed rows, or notified others
+	emptyWrite bool   // a write matched no row
+	errorCode  string // as in fault.Event
+	awaitsSync bool   // as in fault.Event
+
+	status           byte // the transaction status after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none
+	endedTransaction bool // a COMMIT or ROLLBACK came last
+}
+
+// maxOutcomeBytes is the most that is kept of a long batch's tags, in bytes.
+const maxOutcomeBytes = 200
+
+func (o *outcome) addText(word []byte) {
+	if len(o.text)+len(word) > maxOutcomeBytes {
+		if !bytes.HasSuffix(o.text, []byte("...")) {
+			o.text = append(o.text, ", ..."...)
+		}
+		return
+	}
+	if len(o.text) > 0 {
+		o.text = append(o.text, ", "...)
+	}
+	o.text = append(o.text, word...)
+}
+
+// addTag adds a command tag, such as "UPDATE 1". Its number says whether the command found anything.
+func (o *outcome) addTag(tag []byte) {
+	o.addText(tag)
+	o.endedTransaction = false
+	last := tag[bytes.LastIndexByte(tag, ' ')+1:]
+	switch {
+	case len(last) > 0 && '0' <= last[0] && last[0] <= '9':
+		none := len(last) == 1 && last[0] == '0'
+		writes := writeCommands[string(tag[:bytes.IndexByte(tag, ' ')])]
+		o.empty, o.found = o.empty || none, o.found || !none
+		o.emptyWrite, o.wrote = o.emptyWrite || writes && none, o.wrote || writes && !none
+	case !isNeutral(string(tag)):
+		o.found = true
+		o.wrote = o.wrote || string(tag) == "NOTIFY"
+	case string(tag) == "BEGIN", string(tag) == "START TRANSACTION":
+		o.status = inTransaction
+	case string(tag) == "COMMIT", string(tag) == "ROLLBACK":
+		o.status, o.endedTransaction = noTransaction, true
+	}
+}
+
+// writeCommands are the commands whose tag counts the rows that they changed.
+var writeCommands = map[string]bool{"INSERT": true, "UPDATE": true, "DELETE": true, "MERGE": true}
+
+// isNeutral reports whether a command by itself neither finds nor changes anything.
+func isNeutral(command string) bool {
+	switch command {
+	case "BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "SET":
+		return true
+	}
+	return false
+}

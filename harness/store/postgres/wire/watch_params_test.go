@@ -1,0 +1,47 @@
+package wire_test
+
+import (
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"lostreply/harness/store/postgres/wire"
+)
+
+// WatchParams must see parameters in any wire format.
+func TestBoundValuesAreSeen(t *testing.T) {
+	id := pgtype.UUID{Bytes: [16]byte{0xab, 15: 1}, Valid: true}
+	at := time.Date(2031, 2, 3, 4, 5, 6, 789_000_000, time.UTC)
+	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeExec} {
+		var mutex sync.Mutex
+		var seen []wire.BoundParam
+		b := open(t, nil, func(c *wire.Config) {
+			c.OnParams = func(bound []wire.BoundParam) {
+				mutex.Lock()
+				defer mutex.Unlock()
+				seen = append(seen, bound...)
+			}
+		})
+		b.exec(t, b.harness, "create table diary (entry text, day int, at timestamptz, id uuid)")
+		worker := b.connect(t, func(c *pgx.ConnConfig) { c.DefaultQueryExecMode = mode })
+		write := func() {
+			b.exec(t, worker, "insert into diary values ($1, $2, $3, $4)", "2031", 2031, at, id)
+		}
+		write()
+		if len(seen) != 0 {
+			t.Errorf("%s: seen unwatched: %v", mode, seen)
+		}
+		b.WatchParams()
+		write()
+		mutex.Lock()
+		if len(seen) != 4 || !seen[2].Time.Equal(at) || !seen[1].Time.IsZero() {
+			t.Errorf("%s: saw %v, expected 4 parameters, with $3 at %s and no other time", mode, seen, at)
+		} else if seen[0].Text != "2031" || seen[1].Text != "2031" || seen[3].Text != id.String() {
+			t.Errorf("%s: saw %v, expected the texts 2031, 2031 and %s", mode, seen, id)
+		}
+		mutex.Unlock()
+	}
+}
