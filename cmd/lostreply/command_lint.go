@@ -15,19 +15,9 @@ import (
 type lintCommand struct {
 	selection `embed:""`
 	Strict    bool `help:"Exit with status 1 if there are warnings."`
-	Fix       bool `help:"First update files that were written for an older lostreply."`
 }
 
 func (c *lintCommand) Run() error {
-	if c.Fix {
-		files, err := scenario.Upgrade(c.paths()...)
-		for _, file := range files {
-			fmt.Printf("rewritten: %s\n", file)
-		}
-		if err != nil {
-			return err
-		}
-	}
 	chosen, err := c.load()
 	if err != nil {
 		return err

@@ -50,7 +50,6 @@ type loader struct {
 	folders     []string                 // the folders whose scenario files were all loaded
 	fixedSystem *System                  // the system of every scenario; nil to search for the system files
 	loaded      map[string]bool          // scenario files, by absolute path
-	upgrader    *upgrader                // if set, files in an old form are rewritten, and scenarios aren't loaded
 }
 
 func newLoader(steps []yaml.Kind) *loader {
@@ -150,16 +149,6 @@ func (l *loader) loadText(path string, source []byte) {
 	if document == nil {
 		return
 	}
-	if l.upgrader != nil {
-		if len(problems) == 0 {
-			l.upgradeScenario(document, source)
-		}
-		return
-	}
-	if l.problems.reportOldForm(document) {
-		l.systemNamedIn(document) // reports the mistakes of the system file, which lint --fix must read
-		return
-	}
 	for _, matrixCase := range matrixCases(document, &l.problems) {
 		l.loadScenario(path, matrixCase, strings.Split(string(source), "\n"))
 	}
@@ -237,8 +226,7 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	return nil
 }
 
-// loadSystem loads a system file once. It returns nil if the file can't be read or parsed. Except in Upgrade, it also
-// returns nil for a system in an old form.
+// loadSystem loads a system file once. It returns nil if the file can't be read or parsed.
 func (l *loader) loadSystem(file string) *System {
 	if system, loaded := l.systems[file]; loaded {
 		return system
@@ -252,12 +240,6 @@ func (l *loader) loadSystem(file string) *System {
 	document, problems := yaml.Parse(file, source)
 	if len(problems) > 0 {
 		l.problems.add(problems)
-		return nil
-	}
-	if l.upgrader != nil {
-		l.upgrader.rewriteFile(file, source, document.Root())
-		l.upgrader.rewriteMutations(filepath.Dir(file), document.Root())
-	} else if l.problems.reportOldForm(document) || l.problems.reportOldFolder(file) {
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}

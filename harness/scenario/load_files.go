@@ -39,7 +39,7 @@ func scenarioFiles(folder string) ([]string, error) {
 // isIgnoredFolder returns true for folders that are never searched for scenarios.
 func isIgnoredFolder(folder string) bool {
 	switch folder {
-	case "node_modules", mutationsFolder, oldMutationsFolder, evidenceFolder:
+	case "node_modules", mutationsFolder, evidenceFolder:
 		return true
 	default:
 		return strings.HasPrefix(folder, ".")

@@ -15,15 +15,12 @@ import (
 // The user may have written files in the folder, or changed files that try wrote. Those stay as they are.
 
 // generatedHeader is the first line of a system.yaml that try may replace.
-const generatedHeader = generatedMark + "replaces this file unless you delete this line."
-
-// generatedMark is the part of the header that older versions of lostreply wrote, too.
-const generatedMark = "# Written by `lostreply try`, which "
+const generatedHeader = "# Written by `lostreply try`, which replaces this file unless you delete this line."
 
 // checkFolder returns an error if the system.yaml in a folder belongs to the user.
 func checkFolder(folder string) error {
 	text, err := os.ReadFile(filepath.Join(folder, scenario.SystemFile))
-	if err == nil && !strings.HasPrefix(string(text), generatedMark) {
+	if err == nil && !strings.HasPrefix(string(text), generatedHeader) {
 		return fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file",
 			folder)
 	}
@@ -70,11 +67,6 @@ func (t *trial) removeStaleScenarios() error {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil || !isOurs(text) {
-			continue
-		}
-		if rewritten, err := scenario.Upgrade(file); err != nil {
-			return err
-		} else if len(rewritten) > 0 { // an older version of lostreply wrote it, so keep it
 			continue
 		}
 		s, err := scenario.LoadText(step.All(), file, text, t.loadedSystem())
