@@ -18,10 +18,8 @@ import (
 	"lostreply/harness/step"
 )
 
-// Hooks let a caller observe a run. Each may be nil.
+// Hooks let a caller observe a run.
 type Hooks struct {
-	// Statement gets each statement that a worker sends.
-	Statement run.Observer
 	// End runs after the checks under `expect`, and reads from the same snapshot of the databases. It isn't called if a
 	// step or a check could not be judged. If End returns an error, the scenario is inconclusive.
 	End func(ctx context.Context, fx *run.Fixture) error
@@ -44,7 +42,7 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 		return r
 	}
 	if err == nil {
-		fx, err = run.New(ctx, shared, s, hooks.Statement)
+		fx, err = run.New(ctx, shared, s)
 	}
 	if err != nil {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))

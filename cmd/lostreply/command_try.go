@@ -33,7 +33,6 @@ type tryCommand struct {
 	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
 	Verbose     bool              `short:"v" help:"List the faults before trying them."`
 	JSON        bool              `name:"json" help:"Print the findings as JSON."`
-	recordOnly  bool              // run without faults, for record --write
 }
 
 func (c *tryCommand) Run(ctx context.Context) (err error) {
@@ -65,14 +64,14 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	result, err := try.Run(ctx, shared, try.Options{
 		Programs: programs, Setup: expandNPMScript(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer,
 		ExactlyOnce: c.ExactlyOnce, MaxFaults: c.MaxFaults, Folder: c.Out, Shard: shard, Shards: shards,
-		RecordOnly: c.recordOnly, ListFaults: c.Verbose, Rerun: report.Rerun{Command: commandName()},
+		ListFaults: c.Verbose, Rerun: report.Rerun{Command: commandName()},
 		Say: narrator.say, Found: narrator.found, Progress: narrator.progress,
 	})
 	progress.show("")
 	if errors.As(err, new(try.NeedsInput)) {
 		return usageError{err}
 	}
-	if err != nil || c.recordOnly {
+	if err != nil {
 		return err
 	}
 	if c.JSON {

@@ -33,7 +33,6 @@ type commands struct {
 	List     listCommand     `cmd:"" help:"List scenarios without running them."`
 	Lint     lintCommand     `cmd:"" help:"Look for mistakes in the YAML files, without running anything."`
 	Schema   schemaCommand   `cmd:"" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
-	Record   recordCommand   `cmd:"" help:"Run programs once, and print their queries and calls, with the names that a scenario can use."`
 	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare the results with saved ones (golden files)."`
 	Diff     diffCommand     `cmd:"" help:"Show what changed between two saved results."`
 	Variants variantsCommand `cmd:"" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`

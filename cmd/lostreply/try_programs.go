@@ -66,7 +66,9 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 	}
 	taken := map[string]int{}
 	for i, program := range all {
-		all[i].Name = uniqueName(taken, program.Name)
+		if taken[program.Name]++; taken[program.Name] > 1 {
+			all[i].Name = fmt.Sprintf("%s_%d", program.Name, taken[program.Name])
+		}
 	}
 	return all, nil
 }
@@ -85,6 +87,13 @@ func programName(command string) string {
 		}
 	}
 	return "worker"
+}
+
+var notIdentifier = regexp.MustCompile(`[^a-z0-9]+`)
+
+// identifier makes a YAML key: "send:mail" becomes "send_mail".
+func identifier(text string) string {
+	return strings.Trim(notIdentifier.ReplaceAllString(strings.ToLower(text), "_"), "_")
 }
 
 // npmScripts returns the scripts in package.json, if there is one.

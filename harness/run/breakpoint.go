@@ -154,7 +154,7 @@ func (fx *Fixture) describeActualEvents(wanted fault.Address) []string {
 		return e.Worker == wanted.Worker && e.Incarnation == wanted.Incarnation && len(e.Names) == 0
 	})
 	if _, named := fx.system.Events.Get(wanted.Event); named && unnamed != noRequests {
-		lines = append(lines, "statements without a name in system.yaml (`record` proposes names): "+unnamed)
+		lines = append(lines, "statements without a name in system.yaml: "+unnamed)
 	}
 	return lines
 }

@@ -26,7 +26,6 @@ import (
 	"lostreply/harness/fault"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
-	"lostreply/harness/store/postgres/wire"
 )
 
 // Fixture holds the resources of one run of a scenario. Steps use it one at a time, but workers can exit at any time.
@@ -35,7 +34,6 @@ type Fixture struct {
 	system          *scenario.System
 	shared          *Shared
 	name            string // the unique name of this run: see nameRun
-	observe         Observer
 	unlockContainer func()
 
 	gate *fault.Gate
@@ -72,14 +70,11 @@ type Fixture struct {
 	abort   context.CancelCauseFunc
 }
 
-// Observer gets each statement that workers send to a database, without secrets. Several goroutines call it at once.
-type Observer func(database string, statement wire.Statement)
-
 // New creates the scenario's databases and services, and sets its breakpoints. It starts no worker. Call TearDown at
 // the end, also if a step fails. If New itself fails, it has cleaned up.
-func New(ctx context.Context, shared *Shared, s *scenario.Scenario, observe Observer) (*Fixture, error) {
+func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, error) {
 	fx := &Fixture{
-		scenario: s, system: s.System, shared: shared, name: shared.nameRun(s), observe: observe,
+		scenario: s, system: s.System, shared: shared, name: shared.nameRun(s),
 		breakpoints: map[*scenario.Breakpoint]*fault.Breakpoint{},
 		databases:   map[string]*Database{}, services: map[string]*fakes.Service{},
 		current: map[string]*Worker{}, sessions: map[sessionKey]*pgx.Conn{},

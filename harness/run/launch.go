@@ -108,17 +108,6 @@ func (fx *Fixture) addWorker(worker *Worker) {
 	fx.current[worker.Name] = worker
 }
 
-// observerOf returns the listener's callback for each statement sent to a database.
-func (fx *Fixture) observerOf(database string) func(wire.Statement) {
-	return func(statement wire.Statement) {
-		fx.statements.noteStatement(database, statement)
-		if fx.observe != nil {
-			statement.Text = fx.shared.Conceal(statement.Text)
-			fx.observe(database, statement)
-		}
-	}
-}
-
 // openListeners opens a listener for each database, and adds its address to the worker's values.
 func (fx *Fixture) openListeners(worker *Worker) error {
 	for _, name := range slices.Sorted(maps.Keys(fx.databases)) {
@@ -130,7 +119,8 @@ func (fx *Fixture) openListeners(worker *Worker) error {
 			Dial: database.dial,
 			Gate: fx.gate, Authority: worker.authority.Authority,
 			Events: fx.namedEvents(name), Ignore: definition.Ignore,
-			Observe: fx.observerOf(name), Terminate: database.terminate, Wrote: database.wrote,
+			Terminate: database.terminate, Wrote: database.wrote,
+			Observe:  func(statement wire.Statement) { fx.statements.noteStatement(name, statement) },
 			OnParams: func(bound []wire.BoundParam) { fx.statements.noteBound(name, bound) },
 		})
 		if err != nil {

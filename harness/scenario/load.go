@@ -23,21 +23,10 @@ type Suite struct {
 	Scenarios []*Scenario
 }
 
-// ErrNoSystem is the error of LoadSystem if there is no system file.
-var ErrNoSystem = errors.New("no " + SystemFile)
-
-// LoadSystem reads a system file. The path is that of the file or of its folder. If the file has mistakes, the
-// error is yaml.Problems.
-func LoadSystem(path string) (*System, error) {
-	file := filepath.Clean(path)
-	if filepath.Base(file) != SystemFile {
-		file = filepath.Join(file, SystemFile)
-	}
-	if _, err := os.Stat(file); err != nil {
-		return nil, fmt.Errorf("%w in %s", ErrNoSystem, path)
-	}
+// LoadSystem reads the system file in a folder. If the file has mistakes, the error is yaml.Problems.
+func LoadSystem(folder string) (*System, error) {
 	loader := newLoader(nil)
-	system := loader.loadSystem(file)
+	system := loader.loadSystem(filepath.Join(folder, SystemFile))
 	return system, loader.problems.err()
 }
 

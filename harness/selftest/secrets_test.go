@@ -12,7 +12,6 @@ import (
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
-	"lostreply/harness/store/postgres/wire"
 )
 
 // secret is in the environment of these tests, and in no file.
@@ -53,9 +52,7 @@ func expectConcealed(t *testing.T, where, text string) {
 
 func TestNoReportShowsASecretOfTheCaller(t *testing.T) {
 	in, s := private(t, "secrets", "everywhere.yaml")
-	r := harness.RunScenario(t.Context(), in, s, harness.Hooks{Statement: func(_ string, statement wire.Statement) {
-		expectConcealed(t, "a recorded statement", statement.Text)
-	}})
+	r := harness.RunScenario(t.Context(), in, s, harness.Hooks{})
 	told := report.Evidence(r)
 	expectConcealed(t, "evidence", string(told))
 	saved, err := json.Marshal(r)

@@ -21,7 +21,7 @@ type Wait struct {
 	Exit   int            `key:"exit" min:"0" max:"255" doc:"The exit status that it must end with. Default: 0."`
 	Rest   bool           `key:"rest" doc:"Wait until it has nothing more to do: no open call or transaction, and no new work."`
 
-	// The next fields are not keys. The commands `try` and `record` set them, together with Rest.
+	// The next fields are not keys. The command `try` sets them, together with Rest.
 
 	// Recording lets the step pass even if a worker does not come to rest, or ends with an error. The caller only wants
 	// to see what the workers did.

@@ -45,8 +45,6 @@ type Options struct {
 	MaxFaults int
 	// ListFaults makes Run name each fault before it tries them.
 	ListFaults bool
-	// RecordOnly makes Run write a scenario of what the worker does without a fault, and try nothing.
-	RecordOnly bool
 	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
 	Shard, Shards int
 	// Folder is the folder for the scenarios and the report.
@@ -178,12 +176,6 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 		return Report{}, err
 	}
 	if err := t.removeStaleScenarios(); err != nil {
-		return Report{}, err
-	}
-	if t.RecordOnly {
-		file, err := t.writeScenario(&outcome{baseline: t.baseline},
-			"# What the worker does when nothing goes wrong. Add a breakpoint and a kill to it.\n")
-		t.say("wrote %s and %s", t.loadedSystem().File, file)
 		return Report{}, err
 	}
 	if hosts := t.hosts(); hosts != "" && !t.job.command {
