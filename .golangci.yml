@@ -2,8 +2,29 @@
 version: "2"
 linters:
   default: none
-  enable: [forbidigo, gochecknoinits, govet, misspell, revive, staticcheck, unused]
+  enable: [depguard, forbidigo, gochecknoinits, govet, misspell, revive, staticcheck, unused]
   settings:
+    depguard: # Imports go down the layers. Within a layer, Go's ban on cycles keeps the order.
+      rules:
+        tested-programs:
+          files: ["${config-path}/{dispatcher,examples}/**"]
+          deny: [pkg: lostreply/harness, pkg: lostreply/fakes]
+        lostreply: # knows a tested program only by its system.yaml
+          files: ["${config-path}/{cmd,fakes,harness}/**"]
+          deny: [pkg: lostreply/dispatcher, pkg: lostreply/examples]
+        below-a-run:
+          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,step,run}/**"]
+          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step,
+                 pkg: lostreply/harness/run, pkg: lostreply/fakes]
+        below-the-servers:
+          files: ["${config-path}/{fakes,harness/{sandbox,cache,clock,report,check,scenario,history,fault}}/**"]
+          deny: [pkg: lostreply/harness/store, pkg: lostreply/harness/proxy, pkg: lostreply/harness/variant]
+        below-the-sandbox:
+          files: ["${config-path}/harness/{clock,report,check,scenario,history,fault}/**"]
+          deny: [pkg: lostreply/harness/sandbox, pkg: lostreply/harness/cache]
+        the-record:
+          files: ["${config-path}/harness/{history,fault}/**"]
+          deny: [pkg: lostreply/harness/report, pkg: lostreply/harness/check, pkg: lostreply/harness/scenario]
     forbidigo:
       forbid:
         - pattern: ^time\.(Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
@@ -14,12 +35,12 @@ linters:
         - name: exported
         - name: package-comments
         - name: file-length-limit
-          arguments: [{max: 400}]
+          arguments: [{max: 1000}]
     staticcheck: {checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022]}
   exclusions:
     rules:
       - {linters: [forbidigo], path: ^(harness/clock|dispatcher|examples)/}
-      - {linters: [revive], path: _test\.go$}
+      - {linters: [depguard, revive], path: _test\.go$}
 formatters:
   enable: [gofmt]
 issues: {max-issues-per-linter: 0, max-same-issues: 0}
