@@ -60,7 +60,7 @@ func (c *reportCommand) Run(ctx context.Context) error {
 	if c.Out == "" {
 		c.Out = report.FileName(s.Name()) + ".md"
 	}
-	if err := os.WriteFile(c.Out, []byte(page.Markdown(filepath.Base(c.Out))), 0o644); err != nil {
+	if err := os.WriteFile(c.Out, []byte(page.Markdown()), 0o644); err != nil {
 		return usageError{fmt.Errorf("write the report: %w", err)}
 	}
 	fmt.Printf("%s: it failed in %d of %d runs\nIt contains these files. Look for secrets before you send it:\n",
@@ -84,12 +84,17 @@ func buildBugReport(ctx context.Context, s *scenario.Scenario, failed report.Res
 	if err != nil {
 		return bugreport.Page{}, err
 	}
+	file, err := filepath.Abs(s.File)
+	if err != nil {
+		return bugreport.Page{}, err
+	}
+	root += string(filepath.Separator)
 	story := report.ShortReport(failed)
 	for i := range story { // keep the folders of this machine out of the report
-		story[i] = strings.ReplaceAll(story[i], root+string(filepath.Separator), "")
+		story[i] = strings.ReplaceAll(story[i], root, "")
 	}
 	return bugreport.Page{
-		Title: failed.Title, Story: story, Picture: failed.Picture().Mermaid(),
+		Title: failed.Title, Story: story, Picture: failed.Picture().Mermaid(), Scenario: strings.TrimPrefix(file, root),
 		Versions: bugreport.Versions(ctx, s, files), Files: files, Binaries: bugreport.Binaries(s),
 	}, nil
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/report/bugreport"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -29,15 +28,12 @@ func defaultFolders() []string {
 	return folders
 }
 
-// loadTarget loads a file, a folder or a bug report. If path does not exist or has no scenario, loadTarget takes it as
-// the name of a system. It also returns the path that it really loaded.
+// loadTarget loads a file or a folder. If path does not exist or has no scenario, loadTarget takes it as the name of
+// a system. It also returns the path that it really loaded.
 func loadTarget(path string) (string, *scenario.Suite, error) {
 	if filepath.Ext(path) == ".md" {
-		unpacked, err := bugreport.Unpack(path)
-		if err != nil {
-			return path, nil, err
-		}
-		path = unpacked
+		return path, nil, fmt.Errorf("%s is a Markdown page, which lostreply does not run. If it is a bug report, read "+
+			"its files, save them in an empty folder, and run the scenario there", path)
 	}
 	suite, err := scenario.Load(step.All(), path)
 	_, statErr := os.Stat(path)

@@ -43,9 +43,6 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 			return nil
 		}
 		if entry.IsDir() {
-			if _, err := os.Stat(path + ".md"); err == nil && path != root { // unpacked from another report
-				return fs.SkipDir
-			}
 			return nil
 		}
 		target, err := filepath.EvalSymlinks(path)

@@ -1,5 +1,5 @@
 // Package bugreport writes a failing scenario as one Markdown page, for the maintainers of a library. The page contains
-// the program and the scenario, so lostreply can run it.
+// the program and the scenario, so that they can run it.
 package bugreport
 
 import (
@@ -17,6 +17,7 @@ type Page struct {
 	Picture  string   // in Mermaid
 	Versions []string // of libraries and servers
 	Files    []File   // the program and the scenario
+	Scenario string   // the name of the scenario's file among Files
 	Binaries []string // programs that the reader must build from Files first
 }
 
@@ -26,8 +27,8 @@ type File struct {
 	Text string
 }
 
-// Markdown is the text of the page. The parameter name is the page's file name, for the commands that the page shows.
-func (p Page) Markdown(name string) string {
+// Markdown is the text of the page.
+func (p Page) Markdown() string {
 	var text strings.Builder
 	write := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
 	write("# %s\n", p.Title)
@@ -36,11 +37,11 @@ func (p Page) Markdown(name string) string {
 	write("```text\n%s\n```\n", strings.Join(p.Story, "\n"))
 	write("```mermaid\n%s\n```\n", strings.TrimSpace(p.Picture))
 	write("With %s.\n", strings.Join(p.Versions, ", "))
+	write("To run it again, save the files below in an empty folder, and install the libraries that they need.")
 	if len(p.Binaries) > 0 {
-		write("`lostreply lint %s` unpacks it. Build `%s` there: its program is not included.\n", name,
-			strings.Join(p.Binaries, "` and `"))
+		write("Build `%s` there: its program is not included.", strings.Join(p.Binaries, "` and `"))
 	}
-	write("`lostreply %s` runs it again. These are all the files it needs:", name)
+	write("Then run `lostreply %s`.", p.Scenario)
 	for _, file := range p.Files {
 		fence, language := fenceFor(file.Text), strings.TrimPrefix(filepath.Ext(file.Name), ".")
 		write("\n### `%s`\n\n%s%s\n%s%s", file.Name, fence, language, file.Text, fence)
