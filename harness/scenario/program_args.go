@@ -1,11 +1,9 @@
 package scenario
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"lostreply/harness/scenario/yaml"
@@ -108,18 +106,4 @@ func (p *Program) validateArgs(problems *problemList, at yaml.Position, program 
 			problems.addf(at, "missing argument %q of program %s (%s)", entry.Name, program, entry.Value.Type)
 		}
 	}
-}
-
-// ValidateArguments returns an error if arguments are missing, unknown or of the wrong type.
-func (p *Program) ValidateArguments(program string, given yaml.Map[yaml.Value]) error {
-	var problems problemList
-	p.validateArgs(&problems, p.At, program, given)
-	var texts []string
-	for _, problem := range problems.list {
-		texts = append(texts, problem.Message)
-	}
-	if len(texts) == 0 {
-		return nil
-	}
-	return errors.New(strings.Join(texts, "; "))
 }

@@ -72,8 +72,6 @@ func (t *trial) scenarioName(o *outcome) string {
 func (t *trial) title(o *outcome) string {
 	guarantee := t.oneJob() + " is done in the end"
 	switch {
-	case !o.isFault():
-		return t.oneJob() + " is done"
 	case o.kind == wontStart:
 		guarantee = "the worker starts again"
 	case o.kind == twice:

@@ -29,9 +29,6 @@ type Document struct {
 	root *yaml.Node
 }
 
-// File is the name of the file as it was given to Parse.
-func (d *Document) File() string { return d.file }
-
 // Root is the outermost node.
 func (d *Document) Root() *yaml.Node { return d.root }
 
