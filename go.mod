@@ -18,6 +18,7 @@ require (
 	github.com/jackc/pgx/v5 v5.13.0 // PostgreSQL's driver and protocol
 	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
 	github.com/jstemmer/go-junit-report/v2 v2.1.0 // JUnit XML
+	github.com/moby/sys/mountinfo v0.8.0 // lists the mounts that a sandbox must show
 	github.com/nats-io/nats-server/v2 v2.15.3 // a real broker, for scenarios of the outbox
 	github.com/nats-io/nats.go v1.55.0 // its client
 	github.com/redis/go-redis/v9 v9.24.1 // Redis's client

@@ -4,7 +4,7 @@
 set -euo pipefail
 fail() { echo "run.sh: $1" >&2; exit 3; }
 [ "$(uname)" = Linux ] || fail "lostreply needs Linux. On macOS, run it in a container:
-  docker run --rm -v \"\$PWD:/src\" -w /src --security-opt seccomp=unconfined golang ./run.sh"
+  docker run --rm -v \"\$PWD:/src\" -w /src --privileged golang ./run.sh"
 here=$(dirname -- "$(realpath -- "${BASH_SOURCE[0]}")")
 binary=${LOSTREPLY_BIN:-$here/bin/lostreply}
 case $binary in /*) ;; *) binary=$PWD/$binary ;; esac

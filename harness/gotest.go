@@ -10,8 +10,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
-	"lostreply/harness/sandbox/network"
-	"lostreply/harness/sandbox/process"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -23,8 +22,7 @@ import (
 // Run starts the test binary again, as the processes that make networks and that clean up if the tests are
 // killed. In these processes, Main does that work and never returns.
 func Main(m *testing.M) {
-	process.KeeperMain()
-	network.SpawnerMain()
+	sandbox.Main()
 	os.Exit(m.Run())
 }
 

@@ -61,8 +61,8 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 	return r
 }
 
-// executeWithSidecars runs a scenario while its sidecars run. A sidecar that ends early may have caused every failure.
-// So in that case the failures are removed, and the result is inconclusive.
+// executeWithSidecars runs a scenario while its sidecars run. A sidecar that ends early may have caused every failure,
+// and so may a full disk. In these cases the failures are removed, and the result is inconclusive.
 func executeWithSidecars(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks) {
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
@@ -70,6 +70,7 @@ func executeWithSidecars(ctx context.Context, fx *run.Fixture, r *report.Result,
 		addGeneralProblems(fx, r)
 		err = fx.SidecarError()
 	}
+	err = cmp.Or(fx.WhyFull(err != nil || slices.ContainsFunc(r.Entries, didNotPass)), err)
 	if err != nil {
 		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, fx.Scenario().At))
 	}
@@ -94,10 +95,13 @@ func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks
 		if !runSteps(ctx, fx, s.Expect, r) {
 			return errStopped
 		}
-		if hooks.End != nil {
-			return hooks.End(ctx, fx)
+		if hooks.End == nil {
+			return nil
 		}
-		return nil
+		if err := fx.WhyFull(true); err != nil {
+			return err
+		}
+		return hooks.End(ctx, fx)
 	})
 	if err != nil && !errors.Is(err, errStopped) {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))

@@ -60,6 +60,9 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
+	if err := shared.RequireSandbox(ctx); err != nil {
+		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w", err)
+	}
 	narrator := newNarrator(c.JSON)
 	result, err := try.Run(ctx, shared, try.Options{
 		Programs: programs, Setup: expandNPMScript(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer,

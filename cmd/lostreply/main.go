@@ -19,8 +19,7 @@ import (
 	"github.com/fatih/color"
 
 	"lostreply/harness/report"
-	"lostreply/harness/sandbox/network"
-	"lostreply/harness/sandbox/process"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -67,9 +66,7 @@ func commandName() string {
 }
 
 func main() {
-	// lostreply starts its own binary again, as the keeper and as the spawner. In those processes, these never return.
-	process.KeeperMain()
-	network.SpawnerMain()
+	sandbox.Main()
 	if os.Getenv("CI") != "" {
 		color.NoColor = true
 	}

@@ -24,17 +24,19 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
 // Fixture holds the resources of one run of a scenario. Steps use it one at a time, but workers can exit at any time.
 type Fixture struct {
-	scenario        *scenario.Scenario
-	system          *scenario.System
-	shared          *Shared
-	name            string // the unique name of this run: see nameRun
-	unlockContainer func()
+	scenario *scenario.Scenario
+	system   *scenario.System
+	shared   *Shared
+	name     string // the unique name of this run: see nameRun
+	sandbox  *sandbox.Sandbox // nil if the machine allows none
+	scratch  string           // the folder for ${scratch}
 
 	gate *fault.Gate
 	// scheduler tells the gate which events to hold: all events of scheduled workers, and the breakpoints of the
@@ -56,8 +58,8 @@ type Fixture struct {
 	sidecars []*Worker
 	refusals []activeRefusal
 	sessions map[sessionKey]*pgx.Conn
-	scratch  string // the folder for ${scratch}; empty if no worker has needed it
 
+	unchangedFiles []string // those that checks have read as they are on the machine
 	repeatedFaults []repeatedFault
 	remembered     map[string]check.Table  // see Remember
 	sentRequests   map[string]*SentRequest // see RememberRequest
@@ -104,9 +106,9 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 		fx.services[service.Name] = fakes.New(service.Name, service.Value, script, fx.gate)
 	}
 	shared.buildFor(ctx, s)
-	var err error
-	if fx.unlockContainer, err = shared.lockContainer(ctx); err == nil {
-		err = fx.openDatabases(ctx)
+	err := fx.openDatabases(ctx)
+	if err == nil { // now the setup programs have run
+		err = fx.openFiles(ctx)
 	}
 	if err == nil {
 		fx.redis, err = shared.openRedis(ctx, s, fx.name)
@@ -174,8 +176,7 @@ func (fx *Fixture) TearDown(ctx context.Context) error {
 		failures = append(failures, fx.redis.Close(ctx))
 	}
 	fx.cancel()
-	failures = append(failures, fx.removeScratch())
-	fx.unlockContainer()
+	failures = append(failures, fx.closeFiles())
 	return errors.Join(failures...)
 }
 

@@ -9,7 +9,6 @@ import (
 	"strconv"
 
 	"lostreply/fakes"
-	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -21,7 +20,7 @@ import (
 // knows which incarnation an event belongs to.
 func (fx *Fixture) Launch(ctx context.Context, program, name string, arguments yaml.Map[yaml.Value]) (*Worker, error) {
 	definition := fx.shared.programOf(fx.scenario, program)
-	routes, err := fx.shared.connect(ctx, fx.system, program, &fx.peers, fx.abort)
+	routes, err := fx.shared.connect(ctx, fx.sandbox, fx.system, program, &fx.peers, fx.abort)
 	if err != nil {
 		return nil, fmt.Errorf("start worker %s: %w", name, err)
 	}
@@ -59,19 +58,9 @@ func (fx *Fixture) prepare(
 	if err := fx.openServices(worker, program); err != nil {
 		return process.Spec{}, err
 	}
-	if program.UsesPlaceholder(scenario.ScratchName) {
-		scratch, err := fx.scratchFolder()
-		if err != nil {
-			return process.Spec{}, err
-		}
-		worker.values[scenario.ScratchName] = scratch
-	}
-	spec, err := worker.spec(ctx, fx.scenario, fx.system.OnlyDatabase(), arguments, worker.values)
-	private, ok := worker.network.(*network.Private)
-	if ok && fx.scenario.RunsInContainer(worker.id()) {
-		private.Contain()
-		spec.Contained = true
-	}
+	worker.values[scenario.ScratchName] = fx.scratch
+	spec, err := worker.spec(ctx, fx.scenario, fx.system.OnlyDatabase(), arguments, worker.values,
+		fx.scenario.RunsInContainer(worker.id()))
 	spec.Name = "worker " + worker.Name
 	spec.Marker = process.Marker(fx.shared.runID, fx.name+":"+worker.Name, worker.Incarnation)
 	return spec, err

@@ -25,11 +25,11 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 		}
 	}
 	if s.NeedsContainer() {
-		networks, err := shared.networks.get(ctx)
+		isolation, err := shared.isolation.get(ctx)
 		if err != nil {
 			return "", err
 		}
-		if networks.private == nil {
+		if isolation.maker == nil {
 			return "signalling a worker as in a container needs a private network " +
 				"(docs/ENVIRONMENT.md). If it doesn't run in a container, set `container: false` on its program", nil
 		}
@@ -82,11 +82,11 @@ func (shared *Shared) provideRequirements(
 
 func (shared *Shared) python(modules []string) *once[string] {
 	return shared.installOnce("python "+strings.Join(modules, " "), func(ctx context.Context) (string, error) {
-		networks, err := shared.networks.get(ctx)
+		isolation, err := shared.isolation.get(ctx)
 		if err != nil {
 			return "", err
 		}
-		return build.FindPython(ctx, environmentOf(networks.whyShared == nil, nil), modules)
+		return build.FindPython(ctx, environmentOf(isolation.whyShared == nil, nil), modules)
 	})
 }
 

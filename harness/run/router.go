@@ -8,6 +8,7 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/proxy"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
@@ -25,6 +26,7 @@ type router struct {
 	program     string
 	authority   savedAuthority
 	abort       context.CancelCauseFunc // ends the run as inconclusive, with a reason
+	sandbox     *sandbox.Sandbox        // the run's; nil if the machine allows none
 	network     network.Network
 	password    string // for the databases; empty in a private network, where nobody else reaches them
 	peers       *peers
@@ -54,7 +56,8 @@ func (r *router) handlers() []network.Handler {
 // connect makes the network and the router for one incarnation of a worker. Call disconnect at the end. The router
 // calls abort, with the reason, if it finds that the run is inconclusive.
 func (shared *Shared) connect(
-	ctx context.Context, system *scenario.System, program string, others *peers, abort context.CancelCauseFunc,
+	ctx context.Context, box *sandbox.Sandbox, system *scenario.System, program string, others *peers,
+	abort context.CancelCauseFunc,
 ) (*router, error) {
 	authority, err := shared.authority.get(ctx)
 	if err != nil {
@@ -62,24 +65,17 @@ func (shared *Shared) connect(
 	}
 	definition, _ := system.Programs.Get(program)
 	r := &router{shared: shared, system: system, program: program, authority: authority,
-		abort: abort, network: &network.Shared{},
+		abort: abort, sandbox: box, network: &network.Shared{},
 		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}),
 		dbListeners: map[string]*wire.Listener{}, services: map[string]*fakes.Server{}}
-	networks, err := shared.networks.get(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if networks.whyShared != nil {
+	if box == nil {
 		r.password = rand.Text()
 		return r, nil
 	}
-	if networks.container != nil {
-		return r, r.joinContainer(networks.container)
-	}
+	watcher := network.Watcher{OnListen: func(port uint16) { others.noteListening(r, port) }, OnConnect: box.NoteConnection}
 	return r, others.add(r, func(ports []uint16) error {
-		private, err := networks.private.Network(ports, r.handlers()...)
+		private, err := box.Networks().Network(ports, watcher, r.handlers()...)
 		if err == nil {
-			private.OnListen(func(port uint16) { others.noteListening(r, port) })
 			r.network = private
 		}
 		return err
@@ -92,13 +88,15 @@ func (r *router) disconnect() {
 		r.peers.remove(r)
 	}
 	r.network.Close()
+	r.sandbox.NoteExit()
 }
 
 // spec returns what to execute for the worker, and adds the missing placeholders to values. DATABASE_URL points to the
 // given database; it is not set if that name is empty. The caller sets Name and Marker in the result.
+// For contained, see sandbox.Program.
 func (r *router) spec(
 	ctx context.Context, s *scenario.Scenario, database string,
-	arguments yaml.Map[yaml.Value], values placeholders,
+	arguments yaml.Map[yaml.Value], values placeholders, contained bool,
 ) (process.Spec, error) {
 	program := r.shared.programOf(s, r.program)
 	names, given := program.Arguments(arguments)
@@ -117,36 +115,34 @@ func (r *router) spec(
 	if spec.Path, err = r.shared.executable(ctx, s, &program, spec.Path); err != nil {
 		return process.Spec{}, err
 	}
-	err = r.useNetwork(&spec)
-	return spec, err
+	r.useSandbox(&spec, contained)
+	return spec, nil
 }
 
-// useNetwork makes a program start in the network, and trust the certificates of the fakes.
-func (r *router) useNetwork(spec *process.Spec) error {
-	spec.Fork = r.network.ForkExec
+// useSandbox makes a program start in the sandbox and its network, and trust the certificates of the fakes.
+func (r *router) useSandbox(spec *process.Spec, contained bool) {
 	private, ok := r.network.(*network.Private)
 	if !ok {
-		return nil
+		return
 	}
-	spec.Owns = private.Has
-	if definition, _ := r.system.Programs.Get(r.program); definition.Build != nil {
-		// A Go program needs no covers of its own. It trusts the machine's certificate bundles, and openNetworks
-		// replaces those for all programs.
-		return private.Cover()
+	host := sandbox.Program{Sandbox: r.sandbox, Network: private, Contained: contained}
+	// A Go program trusts the machine's certificate bundles, and isolate replaces those for all programs.
+	if definition, _ := r.system.Programs.Get(r.program); definition.Build == nil {
+		program := trust.Program{Command: spec.Path, Folder: spec.Dir, Environment: spec.Env}
+		covers, cached := r.shared.bundles.Load(program.Key())
+		if !cached {
+			covers, _ = r.shared.bundles.LoadOrStore(program.Key(), coversOf(r.authority.files.Bundles(program)))
+		}
+		host.Covers = covers.([]sandbox.Cover)
 	}
-	program := trust.Program{Command: spec.Path, Folder: spec.Dir, Environment: spec.Env}
-	covers, cached := r.shared.bundles.Load(program.Key())
-	if !cached {
-		covers, _ = r.shared.bundles.LoadOrStore(program.Key(), coversOf(r.authority.files.Bundles(program)))
-	}
-	return private.Cover(covers.([]network.Cover)...)
+	spec.Host, spec.Owns, spec.Contained = host, private.Has, contained
 }
 
 // coversOf returns covers that replace the machine's certificate bundles with copies that include the run's authority.
-func coversOf(bundles []trust.Bundle) []network.Cover {
-	covers := make([]network.Cover, 0, len(bundles))
+func coversOf(bundles []trust.Bundle) []sandbox.Cover {
+	covers := make([]sandbox.Cover, 0, len(bundles))
 	for _, bundle := range bundles {
-		covers = append(covers, network.Cover{Target: bundle.Target, With: bundle.Source})
+		covers = append(covers, sandbox.Cover{Target: bundle.Target, With: bundle.Source})
 	}
 	return covers
 }
@@ -169,9 +165,5 @@ func (r *router) localPorts() []uint16 {
 	return ports
 }
 
-// isPrivate reports whether every host name and address leads to lostreply, as in a private network or in a container
-// without internet.
-func (r *router) isPrivate() bool {
-	_, shared := r.network.(*network.Shared)
-	return !shared
-}
+// isPrivate reports whether every host name and address leads to lostreply.
+func (r *router) isPrivate() bool { return r.sandbox != nil }

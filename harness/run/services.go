@@ -63,6 +63,9 @@ func (fx *Fixture) StoryCalls() []story.Call {
 // Notes returns a note for each read whose reply a fake had to guess, because system.yaml has no such call.
 func (fx *Fixture) Notes() []string {
 	var notes []string
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(fx.unchangedFiles))) {
+		notes = append(notes, "no program of this run has changed "+name)
+	}
 	for _, name := range slices.Sorted(maps.Keys(fx.services)) {
 		for _, record := range fx.services[name].Journal() {
 			if record.Kind != fakes.ReadRecord || record.Call != "" {

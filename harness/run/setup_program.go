@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/proxy"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -32,7 +34,17 @@ func (shared *Shared) runSetupProgram(
 	defer target.closePool(context.WithoutCancel(ctx)) // a database can be copied only if nobody is connected to it
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	routes, err := shared.connect(ctx, s.System, program, &peers{}, stop)
+	key := shared.setupKey(s, database)
+	var earlier []sandbox.Layer
+	if definition, _ := s.System.Databases.Get(database); definition.Setup[0].Value != program {
+		earlier = shared.filesOfSetup(key)
+	}
+	box, err := shared.openSandbox(ctx, s.System, earlier)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, box.Close()) }()
+	routes, err := shared.connect(ctx, box, s.System, program, &peers{}, stop)
 	if err != nil {
 		return err
 	}
@@ -71,7 +83,7 @@ func (shared *Shared) runSetupProgram(
 		return err
 	}
 	defer func() { err = errors.Join(err, routes.proxy.Close(context.WithoutCancel(ctx))) }()
-	spec, err := routes.spec(ctx, s, database, yaml.Map[yaml.Value]{}, values)
+	spec, err := routes.spec(ctx, s, database, yaml.Map[yaml.Value]{}, values, false)
 	if err != nil {
 		return err
 	}
@@ -79,6 +91,13 @@ func (shared *Shared) runSetupProgram(
 	spec.Marker = process.Marker(shared.runID, "setup:"+physicalName+":"+program, 1)
 	if err = runToCompletion(ctx, spec, s); err != nil {
 		err = concealedError{err, shared.secrets.With(routes.password, passwordMask)}
+		if full := whyFull(box, err.Error()); full != nil {
+			return full
+		}
+	} else {
+		var written []sandbox.Layer
+		written, err = box.Save()
+		shared.setupFiles.Store(key, slices.Concat(earlier, written))
 	}
 	for _, call := range routes.refusedConnections() {
 		err = errors.Join(err, fmt.Errorf("it %s: %s", call.problem(), call.remedy()))

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/cache"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/variant/build"
@@ -50,9 +51,12 @@ type Shared struct {
 	installer *build.Installer
 
 	authority     *once[savedAuthority]
-	networks      *once[*networks]
-	bundles       sync.Map // []network.Cover by trust.Program.Key
-	databaseNames sync.Map // by system file: the name by which programs connect to the system's only database
+	isolation     *once[*isolation]
+	sandboxes     *sandbox.Maker // that of isolation, for Close
+	bundles       sync.Map       // []sandbox.Cover by trust.Program.Key
+	databaseNames sync.Map       // by system file: the name by which programs connect to the system's only database
+
+	setupFiles sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
 
 	mutex     sync.Mutex              // guards the fields below
 	servers   map[int]*sharedPostgres // by major version; 0 for any
@@ -85,7 +89,7 @@ func Open(options Options) (*Shared, error) {
 		installs: map[string]*once[string]{},
 	}
 	shared.authority = newOnce(shared.makeAuthority)
-	shared.networks = newOnce(shared.openNetworks)
+	shared.isolation = newOnce(shared.isolate)
 	shared.installer = &build.Installer{CacheDir: folder, Log: options.Log}
 	keeper, err := process.StartKeeper(shared.runID)
 	if err != nil {
@@ -133,7 +137,7 @@ func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenari
 		}
 	}
 	group.Go(func() error {
-		_, err := shared.networks.get(ctx)
+		_, err := shared.isolation.get(ctx)
 		return err
 	})
 	runnable := shared.runnable(ctx, scenarios)
@@ -172,6 +176,9 @@ func (shared *Shared) Close(ctx context.Context) error {
 	var failures []error
 	for _, closer := range slices.Backward(closers) {
 		failures = append(failures, closer(ctx))
+	}
+	if shared.sandboxes != nil { // after the servers, which run in sandboxes
+		failures = append(failures, shared.sandboxes.Close())
 	}
 	leftovers, err := shared.keeper.Close()
 	failures = append(failures, err)

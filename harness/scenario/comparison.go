@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"maps"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,7 +15,7 @@ type Subject struct {
 	Fact    yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
 	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
 	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
-	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file that a worker wrote into ${scratch}."`
+	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, and then in the system's folder."`
 	Field   string    `key:"field" doc:"The column to compare. Default: the only one."`
 }
 
@@ -147,9 +146,9 @@ func (p *Plan) validateSubject(subject *Subject) {
 	for _, name := range subject.Worker {
 		p.startedWorker(name)
 	}
-	if path := subject.File.Value; path != "" && (!filepath.IsLocal(path) || len(Placeholders(path)) > 0) {
-		p.Problemf(subject.File.At, "give the file's path within ${scratch}, as in report.txt: "+
-			"elsewhere, an earlier run may have written it")
+	if len(Placeholders(subject.File.Value)) > 0 {
+		p.Problemf(subject.File.At, "give the file's path without placeholders, as in report.txt: "+
+			"it is looked up in ${scratch}, and then in the system's folder")
 	}
 }
 

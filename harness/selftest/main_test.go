@@ -13,8 +13,7 @@ import (
 	"strconv"
 	"testing"
 
-	"lostreply/harness/sandbox/network"
-	"lostreply/harness/sandbox/process"
+	"lostreply/harness/sandbox"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -23,9 +22,8 @@ var update = flag.Bool("update", false, "write the golden files")
 var binary string
 
 func TestMain(m *testing.M) {
-	process.KeeperMain()
-	network.SpawnerMain()
-	containerMain()
+	sandbox.Main()
+	machineMain()
 	flag.Parse()
 	// These tests mostly wait, so run more of them than there are cores.
 	err := flag.Set("test.parallel", strconv.Itoa(4*runtime.GOMAXPROCS(0)))
@@ -48,7 +46,8 @@ func buildAndRun(m *testing.M) (status int, err error) {
 	defer os.RemoveAll(folder)
 	binary = filepath.Join(folder, "lostreply")
 	build := exec.Command("go", "build", "-o", folder+"/", "lostreply/cmd/lostreply",
-		"./testdata/programs/probe", "./testdata/programs/poller", "./testdata/programs/hooks", "./testdata/programs/listener")
+		"./testdata/programs/probe", "./testdata/programs/poller", "./testdata/programs/hooks", "./testdata/programs/listener",
+		"./testdata/programs/vandal")
 	output, err := build.CombinedOutput()
 	if err != nil {
 		return 0, fmt.Errorf("build the command: %w\n%s", err, output)

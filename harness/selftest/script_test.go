@@ -22,6 +22,7 @@ import (
 //	lostreply ARGUMENTS          must exit with status 0
 //	exits N lostreply ARGUMENTS  must exit with status N
 //	says TEXT                    the last command must have printed TEXT
+//	needs PACKAGES               skips the script unless they are installed: see testinput.Need
 //
 // -update rewrites the expected output of each `cmp`.
 func TestScripts(t *testing.T) {
@@ -38,6 +39,7 @@ func TestScripts(t *testing.T) {
 		UpdateScripts:      *update,
 		RequireUniqueNames: true,
 		Setup: func(env *testscript.Env) error {
+			env.Values[testKey{}] = env.T()
 			env.Vars = append(env.Vars, os.Environ()...)
 			env.Vars = append(env.Vars, callersDatabase, "PGHOST=203.0.113.1", "CI=",
 				calledBy, "TMPDIR="+os.TempDir(), "REPOSITORY="+repository)
@@ -61,9 +63,15 @@ func TestScripts(t *testing.T) {
 				runCommand(ts, status, arguments[2:])
 			},
 			"says": says,
+			"needs": func(ts *testscript.TestScript, _ bool, packages []string) {
+				testinput.Need(ts.Value(testKey{}).(testscript.T), packages...)
+			},
 		},
 	})
 }
+
+// testKey is the key of a script's test among its values.
+type testKey struct{}
 
 // runCommand runs lostreply and records its normalized output.
 func runCommand(ts *testscript.TestScript, want int, arguments []string) {

@@ -2,9 +2,8 @@ package step
 
 import (
 	"context"
-	"fmt"
-	"os"
-	"path/filepath"
+	"errors"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
@@ -163,33 +162,10 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 	case subject.Journal.Value != "":
 		return fx.Journal(subject.Journal.Value), nil
 	default:
-		path, err := fx.ScratchFile(subject.File.Value)
-		if err != nil {
-			return check.Table{}, err
+		table, err := fx.File(subject.File.Value)
+		if errors.Is(err, fs.ErrNotExist) {
+			return table, nil
 		}
-		return readFile(path)
+		return table, err
 	}
-}
-
-// readFile reads a file as a table of one column, with a row for each line. A missing file gives no rows.
-func readFile(path string) (check.Table, error) {
-	table := check.Table{Columns: []string{"line"}}
-	info, err := os.Stat(path)
-	if os.IsNotExist(err) {
-		return table, nil
-	}
-	if err == nil && !info.Mode().IsRegular() { // reading a pipe or a device may never end
-		return table, run.Inconclusive{Reason: filepath.Base(path) + " is not a regular file"}
-	}
-	var content []byte
-	if err == nil {
-		content, err = os.ReadFile(path)
-	}
-	if err != nil {
-		return table, fmt.Errorf("read file: %w", err)
-	}
-	for line := range strings.Lines(string(content)) {
-		table.Rows = append(table.Rows, []any{strings.TrimSuffix(line, "\n")})
-	}
-	return table, nil
 }

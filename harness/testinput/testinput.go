@@ -1,5 +1,6 @@
 // Package testinput tells Go's test cache about the files that a test's child processes read: the cache tracks only
-// files that the test process opens. It also says how many rounds a test should run.
+// files that the test process opens. It also says how many rounds a test should run, and whether it can
+// run at all.
 package testinput
 
 import (
@@ -7,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 )
@@ -55,4 +57,26 @@ func Rounds(usual, long int) int {
 		return long
 	}
 	return usual
+}
+
+// Need skips a test unless these are installed. Each is a command, or a module for the system's Python by its name in
+// Debian, such as python3-psycopg. With LOSTREPLY_NO_SKIPS set, as in .ci/run, the test fails instead.
+func Need(t interface {
+	Skip(...any)
+	Fatal(...any)
+}, names ...string,
+) {
+	for _, name := range names {
+		_, err := exec.LookPath(name)
+		if module, isPython := strings.CutPrefix(name, "python3-"); isPython {
+			err = exec.Command("/usr/bin/python3", "-c", "import "+module).Run()
+		}
+		switch {
+		case err == nil:
+		case os.Getenv("LOSTREPLY_NO_SKIPS") != "":
+			t.Fatal(name + " is not installed")
+		default:
+			t.Skip(name + " is not installed")
+		}
+	}
 }

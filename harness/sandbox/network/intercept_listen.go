@@ -14,9 +14,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// interceptListen affects the programs that this thread starts afterwards: each of their listen(2) calls waits for
-// lostreply. It returns the file from which serveListens reads these calls, as requests.
-func interceptListen() (*os.File, error) {
+// InterceptListen affects the programs that this thread starts afterwards: each of their listen(2) calls waits for
+// lostreply. It returns a file for Private.WatchListens, which reads these calls from it.
+func InterceptListen() (*os.File, error) {
 	if _, err := unix.PidfdGetfd(-1, -1, 0); !errors.Is(err, unix.EBADF) {
 		return nil, os.NewSyscallError("pidfd_getfd", err) // an old kernel or a container: serveListens could do nothing
 	}

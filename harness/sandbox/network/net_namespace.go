@@ -10,19 +10,91 @@ import (
 
 	"github.com/jsimonetti/rtnetlink/v2"
 	"golang.org/x/sys/unix"
+
+	"lostreply/harness/sandbox/spawner"
 )
 
 // tproxyPort is the port on which all connections arrive. Programs can't listen there. No known program uses it, and
 // the kernel never assigns it (ip_local_port_range).
 const tproxyPort = 65535
 
+// Requests returns one request of each type that this package sends to the spawner.
+func Requests() []spawner.Request {
+	return []spawner.Request{&makeNamespace{}, &setPorts{}, &takeRefused{}, &dial{}}
+}
+
+// makeNamespace is the request for makeNetwork. All other requests bring the namespace that it has returned.
+type makeNamespace struct {
+	Ports     []uint16
+	SingleUse bool // the result
+}
+
+func (r *makeNamespace) Execute([]*os.File) (files []*os.File, err error) {
+	files, r.SingleUse, err = makeNetwork(r.Ports)
+	return files, err
+}
+
+// setPorts is the request for setRedirectedPorts.
+type setPorts struct{ Ports []uint16 }
+
+func (r *setPorts) Execute(namespace []*os.File) ([]*os.File, error) {
+	if err := spawner.Enter(namespace...); err != nil {
+		return nil, err
+	}
+	return nil, setRedirectedPorts(r.Ports)
+}
+
+// takeRefused is the request for refusedPorts.
+type takeRefused struct{ Ports []uint16 }
+
+func (r *takeRefused) Execute(namespace []*os.File) (_ []*os.File, err error) {
+	if err = spawner.Enter(namespace...); err == nil {
+		r.Ports, err = refusedPorts()
+	}
+	return nil, err
+}
+
+// dial connects to a server in a network. The host must be an IP address. Go would look up a name on another thread,
+// which is not in this network.
+type dial struct{ Address string }
+
+func (r *dial) Execute(namespace []*os.File) ([]*os.File, error) {
+	if err := spawner.Enter(namespace...); err != nil {
+		return nil, err
+	}
+	dialer := net.Dialer{Control: withOption(unix.SOL_SOCKET, unix.SO_MARK, bypassMark)}
+	conn, err := dialer.DialContext(context.Background(), "tcp", r.Address)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	file, err := conn.(*net.TCPConn).File()
+	return []*os.File{file}, err
+}
+
+// Isolate moves the thread to a new network namespace that has only localhost.
+func Isolate() error {
+	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
+		return os.NewSyscallError("unshare", err)
+	}
+	conn, err := rtnetlink.Dial(nil)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	return conn.Link.Set(linkUp(loopback))
+}
+
+// loopback is the index of the loopback interface, in every network.
+const loopback = 1
+
 // makeNetwork moves the thread to a new network namespace. There, every address is local, and every connection arrives
 // at one socket. Each connection still shows the address that the program dialled. The returned files are the
 // namespace, that socket, and the name server's socket. If singleUse is true, the network can't be reused for another
 // program.
 func makeNetwork(redirectedPorts []uint16) (files []*os.File, singleUse bool, err error) {
-	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-		return nil, false, os.NewSyscallError("unshare", err)
+	if err := Isolate(); err != nil {
+		return nil, false, err
 	}
 	// The first setting turns off TIME-WAIT (RFC 9293, section 3.6.1), so that the next program in this network finds
 	// every port free. The second lets programs listen on low ports such as 80, as in Docker. In a container, these
@@ -47,7 +119,7 @@ func makeNetwork(redirectedPorts []uint16) (files []*os.File, singleUse bool, er
 	for _, listen := range []func() (*os.File, error){listenForAll, listenForDNS} {
 		socket, err := listen()
 		if err != nil {
-			closeAll(files)
+			spawner.CloseAll(files)
 			return nil, false, err
 		}
 		files = append(files, socket)
@@ -55,17 +127,13 @@ func makeNetwork(redirectedPorts []uint16) (files []*os.File, singleUse bool, er
 	return files, singleUse, nil
 }
 
-// makeAllLocal starts the loopback interface, and makes every address local.
+// makeAllLocal makes every address local.
 func makeAllLocal() error {
 	conn, err := rtnetlink.Dial(nil)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	const loopback = 1 // its index, in every network
-	if err := conn.Link.Set(linkUp(loopback)); err != nil {
-		return err
-	}
 	for family, from := range map[uint8]net.IP{
 		unix.AF_INET: net.IPv4(127, 0, 0, 1).To4(), unix.AF_INET6: net.IPv6loopback,
 	} {

@@ -1,13 +1,9 @@
 // Package network routes the connections of workers to lostreply's proxies and fakes.
 //
-// A worker gets one of three kinds of Network:
+// A worker gets one of two kinds of Network:
 //   - Private (private.go) is the usual one: a network namespace of its own. Read private.go first, and then router.go,
-//     which decides who serves each connection.
-//   - Guest (container.go) is for a container that allows no namespaces, and has no connection to the outside.
-//   - Shared (below) is the machine's own network, if neither is possible.
-//
-// A separate process, the spawner, makes the private networks. spawner.go is its client, and spawner_process.go its
-// main loop. It uses net_namespace.go, nftables.go, cover.go, pid_namespace.go and intercept_listen.go.
+//     which decides who serves each connection. net_namespace.go and nftables.go set the namespace up.
+//   - Shared (below) is the machine's own network, if namespaces are not allowed.
 //
 // stream.go, counting_conn.go and peer_connection.go have helpers for proxies.
 package network
@@ -16,7 +12,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"syscall"
 )
 
 // Network is the network of one incarnation of a worker.
@@ -30,8 +25,6 @@ type Network interface {
 	CatchUp() error
 	// Dial connects to a server of the worker, at the address that the worker itself would use.
 	Dial(ctx context.Context, address string) (net.Conn, error)
-	// ForkExec is syscall.ForkExec, for a program in this network.
-	ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error)
 	// Close refuses all further connections. Those that have reached their handler stay open.
 	Close()
 }
@@ -69,9 +62,4 @@ func (s *Shared) Close() {
 func (s *Shared) Dial(ctx context.Context, address string) (net.Conn, error) {
 	var dialer net.Dialer
 	return dialer.DialContext(ctx, "tcp", address)
-}
-
-// ForkExec is syscall.ForkExec.
-func (s *Shared) ForkExec(path string, args []string, attributes *syscall.ProcAttr) (int, error) {
-	return syscall.ForkExec(path, args, attributes)
 }

@@ -4,78 +4,48 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"net"
 	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 
-	"golang.org/x/sys/unix"
+	"lostreply/harness/sandbox/spawner"
 )
 
-// Maker makes private networks, in which every address leads to lostreply. A run needs only one Maker.
+// Maker makes private networks, in which every address leads to lostreply.
 type Maker struct {
-	spawner *spawner
+	spawner *spawner.Spawner
 	names   *nameServer
 	tls     *tls.Config
-	covers  []Cover
 
-	mutex           sync.Mutex
-	mountNamespaces map[string]*os.File // by their covers
-	free            []*netNamespace     // no worker uses them now
+	mutex sync.Mutex
+	free  []*netNamespace // no worker uses them now
 }
 
-// OpenMaker starts a Maker. All its networks get the TLS configuration and the covers: files that replace those of the
-// machine (see cover.go). If private networks are impossible here, the error says in one line why, and how to allow
-// them.
-func OpenMaker(covers []Cover, tlsConfig *tls.Config) (*Maker, error) {
-	spawner, err := startSpawner()
-	if err != nil {
-		return nil, explainForbidden(err)
-	}
-	m := &Maker{spawner: spawner, names: newNameServer(hostAddress), tls: tlsConfig, covers: covers,
-		mountNamespaces: map[string]*os.File{}}
-	probe, err := m.Network(nil) // to find out now whether the kernel allows it
-	if err == nil {
-		err = probe.Cover()
-		probe.Close()
-	}
-	if err != nil {
-		return nil, explainForbidden(errors.Join(err, m.Close()))
-	}
-	return m, nil
+// NewMaker returns a Maker whose networks all use this TLS configuration. The spawner must know Requests.
+func NewMaker(s *spawner.Spawner, tlsConfig *tls.Config) *Maker {
+	return &Maker{spawner: s, names: newNameServer(hostAddress), tls: tlsConfig}
 }
 
-// Close ends the Maker. Call it after all programs in its networks have ended.
-func (m *Maker) Close() error {
+// Close frees the networks. Call it after all programs in them have ended.
+func (m *Maker) Close() {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	for _, mounts := range m.mountNamespaces {
-		_ = mounts.Close()
-	}
 	for _, ns := range m.free {
 		ns.close()
 	}
-	return m.spawner.close()
 }
 
-// mountNamespace returns a mount namespace with these covers and the Maker's. Programs with the same covers share one.
-func (m *Maker) mountNamespace(covers []Cover) (*os.File, error) {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	key := fmt.Sprint(covers)
-	if mounts := m.mountNamespaces[key]; mounts != nil {
-		return mounts, nil
+// ResolverFiles returns what a program must find in the files of its resolver, by their paths.
+func ResolverFiles() map[string]string {
+	// This leaves out ::1 for localhost. Node.js would try ::1 first, and miss a server that listens only on IPv4.
+	local := "127.0.0.1 localhost"
+	if name, err := os.Hostname(); err == nil {
+		local += " " + name
 	}
-	_, files, err := m.spawner.call(spawnerRequest{Op: opMounts, Covers: slices.Concat(covers, m.covers)})
-	if err != nil {
-		return nil, fmt.Errorf("mount over the machine's files: %w", err)
-	}
-	m.mountNamespaces[key] = files[0]
-	return files[0], nil
+	return map[string]string{"/etc/hosts": local + "\n", "/etc/resolv.conf": "nameserver 127.0.0.1\n"}
 }
 
 // netNamespace is a network namespace with its sockets. It is reused when its worker has ended.
@@ -108,21 +78,23 @@ func (m *Maker) acquireNamespace(redirectedPorts []uint16) (*netNamespace, error
 }
 
 func (m *Maker) newNamespace(redirectedPorts []uint16) (*netNamespace, error) {
-	response, files, err := m.spawner.call(spawnerRequest{Op: opNetwork, Ports: redirectedPorts})
+	request := makeNamespace{Ports: redirectedPorts}
+	files, err := m.spawner.Call(&request)
 	if err != nil {
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
 	namespace, tcpSocket, dnsSocket := files[0], files[1], files[2]
-	ns := &netNamespace{file: namespace, redirectedPorts: redirectedPorts, singleUse: response.SingleUse}
+	ns := &netNamespace{file: namespace, redirectedPorts: redirectedPorts, singleUse: request.SingleUse}
 	ns.dnsSocket, err = net.FilePacketConn(dnsSocket)
 	_ = dnsSocket.Close()
 	if err != nil {
-		closeAll(files[:2])
+		spawner.CloseAll(files[:2])
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
 	go m.names.serve(ns.dnsSocket.(*net.UDPConn))
 	ns.acceptor = newAcceptor(tcpSocket, func(conn net.Conn) {
 		if owner := ns.owner.Load(); owner != nil {
+			owner.watcher.OnConnect()
 			owner.route(conn)
 		} else {
 			_ = conn.Close()
@@ -136,7 +108,7 @@ func (m *Maker) redirectPorts(ns *netNamespace, ports []uint16) error {
 	if slices.Equal(ns.redirectedPorts, ports) {
 		return nil
 	}
-	_, _, err := m.spawner.call(spawnerRequest{Op: opPorts, Ports: ports}, ns.file)
+	_, err := m.spawner.Call(&setPorts{Ports: ports}, ns.file)
 	if err == nil {
 		ns.redirectedPorts = ports
 	}
@@ -154,30 +126,34 @@ type Private struct {
 	*router
 	maker     *Maker
 	namespace *netNamespace
-	mounts    *os.File
 	refused   []uint16 // see Refused
-	onListen  func(port uint16)
-	contained bool // see Contain
+	watcher   Watcher
+}
+
+// Watcher learns what the programs of a private network do.
+type Watcher struct {
+	// OnListen gets the port when a program listens. The program waits until it returns. The port is 0 if the kernel
+	// does not let lostreply find it out.
+	OnListen func(port uint16)
+	// OnConnect is called for each connection, before that is served.
+	OnConnect func()
 }
 
 // Network makes a private network. For redirectedPorts, see RedirectPorts. A connection to an address that Serve
 // returned goes to that service. Any other goes to the first handler that recognises it. The last handler must
 // recognise every connection.
-func (m *Maker) Network(redirectedPorts []uint16, handlers ...Handler) (*Private, error) {
+func (m *Maker) Network(redirectedPorts []uint16, watcher Watcher, handlers ...Handler) (*Private, error) {
 	ns, err := m.acquireNamespace(redirectedPorts)
 	if err != nil {
 		return nil, err
 	}
-	p := &Private{router: newRouter(m.names, m.tls, handlers), maker: m, namespace: ns}
+	p := &Private{router: newRouter(m.names, m.tls, handlers), maker: m, namespace: ns, watcher: watcher}
 	ns.owner.Store(p)
 	return p, nil
 }
 
-// Cover sets the covers for the programs that ForkExec starts from now on. They also get the Maker's covers.
-func (p *Private) Cover(covers ...Cover) (err error) {
-	p.mounts, err = p.maker.mountNamespace(covers)
-	return err
-}
+// Namespace is the network's namespace, in which its programs must start.
+func (p *Private) Namespace() *os.File { return p.namespace.file }
 
 // CatchUp waits until every connection so far has reached its handler. Call it only after the worker has ended. While
 // the worker runs, a handler may wait for the first bytes of a connection, and CatchUp would wait as long.
@@ -197,7 +173,7 @@ func (p *Private) Has(pid int) bool {
 		return false // the namespace is another worker's by now
 	}
 	processNS, err := os.Stat(fmt.Sprintf("/proc/%d/ns/net", pid))
-	if err != nil || p.maker.spawner.isSpawner(pid) {
+	if err != nil || pid == p.maker.spawner.PID() { // the spawner's threads enter the network too
 		return false
 	}
 	workerNS, err := p.namespace.file.Stat()
@@ -220,15 +196,16 @@ func (p *Private) Close() {
 	p.maker.free = append(p.maker.free, p.namespace)
 }
 
-// OnListen sets a callback for the programs that ForkExec starts from now on. When one of them listens on a port, the
-// callback gets the port, and the program waits until it returns. The port is 0 if the kernel does not let lostreply
-// find it out.
-func (p *Private) OnListen(callback func(port uint16)) { p.onListen = callback }
-
-// Contain makes ForkExec start each program as process 1 of a PID namespace, as a container does. When the program
-// ends, the kernel ends its child processes too. The program ignores every signal for which it has no handler, except
-// SIGKILL and SIGSTOP.
-func (p *Private) Contain() { p.contained = true }
+// WatchListens calls Watcher.OnListen whenever a program listens on a port. The argument is the
+// file that InterceptListen has returned for that program, or nil if it has failed.
+func (p *Private) WatchListens(requests *os.File) {
+	if requests == nil {
+		p.watcher.OnListen(0)
+		return
+	}
+	context.AfterFunc(p.ctx, func() { _ = requests.Close() })
+	go serveListens(requests, p.watcher.OnListen)
+}
 
 // RedirectPorts sets which localhost ports lead to lostreply, unless the program listens there itself.
 func (p *Private) RedirectPorts(ports []uint16) error {
@@ -251,7 +228,7 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	var files []*os.File
 	for _, host := range hosts {
-		_, files, err = p.maker.spawner.call(spawnerRequest{Op: opDial, Dial: net.JoinHostPort(host, port)}, p.namespace.file)
+		files, err = p.maker.spawner.Call(&dial{Address: net.JoinHostPort(host, port)}, p.namespace.file)
 		if err == nil {
 			break
 		}
@@ -259,41 +236,11 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer closeAll(files)
+	defer spawner.CloseAll(files)
 	if p.ctx.Err() != nil { // closed meanwhile, so the server may be the next worker's
 		return nil, p.ctx.Err()
 	}
 	return net.FileConn(files[0])
-}
-
-// ForkExec is syscall.ForkExec, for a program in this network.
-func (p *Private) ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error) {
-	if p.mounts == nil {
-		if err := p.Cover(); err != nil {
-			return 0, err
-		}
-	}
-	attached := []*os.File{p.namespace.file, p.mounts}
-	for _, fd := range attributes.Files {
-		copied, err := unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0)
-		if err != nil {
-			return 0, os.NewSyscallError("fcntl", err)
-		}
-		stream := os.NewFile(uintptr(copied), "stream")
-		defer stream.Close()
-		attached = append(attached, stream)
-	}
-	start := program{Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env,
-		InterceptListen: p.onListen != nil, Contained: p.contained}
-	response, files, err := p.maker.spawner.call(spawnerRequest{Op: opStart, Start: start}, attached...)
-	if p.onListen != nil && len(files) == 0 && err == nil { // no file to watch listen(2) with: interceptListen has failed
-		p.onListen(0)
-	}
-	for _, requests := range files {
-		context.AfterFunc(p.ctx, func() { _ = requests.Close() })
-		go serveListens(requests, p.onListen)
-	}
-	return response.PID, err
 }
 
 // Refused returns the localhost ports at which the worker's last attempt to connect found nobody listening. A port that
@@ -311,16 +258,11 @@ func (p *Private) collectRefused() {
 	if p.ctx.Err() != nil {
 		return
 	}
-	response, _, _ := p.maker.spawner.call(spawnerRequest{Op: opRefused}, p.namespace.file)
-	for _, port := range response.Ports {
+	var request takeRefused
+	_, _ = p.maker.spawner.Call(&request, p.namespace.file)
+	for _, port := range request.Ports {
 		if !slices.Contains(p.refused, port) {
 			p.refused = append(p.refused, port)
 		}
-	}
-}
-
-func closeAll(files []*os.File) {
-	for _, file := range files {
-		_ = file.Close()
 	}
 }

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -123,12 +125,23 @@ func KeeperMain() {
 	}
 	for _, directory := range directories {
 		// Try again while a dying program still writes files into it.
-		err := clock.Until(ctx, func(context.Context) (bool, error) { return os.RemoveAll(directory) == nil, nil })
+		err := clock.Until(ctx, func(context.Context) (bool, error) { return removeAll(directory) == nil, nil })
 		if err != nil {
 			fmt.Printf("remove %s by hand: %v\n", directory, err)
 		}
 	}
 	os.Exit(0)
+}
+
+// removeAll is os.RemoveAll, also for a directory with read-only ones in it.
+func removeAll(directory string) error {
+	_ = filepath.WalkDir(directory, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() {
+			_ = os.Chmod(path, 0o700)
+		}
+		return nil
+	})
+	return os.RemoveAll(directory)
 }
 
 // killRun kills the processes of a run until none is left. It prints a line for each.

@@ -32,14 +32,31 @@ type Spec struct {
 	Env []string
 	// Marker is the value of markerVariable: see the function Marker.
 	Marker string
-	// Fork starts the program. Default: syscall.ForkExec.
-	Fork func(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error)
-	// Contained means that Fork makes the program process 1 of a PID namespace, as in a container. Group.Signal then
+	// Host is where the program runs. Default: directly on this machine.
+	Host Host
+	// Contained means that Host makes the program process 1 of a PID namespace, as in a container. Group.Signal then
 	// signals only this process.
 	Contained bool
 	// Owns reports whether a process outside of the group is a member. Default: it has the marker.
 	Owns func(pid int) bool
 }
+
+// Host is a place where programs run, such as a sandbox.
+type Host interface {
+	// ForkExec is syscall.ForkExec, for a program there.
+	ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error)
+	// Stat is os.Stat, for a file as programs see it there.
+	Stat(path string) (fs.FileInfo, error)
+}
+
+// machine is the default Host.
+type machine struct{}
+
+func (machine) ForkExec(path string, args []string, attributes *syscall.ProcAttr) (int, error) {
+	return syscall.ForkExec(path, args, attributes)
+}
+
+func (machine) Stat(path string) (fs.FileInfo, error) { return os.Stat(path) }
 
 // Marker returns the marker for one incarnation of a worker. It must be unique on this machine.
 func Marker(run, worker string, incarnation int) string {
@@ -52,6 +69,9 @@ func Marker(run, worker string, incarnation int) string {
 func Start(ctx context.Context, spec Spec) (*Group, error) {
 	if ctx.Err() != nil {
 		return nil, fmt.Errorf("start %s: %w", spec.Name, context.Cause(ctx))
+	}
+	if spec.Host == nil {
+		spec.Host = machine{}
 	}
 	g := &Group{
 		spec: spec, outsiders: map[int]string{}, leaderEnded: make(chan struct{}), ended: make(chan struct{}),
@@ -104,11 +124,7 @@ func (g *Group) fork() error {
 		}
 		sources = append(sources, &source{stream: stream, file: read, buffer: make([]byte, readSize)})
 	}
-	forkExec := g.spec.Fork
-	if forkExec == nil {
-		forkExec = syscall.ForkExec
-	}
-	g.leader, err = forkExec(program, append([]string{g.spec.Path}, g.spec.Args...), &syscall.ProcAttr{
+	g.leader, err = g.spec.Host.ForkExec(program, append([]string{g.spec.Path}, g.spec.Args...), &syscall.ProcAttr{
 		Dir: g.spec.Dir, Env: append([]string{markerVariable + "=" + g.spec.Marker}, g.spec.Env...), Files: files,
 		Sys: &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL},
 	})
@@ -135,7 +151,7 @@ func findProgram(spec Spec) (string, error) {
 	}
 	for _, directory := range filepath.SplitList(searchPath) {
 		candidate := filepath.Join(directory, spec.Path)
-		info, err := os.Stat(inDirectory(spec.Dir, candidate))
+		info, err := spec.Host.Stat(inDirectory(spec.Dir, candidate))
 		if err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o111 != 0 {
 			return candidate, nil
 		}
@@ -155,8 +171,8 @@ func inDirectory(directory, path string) string {
 // explain adds advice to the error of a program that did not start.
 func explain(spec Spec, program string, err error) error {
 	advice := program
-	_, dirErr := os.Stat(spec.Dir)
-	_, programErr := os.Stat(inDirectory(spec.Dir, program))
+	_, dirErr := spec.Host.Stat(spec.Dir)
+	_, programErr := spec.Host.Stat(inDirectory(spec.Dir, program))
 	switch {
 	case spec.Dir != "" && dirErr != nil:
 		advice = fmt.Sprintf("its folder %s does not exist: create it, or correct `folder`", spec.Dir)

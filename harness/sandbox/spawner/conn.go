@@ -1,4 +1,4 @@
-package network
+package spawner
 
 import (
 	"bytes"
@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// spawnerConn carries messages and open files between lostreply and its spawner. Each request gets a response.
-type spawnerConn struct {
+// conn carries messages and open files between lostreply and its spawner. Each request gets a reply.
+type conn struct {
 	socket   int // in blocking mode
 	encoder  *gob.Encoder
 	decoder  *gob.Decoder
@@ -19,28 +19,30 @@ type spawnerConn struct {
 	received []*os.File   // the files that came with the latest message
 }
 
-func newSpawnerConn(socket int) *spawnerConn {
-	c := &spawnerConn{socket: socket}
+func newConn(socket int) *conn {
+	c := &conn{socket: socket}
 	c.encoder, c.decoder = gob.NewEncoder(&c.outgoing), gob.NewDecoder(c)
 	return c
 }
 
-// newSpawnerConnPair returns lostreply's end of a new connection, and the end for the spawner.
-func newSpawnerConnPair() (*spawnerConn, *os.File, error) {
+// newConnPair returns lostreply's end of a new connection, and the end for the spawner.
+func newConnPair() (*conn, *os.File, error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, nil, err
 	}
-	return newSpawnerConn(pair[0]), os.NewFile(uintptr(pair[1]), "spawner"), nil
+	return newConn(pair[0]), os.NewFile(uintptr(pair[1]), "spawner"), nil
 }
 
-func (c *spawnerConn) close() { _ = unix.Close(c.socket) }
+func (c *conn) close() { _ = unix.Close(c.socket) }
 
-// send sends a message, with copies of files.
-func (c *spawnerConn) send(message any, files []*os.File) error {
+// send sends a message of several parts, with copies of files.
+func (c *conn) send(files []*os.File, parts ...any) error {
 	c.outgoing.Reset()
-	if err := c.encoder.Encode(message); err != nil {
-		return err
+	for _, part := range parts {
+		if err := c.encoder.Encode(part); err != nil {
+			return err
+		}
 	}
 	var rights []byte
 	if len(files) > 0 {
@@ -63,19 +65,22 @@ func (c *spawnerConn) send(message any, files []*os.File) error {
 	return nil
 }
 
-// receive receives a message, and the files that came with it.
-func (c *spawnerConn) receive(message any) ([]*os.File, error) {
-	err := c.decoder.Decode(message)
-	files := c.received
-	c.received = nil
+// receive receives the parts of a message, and the files that came with it.
+func (c *conn) receive(parts ...any) (files []*os.File, err error) {
+	for _, part := range parts {
+		if err == nil {
+			err = c.decoder.Decode(part)
+		}
+	}
+	files, c.received = c.received, nil
 	return files, err
 }
 
 // maxFiles is the most files that come with one message.
-const maxFiles = 8
+const maxFiles = 16
 
 // Read feeds the decoder. It also collects the files that arrive.
-func (c *spawnerConn) Read(p []byte) (int, error) {
+func (c *conn) Read(p []byte) (int, error) {
 	rights := make([]byte, unix.CmsgSpace(4*maxFiles))
 	for {
 		n, size, _, _, err := unix.Recvmsg(c.socket, p, rights, unix.MSG_CMSG_CLOEXEC)
@@ -91,7 +96,7 @@ func (c *spawnerConn) Read(p []byte) (int, error) {
 	}
 }
 
-func (c *spawnerConn) collectFiles(rights []byte) error {
+func (c *conn) collectFiles(rights []byte) error {
 	messages, err := unix.ParseSocketControlMessage(rights)
 	for _, message := range messages {
 		fds, parseErr := unix.ParseUnixRights(&message)

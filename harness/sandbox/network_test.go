@@ -1,4 +1,4 @@
-package network
+package sandbox
 
 import (
 	"context"
@@ -12,13 +12,15 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"lostreply/harness/sandbox/network"
 )
 
 // beClient names an environment variable. If set, the test binary connects to the targets in it.
 const beClient = "BE_CLIENT"
 
 func TestMain(m *testing.M) {
-	SpawnerMain()
+	Main()
 	if targets := os.Getenv(beClient); targets != "" {
 		connectTo(strings.Fields(targets))
 		return
@@ -59,52 +61,52 @@ func connectTo(targets []string) {
 }
 
 // replyWithAddress is a Handler that replies with the connection's original destination.
-func replyWithAddress(c *Connection) bool {
+func replyWithAddress(c *network.Connection) bool {
 	fmt.Fprintf(c, "lostreply as %s:%d", c.Host, c.Port)
 	_ = c.Close()
 	return true
 }
 
-func openMaker(t *testing.T) *Maker {
+func openSandbox(t *testing.T) *Sandbox {
 	t.Helper()
-	covers, err := Covers(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	maker, err := OpenMaker(covers, &tls.Config{})
+	maker, err := NewMaker(Config{TLS: &tls.Config{}, Log: func(line string) { t.Log(line) }})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = maker.Close() })
-	return maker
-}
-
-// privateNetwork makes a network in which one handler serves every connection.
-func privateNetwork(t *testing.T, serve Handler, localhost ...uint16) *Private {
-	t.Helper()
-	own, err := openMaker(t).Network(localhost, serve)
+	box, err := maker.Open(Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(own.Close)
-	return own
+	t.Cleanup(func() { _ = box.Close() })
+	return box
+}
+
+// privateNetwork makes a network in which one handler serves every connection.
+func privateNetwork(t *testing.T, box *Sandbox, serve network.Handler, localhost ...uint16) Program {
+	t.Helper()
+	own, err := box.Networks().Network(localhost, network.Watcher{OnListen: func(uint16) {}, OnConnect: func() {}}, serve)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Program{Sandbox: box, Network: own}
 }
 
 // connect runs the test binary in a network as a client of targets, and returns its output.
-func connect(t *testing.T, in *Private, targets ...string) string {
+func connect(t *testing.T, in Program, targets ...string) string {
 	t.Helper()
 	return run(t, in, []string{beClient + "=" + strings.Join(targets, " ")}, "/proc/self/exe")
 }
 
 // run runs a command in a network, and returns what it prints.
-func run(t *testing.T, in *Private, environment []string, command ...string) string {
+func run(t *testing.T, in Program, environment []string, command ...string) string {
 	t.Helper()
 	read, write, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer read.Close()
-	pid, err := in.ForkExec(command[0], command, &syscall.ProcAttr{Dir: "/", Env: environment,
+	pid, err := in.ForkExec(command[0], command, &syscall.ProcAttr{Dir: "/", Sys: &syscall.SysProcAttr{}, Env: environment,
 		Files: []uintptr{write.Fd(), write.Fd(), write.Fd()}})
 	_ = write.Close()
 	if err != nil {
@@ -121,7 +123,7 @@ func run(t *testing.T, in *Private, environment []string, command ...string) str
 }
 
 func TestEveryAddressIsIntercepted(t *testing.T) {
-	in := privateNetwork(t, replyWithAddress, 5432)
+	in := privateNetwork(t, openSandbox(t), replyWithAddress, 5432)
 	for target, expected := range map[string]string{
 		"api.stripe.com:99":      "lostreply as api.stripe.com:99",
 		"db.prod.internal:6543":  "lostreply as db.prod.internal:6543",
@@ -139,7 +141,7 @@ func TestEveryAddressIsIntercepted(t *testing.T) {
 			t.Errorf("expected %s -> %s, got %s", target, expected, output)
 		}
 	}
-	if refused := in.Refused(); !slices.Equal(refused, []uint16{77}) {
+	if refused := in.Network.Refused(); !slices.Equal(refused, []uint16{77}) {
 		t.Errorf("refused ports of localhost: %v, expected 77", refused)
 	}
 }
@@ -166,17 +168,17 @@ func TestNothingGetsOut(t *testing.T) {
 		}()
 	}
 	for _, target := range targets {
-		if output := connect(t, privateNetwork(t, replyWithAddress), target); output != target+" -> nobody\n" {
+		if output := connect(t, privateNetwork(t, openSandbox(t), replyWithAddress), target); output != target+" -> nobody\n" {
 			t.Errorf("%s", output)
 		}
 	}
 }
 
 func TestAServerOfAWorkerIsReachedFromOutside(t *testing.T) {
-	networks := make(chan *Private, 1)
-	in := privateNetwork(t, func(c *Connection) bool { // relays the reply of the worker's own server
+	networks := make(chan Program, 1)
+	in := privateNetwork(t, openSandbox(t), func(c *network.Connection) bool { // relays the reply of the worker's own server
 		defer c.Close()
-		server, err := (<-networks).Dial(context.Background(), "127.0.0.1:3000")
+		server, err := (<-networks).Network.Dial(context.Background(), "127.0.0.1:3000")
 		if err != nil {
 			fmt.Fprint(c, err)
 			return true
@@ -193,8 +195,35 @@ func TestAServerOfAWorkerIsReachedFromOutside(t *testing.T) {
 
 // Like many programs, getent asks for IPv4 addresses only if a network card has one.
 func TestANameHasAnAddressForProgramsThatOnlyUseIPv4(t *testing.T) {
-	output := run(t, privateNetwork(t, replyWithAddress), nil, "/usr/bin/getent", "ahostsv4", "api.example.com")
+	output := run(t, privateNetwork(t, openSandbox(t), replyWithAddress), nil, "/usr/bin/getent", "ahostsv4", "api.example.com")
 	if !strings.Contains(output, "STREAM") {
 		t.Errorf("getent says %q, expected an address", output)
+	}
+}
+
+// Networks are reused. Private.Has finds a worker's leftover processes for killing, so it must not match the next
+// worker.
+func TestTheNextWorkerIsNotInThePreviousNetwork(t *testing.T) {
+	box := openSandbox(t)
+	before := privateNetwork(t, box, replyWithAddress)
+	before.Network.Close()
+	after := privateNetwork(t, box, replyWithAddress)
+	if after.Network.Namespace() != before.Network.Namespace() {
+		t.Fatal("the network is not used again: this test shows nothing")
+	}
+	pid, err := after.ForkExec("/usr/bin/tail", []string{"tail", "-f", "/dev/null"},
+		&syscall.ProcAttr{Dir: "/", Sys: &syscall.SysProcAttr{}, Files: []uintptr{0, 1, 2}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		_ = syscall.Kill(pid, syscall.SIGKILL)
+		_, _ = syscall.Wait4(pid, nil, 0, nil)
+	}()
+	if !after.Network.Has(pid) {
+		t.Error("the worker is not in its own network")
+	}
+	if before.Network.Has(pid) {
+		t.Error("the previous network has the next worker, so that would be killed")
 	}
 }

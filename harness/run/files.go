@@ -1,0 +1,122 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"lostreply/harness/check"
+	"lostreply/harness/sandbox"
+	"lostreply/harness/scenario"
+)
+
+// setupKey identifies the run of a database's setup programs.
+type setupKey struct{ system, database, variant string }
+
+func (shared *Shared) setupKey(s *scenario.Scenario, database string) setupKey {
+	return setupKey{s.System.File, database, shared.VariantOf(s)}
+}
+
+// filesOfSetup returns what the setup programs of a database have written.
+func (shared *Shared) filesOfSetup(key setupKey) []sandbox.Layer {
+	stored, _ := shared.setupFiles.Load(key)
+	layers, _ := stored.([]sandbox.Layer)
+	return layers
+}
+
+// openFiles makes the folder for ${scratch}, and the run's sandbox. What the setup programs wrote is in the sandbox.
+func (fx *Fixture) openFiles(ctx context.Context) (err error) {
+	if fx.scratch, err = os.MkdirTemp("", "lostreply-scratch-"); err != nil {
+		return fmt.Errorf("make the scenario's scratch folder: %w", err)
+	}
+	if err := fx.shared.keeper.WatchDirectory(fx.scratch); err != nil {
+		return err
+	}
+	var below []sandbox.Layer
+	for _, database := range fx.system.Databases.Names() {
+		below = append(below, fx.shared.filesOfSetup(fx.shared.setupKey(fx.scenario, database))...)
+	}
+	fx.sandbox, err = fx.shared.openSandbox(ctx, fx.system, below)
+	return err
+}
+
+func (fx *Fixture) closeFiles() error {
+	if fx.scratch == "" {
+		return nil
+	}
+	return errors.Join(fx.sandbox.Close(), os.RemoveAll(fx.scratch), fx.shared.keeper.ForgetDirectory(fx.scratch))
+}
+
+// File reads a file as the run's programs see it. The table has one column, and a row for each line. A relative name is
+// looked up in ${scratch}, and then in the system's folder. If there is no such file, the error wraps fs.ErrNotExist.
+//
+// Without a sandbox, a file outside of ${scratch} is Inconclusive: an earlier run may have left it.
+func (fx *Fixture) File(name string) (check.Table, error) {
+	table := check.Table{Columns: []string{"line"}}
+	path := filepath.Join(fx.scratch, name)
+	if _, err := fx.sandbox.Stat(path); err != nil || !filepath.IsLocal(name) {
+		if path, err = filepath.Abs(fx.system.Path(name)); err != nil {
+			return table, err
+		}
+		if fx.sandbox == nil && (!filepath.IsLocal(name) || exists(path)) {
+			return table, Inconclusive{Reason: fmt.Sprintf("without a sandbox, an earlier run may have left %s: "+
+				"have the worker write it to ${scratch}/%s", name, filepath.Base(name))}
+		}
+	}
+	info, err := fx.sandbox.Stat(path)
+	if err != nil {
+		return table, err
+	}
+	if !info.Mode().IsRegular() { // reading a pipe or a device may never end
+		return table, Inconclusive{Reason: filepath.Base(path) + " is not a regular file"}
+	}
+	if real, err := os.Stat(path); fx.sandbox != nil && err == nil && real.ModTime().Equal(info.ModTime()) {
+		fx.unchangedFiles = append(fx.unchangedFiles, name)
+	}
+	file, err := fx.sandbox.Open(path)
+	if err != nil {
+		return table, err
+	}
+	defer file.Close()
+	content, err := io.ReadAll(file)
+	for line := range strings.Lines(string(content)) {
+		table.Rows = append(table.Rows, []any{strings.TrimSuffix(line, "\n")})
+	}
+	return table, err
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// WhyFull returns an error if the run's layer or a temporary disk is full. Nothing that the workers did is their fault
+// then. With askWorkers, it also counts if one has printed that a disk was full.
+func (fx *Fixture) WhyFull(askWorkers bool) error {
+	var printed strings.Builder
+	for _, worker := range append(fx.Workers(), fx.sidecars...) {
+		if askWorkers {
+			for _, line := range worker.Lines() {
+				printed.WriteString(line.Text + "\n")
+			}
+		}
+	}
+	return whyFull(fx.sandbox, printed.String())
+}
+
+// noSpace matches the error ENOSPC, as the C library, Go and Node.js print it.
+var noSpace = regexp.MustCompile(`[Nn]o space left on device`)
+
+// whyFull looks at the disks, and at what a program has printed. A program may have removed the file that did not fit.
+func whyFull(box *sandbox.Sandbox, printed string) error {
+	if err := box.Full(); err != nil || !noSpace.MatchString(printed) {
+		return err
+	}
+	return box.LayerFull()
+}

@@ -1,0 +1,128 @@
+package sandbox
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"syscall"
+)
+
+// NoteConnection tells the sandbox that one of its programs has opened a connection. Call it before the connection is
+// served: until then, the programs know nothing about their jobs. See cacheRule.
+func (b *Sandbox) NoteConnection() {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	if b.startUpFiles != nil {
+		return
+	}
+	b.startUpFiles = map[string]version{}
+	// After an error, fewer files are kept.
+	_ = walkLayer(pathOf(b.files[layerFile]), b.view.Overlays, func(path, _ string, info fs.FileInfo) error {
+		b.startUpFiles[path] = versionOf(info)
+		return nil
+	})
+}
+
+// NoteExit tells the sandbox that one of its programs has ended. That program may have left a job in a file.
+func (b *Sandbox) NoteExit() {
+	if b == nil {
+		return
+	}
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	if b.startUpFiles == nil {
+		b.startUpFiles = map[string]version{}
+	}
+}
+
+// version changes when a file does.
+type version struct{ Changed, Size int64 }
+
+func versionOf(info fs.FileInfo) version {
+	return version{info.Sys().(*syscall.Stat_t).Ctim.Nano(), info.Size()}
+}
+
+// maxCacheLayers bounds the layers of caches. The first few runs fill the caches.
+const maxCacheLayers = 12
+
+// keepCaches puts the caches that the sandbox's programs have filled below all later sandboxes. If that fails, those
+// just fill them again.
+func (b *Sandbox) keepCaches() {
+	m := b.maker
+	if b.view.ServerFolder != "" || isFull(pathOf(b.files[layerFile])) {
+		return
+	}
+	m.saving.Lock()
+	defer m.saving.Unlock()
+	if len(m.caches) == maxCacheLayers {
+		return
+	}
+	rule := &cacheRule{Kept: m.caches}
+	if folder, err := os.UserCacheDir(); err == nil {
+		rule.UserCache = folder
+	}
+	b.mutex.Lock()
+	rule.StartUpFiles = b.startUpFiles
+	b.mutex.Unlock()
+	request := saveLayer{View: b.view, To: m.newLayer(), Caches: rule}
+	if _, err := m.spawner.Call(&request, b.files[rootFile], b.files[layerFile]); err == nil && request.Saved {
+		m.mutex.Lock()
+		defer m.mutex.Unlock()
+		m.caches = append(m.caches, request.To)
+	}
+}
+
+// cacheRule says which files of one run later runs may see. A mistake on one side makes runs slower. On the other side,
+// it lets one run's job spoil another run. So a file is kept only if it is in:
+//
+//   - a compiler's cache, whose entries depend only on source code, or
+//   - a general folder for caches, and was written before the run's first connection.
+type cacheRule struct {
+	UserCache    string             // as the XDG Base Directory Specification defines it
+	StartUpFiles map[string]version // the files at the first connection; none if a program had ended before
+	Kept         []Layer            // what earlier runs have left
+
+	kinds map[string]cacheKind // by folder
+}
+
+type cacheKind int
+
+const (
+	noCache cacheKind = iota
+	generalCache
+	compilerCache
+)
+
+// compilerCaches matches the folders of Python, Go, Node.js, tsx and Ruby's Bootsnap.
+var compilerCaches = regexp.MustCompile(`^(__pycache__|go-build|(node|v8)-compile-cache.*|tsx-\d+|bootsnap)$`)
+
+func (c *cacheRule) keeps(view, path string, info fs.FileInfo) bool {
+	if !info.Mode().IsRegular() || slices.ContainsFunc(c.Kept, func(l Layer) bool { return exists(string(l) + path) }) {
+		return false
+	}
+	kind := c.kindOf(view, filepath.Dir(path))
+	return kind == compilerCache || kind == generalCache && c.StartUpFiles[path] == versionOf(info)
+}
+
+// kindOf says what kind of cache a folder is, or is in.
+func (c *cacheRule) kindOf(view, folder string) cacheKind {
+	if kind, known := c.kinds[folder]; known || folder == "/" {
+		return kind
+	}
+	parent, name := filepath.Dir(folder), filepath.Base(folder)
+	kind := c.kindOf(view, parent)
+	switch {
+	case kind == noCache && !exists(parent): // later runs must not find a folder that only this one has made
+	case compilerCaches.MatchString(name), exists(view + folder + "/.rustc_info.json"): // the latter is cargo's
+		kind = compilerCache
+	case name == ".cache", folder == c.UserCache, exists(view + folder + "/CACHEDIR.TAG"):
+		kind = max(kind, generalCache)
+	}
+	if c.kinds == nil {
+		c.kinds = map[string]cacheKind{}
+	}
+	c.kinds[folder] = kind
+	return kind
+}

@@ -1,0 +1,322 @@
+package sandbox
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// Layer is a tree of files that can lie below sandboxes: see Options.Below. It lasts until its Maker is closed.
+//
+// It is a folder in the spawner's memory, in which each file has the path that it has on the machine. A deleted file is
+// a whiteout there, a character device with the number 0.
+type Layer string
+
+// layerVariable is the environment variable that says how large a run's layer may be, or on which disk it is.
+const layerVariable = "LOSTREPLY_LAYER"
+
+// storage says where layers are kept.
+type storage struct {
+	Folder       string // the Maker's temporary folder
+	Size         string // of a sandbox's own layer in memory, as tmpfs(5) takes it
+	Disk         string // if not empty, sandboxes have their own layers in this folder, and not in memory
+	Unprivileged bool   // overlays must use the attributes of ordinary users: see xattr(7)
+}
+
+// layers is the folder of all Layers. Only the spawner sees its content.
+func (s storage) layers() string { return s.Folder + "/layers" }
+
+func storageFromEnvironment() (storage, error) {
+	value := os.Getenv(layerVariable)
+	if value == "" {
+		return storage{Size: "25%"}, nil
+	}
+	if regexp.MustCompile(`^[1-9]\d{0,5}[mMgG%]$`).MatchString(value) {
+		return storage{Size: value}, nil
+	}
+	if info, err := os.Stat(value); err != nil || !info.IsDir() {
+		return storage{}, fmt.Errorf("%s=%s: expected a size such as 16g, or a folder", layerVariable, value)
+	}
+	return storage{Disk: value}, nil
+}
+
+// prepare is the first request to the spawner. It makes the place for Layers, and completes the storage.
+type prepare struct{ Storage storage }
+
+func (r *prepare) Execute([]*os.File) ([]*os.File, error) {
+	s := &r.Storage
+	// The spawner sees what the machine mounts later, but not the reverse.
+	err := mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, "")
+	if err == nil {
+		err = os.Mkdir(s.layers(), 0o700)
+	}
+	if err == nil {
+		err = mount("tmpfs", s.layers(), "tmpfs", 0, "")
+	}
+	if err != nil {
+		return nil, err
+	}
+	hasAttributes := func(folder, kind string) bool { return unix.Setxattr(folder, kind+".test", nil, 0) == nil }
+	s.Unprivileged = !hasAttributes(s.layers(), "trusted")
+	// Before Linux 6.6, files in memory have no attributes of users. An overlay needs them to delete folders.
+	if s.Unprivileged && s.Disk == "" && !hasAttributes(s.layers(), "user") && hasAttributes(s.Folder, "user") {
+		var stat unix.Statfs_t
+		if unix.Statfs(s.Folder, &stat) == nil && stat.Type != unix.OVERLAYFS_SUPER_MAGIC {
+			s.Disk = s.Folder + "/disk"
+			err = os.Mkdir(s.Disk, 0o700)
+		}
+	}
+	return nil, errors.Join(err, os.Mkdir(s.layers()+"/own", 0o700), os.Mkdir(s.layers()+"/frame", 0o700))
+}
+
+// remove is the request that removes a folder. The spawner may do that whatever the modes of its files are.
+type remove struct{ Path string }
+
+func (r *remove) Execute([]*os.File) ([]*os.File, error) { return nil, os.RemoveAll(r.Path) }
+
+func (m *Maker) newLayer() Layer {
+	return Layer(fmt.Sprintf("%s/%d", m.storage.layers(), m.opened.Add(1)))
+}
+
+// Save returns what the sandbox's programs have written and deleted, as a layer. They must have ended. For a nil
+// sandbox, it returns no layer.
+func (b *Sandbox) Save() ([]Layer, error) {
+	if b == nil {
+		return nil, nil
+	}
+	request := saveLayer{View: b.view, To: b.maker.newLayer()}
+	if _, err := b.maker.spawner.Call(&request, b.files[rootFile], b.files[layerFile]); err != nil {
+		return nil, fmt.Errorf("keep the files that it wrote: %w", err)
+	}
+	return []Layer{request.To}, nil
+}
+
+// saveLayer is the request that copies a sandbox's own layer into a Layer. It brings the view's rootFile and layerFile.
+type saveLayer struct {
+	View   makeView
+	To     Layer
+	Caches *cacheRule // if not nil, only the files that it keeps are copied
+
+	Saved bool // the result: something was copied
+}
+
+func (r *saveLayer) Execute(attached []*os.File) ([]*os.File, error) {
+	view, to := pathOf(attached[0]), string(r.To)
+	return nil, walkLayer(pathOf(attached[1]), r.View.Overlays, func(path, stored string, info fs.FileInfo) error {
+		if r.Caches != nil && !r.Caches.keeps(view, path, info) {
+			return nil
+		}
+		r.Saved = true
+		if err := mirrorFolders(view, filepath.Dir(path), to); err != nil {
+			return err
+		}
+		if err := mirror(stored, to+path, info); err != nil || !info.IsDir() {
+			return err
+		}
+		// A folder that was deleted and made again hides all that was in it. The overlay notes that in an attribute,
+		// which a Layer can't have on every kernel. So each hidden file gets a whiteout.
+		for _, below := range append([]Layer{""}, r.View.Below...) {
+			entries, _ := os.ReadDir(string(below) + path)
+			for _, entry := range entries {
+				name := filepath.Join(path, entry.Name())
+				if _, err := os.Lstat(view + name); errors.Is(err, fs.ErrNotExist) && !exists(to+name) {
+					if err := unix.Mknod(to+name, unix.S_IFCHR, 0); err != nil {
+						return err
+					}
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// walkLayer calls visit for each entry of a sandbox's own layer, parents first. The entry has the given path in the
+// view, and lies at the path stored.
+func walkLayer(layer string, overlays []string, visit func(path, stored string, info fs.FileInfo) error) error {
+	var walk func(path, stored string) error
+	walk = func(path, stored string) error {
+		entries, err := os.ReadDir(stored)
+		for _, entry := range entries {
+			path, stored := filepath.Join(path, entry.Name()), stored+"/"+entry.Name()
+			var info fs.FileInfo
+			if info, err = entry.Info(); err == nil {
+				err = visit(path, stored, info)
+			}
+			if err == nil && entry.IsDir() {
+				err = walk(path, stored)
+			}
+			if err != nil {
+				break
+			}
+		}
+		return err
+	}
+	for i, folder := range overlays {
+		if err := ignoreMissing(walk(folder, upperOf(layer, i))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mirrorFolders mirrors a folder and its parents from one tree to another, unless they are there already.
+func mirrorFolders(from, folder, to string) error {
+	if exists(to + folder) {
+		return nil
+	}
+	if folder != "/" {
+		if err := mirrorFolders(from, filepath.Dir(folder), to); err != nil {
+			return err
+		}
+	}
+	info, err := os.Stat(from + folder)
+	if err != nil {
+		return err
+	}
+	return mirror(from+folder, to+folder, info)
+}
+
+// mirror copies a file, a link or a whiteout, with its owner, mode and time. Of a folder it copies no content. It
+// leaves out sockets and devices.
+func mirror(from, to string, info fs.FileInfo) (err error) {
+	stat := info.Sys().(*syscall.Stat_t)
+	switch kind := stat.Mode & unix.S_IFMT; {
+	case kind == unix.S_IFDIR:
+		err = os.Mkdir(to, 0o700)
+	case kind == unix.S_IFREG:
+		err = copyFile(from, to)
+	case kind == unix.S_IFLNK:
+		target, _ := os.Readlink(from)
+		if err := os.Symlink(target, to); !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+		return nil
+	case kind == unix.S_IFIFO, kind == unix.S_IFCHR && stat.Rdev == 0:
+		err = unix.Mknod(to, kind, 0)
+	default:
+		return nil
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	mode := stat.Mode & 0o7777
+	if os.Lchown(to, int(stat.Uid), int(stat.Gid)) != nil || os.Getuid() != 0 {
+		// The copy is this user's. It must allow what the original does, whoever owns that.
+		mode &^= 0o700
+		for _, right := range []uint32{unix.R_OK, unix.W_OK, unix.X_OK} {
+			err := unix.Access(from, right)
+			if err == nil || errors.Is(err, unix.EROFS) && stat.Mode&(right<<6) != 0 && int(stat.Uid) == os.Getuid() {
+				mode |= right << 6
+			}
+		}
+	}
+	return errors.Join(unix.Chmod(to, mode), os.Chtimes(to, time.Time{}, info.ModTime()))
+}
+
+func copyFile(from, to string) error {
+	source, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(target, source)
+	return errors.Join(err, target.Close())
+}
+
+// How far adopt looks, and how much it copies.
+const (
+	machineDepth    = 3 // enough for /var/log/shop and /run/user/1000
+	maxAdoptEntries = 20_000
+	maxAdoptBytes   = 256 << 20
+)
+
+// adopt returns a layer for a user who is alone in a user namespace, or "" if none is needed.
+//
+// Before an overlay changes a file, it copies the file and its folders into the layer. There it can't do that with
+// those of another owner or group (EOVERFLOW), such as /var and /var/tmp. So this layer has copies of them that are the
+// user's own. It has those that the user may write to in a project, or near the root if the project is "/".
+func (m *Maker) adopt(project string) (Layer, error) {
+	if ids := knownIDs("uid_map"); rootMay(unix.CAP_SETUID, unix.CAP_SETGID) && (len(ids) != 1 || ids[0].Size > 1) {
+		return "", nil
+	}
+	request := adopt{To: m.newLayer()}
+	starts := []string{project}
+	if project == "/" {
+		starts = append(starts, "/dev/shm", os.TempDir(), os.Getenv("HOME"), os.Getenv("XDG_CACHE_HOME"))
+	}
+	for _, start := range starts {
+		if path, err := realPath(start); err == nil && start != "" {
+			request.Paths = append(request.Paths, path)
+		}
+	}
+	if len(request.Paths) == 0 {
+		return "", nil
+	}
+	request.Paths = append(request.Paths, foreignBelow(request.Paths[0])...)
+	_, err := m.spawner.Call(&request)
+	return request.To, err
+}
+
+// foreignBelow finds what adopt must copy, the nearest first.
+func foreignBelow(top string) (paths []string) {
+	isMachine := top == "/"
+	entriesLeft, bytesLeft := maxAdoptEntries, int64(maxAdoptBytes)
+	for folders := []string{top}; len(folders) > 0 && entriesLeft > 0; folders = folders[1:] {
+		entries, _ := os.ReadDir(folders[0])
+		for _, entry := range entries {
+			path := filepath.Join(folders[0], entry.Name())
+			if isLeftOut(path, nil) || !entry.IsDir() && (isMachine || !entry.Type().IsRegular()) {
+				continue
+			}
+			info, err := entry.Info()
+			if entriesLeft--; err != nil {
+				continue
+			}
+			stat := info.Sys().(*syscall.Stat_t)
+			own := int(stat.Uid) == os.Getuid() && int(stat.Gid) == os.Getgid()
+			writable := unix.Access(path, unix.W_OK) == nil
+			if writable && (isMachine || !own) && info.Size() <= bytesLeft {
+				paths, bytesLeft = append(paths, path), bytesLeft-info.Size()
+			}
+			if entry.IsDir() && (!isMachine || !writable && strings.Count(path, "/") < machineDepth) {
+				folders = append(folders, path)
+			}
+		}
+	}
+	return paths
+}
+
+// adopt is the request that copies files and folders of the machine into a Layer, with their parents.
+type adopt struct {
+	Paths []string
+	To    Layer
+}
+
+func (r *adopt) Execute([]*os.File) ([]*os.File, error) {
+	for _, path := range r.Paths {
+		info, err := os.Lstat(path)
+		if err == nil {
+			err = mirrorFolders("", filepath.Dir(path), string(r.To))
+		}
+		if err == nil {
+			err = mirror(path, string(r.To)+path, info)
+		}
+		if err = ignoreMissing(err); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}

@@ -1,0 +1,174 @@
+package sandbox
+
+import (
+	"encoding/binary"
+	"errors"
+	"io"
+	"os"
+	"runtime"
+	"slices"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/spawner"
+)
+
+// Program says how a program lives in a sandbox. It is a process.Host.
+type Program struct {
+	*Sandbox
+	// Network is its private network. It is nil for a server.
+	Network *network.Private
+	// Covers replace further files. They stay for all programs of the sandbox.
+	Covers []Cover
+	// Contained makes it process 1 of a PID namespace of its own, as a container does. When it ends, the kernel ends its
+	// children too. It ignores every signal for which it has no handler, except SIGKILL and SIGSTOP.
+	Contained bool
+}
+
+// ForkExec is syscall.ForkExec. The program is a child of this process. It ends with this process, so Pdeathsig has no
+// effect.
+func (p Program) ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error) {
+	if p.Sandbox == nil {
+		if err := keepRootsAccess(attributes.Sys); err != nil {
+			return 0, err
+		}
+		return syscall.ForkExec(path, args, attributes)
+	}
+	attached := slices.Clone(p.namespaces)
+	if p.Network != nil {
+		attached = append(attached, p.Network.Namespace())
+	}
+	request := start{Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env, Sys: *attributes.Sys,
+		Namespaces: len(attached), InterceptListen: p.Network != nil, Contained: p.Contained}
+	for _, fd := range attributes.Files {
+		copied, err := unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0)
+		if err != nil {
+			return 0, os.NewSyscallError("fcntl", err)
+		}
+		stream := os.NewFile(uintptr(copied), "stream")
+		defer stream.Close()
+		attached = append(attached, stream)
+	}
+	p.mutex.Lock() // no other program may start until the covers are there
+	defer p.mutex.Unlock()
+	for _, cover := range p.Covers {
+		if !slices.Contains(p.covered, cover) {
+			request.Covers, p.covered = append(request.Covers, cover), append(p.covered, cover)
+		}
+	}
+	files, err := p.maker.spawner.Call(&request, attached...)
+	if err == nil && p.Network != nil {
+		p.Network.WatchListens(append(files, nil)[0])
+	}
+	return request.PID, err
+}
+
+// start is the request that starts a program. It brings the namespaces, first that of the processes, and then the
+// program's streams. It returns the file of network.InterceptListen, if that is wanted and possible.
+type start struct {
+	Path            string // absolute, or relative to Dir
+	Args, Env       []string
+	Dir             string
+	Sys             syscall.SysProcAttr
+	Namespaces      int // how many of the files are namespaces
+	Covers          []Cover
+	InterceptListen bool
+	Contained       bool
+
+	PID int // the result
+}
+
+func (r *start) Execute(attached []*os.File) (files []*os.File, err error) {
+	namespaces := attached[:r.Namespaces]
+	if r.Contained { // a thread that has entered a PID namespace can't make one
+		namespaces = namespaces[1:]
+	}
+	if err := spawner.Enter(namespaces...); err != nil {
+		return nil, err
+	}
+	if err := mountCovers(r.Covers); err != nil {
+		return nil, err
+	}
+	if r.InterceptListen {
+		if requests, err := network.InterceptListen(); err == nil {
+			files = []*os.File{requests}
+		}
+	}
+	sys := r.Sys
+	sys.Pdeathsig = 0
+	sys.Cloneflags |= unix.CLONE_PARENT // a child of lostreply, and not of the spawner
+	attributes := &syscall.ProcAttr{Dir: r.Dir, Env: r.Env, Sys: &sys}
+	for _, stream := range attached[r.Namespaces:] {
+		attributes.Files = append(attributes.Files, stream.Fd())
+	}
+	if r.Contained {
+		r.PID, err = startContained(r.Path, r.Args, attributes)
+	} else if err = errors.Join(keepRootsAccess(&sys), dropCapabilities()); err == nil {
+		r.PID, err = syscall.ForkExec(r.Path, r.Args, attributes)
+	}
+	return files, err
+}
+
+// keepRootsAccess is for a program that root starts as another user, with ambient capabilities. It makes them apply
+// before exec too, and for access(2): see capabilities(7). The thread must not be used for anything else.
+func keepRootsAccess(attributes *syscall.SysProcAttr) error {
+	if attributes.Credential == nil {
+		return nil
+	}
+	const noSetuidFixup = 1 << 2
+	return unix.Prctl(unix.PR_SET_SECUREBITS, noSetuidFixup, 0, 0, 0)
+}
+
+// containedVariable is the environment variable for containedMain. Its value is the program's path.
+const containedVariable = "LOSTREPLY_CONTAINED"
+
+// errorFD is the descriptor on which containedMain reports an error.
+const errorFD = 3
+
+// startContained is syscall.ForkExec, for the first process of a PID namespace. The namespace needs its own /proc,
+// which only a process inside can mount. So lostreply starts again there, and calls containedMain.
+func startContained(path string, args []string, attributes *syscall.ProcAttr) (int, error) {
+	errorPipe, childEnd, err := os.Pipe()
+	if err != nil {
+		return 0, err
+	}
+	defer errorPipe.Close()
+	attributes.Env = append(attributes.Env, containedVariable+"="+path)
+	attributes.Files = append(attributes.Files[:errorFD:errorFD], childEnd.Fd())
+	attributes.Sys.Cloneflags |= unix.CLONE_NEWPID | unix.CLONE_NEWNS
+	// The sandbox's /proc has no "self" for a process outside of its namespace. But its process 1 is lostreply too.
+	pid, err := syscall.ForkExec("/proc/1/exe", args, attributes)
+	_ = childEnd.Close()
+	if err != nil {
+		return 0, err
+	}
+	var errno uint32 // a successful exec closes the pipe, which gives EOF
+	if err := binary.Read(errorPipe, binary.NativeEndian, &errno); !errors.Is(err, io.EOF) {
+		return 0, errors.Join(err, syscall.Errno(errno))
+	}
+	return pid, nil
+}
+
+// containedMain mounts /proc and becomes the program, if startContained has started this process.
+func containedMain() {
+	path, contained := os.LookupEnv(containedVariable)
+	if !contained {
+		return
+	}
+	runtime.LockOSThread() // capabilities belong to a thread
+	unix.CloseOnExec(errorFD)
+	_ = os.Unsetenv(containedVariable)
+	err := mountProc("/proc")
+	if err == nil {
+		err = dropCapabilities()
+	}
+	if err == nil {
+		err = unix.Exec(path, os.Args, os.Environ())
+	}
+	var errno syscall.Errno
+	errors.As(err, &errno)
+	_ = binary.Write(os.NewFile(errorFD, "errors"), binary.NativeEndian, uint32(errno))
+	os.Exit(1)
+}
