@@ -148,7 +148,7 @@ func quoted(words []string) string { return "`" + strings.Join(words, "`, `") + 
 
 func journalCounts() []string {
 	var names []string
-	for _, total := range fakes.TableOf(nil).Counts {
+	for _, total := range fakes.Journal(nil).Counts {
 		names = append(names, total.Name)
 	}
 	return names

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
@@ -18,19 +19,19 @@ type acceptance struct {
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 }
 
-// accept carries out a call, and notes that in the journal's record with the given number. If the call has a known
-// idempotency key, it is a replay: it gets the first acceptance again, and nothing new is done. If that key came with a
-// different request before, accept returns the status of a refusal instead.
+// accept carries out a call, and records its effect under the ID of its operation. If the call has a known idempotency
+// key, it is a replay: it gets the first acceptance again, and nothing new is done. If that key came with a different
+// request before, accept returns the status of a refusal instead.
 //
 // The key's setting `reused` is that status. If it is 2xx, the different request is not refused, but counts as a
 // replay. That is how Web Push works: a message with a known Topic replaces the first one, so the user still sees one
 // message.
-func (s *Service) accept(number int, call call) (accepted acceptance, refusalStatus int) {
+func (s *Service) accept(operation int, call call) (accepted acceptance, refusalStatus int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	request, key := call.method+" "+call.path+" "+string(mustMarshal(call.fields)), ""
-	if call.key != "" && call.definition.Key.ReplaysAnswer() {
-		key = call.key
+	request, key := call.method+" "+call.path+" "+string(mustMarshal(call.Fields)), ""
+	if call.Key != "" && call.definition.Key.ReplaysAnswer() {
+		key = call.Key
 		reused := cmp.Or(call.definition.Key.Reused, http.StatusUnprocessableEntity)
 		replaces := scenario.IsSuccess(reused)
 		if replaces {
@@ -49,13 +50,25 @@ func (s *Service) accept(number int, call call) (accepted acceptance, refusalSta
 		if key != "" {
 			s.acceptances[key] = accepted
 		}
-		if call.ref != "" {
-			s.idsByRef[call.ref] = append(s.idsByRef[call.ref], accepted.id)
+		if call.Ref != "" {
+			s.idsByRef[call.Ref] = append(s.idsByRef[call.Ref], accepted.id)
 		}
+		s.effects++
+		s.gate.AddEffects(history.Effect{
+			Place: s.name, Kind: history.CallEffect, Object: call.Name, ID: call.Key, After: call.content(),
+			Transaction: s.effects, Operation: operation,
+		})
 	}
-	record := &s.journal[number-1]
-	record.Accepted, record.Replayed, record.ID = true, accepted.replayed, accepted.id
 	return accepted, 0
+}
+
+// content is all that a call says, as a plain JSON value.
+func (c *call) content() map[string]any {
+	content := map[string]any{"method": c.method, "path": c.path, "fields": c.Fields}
+	if !c.structured && c.Body != "" {
+		content["body"] = c.Body
+	}
+	return content
 }
 
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.

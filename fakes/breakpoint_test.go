@@ -7,21 +7,21 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/fakes"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
-	for _, phase := range fault.Phases() {
+	for _, phase := range []history.Phase{history.Request, history.Reply} {
 		policy := newHoldAt("push.send", phase)
 		s := newTestService(t, "push", push, "", policy)
 		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 		s.awaitReached(policy.breakpoint)
-		s.expectStoppedAt(phase, fakes.OutcomePending)
+		s.expectStoppedAt(phase, history.Pending)
 		s.resolve(policy.breakpoint, fault.Target.Release)
 		s.awaitDone(policy.breakpoint) // the call is now in the journal, even if the caller has no reply yet
 		record := s.onlyRecord()
-		if !record.Accepted || phase == fault.Reply && record.Outcome != fakes.OutcomeReplied {
+		if !record.Accepted || phase == history.Reply && record.Outcome != history.Replied {
 			t.Errorf("released at %s: %+v", phase, record)
 		}
 		expectReply(t, call.result(), 200, `{"id":"push-msg-0001","replayed":false}`)
@@ -35,14 +35,14 @@ func TestABreakpointStopsARequestBeforeAndAfterAcceptance(t *testing.T) {
 
 func historyOf(s *testService) string {
 	var lines []string
-	for _, e := range s.gate.History() {
-		lines = append(lines, e.String())
+	for _, e := range s.gate.History().Events() {
+		lines = append(lines, e.Detailed())
 	}
 	return strings.Join(lines, "\n")
 }
 
 func TestABreakpointStopsOnlyItsOwnCall(t *testing.T) {
-	policy := newHoldAt("sms.send", fault.Request)
+	policy := newHoldAt("sms.send", history.Request)
 	s := newTestService(t, "sms", sms, "", policy)
 	expectReply(t, s.query("task-1"), 200, `{"ref":"task-1","count":0,"ids":[]}`)
 	call := s.begin("POST", "/send", `{"ref":"task-1"}`)
@@ -54,7 +54,7 @@ func TestABreakpointStopsOnlyItsOwnCall(t *testing.T) {
 }
 
 func TestAHeldReplyHasTheStateBeforeTheBreakpoint(t *testing.T) {
-	policy := newHoldAt("sms.query", fault.Reply)
+	policy := newHoldAt("sms.query", history.Reply)
 	s := newTestService(t, "sms", sms, "", policy)
 	call := s.begin("GET", "/messages?ref=task-1", "")
 	s.awaitReached(policy.breakpoint)
@@ -64,7 +64,7 @@ func TestAHeldReplyHasTheStateBeforeTheBreakpoint(t *testing.T) {
 }
 
 func TestSeverClosesTheConnectionWithoutAReply(t *testing.T) {
-	for _, phase := range fault.Phases() {
+	for _, phase := range []history.Phase{history.Request, history.Reply} {
 		policy := newHoldAt("push.send", phase)
 		s := newTestService(t, "push", push, "", policy)
 		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
@@ -74,27 +74,27 @@ func TestSeverClosesTheConnectionWithoutAReply(t *testing.T) {
 		if got := call.result(); !errors.Is(got.err, io.EOF) {
 			t.Errorf("severed at %s: got %+v", phase, got)
 		}
-		s.expectStoppedAt(phase, fakes.OutcomeSevered)
+		s.expectStoppedAt(phase, history.Severed)
 	}
 }
 
 func TestABlackholeLastsUntilTheCallerHangsUp(t *testing.T) {
-	for _, phase := range fault.Phases() {
+	for _, phase := range []history.Phase{history.Request, history.Reply} {
 		policy := newHoldAt("push.send", phase)
 		s := newTestService(t, "push", push, "", policy)
 		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 		s.awaitReached(policy.breakpoint)
 		s.resolve(policy.breakpoint, fault.Target.Blackhole)
 		s.awaitDone(policy.breakpoint)
-		s.expectStoppedAt(phase, fakes.OutcomeBlackholed)
+		s.expectStoppedAt(phase, history.Blackholed)
 		call.hangUp()
 		s.settle()
-		s.expectStoppedAt(phase, fakes.OutcomeBlackholed)
+		s.expectStoppedAt(phase, history.Blackholed)
 	}
 }
 
 func TestAFaultCanReplyInPlaceOfTheService(t *testing.T) {
-	policy := newHoldAt("push.send", fault.Request)
+	policy := newHoldAt("push.send", history.Request)
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
@@ -102,35 +102,35 @@ func TestAFaultCanReplyInPlaceOfTheService(t *testing.T) {
 	if got := call.result(); got.status != 503 {
 		t.Errorf("got %+v", got)
 	}
-	s.expectStoppedAt(fault.Request, "")
+	s.expectStoppedAt(history.Request, "")
 }
 
 func TestAHeldRequestCountsEvenIfItsCallerHangsUp(t *testing.T) {
-	policy := newHoldAt("push.send", fault.Request)
+	policy := newHoldAt("push.send", history.Request)
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
 	call.hangUp()
-	s.expectStoppedAt(fault.Request, "")
+	s.expectStoppedAt(history.Request, "")
 	s.resolve(policy.breakpoint, fault.Target.Release)
 	s.settle()
-	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeReplied {
+	if record := s.onlyRecord(); !record.Accepted || record.Outcome != history.Replied {
 		t.Errorf("after the release: %+v", record)
 	}
 }
 
 func TestADeadWorkersHeldRequestDoesNotArrive(t *testing.T) {
-	policy := newHoldAt("push.send", fault.Request)
+	policy := newHoldAt("push.send", history.Request)
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
-	s.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
+	s.gate.MarkDead(history.WorkerID{Worker: "a", Incarnation: 1})
 	s.awaitDone(policy.breakpoint)
 	late := s.begin("POST", "/send", "{}", "Idempotency-Key", "k2")
 	call.hangUp() // until now, the worker must see nothing, not even a closed connection
 	late.hangUp()
 	s.settle()
-	s.expectStoppedAt(fault.Request, "")
+	s.expectStoppedAt(history.Request, "")
 	// The calls of its next incarnation arrive.
 	s.url, _ = s.connect("a", 2)
 	expectReply(t, s.send("k"), 200, `{"id":"push-msg-0001","replayed":false}`)
@@ -140,22 +140,22 @@ func TestADeadWorkersHeldRequestDoesNotArrive(t *testing.T) {
 }
 
 func TestADeadWorkersAcceptedRequestStaysAccepted(t *testing.T) {
-	policy := newHoldAt("push.send", fault.Reply)
+	policy := newHoldAt("push.send", history.Reply)
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
-	s.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
-	s.awaitOutcome(fakes.OutcomeAbandoned)
+	s.gate.MarkDead(history.WorkerID{Worker: "a", Incarnation: 1})
+	s.awaitOutcome(history.Abandoned)
 	call.hangUp() // until now, the worker must see nothing, not even a closed connection
 	s.settle()
-	if record := s.onlyRecord(); !record.Accepted || record.Outcome != fakes.OutcomeAbandoned {
+	if record := s.onlyRecord(); !record.Accepted || record.Outcome != history.Abandoned {
 		t.Errorf("record %+v", record)
 	}
 }
 
 func TestClosingDropsHeldRequests(t *testing.T) {
 	for _, name := range []string{"server", "service"} {
-		policy := newHoldAt("push.send", fault.Request)
+		policy := newHoldAt("push.send", history.Request)
 		s := newTestService(t, "push", push, "", policy)
 		call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 		s.awaitReached(policy.breakpoint)
@@ -167,7 +167,7 @@ func TestClosingDropsHeldRequests(t *testing.T) {
 		if got := call.result(); got.err == nil || errors.Is(got.err, context.Canceled) {
 			t.Errorf("closing the %s: got %+v", name, got)
 		}
-		s.expectStoppedAt(fault.Request, "")
+		s.expectStoppedAt(history.Request, "")
 	}
 }
 
@@ -175,14 +175,14 @@ func TestHistoryHasWholeCallsWithoutCredentials(t *testing.T) {
 	s := newTestService(t, "push", push, "", nil)
 	s.call("POST", "/send?now=1", `{"to":"me"}`, "Idempotency-Key", "k",
 		"Authorization", "Bearer 12345678", "Cookie", "a=1")
-	history := fault.FormatRaw(s.gate.History())
+	events := s.gate.History().Final(strings.Clone).Events()
 	const asked = "POST /send?now=1\nAccept-Encoding: gzip\nAuthorization: …\nConnection: close\nContent-Length: 11\nCookie: …\n" +
 		"Idempotency-Key: k\nUser-Agent: Go-http-client/1.1\n\n" + `{"to":"me"}`
-	if history[0].Text != asked {
-		t.Errorf("asked\n%s\nwant\n%s", history[0].Text, asked)
+	if events[0].Text != asked {
+		t.Errorf("asked\n%s\nwant\n%s", events[0].Text, asked)
 	}
 	const got = "200 OK\nContent-Type: application/json\n\n" + `{"id":"push-msg-0001","replayed":false}`
-	if history[1].Text != got {
-		t.Errorf("got\n%s\nwant\n%s", history[1].Text, got)
+	if events[1].Text != got {
+		t.Errorf("got\n%s\nwant\n%s", events[1].Text, got)
 	}
 }

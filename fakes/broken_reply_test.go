@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"lostreply/fakes"
+	"lostreply/harness/history"
 )
 
 func noRedirect() *http.Client {
@@ -22,7 +22,7 @@ func noRedirect() *http.Client {
 func TestHangLastsUntilTheCallerLeaves(t *testing.T) {
 	s := newTestService(t, "push", push, "send: [{answer: hang}]", nil)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
-	record := s.awaitOutcome(fakes.OutcomeHung)
+	record := s.awaitOutcome(history.Hung)
 	if !record.Accepted || record.Status != 0 {
 		t.Errorf("record %+v", record)
 	}
@@ -43,7 +43,7 @@ func TestResetIsAResetConnection(t *testing.T) {
 			t.Errorf("got %+v, want ECONNRESET", got)
 		}
 		record := s.onlyRecord()
-		if record.Accepted != accepted || record.Status != 0 || record.Outcome != fakes.OutcomeReset {
+		if record.Accepted != accepted || record.Status != 0 || record.Outcome != history.Reset {
 			t.Errorf("record %+v", record)
 		}
 	}
@@ -56,7 +56,7 @@ func TestTruncatedBodyEndsUnexpectedly(t *testing.T) {
 		if got.status != 200 || got.body != want || !errors.Is(got.err, io.ErrUnexpectedEOF) {
 			t.Errorf("truncate %d: got %+v", bytes, got)
 		}
-		if record := s.onlyRecord(); record.Outcome != fakes.OutcomeTruncated || record.Status != 200 {
+		if record := s.onlyRecord(); record.Outcome != history.Truncated || record.Status != 200 {
 			t.Errorf("record %+v", record)
 		}
 	}
@@ -85,7 +85,7 @@ func TestStallSendsPartAndWaitsForTheCallerToHangUp(t *testing.T) {
 	if response.ContentLength != 10 {
 		t.Errorf("announced %d bytes", response.ContentLength)
 	}
-	if record := s.onlyRecord(); record.Outcome != fakes.OutcomeStalled || record.Status != 200 {
+	if record := s.onlyRecord(); record.Outcome != history.Stalled || record.Status != 200 {
 		t.Errorf("record %+v", record)
 	}
 	response.Body.Close()

@@ -14,7 +14,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
@@ -23,58 +23,61 @@ const MaxBodyBytes = 1 << 20
 
 // call is a call that was read, and matched with the calls in system.yaml.
 type call struct {
-	kind       RecordKind
-	name       string        // in system.yaml; empty if the call is not listed there
+	history.Call
 	definition scenario.Call // in system.yaml
-	method     string
-	path       string
-	key        string // the idempotency key; empty for none
-	keyHeader  string // see Record.KeyHeader
-	ref        string // what the call is about; empty if unknown
-	body       string
-	raw        fault.RawText
+	method     string        // of HTTP, or the command of SMTP
+	path       string        // of HTTP, or the address in the command of SMTP
+	mail       bool
 	grpc       bool
 	procedure  protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
-	fields     map[string]any                // from the URL and the body
-	violation  string                        // what is wrong with the call; empty if nothing is
-	status     int                           // of the reply to a violation
-	// incomplete is true if the connection ended in the middle of the call. That is not a violation: the worker may have
-	// been killed while it was writing. The service ignores the call, but has a record of it.
-	incomplete bool
+	raw        history.RawText
+	structured bool // the fields have all that the body says
+	rejection  int  // the status of the reply to a violation
+}
+
+// isIncomplete reports whether the connection ended in the middle of the call. That is not a violation: the worker may
+// have been killed while it was writing. The service ignores the call, but has a record of it.
+func (c *call) isIncomplete() bool { return c.Outcome == history.Incomplete }
+
+// newCall returns a call that is a stray until it is matched.
+func newCall(method, path string) call {
+	return call{Call: history.Call{Kind: history.StrayCall, Outcome: history.Pending}, method: method, path: path}
 }
 
 // reject notes what is wrong with the call. If several things are wrong, the first counts.
 func (c *call) reject(status int, format string, arguments ...any) {
-	if c.violation == "" {
-		c.status, c.violation = status, fmt.Sprintf(format, arguments...)
+	if c.Violation == "" {
+		c.rejection, c.Violation = status, fmt.Sprintf(format, arguments...)
 	}
 }
 
 // read reads a call to its end, and matches it with the calls in system.yaml.
 func (s *Service) read(r *http.Request) call {
-	call := call{kind: StrayRecord, method: r.Method, path: r.URL.Path, grpc: IsGRPC(r)}
-	call.procedure = s.procedure(call.path)
+	call := newCall(r.Method, r.URL.Path)
+	call.grpc, call.procedure = IsGRPC(r), s.procedure(call.path)
 	if call.grpc && call.procedure != nil && call.procedure.IsStreamingClient() {
 		r.Body = http.NoBody // a stream of messages may have no end; unpack rejects it
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, MaxBodyBytes+1))
-	call.body = string(body[:min(len(body), MaxBodyBytes)])
-	call.incomplete = isDisconnect(err) || err != nil && r.ProtoMajor > 1 // HTTP/2 gives other errors for that
-	if call.grpc && err == nil {
-		call.body, err = call.unpack(body, r.Header.Get("Grpc-Encoding"))
+	call.Body = string(body[:min(len(body), MaxBodyBytes)])
+	if isDisconnect(err) || err != nil && r.ProtoMajor > 1 { // HTTP/2 gives other errors for that
+		call.Outcome = history.Incomplete
 	}
-	call.raw = rawRequest(r, []byte(call.body))
-	if call.incomplete {
+	if call.grpc && err == nil {
+		call.Body, err = call.unpack(body, r.Header.Get("Grpc-Encoding"))
+	}
+	call.raw = rawRequest(r, []byte(call.Body))
+	if call.isIncomplete() {
 		return call
 	}
-	call.fields = fieldsOf(r, call.body)
+	call.Fields, call.structured = fieldsOf(r, call.Body)
 	s.match(&call)
 	switch {
 	case err != nil:
 		call.reject(http.StatusBadRequest, "the body can't be read: %v", err)
 	case len(body) > MaxBodyBytes:
 		call.reject(http.StatusRequestEntityTooLarge, "the body is longer than %d bytes", MaxBodyBytes)
-	case call.name == "":
+	case call.Name == "":
 		s.handleUnlisted(&call, r)
 	default:
 		call.readHeaders(r)
@@ -96,11 +99,11 @@ func (s *Service) match(call *call) {
 		if !ok {
 			continue
 		}
-		call.name, call.definition, call.kind = endpoint.name, endpoint.call, RequestRecord
+		call.Name, call.definition, call.Kind = endpoint.name, endpoint.call, history.RequestCall
 		if endpoint.call.IsRead() {
-			call.kind = ReadRecord
+			call.Kind = history.ReadCall
 		}
-		maps.Copy(call.fields, params)
+		maps.Copy(call.Fields, params)
 		return
 	}
 }
@@ -111,7 +114,7 @@ func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 		return nil, false
 	}
 	for _, wanted := range e.call.With.Entries {
-		if fmt.Sprint(field(call.fields, wanted.Name)) != fmt.Sprint(wanted.Value.Plain()) {
+		if fmt.Sprint(field(call.Fields, wanted.Name)) != fmt.Sprint(wanted.Value.Plain()) {
 			return nil, false
 		}
 	}
@@ -136,13 +139,13 @@ func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 // wrongly.
 func (s *Service) handleUnlisted(call *call, r *http.Request) {
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {
-		call.kind = ReadRecord
-		if last := path.Base(call.path); call.fields["id"] == nil && last != "/" {
-			call.fields["id"] = last
+		call.Kind = history.ReadCall
+		if last := path.Base(call.path); call.Fields["id"] == nil && last != "/" {
+			call.Fields["id"] = last
 		}
 		return
 	}
-	call.keyHeader = KeyHeader(r)
+	call.KeyHeader = KeyHeader(r)
 	call.reject(http.StatusNotFound, "%s has no such call: add it to its calls in system.yaml, "+
 		"such as `%s`", s.name, suggestCallLine(r))
 }
@@ -183,12 +186,12 @@ func (c *call) readHeaders(r *http.Request) {
 		}
 	}
 	if key := c.definition.Key; key != nil {
-		c.key = r.Header.Get(key.Header)
+		c.Key = r.Header.Get(key.Header)
 	}
 	name := cmp.Or(c.definition.Ref, "id")
-	if value := field(c.fields, name); value != nil {
-		c.ref = fmt.Sprint(value)
+	if value := field(c.Fields, name); value != nil {
+		c.Ref = fmt.Sprint(value)
 	} else {
-		c.ref = r.Header.Get(name)
+		c.Ref = r.Header.Get(name)
 	}
 }

@@ -174,7 +174,7 @@ func (c *connection) Write(data []byte) (int, error) {
 	isRefusal := bytes.HasPrefix(data, []byte("HTTP/1.")) && !c.replying.Load() && c.peer == nil
 	if isRefusal && !c.refused.Swap(true) {
 		line, _, _ := bytes.Cut(data, []byte("\r\n"))
-		c.server.service.recordRefusal(c.server.id, string(line), c.ended.Load())
+		c.server.recordRefusal(string(line), c.ended.Load())
 	}
 	n, err := c.Conn.Write(data)
 	if c.streams != nil {

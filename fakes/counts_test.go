@@ -10,7 +10,7 @@ import (
 
 func TestTheLoaderKnowsEachTotal(t *testing.T) {
 	var counted []string
-	for _, total := range fakes.TableOf(nil).Counts {
+	for _, total := range fakes.Journal(nil).Counts {
 		counted = append(counted, total.Name)
 	}
 	if known := scenario.JournalCounts(); !slices.Equal(counted, known) {

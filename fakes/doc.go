@@ -4,8 +4,9 @@
 //
 //	read -> gate (request) -> journal -> acceptance -> gate (reply) -> reply
 //
-// The journal has the calls that arrived at the service. If a fault stops a call at its request, the call is not in the
-// journal, even if the step `fail` replies to it. An outcome is written into the journal before the worker can see it.
+// A service keeps no record of its own. Its journal is a view of the run's history: the operations that have a
+// history.Call. If a fault stops a call at its request, the call is not in the journal, even if the step `fail` replies
+// to it. An outcome is recorded before the worker can see it.
 //
 // All workers share a service's journal, counts and idempotency keys. Each incarnation of a worker has its own Server,
 // so that the journal can say who made a call.

@@ -12,21 +12,22 @@ import (
 )
 
 // fieldsOf returns the fields of a call: the parameters of its URL, and the fields of its body, if that is a JSON
-// object or a form.
-func fieldsOf(r *http.Request, body string) map[string]any {
-	fields := formFields(r.URL.RawQuery)
+// object or a form. The second result says whether it is.
+func fieldsOf(r *http.Request, body string) (fields map[string]any, structured bool) {
+	fields = formFields(r.URL.RawQuery)
 	mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
 	if strings.TrimSpace(mediaType) == "application/x-www-form-urlencoded" {
 		maps.Copy(fields, formFields(body))
-		return fields
+		return fields, true
 	}
 	decoder := json.NewDecoder(strings.NewReader(body))
 	decoder.UseNumber() // a float64 would change long numbers
 	var object map[string]any
-	if decoder.Decode(&object) == nil {
-		maps.Copy(fields, object)
+	if decoder.Decode(&object) != nil {
+		return fields, false
 	}
-	return fields
+	maps.Copy(fields, object)
+	return fields, !decoder.More()
 }
 
 // field returns the field with a name, or nil. The name a.b stands for the field b of the object a.

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 )
@@ -26,8 +26,8 @@ type gatedCall struct {
 	server    *Server
 	conn      *connection
 	writer    http.ResponseWriter
-	callerCtx context.Context // ends when the caller goes away
-	number    int             // of the call's record in the journal; 0 while there is none
+	callerCtx context.Context   // ends when the caller goes away
+	op        history.Operation // as it is recorded so far
 
 	decision  fault.Decision // the gate's, for the current phase
 	forwarded bool           // the decision lets the call go on
@@ -51,28 +51,31 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// requestEvent returns the event of a call at its request.
-func (g *gatedCall) requestEvent(kind fault.Kind, method, path string) fault.Event {
-	return fault.Event{
-		Worker: g.server.id.Worker, Incarnation: g.server.id.Incarnation,
-		Kind: kind, Phase: fault.Request, Label: strings.TrimSpace(method + " " + path),
-	}
-}
-
 // askGate waits while the gate holds the call, and applies the gate's decision. It returns whether the call goes on.
 // The wait goes on even if the worker hangs up: the request was sent, so it still counts.
-func (g *gatedCall) askGate(e *fault.Event) (forward bool) {
+func (g *gatedCall) askGate(phase history.Phase) (forward bool) {
 	g.forwarded, g.action = false, hangUp
-	g.server.recordConnection(g.conn, e.Names)
-	*e, g.decision, _ = g.server.gate.Arrive(g.server.ctx, *e)
+	g.server.recordConnection(g.conn, g.op.Names)
+	recorded, decision, _ := g.server.gate.Arrive(g.server.ctx, g.op, phase)
+	g.op, g.decision = *recorded, decision
 	g.decision.ApplyTo(g)
 	return g.forwarded
 }
 
-// noteOutcome writes an outcome into the call's record, if it has one. Call it before the worker can see the outcome.
-func (g *gatedCall) noteOutcome(outcome string, status int) {
-	if g.number > 0 {
-		g.server.service.updateRecord(g.number, func(record *Record) { record.Outcome, record.Status = outcome, status })
+// note records a change to what the service knows about the call.
+func (g *gatedCall) note(change func(*history.Call)) {
+	call := *g.op.Call // readers may have the earlier version
+	change(&call)
+	g.op.Call = &call
+	g.server.gate.Put(g.op)
+}
+
+// noteOutcome records the outcome of a call that has arrived at a service. Call it before the worker can see that.
+func (g *gatedCall) noteOutcome(outcome history.Outcome, status int) {
+	if g.op.Call != nil {
+		g.note(func(call *history.Call) {
+			call.Outcome, call.Status, call.Refusal = outcome, status, scenario.Status(status).Refusal()
+		})
 	}
 }
 
@@ -93,9 +96,9 @@ func (g *gatedCall) Fail(code string) {
 // that is about to be killed. If that worker saw its connection end, it could still react before it dies.
 func (g *gatedCall) Blackhole() {
 	if g.decision.Abandoned {
-		g.noteOutcome(OutcomeAbandoned, 0)
+		g.noteOutcome(history.Abandoned, 0)
 	} else {
-		g.noteOutcome(OutcomeBlackholed, 0)
+		g.noteOutcome(history.Blackholed, 0)
 	}
 	g.decision.ReportApplied()
 	select {
@@ -106,7 +109,7 @@ func (g *gatedCall) Blackhole() {
 
 // Sever closes the connection without a reply.
 func (g *gatedCall) Sever() {
-	g.noteOutcome(OutcomeSevered, 0)
+	g.noteOutcome(history.Severed, 0)
 	_ = network.Underlying(g.conn.Conn).Close()
 	g.decision.ReportApplied()
 }
@@ -120,22 +123,22 @@ func (g *gatedCall) sendReply(r reply) connAction {
 	}
 	switch {
 	case r.noReply == scenario.Hang:
-		g.noteOutcome(OutcomeHung, 0)
+		g.noteOutcome(history.Hung, 0)
 		g.decision.ReportApplied()
 		<-g.callerCtx.Done()
 	case r.noReply == scenario.Reset:
-		g.noteOutcome(OutcomeReset, 0)
+		g.noteOutcome(history.Reset, 0)
 		network.Reset(g.conn.Conn)
 	case r.truncate != nil:
-		g.noteOutcome(OutcomeTruncated, r.status)
+		g.noteOutcome(history.Truncated, r.status)
 		g.sendPart(r, *r.truncate)
 	case r.stall != nil:
-		g.noteOutcome(OutcomeStalled, r.status)
+		g.noteOutcome(history.Stalled, r.status)
 		g.sendPart(r, *r.stall)
 		g.decision.ReportApplied()
 		<-g.callerCtx.Done()
 	default:
-		g.noteOutcome(OutcomeReplied, r.status)
+		g.noteOutcome(history.Replied, r.status)
 		if r.isGRPC() {
 			g.sendGRPC(r)
 		} else {

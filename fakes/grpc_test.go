@@ -16,14 +16,14 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"lostreply/fakes"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // gRPC calls share a connection. A call that is held or canceled must not affect the others.
 func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 	t.Parallel()
-	held := newHoldAt("payments.charge", fault.Request)
+	held := newHoldAt("payments.charge", history.Request)
 	s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}", "", held)
 	address, clear := strings.TrimPrefix(s.url, "http://"), grpc.WithTransportCredentials(insecure.NewCredentials())
 	conn, err := grpc.NewClient(address, clear)
@@ -50,7 +50,7 @@ func TestAHeldGRPCCallCountsEvenIfItIsCanceled(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.settle()
-	if journal := s.Journal(); len(journal) != 2 || !journal[1].Accepted || journal[1].Outcome != fakes.OutcomeReplied {
+	if journal := s.Journal(); len(journal) != 2 || !journal[1].Accepted || journal[1].Outcome != history.Replied {
 		t.Errorf("want two accepted calls: %+v", journal)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -35,16 +36,16 @@ const (
 // holdAt is a policy that holds the first event with this name and phase.
 type holdAt struct {
 	name       string
-	phase      fault.Phase
+	phase      history.Phase
 	breakpoint *fault.Breakpoint
 	done       bool
 }
 
-func newHoldAt(name string, phase fault.Phase) *holdAt {
+func newHoldAt(name string, phase history.Phase) *holdAt {
 	return &holdAt{name: name, phase: phase, breakpoint: fault.NewBreakpoint()}
 }
 
-func (h *holdAt) Decide(e fault.Event) *fault.Breakpoint {
+func (h *holdAt) Decide(e history.Event) *fault.Breakpoint {
 	if h.done || !e.Has(h.name) || e.Phase != h.phase {
 		return nil
 	}
@@ -54,16 +55,45 @@ func (h *holdAt) Decide(e fault.Event) *fault.Breakpoint {
 
 type holdNothing struct{}
 
-func (holdNothing) Decide(fault.Event) *fault.Breakpoint { return nil }
+func (holdNothing) Decide(history.Event) *fault.Breakpoint { return nil }
 
 // testService is a service, with a server for the first incarnation of worker a.
 type testService struct {
 	*fakes.Service
 	t      *testing.T
+	name   string
 	gate   *fault.Gate
 	url    string // the server's
 	server *fakes.Server
 	open   network.Shared
+}
+
+// journalRecord is a call that has arrived, with who made it.
+type journalRecord struct {
+	history.WorkerID
+	history.Command
+	history.Call
+}
+
+// Journal returns the calls that have arrived.
+func (s *testService) Journal() (journal []journalRecord) {
+	for _, op := range s.gate.History().Calls(s.name) {
+		journal = append(journal, journalRecord{op.WorkerID, op.Command, *op.Call})
+	}
+	return journal
+}
+
+type counts struct{ Requests, Acceptances, Effects, Reads, Strays, Violations int }
+
+// Counts returns the totals that checks see.
+func (s *testService) Counts() counts {
+	totals := map[string]int{}
+	for _, total := range fakes.Journal(s.gate.History().Calls(s.name)).Counts {
+		totals[total.Name] = int(total.Number)
+	}
+	return counts{
+		totals["requests"], totals["acceptances"], totals["effects"], totals["reads"], totals["strays"], totals["violations"],
+	}
 }
 
 // connect starts a server for one incarnation of a worker.
@@ -109,7 +139,7 @@ func newTestService(t *testing.T, name, defined, script string, policy fault.Pol
 		t.Fatal(problems)
 	}
 	g := fault.New(policy)
-	s := &testService{Service: fakes.New(name, service, scripts, g), t: t, gate: g}
+	s := &testService{Service: fakes.New(name, service, scripts, g), t: t, name: name, gate: g}
 	t.Cleanup(s.Service.Close)
 	t.Cleanup(s.open.Close)
 	s.url, s.server = s.connect("a", 1)
@@ -250,11 +280,11 @@ func (s *testService) awaitDone(breakpoint *fault.Breakpoint) {
 }
 
 // await waits for a matching journal record.
-func (s *testService) await(what string, wanted func(fakes.Record) bool) fakes.Record {
+func (s *testService) await(what string, wanted func(journalRecord) bool) journalRecord {
 	s.t.Helper()
 	ctx, cancel := clock.WithDeadline(context.Background(), patience)
 	defer cancel()
-	var journal []fakes.Record
+	var journal []journalRecord
 	err := clock.Until(ctx, func(context.Context) (bool, error) {
 		journal = s.Journal()
 		return slices.ContainsFunc(journal, wanted), nil
@@ -265,9 +295,9 @@ func (s *testService) await(what string, wanted func(fakes.Record) bool) fakes.R
 	return journal[slices.IndexFunc(journal, wanted)]
 }
 
-func (s *testService) awaitOutcome(outcome string) fakes.Record {
+func (s *testService) awaitOutcome(outcome history.Outcome) journalRecord {
 	s.t.Helper()
-	return s.await(outcome, func(r fakes.Record) bool { return r.Outcome == outcome })
+	return s.await(string(outcome), func(r journalRecord) bool { return r.Outcome == outcome })
 }
 
 // settle waits until no call is open. So it also proves that every handler ends.
@@ -281,7 +311,7 @@ func (s *testService) settle() {
 }
 
 // onlyRecord fails unless the journal has exactly one record.
-func (s *testService) onlyRecord() fakes.Record {
+func (s *testService) onlyRecord() journalRecord {
 	s.t.Helper()
 	journal := s.Journal()
 	if len(journal) != 1 {
@@ -292,9 +322,9 @@ func (s *testService) onlyRecord() fakes.Record {
 
 // expectStoppedAt checks the journal after a fault on the only call. A lost request leaves no record. A lost reply
 // leaves an accepted record with this outcome.
-func (s *testService) expectStoppedAt(phase fault.Phase, outcome string) {
+func (s *testService) expectStoppedAt(phase history.Phase, outcome history.Outcome) {
 	s.t.Helper()
-	if phase == fault.Request {
+	if phase == history.Request {
 		if journal := s.Journal(); len(journal) > 0 {
 			s.t.Errorf("the call was stopped at its request, but is in the journal: %+v", journal)
 		}

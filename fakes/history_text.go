@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
@@ -18,17 +18,17 @@ var secretHeaders = map[string]bool{
 }
 
 // rawRequest is a request as the history shows it.
-func rawRequest(r *http.Request, body []byte) fault.RawText {
+func rawRequest(r *http.Request, body []byte) history.RawText {
 	return rawMessage(r.Method+" "+r.URL.RequestURI(), r.Header, body)
 }
 
 // rawReply is a reply as the history shows it.
-func rawReply(status int, header http.Header, body []byte) fault.RawText {
+func rawReply(status int, header http.Header, body []byte) history.RawText {
 	line := strings.TrimSpace(fmt.Sprint(scenario.Status(status).Value(), " ", http.StatusText(status)))
 	return rawMessage(line, header, body)
 }
 
-func rawMessage(firstLine string, header http.Header, body []byte) fault.RawText {
+func rawMessage(firstLine string, header http.Header, body []byte) history.RawText {
 	var text strings.Builder
 	fmt.Fprintln(&text, firstLine)
 	for _, name := range slices.Sorted(maps.Keys(header)) {
@@ -39,17 +39,17 @@ func rawMessage(firstLine string, header http.Header, body []byte) fault.RawText
 			fmt.Fprintf(&text, "%s: %s\n", name, value)
 		}
 	}
-	shown := fault.Truncate(body, fault.MaxShownBytes)
+	shown := history.Truncate(body, history.MaxShownBytes)
 	if !utf8.ValidString(shown) {
 		shown = fmt.Sprintf("(%d bytes of binary data)", len(body))
 	}
-	return fault.RawText(fault.Truncate(text.String()+"\n"+shown, fault.MaxShownBytes))
+	return history.RawText(history.Truncate(text.String()+"\n"+shown, history.MaxShownBytes))
 }
 
 // raw is the whole reply as the history shows it, even if the script sends only a part.
-func (r reply) raw() fault.RawText {
+func (r reply) raw() history.RawText {
 	if r.noReply != "" {
-		return fault.RawText("(no reply: " + r.noReply + ")")
+		return history.RawText("(no reply: " + r.noReply + ")")
 	}
 	header := http.Header{"Content-Type": {"application/json"}}
 	for name, value := range r.headers {

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"lostreply/fakes"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // logged is the part of the log that the tests check.
@@ -47,21 +47,21 @@ func TestReadingTheLogIsNotJournaled(t *testing.T) {
 		t.Fatalf("log: %+v", log)
 	}
 	first, second, third := log.Records[0], log.Records[1], log.Records[2]
-	if first.Key != "k1" || !first.Accepted || first.Outcome != fakes.OutcomeReplied ||
+	if first.Key != "k1" || !first.Accepted || first.Outcome != string(history.Replied) ||
 		*first.Reply != `{"id":"push-msg-0001","replayed":false}` {
 		t.Errorf("first record: %+v", first)
 	}
 	if second.Accepted || *second.Reply != "no" {
 		t.Errorf("second record: %+v", second)
 	}
-	if !third.Accepted || third.Reply != nil || third.Outcome != fakes.OutcomeReset {
+	if !third.Accepted || third.Reply != nil || third.Outcome != string(history.Reset) {
 		t.Errorf("third record: %+v", third)
 	}
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 2})
+	expectCounts(t, s.Counts(), counts{Requests: 3, Acceptances: 2, Effects: 2})
 }
 
 func TestALostReplyIsInTheJournal(t *testing.T) {
-	breakpoint := newHoldAt("push.send", fault.Reply)
+	breakpoint := newHoldAt("push.send", history.Reply)
 	s := newTestService(t, "push", push, "", breakpoint)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k1")
 	s.awaitReached(breakpoint.breakpoint)
@@ -73,7 +73,7 @@ func TestALostReplyIsInTheJournal(t *testing.T) {
 		t.Errorf("the caller got %+v", got)
 	}
 	record := s.Journal()[0]
-	if record.Reply == "" || record.Outcome != fakes.OutcomeSevered || record.Status != 0 {
+	if record.Reply == "" || record.Outcome != history.Severed || record.Status != 0 {
 		t.Errorf("record: %+v", record)
 	}
 }
@@ -83,5 +83,5 @@ func TestWithoutALogItsPathIsACall(t *testing.T) {
 	if got := s.call("GET", "/log", ""); got.body != `{"id":"log"}` {
 		t.Errorf("GET /log without a log: %+v", got)
 	}
-	expectCounts(t, s.Counts(), fakes.Counts{Reads: 1})
+	expectCounts(t, s.Counts(), counts{Reads: 1})
 }

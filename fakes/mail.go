@@ -13,6 +13,7 @@ import (
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 )
@@ -67,7 +68,9 @@ func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 func (s *mailSession) Data(r io.Reader) error {
 	text, err := io.ReadAll(r)
 	if err != nil {
-		s.server.service.record(s.server.id, call{kind: StrayRecord, method: "DATA", incomplete: true})
+		stray := newCall("DATA", "")
+		stray.Outcome = history.Incomplete
+		s.server.recordStray(stray)
 		return err
 	}
 	fields := readMail(text)
@@ -94,12 +97,13 @@ func (s *mailSession) Auth(string) (sasl.Server, error) {
 // is a refusal.
 func (s *mailSession) handleCommand(command, ref string, fields map[string]any) error {
 	// harness/scenario/services/smtp.yaml lists the commands as paths.
-	call := call{kind: StrayRecord, method: http.MethodGet, path: "/" + command, ref: ref, fields: fields}
+	call := newCall(http.MethodGet, "/"+command)
+	call.mail, call.structured, call.Ref, call.Fields = true, true, ref, fields
 	if fields != nil {
 		call.method = http.MethodPost
-		call.body = "Subject: " + cmp.Or(fields["subject"].(string), "none") + "\n\n" + fields["text"].(string)
+		call.Body = "Subject: " + cmp.Or(fields["subject"].(string), "none") + "\n\n" + fields["text"].(string)
 	} else {
-		call.fields = map[string]any{}
+		call.Fields = map[string]any{}
 	}
 	s.server.service.match(&call)
 	call.method, call.path = command, ref // as the journal shows them

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/fakes"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
@@ -44,7 +44,7 @@ func TestTheJournalHasEachMailAndItsReceivers(t *testing.T) {
 	}
 	var calls []string
 	for _, record := range s.Journal() {
-		calls = append(calls, record.Call+" "+record.Ref)
+		calls = append(calls, record.Name+" "+record.Ref)
 	}
 	last := s.Journal()[len(calls)-1]
 	if got := strings.Join(calls, ", "); got != "hello , login shop, from shop@example.com, to ann@example.com, "+
@@ -74,7 +74,7 @@ func TestAnyCommandOfAMailCanBeRefused(t *testing.T) {
 }
 
 func TestTheReplyToAMailCanBeLost(t *testing.T) {
-	policy := newHoldAt("smtp.send", fault.Reply)
+	policy := newHoldAt("smtp.send", history.Reply)
 	s := newMailService(t, "", policy)
 	sent := make(chan string, 1)
 	go func() { sent <- s.mail("ann@example.com") }()
@@ -84,7 +84,7 @@ func TestTheReplyToAMailCanBeLost(t *testing.T) {
 	if got := <-sent; got != "EOF" {
 		t.Errorf("the worker got %s", got)
 	}
-	if last := s.Journal()[len(s.Journal())-1]; last.Outcome != fakes.OutcomeSevered || !last.Accepted {
+	if last := s.Journal()[len(s.Journal())-1]; last.Outcome != history.Severed || !last.Accepted {
 		t.Errorf("the mail is %+v", last)
 	}
 }
@@ -103,7 +103,7 @@ func TestAMailConnectionEndsWhenItsWorkerHangsUp(t *testing.T) {
 	defer cancel()
 	err = clock.Until(ctx, func(context.Context) (bool, error) {
 		journal := s.Journal()
-		return journal[len(journal)-1].Outcome == fakes.OutcomeHung, nil
+		return journal[len(journal)-1].Outcome == history.Hung, nil
 	})
 	if err != nil {
 		t.Fatal(err)

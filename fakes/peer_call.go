@@ -13,12 +13,13 @@ import (
 	"sync/atomic"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // NewPeerServer makes the server for the peer calls of one incarnation of a worker. It reports each call to the gate,
 // and passes it on to the other program. It must be closed.
 func NewPeerServer(worker string, incarnation int, gate *fault.Gate) *Server {
-	return newServer("other programs", nil, gate, fault.WorkerID{Worker: worker, Incarnation: incarnation})
+	return newServer("other programs", nil, gate, history.WorkerID{Worker: worker, Incarnation: incarnation})
 }
 
 // peer is lostreply's connection to a program that a worker calls. It is paired with the worker's connection to
@@ -72,12 +73,14 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 			return hangUp
 		}
 	}
-	e := gated.requestEvent(fault.PeerCall, r.Method, r.URL.Path)
-	e.Raw = rawRequest(r, body)
-	if p.name != "" {
-		e.Names = []string{p.name}
+	gated.op = history.Operation{
+		WorkerID: gated.server.id, Kind: history.PeerCall, To: p.name, Server: p.name,
+		Command: history.Command{Verb: r.Method, Object: r.URL.Path}, Request: history.Message{Raw: rawRequest(r, body)},
 	}
-	if !gated.askGate(&e) {
+	if p.name != "" {
+		gated.op.Names = []string{p.name}
+	}
+	if !gated.askGate(history.Request) {
 		return gated.action
 	}
 	ctx, cancel := context.WithCancel(gated.server.ctx)
@@ -97,8 +100,8 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 	if !isStreaming(reply) {
 		reply.Body, body, _ = readAhead(reply.Body)
 	}
-	e.Phase, e.RequestNth, e.Raw = fault.Reply, e.Nth, rawReply(reply.StatusCode, reply.Header, body)
-	if !gated.askGate(&e) {
+	gated.op.Reply.Raw = rawReply(reply.StatusCode, reply.Header, body)
+	if !gated.askGate(history.Reply) {
 		return gated.action
 	}
 	return gated.relayReply(reply)

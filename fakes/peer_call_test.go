@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"strings"
 	"testing"
 
 	"lostreply/fakes"
@@ -168,13 +169,13 @@ func TestTheHistoryHasWholeCallsToPrograms(t *testing.T) {
 	if _, err := http.ReadResponse(replies, nil); err != nil {
 		t.Fatal(err)
 	}
-	history := fault.FormatRaw(gate.History())
-	if asked := history[0].Text; asked != "POST /charges\nContent-Length: 4\n\nbody" {
+	events := gate.History().Final(strings.Clone).Events()
+	if asked := events[0].Text; asked != "POST /charges\nContent-Length: 4\n\nbody" {
 		t.Errorf("asked\n%s", asked)
 	}
 	const got = "200 OK\nContent-Length: 2\nContent-Type: text/plain; charset=utf-8\nSet-Cookie: …\n\n" +
 		"(2 bytes of binary data)"
-	if history[1].Text != got {
-		t.Errorf("got\n%s\nwant\n%s", history[1].Text, got)
+	if events[1].Text != got {
+		t.Errorf("got\n%s\nwant\n%s", events[1].Text, got)
 	}
 }

@@ -20,13 +20,13 @@ type placeholders struct {
 func (s *Service) placeholdersFor(call call, accepted acceptance) placeholders {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	ids := append([]string{}, s.idsByRef[call.ref]...)
+	ids := append([]string{}, s.idsByRef[call.Ref]...)
 	return placeholders{
-		texts: map[string]string{"id": accepted.id, "ref": call.ref},
+		texts: map[string]string{"id": accepted.id, "ref": call.Ref},
 		json: map[string]string{
 			"replayed": strconv.FormatBool(accepted.replayed), "count": strconv.Itoa(len(ids)), "ids": string(mustMarshal(ids)),
 		},
-		fields: call.fields,
+		fields: call.Fields,
 	}
 }
 

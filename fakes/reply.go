@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -107,8 +108,8 @@ func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
 	if id != "" {
 		fields["id"] = id
 	}
-	older, newer := s.objects[id], call.fields
-	if call.kind == ReadRecord { // a read changes nothing, so the stored fields win over the call's
+	older, newer := s.objects[id], call.Fields
+	if call.Kind == history.ReadCall { // a read changes nothing, so the stored fields win over the call's
 		older, newer = newer, older
 	}
 	maps.Copy(fields, older)
@@ -118,7 +119,7 @@ func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
 
 // idOf returns the id in the fields of a call, or an empty string.
 func idOf(call call) string {
-	if id := call.fields["id"]; id != nil {
+	if id := call.Fields["id"]; id != nil {
 		return fmt.Sprint(id)
 	}
 	return ""

@@ -1,11 +1,12 @@
 package fakes_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"testing"
 
-	"lostreply/fakes"
+	"lostreply/harness/history"
 )
 
 func expectReply(t *testing.T, got result, status int, body string) {
@@ -15,10 +16,32 @@ func expectReply(t *testing.T, got result, status int, body string) {
 	}
 }
 
-func expectCounts(t *testing.T, got, want fakes.Counts) {
+func expectCounts(t *testing.T, got, want counts) {
 	t.Helper()
 	if got != want {
 		t.Errorf("totals\n got %+v\nwant %+v", got, want)
+	}
+}
+
+// Only a call that does something new is an effect: no replay, no refusal and no read.
+func TestAnAcceptedCallIsAnEffectWithItsBody(t *testing.T) {
+	s := newTestService(t, "push", push, "send: [{key: refused, accept: false, answer: {status: 503}}]", nil)
+	for range 2 {
+		s.call("POST", "/send?now=1", `{"amount":9007199254740993}`, "Idempotency-Key", "k1")
+	}
+	s.send("refused")
+	s.call("GET", "/send", "")
+	s.call("POST", "/send", `[1, 2]`)
+	fields := map[string]any{"now": json.Number("1"), "amount": json.Number("9007199254740993")}
+	want := []history.Effect{{
+		Place: "push", Kind: history.CallEffect, Object: "send", ID: "k1", Transaction: 1, Operation: 1,
+		After: map[string]any{"method": "POST", "path": "/send", "fields": fields},
+	}, {
+		Place: "push", Kind: history.CallEffect, Object: "send", Transaction: 2, Operation: 5,
+		After: map[string]any{"method": "POST", "path": "/send", "fields": map[string]any{}, "body": "[1, 2]"},
+	}}
+	if got := s.gate.History().Effects; !reflect.DeepEqual(got, want) {
+		t.Errorf("effects\n got %+v\nwant %+v", got, want)
 	}
 }
 
@@ -27,14 +50,16 @@ func TestPushReplaysAKnownKey(t *testing.T) {
 	expectReply(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":false}`)
 	expectReply(t, s.send("k2"), 200, `{"id":"push-msg-0002","replayed":false}`)
 	expectReply(t, s.send("k1"), 200, `{"id":"push-msg-0001","replayed":true}`)
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 2})
+	expectCounts(t, s.Counts(), counts{Requests: 3, Acceptances: 3, Effects: 2})
 
 	record := s.Journal()[2]
-	want := fakes.Record{
-		Number: 3, Kind: fakes.RequestRecord, Nth: 3, Call: "send", Worker: "a", Incarnation: 1,
-		Method: "POST", Path: "/send", Key: "k1", Body: "{}", Fields: map[string]any{}, Accepted: true, Replayed: true,
-		ID: "push-msg-0001", Status: 200, Outcome: fakes.OutcomeReplied,
-		Reply: `{"id":"push-msg-0001","replayed":true}`,
+	want := journalRecord{
+		WorkerID: history.WorkerID{Worker: "a", Incarnation: 1}, Command: history.Command{Verb: "POST", Object: "/send"},
+		Call: history.Call{
+			Number: 3, Kind: history.RequestCall, Nth: 3, Name: "send", Key: "k1", Body: "{}", Fields: map[string]any{},
+			Accepted: true, Replayed: true, ID: "push-msg-0001", Status: 200, Outcome: history.Replied,
+			Reply: `{"id":"push-msg-0001","replayed":true}`,
+		},
 	}
 	if !reflect.DeepEqual(record, want) {
 		t.Errorf("record\n got %+v\nwant %+v", record, want)
@@ -49,7 +74,7 @@ func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
 	expectReply(t, s.sendRef("task-1"), 200, `{"id":"sms-msg-0003"}`)
 	expectReply(t, s.query("task-1"), 200,
 		`{"ref":"task-1","count":2,"ids":["sms-msg-0001","sms-msg-0003"]}`)
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 3, Reads: 2})
+	expectCounts(t, s.Counts(), counts{Requests: 3, Acceptances: 3, Effects: 3, Reads: 2})
 }
 
 func TestAServiceCanIgnoreKeys(t *testing.T) {
@@ -93,7 +118,7 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 		expectReply(t, charge(`{"sum":2,"to":"a"}`), status,
 			`{"error":{"message":"the key k1 was used before, for another request"}}`+"\n")
 		expectReply(t, charge(`{"to":"a", "sum":1}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`) // reordered fields
-		expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 1})
+		expectCounts(t, s.Counts(), counts{Requests: 3, Acceptances: 2, Effects: 1})
 	}
 }
 
@@ -106,14 +131,14 @@ func TestFirstMatchingCallWins(t *testing.T) {
 		`{"confirm":true,"card":{"kind":"visa"}}`: "pay", `{"confirm":true}`: "intent", `{}`: "intent",
 	} {
 		s.call("POST", "/v1/intents", body)
-		if journal := s.Journal(); journal[len(journal)-1].Call != want {
-			t.Errorf("%s is %q, want %q", body, journal[len(journal)-1].Call, want)
+		if journal := s.Journal(); journal[len(journal)-1].Name != want {
+			t.Errorf("%s is %q, want %q", body, journal[len(journal)-1].Name, want)
 		}
 	}
 	for path, want := range map[string]string{"/v1/a/b": "other", "/v2/a": "other", "/v2/a/b": "", "/v3": ""} {
 		s.call("POST", path, "")
-		if journal := s.Journal(); journal[len(journal)-1].Call != want {
-			t.Errorf("%s is %q, want %q", path, journal[len(journal)-1].Call, want)
+		if journal := s.Journal(); journal[len(journal)-1].Name != want {
+			t.Errorf("%s is %q, want %q", path, journal[len(journal)-1].Name, want)
 		}
 	}
 }
@@ -134,7 +159,7 @@ func TestStatusBeforeAndAfterAcceptance(t *testing.T) {
 	if journal[0].Accepted || !journal[1].Accepted || journal[1].Status != 503 {
 		t.Errorf("before acceptance: %+v\nafter: %+v", journal[0], journal[1])
 	}
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 2, Effects: 1})
+	expectCounts(t, s.Counts(), counts{Requests: 3, Acceptances: 2, Effects: 1})
 }
 
 func TestSystemYAMLCanDefineTheWholeAnswer(t *testing.T) {
@@ -164,7 +189,7 @@ func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
 		t.Errorf("headers of a refusal %v, of a changed answer %v", refused.header, changed.header)
 	}
 	expectReply(t, s.send("k"), 402, `{"error":{"code":"declined"}}`)
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3})
+	expectCounts(t, s.Counts(), counts{Requests: 3})
 }
 
 func TestScriptsChooseByKeyAndRef(t *testing.T) {
@@ -212,7 +237,7 @@ func TestScriptedBodies(t *testing.T) {
 		"Idempotency-Key", "k"))
 	expectReply(t, ownRedirect, 302, `{"error":{"message":"Found"}}`+"\n")
 	expectReply(t, s.send("k"), 200, "")
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 5, Acceptances: 4, Effects: 1})
+	expectCounts(t, s.Counts(), counts{Requests: 5, Acceptances: 4, Effects: 1})
 }
 
 func TestQueriesAreScriptedByNumberAndRef(t *testing.T) {

@@ -21,20 +21,20 @@ type selection struct {
 
 // countForScript counts a call in each selection that it belongs to. The caller holds the mutex.
 func (s *Service) countForScript(call call) {
-	for _, key := range slices.Compact([]string{"", call.key}) {
-		for _, ref := range slices.Compact([]string{"", call.ref}) {
-			s.countsForScript[selection{call.name, key, ref}]++
+	for _, key := range slices.Compact([]string{"", call.Key}) {
+		for _, ref := range slices.Compact([]string{"", call.Ref}) {
+			s.countsForScript[selection{call.Name, key, ref}]++
 		}
 	}
 }
 
 // findEntry returns the first entry of the script that fits a call, or nil. The caller holds the mutex.
 func (s *Service) findEntry(call call) *scenario.ScriptEntry {
-	script := s.script[call.name]
+	script := s.script[call.Name]
 	for i := range script {
 		entry := &script[i]
-		matches := (entry.Key == "" || entry.Key == call.key) && (entry.Ref == "" || entry.Ref == call.ref)
-		if matches && (entry.Request == 0 || entry.Request == s.countsForScript[selection{call.name, entry.Key, entry.Ref}]) {
+		matches := (entry.Key == "" || entry.Key == call.Key) && (entry.Ref == "" || entry.Ref == call.Ref)
+		if matches && (entry.Request == 0 || entry.Request == s.countsForScript[selection{call.Name, entry.Key, entry.Ref}]) {
 			return entry
 		}
 	}

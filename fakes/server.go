@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // maxHeaderBytes bounds a request line and its headers; net/http refuses more with 431.
@@ -23,7 +24,7 @@ type Server struct {
 	service     *Service // nil for peer calls
 	description string   // the service or the programs, for messages
 	gate        *fault.Gate
-	id          fault.WorkerID
+	id          history.WorkerID
 	http        *http.Server
 	incoming    chan *connection // for net/http, which takes them by Accept
 	stopped     chan struct{}    // closed when net/http takes no further connections
@@ -42,7 +43,7 @@ type Server struct {
 // NewServer makes the service's server for one incarnation of a worker. The caller must close the server. NewServer
 // fails if the incarnation has a server already. If the service is closed, the error is ErrClosed.
 func (s *Service) NewServer(worker string, incarnation int) (*Server, error) {
-	id := fault.WorkerID{Worker: worker, Incarnation: incarnation}
+	id := history.WorkerID{Worker: worker, Incarnation: incarnation}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.closed {
@@ -55,7 +56,7 @@ func (s *Service) NewServer(worker string, incarnation int) (*Server, error) {
 	return s.servers[id], nil
 }
 
-func newServer(description string, service *Service, gate *fault.Gate, id fault.WorkerID) *Server {
+func newServer(description string, service *Service, gate *fault.Gate, id history.WorkerID) *Server {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	s := &Server{
 		description: description, service: service, gate: gate, id: id, ctx: ctx, cancel: cancel,

@@ -18,6 +18,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 func TestFiftyCallersAtOnce(t *testing.T) {
@@ -43,7 +44,7 @@ func TestFiftyCallersAtOnce(t *testing.T) {
 			}
 		}
 	})
-	expectCounts(t, s.Counts(), fakes.Counts{
+	expectCounts(t, s.Counts(), counts{
 		Requests: callers * calls, Acceptances: callers * calls, Effects: callers * calls / 2,
 	})
 	perWorker := map[string]int{}
@@ -77,7 +78,7 @@ func TestEachCallOnAConnectionHasItsOwnReply(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 	expectReply(t, send("k3"), 200, `{"id":"push-msg-0003","replayed":false}`)
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 3, Acceptances: 3, Effects: 3})
+	expectCounts(t, s.Counts(), counts{Requests: 3, Acceptances: 3, Effects: 3})
 }
 
 func TestASlowCallerDoesNotDelayOthers(t *testing.T) {
@@ -95,7 +96,7 @@ func TestASlowCallerDoesNotDelayOthers(t *testing.T) {
 	if _, err := io.WriteString(slow, "}"); err != nil {
 		t.Fatal(err)
 	}
-	s.await("two", func(fakes.Record) bool { return s.Counts().Acceptances == 2 })
+	s.await("two", func(journalRecord) bool { return s.Counts().Acceptances == 2 })
 }
 
 func TestSettleWaitsForCallsSentJustBeforeTheEnd(t *testing.T) {
@@ -122,7 +123,7 @@ func TestSettleWaitsForCallsSentJustBeforeTheEnd(t *testing.T) {
 }
 
 func TestSettleFailsWhileACallIsHeld(t *testing.T) {
-	policy := newHoldAt("push.send", fault.Request)
+	policy := newHoldAt("push.send", history.Request)
 	s := newTestService(t, "push", push, "", policy)
 	call := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
 	s.awaitReached(policy.breakpoint)
@@ -156,13 +157,13 @@ func TestClosingAServerLeavesTheServiceOpen(t *testing.T) {
 	if _, err := s.NewServer("a", 3); !errors.Is(err, fakes.ErrClosed) {
 		t.Errorf("a server of a closed service: %v", err)
 	}
-	expectCounts(t, s.Counts(), fakes.Counts{Requests: 1, Acceptances: 1, Effects: 1})
+	expectCounts(t, s.Counts(), counts{Requests: 1, Acceptances: 1, Effects: 1})
 }
 
 func TestCloseLeavesNothingRunning(t *testing.T) {
 	s := newTestService(t, "push", push, "send: [{answer: hang}]", nil)
 	hanging := s.begin("POST", "/send", "{}", "Idempotency-Key", "k")
-	s.awaitOutcome(fakes.OutcomeHung)
+	s.awaitOutcome(history.Hung)
 	idle, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
 	if err != nil {
 		t.Fatal(err)
@@ -219,7 +220,7 @@ func TestTheCallOfAKilledProcessIsRecorded(t *testing.T) {
 	if err := worker.Start(); err != nil {
 		t.Fatal(err)
 	}
-	hung := s.awaitOutcome(fakes.OutcomeHung)
+	hung := s.awaitOutcome(history.Hung)
 	if err := worker.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -1,10 +1,11 @@
 package fakes
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
@@ -27,65 +28,113 @@ func (s *Service) serve(gated gatedCall, r *http.Request) connAction {
 
 // run takes the call along the path in the package comment. An incomplete call is only recorded: it has no event.
 func (c *serviceCall) run() connAction {
-	service, e := c.server.service, c.event()
-	if !c.call.incomplete && !c.askGate(&e) {
-		return c.action
-	}
-	c.number, c.entry = service.record(c.server.id, c.call)
-	if c.call.incomplete {
+	if c.call.isIncomplete() {
+		c.server.recordStray(c.call)
 		return hangUp
 	}
-	reply := c.process()
-	service.updateRecord(c.number, func(record *Record) { record.Reply = string(reply.body) })
+	c.op = c.server.operationOf(c.call)
+	if !c.askGate(history.Request) {
+		return c.action
+	}
+	c.op, c.entry = c.server.service.arrive(c.op, c.call)
+	reply, accepted := c.process()
+	c.note(func(call *history.Call) {
+		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
+		call.Reply, call.Violation = string(reply.body), c.call.Violation
+	})
 	c.decision.ReportApplied()
-	e.Phase, e.RequestNth, e.Raw = fault.Reply, e.Nth, reply.raw()
-	if !c.askGate(&e) {
+	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}
+	if !c.askGate(history.Reply) {
 		return c.action
 	}
 	return c.sendReply(reply)
 }
 
-// event returns the event of the call. A call that system.yaml does not list has no name, so no scenario can hold it.
-func (c *serviceCall) event() fault.Event {
-	e := c.requestEvent(fault.Call, c.call.method, c.call.path)
-	e.Access = fault.Changes
-	if c.call.method == http.MethodGet || c.call.method == http.MethodHead {
-		e.Access = fault.Reads
+// operationOf describes a call for the history. A call that system.yaml does not list has no name, so no scenario can
+// hold it.
+func (s *Server) operationOf(call call) history.Operation {
+	op := history.Operation{
+		WorkerID: s.id, Kind: history.ServiceCall, To: s.service.name, Server: s.service.displayName,
+		Command: history.Command{Verb: call.method, Object: call.path}, Access: history.Changes,
 	}
-	if c.call.name != "" {
-		e.Names = []string{scenario.CallName(c.server.service.name, c.call.name)}
+	if call.Name != "" {
+		op.Names = []string{scenario.CallName(s.service.name, call.Name)}
+	}
+	switch {
+	case call.mail && call.method == "DATA":
+		op.Story = "sends a mail to " + call.path
+	case call.mail:
+		op.Access = history.Configures
+	case call.method == http.MethodGet || call.method == http.MethodHead:
+		op.Access = history.Reads
 	}
 	var details []string
-	if c.call.key != "" {
-		details = append(details, "key="+c.call.key)
+	if call.Key != "" {
+		details = append(details, "key="+call.Key)
 	}
-	if c.call.ref != "" {
-		details = append(details, "ref="+c.call.ref)
+	if call.Ref != "" {
+		details = append(details, "ref="+call.Ref)
 	}
-	e.Detail, e.Raw = strings.Join(details, " "), c.call.raw
-	return e
+	op.Request = history.Message{Detail: strings.Join(details, " "), Raw: call.raw}
+	return op
+}
+
+// arrive puts a call into the journal. It returns the operation as it is recorded, and the entry of the script that
+// matches the call, or nil. One lock covers both, so that the journal and the script count calls in the same order.
+func (s *Service) arrive(op history.Operation, call call) (history.Operation, *scenario.ScriptEntry) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.arrivals++
+	s.arrivalsByKind[call.Kind]++
+	op.Call = new(call.Call)
+	op.Call.Number, op.Call.Nth = s.arrivals, s.arrivalsByKind[call.Kind]
+	if len(call.definition.Says) == 2 {
+		op.Call.Does, op.Call.Done = call.definition.Says[0], call.definition.Says[1]
+	}
+	op = *s.gate.Put(op)
+	s.countForScript(call)
+	entry := s.findEntry(call)
+	if entry == nil || call.Violation != "" {
+		return op, nil
+	}
+	s.used[entry] = true
+	return op, entry
+}
+
+// recordStray puts a call into the journal that has no events.
+func (s *Server) recordStray(call call) { s.service.arrive(s.operationOf(call), call) }
+
+// recordRefusal records that net/http could not read what the worker sent, and is about to reply with this status
+// line. Incomplete headers are not a violation: the worker may have been killed while it was writing.
+func (s *Server) recordRefusal(line string, incomplete bool) {
+	stray := newCall("", "")
+	stray.Outcome = history.Incomplete
+	if !incomplete {
+		stray.Outcome, stray.Violation = history.Replied, "the request is not valid HTTP/1.1; replied: "+line
+		_, _ = fmt.Sscanf(line, "%s %d", new(string), &stray.Status) // net/http writes a valid line
+	}
+	s.recordStray(stray)
 }
 
 // process does the service's work between the two events: it accepts or refuses the call, and makes the reply.
-func (c *serviceCall) process() reply {
-	if c.call.violation != "" {
-		return refusal(c.call.status, c.call.violation)
+func (c *serviceCall) process() (reply, acceptance) {
+	service, accepted := c.server.service, acceptance{}
+	if c.call.Violation != "" {
+		return refusal(c.call.rejection, c.call.Violation), accepted
 	}
-	service := c.server.service
-	var accepted acceptance
-	if c.call.kind == RequestRecord && (c.entry == nil || c.entry.Accept == nil || *c.entry.Accept) {
+	if c.call.Kind == history.RequestCall && (c.entry == nil || c.entry.Accept == nil || *c.entry.Accept) {
 		var refusalStatus int
-		if accepted, refusalStatus = service.accept(c.number, c.call); refusalStatus != 0 {
-			return refusal(refusalStatus, "the key "+c.call.key+" was used before, for another request")
+		if accepted, refusalStatus = service.accept(c.op.ID, c.call); refusalStatus != 0 {
+			return refusal(refusalStatus, "the key "+c.call.Key+" was used before, for another request"), accepted
 		}
 	}
 	reply := service.makeReply(c.call, c.entry, accepted)
 	if reply.noReply != "" || !c.call.grpc && !scenario.Status(reply.status).IsGRPC() {
-		return reply
+		return reply, accepted
 	}
 	if err := reply.pack(&c.call); err != nil {
-		service.updateRecord(c.number, func(record *Record) { record.Violation = err.Error() })
-		return refusal(http.StatusInternalServerError, err.Error())
+		c.call.Violation = err.Error()
+		return refusal(http.StatusInternalServerError, err.Error()), accepted
 	}
-	return reply
+	return reply, accepted
 }

@@ -8,15 +8,16 @@ import (
 	"testing"
 
 	"lostreply/fakes"
+	"lostreply/harness/history"
 )
 
 func TestAnInvalidCallIsRefusedAndRecorded(t *testing.T) {
-	const request, stray = fakes.RequestRecord, fakes.StrayRecord
+	const request, stray = history.RequestCall, history.StrayCall
 	key := []string{"Idempotency-Key", "k"}
 	for _, wrong := range []struct {
 		name, defined, method, path, body string
 		headers                           []string
-		kind                              fakes.RecordKind
+		kind                              history.CallKind
 		status                            int
 		problem                           string
 	}{
@@ -106,7 +107,7 @@ func TestBytesThatAreNotHTTPAreAViolation(t *testing.T) {
 			s.raw(wrong.text)
 			s.settle()
 			record := s.onlyRecord()
-			if record.Kind != fakes.StrayRecord || record.Status != wrong.status ||
+			if record.Kind != history.StrayCall || record.Status != wrong.status ||
 				!strings.HasPrefix(record.Violation, "the request is not valid HTTP/1.1") {
 				t.Errorf("record %+v", record)
 			}
@@ -122,7 +123,7 @@ func TestIncompleteCallIsNotARequest(t *testing.T) {
 	}
 	s.settle()
 	record := s.onlyRecord()
-	if record.Kind != fakes.StrayRecord || record.Outcome != fakes.OutcomeIncomplete ||
+	if record.Kind != history.StrayCall || record.Outcome != history.Incomplete ||
 		record.Accepted || record.Violation != "" {
 		t.Errorf("record %+v", record)
 	}
@@ -130,10 +131,10 @@ func TestIncompleteCallIsNotARequest(t *testing.T) {
 	s.raw(head)
 	s.raw("")
 	s.settle()
-	expectCounts(t, s.Counts(), fakes.Counts{Strays: 2})
+	expectCounts(t, s.Counts(), counts{Strays: 2})
 	// Once complete, the same call counts as a request.
 	if got := s.raw(head + "Connection: close\r\nContent-Length: 5\r\n\r\n12345"); got == "" {
 		t.Error("no reply")
 	}
-	expectCounts(t, s.Counts(), fakes.Counts{Strays: 2, Requests: 1, Acceptances: 1, Effects: 1})
+	expectCounts(t, s.Counts(), counts{Strays: 2, Requests: 1, Acceptances: 1, Effects: 1})
 }

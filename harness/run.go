@@ -10,7 +10,6 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -48,11 +47,12 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	} else {
 		executeWithSidecars(ctx, fx, &r, hooks)
-		r.Workers = describeWorkers(fx, s, shared.SavesResults())
+		r.History.Workers = describeWorkers(fx, s, shared.SavesResults())
 		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(fmt.Errorf("tear down: %w", err), s.At))
 		}
-		r.History, r.Calls = fault.FormatRaw(fx.History()), fx.StoryCalls()
+		recorded := fx.History()
+		r.History.Operations, r.History.Effects = recorded.Operations, recorded.Effects
 		r.Conceal(fx.Secrets().Conceal)
 	}
 	r.Duration = clock.Since(started)
@@ -135,8 +135,9 @@ func addGeneralProblems(fx *run.Fixture, r *report.Result) {
 		return
 	}
 	for _, why := range fx.WhyInconclusive() {
-		r.Entries = append(r.Entries,
-			report.Entry{Kind: report.Inconclusive, Text: why.Reason, At: fileAndLine(cmp.Or(why.At, start))})
+		r.Entries = append(r.Entries, report.Entry{
+			Kind: report.Inconclusive, Text: why.Reason, At: fileAndLine(cmp.Or(why.At, start)), WorkerEnded: why.WorkerEnded,
+		})
 	}
 }
 
@@ -158,7 +159,7 @@ var waitingSteps = map[string]bool{"await": true, "breakpoint": true, "wait": tr
 // runSteps runs steps in order. It stops at the first one that returns an error, and returns false then.
 func runSteps(ctx context.Context, fx *run.Fixture, steps []scenario.Step, r *report.Result) bool {
 	for _, s := range steps {
-		r.Steps = append(r.Steps, describeStep(fx, s, r))
+		r.History.Steps = append(r.History.Steps, describeStep(fx, s, r))
 		entries, err := step.Do(ctx, fx, s)
 		for i := range entries {
 			entries[i].After = fx.Recorded()
@@ -205,7 +206,7 @@ func isInconclusive(r *report.Result) bool {
 func inconclusiveEntry(err error, position yaml.Position, causes ...string) report.Entry {
 	entry := report.Entry{Kind: report.Inconclusive, At: fileAndLine(position), Text: err.Error(), Context: causes}
 	if inconclusive, ok := errors.AsType[run.Inconclusive](err); ok {
-		entry.Context = append(causes, inconclusive.Hints...)
+		entry.Context, entry.WorkerEnded = append(causes, inconclusive.Hints...), inconclusive.WorkerEnded
 	}
 	if first, rest, found := strings.Cut(entry.Text, "\n"); found {
 		entry.Text = first

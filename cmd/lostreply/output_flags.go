@@ -146,7 +146,7 @@ func (r *reports) closeFiles() error {
 	return errors.Join(errs...)
 }
 
-// saveResult writes a result as JSON, and its history as JSONL.
+// saveResult writes a result, with its history, as JSON.
 func saveResult(folder string, r report.Result) error {
 	name := filepath.Join(folder, r.System, report.FileName(r.Scenario))
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
@@ -156,13 +156,5 @@ func saveResult(folder string, r report.Result) error {
 	if err != nil {
 		return fmt.Errorf("save the result of %s: %w", r.Scenario, err)
 	}
-	var history strings.Builder
-	encoder := json.NewEncoder(&history)
-	for _, e := range r.History {
-		if err := encoder.Encode(e); err != nil {
-			return fmt.Errorf("save the history of %s: %w", r.Scenario, err)
-		}
-	}
-	err = os.WriteFile(name+".json", append(data, '\n'), 0o644)
-	return errors.Join(err, os.WriteFile(name+".history.jsonl", []byte(history.String()), 0o644))
+	return os.WriteFile(name+".json", append(data, '\n'), 0o644)
 }

@@ -107,7 +107,7 @@ func (r *repeats) consistencyEntries(first report.Result) []report.Entry {
 		entries = append(entries, report.Entry{Kind: report.Note, Text: "in another run: " + other})
 	}
 	return append(entries,
-		report.Entry{Kind: report.Check, Line: line, At: first.File, After: len(first.History)})
+		report.Entry{Kind: report.Check, Line: line, At: first.File, After: len(first.History.Events())})
 }
 
 // maxOtherValues is how many notes about other values are shown.

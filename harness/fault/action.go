@@ -29,12 +29,20 @@ type Action struct {
 	Name string
 	// Do calls one method of its target.
 	Do func(Target)
-	// Times is how many events in a row get the action: see repeat.go. Both 0 and 1 mean only the held event.
+	// Times is how many events in a row get the action. Both 0 and 1 mean only the held event.
 	Times int
 }
 
 // Release is the action that lets the event go on.
 func Release() Action { return Action{Name: "release", Do: Target.Release} }
+
+// fault is the history.Operation.Fault of an event that gets the action.
+func (a Action) fault() string {
+	if a.Name == Release().Name {
+		return ""
+	}
+	return a.Name
+}
 
 // Decision tells a protocol what to do with an event. The protocol calls ApplyTo, and then one of the Report methods.
 // If the event was held, the step waits for that report, so its fault has happened before the next step starts. If not,

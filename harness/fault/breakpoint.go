@@ -1,10 +1,56 @@
 package fault
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
+
+	"lostreply/harness/history"
 )
+
+// Address says which event a breakpoint waits for, such as the reply to the second "stripe.pay" of worker a.
+type Address struct {
+	history.WorkerID
+	Event string // one of the operation's names
+	Nth   int
+	Phase history.Phase
+	// Empty selects an empty write (see history.Message). These have no numbers, so Nth is 0, and the first one is held.
+	Empty bool
+}
+
+// String writes an address as it appears in output: "a.1 stripe.pay#2 reply".
+func (a Address) String() string {
+	switch {
+	case a.Nth > 0:
+		return fmt.Sprintf("%s %s#%d %s", a.WorkerID, a.Event, a.Nth, a.Phase)
+	case a.Empty:
+		return fmt.Sprintf("%s %s %s (empty: it matched no row)", a.WorkerID, a.Event, a.Phase)
+	}
+	return fmt.Sprintf("%s %s %s (idle: not counted)", a.WorkerID, a.Event, a.Phase)
+}
+
+// next is the address of the next event of the same name.
+func (a Address) next() Address {
+	if !a.Empty { // empty writes have no number, so they all share one address
+		a.Nth++
+	}
+	return a
+}
+
+// AddressesOf returns an event's addresses, one for each of its names.
+func AddressesOf(e history.Event) []Address {
+	addresses := make([]Address, len(e.Names))
+	for i, name := range e.Names {
+		addresses[i] = Address{WorkerID: e.WorkerID, Event: name, Nth: e.Nth(name), Phase: e.Phase, Empty: e.EmptyWrite}
+	}
+	return addresses
+}
+
+// isAddressable reports whether a `breakpoint` step can select an event: by its number, or as an empty write.
+func isAddressable(e history.Event) bool { return !e.Idle || e.EmptyWrite }
 
 // Breakpoint holds one event until an Action is applied to it.
 type Breakpoint struct {
@@ -14,8 +60,9 @@ type Breakpoint struct {
 	done     chan struct{}
 	once     sync.Once // guards failure, and the closing of done
 	failure  error
-	event    Event
-	address  Address // which of the event's addresses has matched
+	event    history.Event      // as it arrived
+	outcome  *history.Operation // as it is recorded once it is resolved
+	address  Address            // which of the event's addresses has matched
 	decision Decision
 	// recordOnResolve adds the event to the history when it is resolved, not when it arrives. A Scheduler sets it, so
 	// that the history has the order that the scenario chose.
@@ -37,7 +84,7 @@ func (b *Breakpoint) Reached() <-chan struct{} { return b.reached }
 func (b *Breakpoint) Missed() <-chan struct{} { return b.missed }
 
 // Event is the event that was held. It is valid once Reached is closed.
-func (b *Breakpoint) Event() Event { return b.event }
+func (b *Breakpoint) Event() history.Event { return b.event }
 
 // Errors of Gate.Resolve.
 var (
@@ -67,20 +114,20 @@ var ErrTooLate = errors.New("nothing was left to act on")
 
 // BreakpointSet is the Policy of a scenario's `breakpoint` steps. Each breakpoint holds the event at its address.
 type BreakpointSet struct {
-	byAddress map[Address]*Breakpoint // those that are not reached yet
-	races     map[WorkerID]race       // the race that a worker is in, until somebody wins it
-	swaps     swaps                   // see race.go
+	byAddress map[Address]*Breakpoint   // those that are not reached yet
+	races     map[history.WorkerID]race // the race that a worker is in, until somebody wins it
+	swaps     swaps                     // see race
 }
 
 // NewBreakpointSet makes a policy without breakpoints.
 func NewBreakpointSet() *BreakpointSet {
-	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[WorkerID]race{}, swaps: swaps{}}
+	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[history.WorkerID]race{}}
 }
 
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
 // has a breakpoint already.
 //
-// With rivals, the breakpoint is a race (see race.go). For `worker: [a, b]`, address is a's event, and rivals has b's.
+// With rivals, the breakpoint is a race (see race). For `worker: [a, b]`, address is a's event, and rivals has b's.
 func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, error) {
 	if b.byAddress[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
@@ -89,7 +136,7 @@ func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, er
 	if len(rivals) > 0 {
 		all := append(race{address}, rivals...)
 		for _, each := range all {
-			b.races[each.WorkerID()] = all
+			b.races[each.WorkerID] = all
 		}
 	}
 	return b.byAddress[address], nil
@@ -97,19 +144,20 @@ func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, er
 
 // Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds
 // the event, and the other breakpoints have missed it.
-func (b *BreakpointSet) Decide(e Event) *Breakpoint {
-	if !e.isAddressable() || len(b.byAddress) == 0 {
+func (b *BreakpointSet) Decide(e history.Event) *Breakpoint {
+	if !isAddressable(e) || len(b.byAddress) == 0 {
 		return nil
 	}
-	if race := b.races[e.WorkerID()]; race != nil {
+	if race := b.races[e.WorkerID]; race != nil {
 		if !race.isWonBy(e) {
 			return nil // the race is this worker's first breakpoint: scenario.Plan refuses any before it
 		}
-		b.endRace(race, e.WorkerID())
+		b.endRace(race, e.WorkerID)
 	}
 	var first *Breakpoint
-	for _, address := range e.Addresses() {
-		key := b.swaps.applyToAddress(address) // the winner of a race gets the breakpoints of the worker listed first
+	for _, address := range AddressesOf(e) {
+		key := address
+		key.WorkerID = b.swaps.of(e.WorkerID) // the winner of a race gets the breakpoints of the worker listed first
 		breakpoint := b.byAddress[key]
 		if breakpoint == nil {
 			continue
@@ -122,4 +170,52 @@ func (b *BreakpointSet) Decide(e Event) *Breakpoint {
 		}
 	}
 	return first
+}
+
+// race is a breakpoint for several identical workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for
+// each worker, in the order of the step. The worker that reaches its address first wins, and is held.
+//
+// The author of a scenario can't know who will win, but wants to write "kill the winner". So in later steps, `a` means
+// the winner. If b wins, the two workers swap names. Protocols know nothing of this: they always report the name that a
+// worker had at its start.
+//
+// Workers don't wait for the scenario, so b may win while an earlier step is still running. The swap therefore has two
+// stages, so the BreakpointSet and the Gate each keep their own swaps:
+//
+//  1. b wins. From now on, the BreakpointSet applies a's breakpoints to b's events, and the other way round. This can't
+//     wait, because the loser may reach its next breakpoint at any time. Steps still see the old names.
+//  2. The scenario gets to the `breakpoint` step, which calls Gate.SwapNames. From now on, steps see the new names.
+type race []Address
+
+func (r race) isWonBy(e history.Event) bool {
+	return slices.ContainsFunc(AddressesOf(e), func(own Address) bool { return slices.Contains(r, own) })
+}
+
+func (b *BreakpointSet) endRace(r race, winner history.WorkerID) {
+	for _, each := range r {
+		delete(b.races, each.WorkerID)
+	}
+	b.swaps = b.swaps.with(winner, r[0].WorkerID)
+}
+
+// swaps maps the name that a worker had at its start to its name after a race. It is never changed in place, so it can
+// be read without a lock.
+type swaps map[history.WorkerID]history.WorkerID
+
+func (s swaps) with(a, b history.WorkerID) swaps {
+	more := swaps{}
+	maps.Copy(more, s)
+	more[a], more[b] = b, a
+	return more
+}
+
+func (s swaps) of(id history.WorkerID) history.WorkerID { return cmp.Or(s[id], id) }
+
+func (s swaps) apply(e history.Event) history.Event {
+	if id := s.of(e.WorkerID); id != e.WorkerID {
+		op := *e.Operation
+		op.WorkerID = id
+		return op.At(e.Phase)
+	}
+	return e
 }

@@ -1,3 +1,20 @@
+// Package fault is the centre of a run. It numbers and records the events of all workers, holds an event at a
+// breakpoint, and passes the fault that a step has chosen to the code that can inject it. It touches no socket and no
+// process.
+//
+// Two kinds of callers meet at the Gate:
+//
+//   - Protocols: the code in a proxy or a fake that reads a worker's connection. They report events, and inject faults.
+//   - Steps of a scenario, through package run. They wait for held events, and choose faults.
+//
+// A held event goes through these calls:
+//
+//  1. A protocol calls Gate.Arrive. The event has a Breakpoint, so Arrive blocks.
+//  2. The `breakpoint` step sees Breakpoint.Reached. The next step, such as `sever`, passes an Action to Gate.Resolve.
+//  3. Arrive returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
+//  4. That closes Breakpoint.Done, and the scenario goes on.
+//
+// Read this file first, then action.go and breakpoint.go. scheduler.go is only for the step `schedule`.
 package fault
 
 import (
@@ -5,6 +22,8 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+
+	"lostreply/harness/history"
 )
 
 // Policy chooses the events that are held. There are two: BreakpointSet for `breakpoint` steps, and Scheduler for
@@ -12,40 +31,40 @@ import (
 type Policy interface {
 	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
 	// for one event after the other, in the order of their arrival, under its lock. So it must not block.
-	Decide(e Event) *Breakpoint
+	Decide(e history.Event) *Breakpoint
 }
 
-// Gate puts the events of a run in one order, and keeps held events waiting.
+// Gate puts the events of a run in one order, records them, and keeps held events waiting.
 type Gate struct {
 	mutex    sync.Mutex
 	policy   Policy
-	history  history
-	swaps    swaps // see race.go
+	record   history.Record
+	swaps    swaps // see race
 	counters counters
-	dead     map[WorkerID]bool
+	dead     map[history.WorkerID]bool
 	holding  []*Breakpoint // those that hold an event now, the oldest first
-	changed  chan struct{} // see Changed; nil while nobody waits for it
 	watches  []watch
-	repeats  map[Address]repeat // see repeat.go; the key is the next event that gets the action
+	repeats  map[Address]repeat // the key is the next event that gets the action
 	closed   bool
 }
 
 // New makes a gate that asks policy about each event.
 func New(policy Policy) *Gate {
-	return &Gate{
-		policy: policy, swaps: swaps{}, counters: counters{}, dead: map[WorkerID]bool{}, repeats: map[Address]repeat{},
-	}
+	return &Gate{policy: policy, counters: counters{}, dead: map[history.WorkerID]bool{}, repeats: map[Address]repeat{}}
 }
 
-// Arrive numbers an event, records it, waits while it is held, and returns what to do with it. The event that it
-// returns has its numbers in Nth.
+// Arrive reports that an operation has reached a phase. It numbers that event, records it, waits while it is held, and
+// returns what to do with it. It also returns the operation as it is recorded. To report the reply, pass a copy of that
+// with its Reply filled in: so a request and its reply are one operation.
 //
 // If ctx ends first, Arrive returns a Decision with Abandoned set, and the context's cause. No fault can be applied to
 // the event any more.
-func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
-	e, breakpoint, decision := g.Admit(e)
+func (g *Gate) Arrive(
+	ctx context.Context, op history.Operation, phase history.Phase,
+) (*history.Operation, Decision, error) {
+	recorded, breakpoint, decision := g.Admit(op, phase)
 	if breakpoint == nil {
-		return e, decision, nil
+		return recorded, decision, nil
 	}
 	return g.Await(ctx, breakpoint)
 }
@@ -55,44 +74,43 @@ func (g *Gate) Arrive(ctx context.Context, e Event) (Event, Decision, error) {
 //
 // If the event is held, Admit returns its breakpoint. The caller must then call Await, or Breakpoint.GiveUp if the
 // connection has broken. If the event is not held, the breakpoint is nil, and the Decision says what to do.
-func (g *Gate) Admit(e Event) (Event, *Breakpoint, Decision) {
-	if e.Incarnation == 0 { // a sidecar is not under test, so its events are neither recorded nor held
-		return e, nil, Decision{}
+func (g *Gate) Admit(op history.Operation, phase history.Phase) (*history.Operation, *Breakpoint, Decision) {
+	if op.Incarnation == 0 { // a sidecar is not under test, so it has no events
+		return &op, nil, Decision{}
 	}
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if e.Kind != Exit && (g.closed || g.dead[e.WorkerID()]) {
-		return e, nil, Decision{Abandoned: true}
+	if op.Kind != history.Exit && (g.closed || g.dead[op.WorkerID]) {
+		return &op, nil, Decision{Abandoned: true}
 	}
-	if e.Phase == Request {
-		e.Nth = g.counters.numberRequest(e)
-	} else {
-		e.Nth = g.counters.numberReply(e)
-	}
+	e := op.At(phase)
+	e.Numbers = g.counters.number(e)
 	var breakpoint *Breakpoint
 	if !g.closed {
 		breakpoint = g.policy.Decide(e)
 	}
-	if breakpoint == nil || !breakpoint.recordOnResolve {
-		g.record(&e)
-	}
 	if breakpoint == nil {
-		return e, nil, Decision{action: g.repeatedAction(e)}
+		action := g.repeatedAction(e)
+		op.Fault = action.fault()
+		return g.addEvent(op, phase).Operation, nil, Decision{action: action}
+	}
+	if !breakpoint.recordOnResolve {
+		e = g.addEvent(op, phase)
 	}
 	breakpoint.event = e
 	g.holding = append(g.holding, breakpoint)
 	close(breakpoint.reached)
-	return e, breakpoint, Decision{}
+	return e.Operation, breakpoint, Decision{}
 }
 
 // Await is the second half of Arrive: it waits until the breakpoint is resolved.
-func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (Event, Decision, error) {
+func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (*history.Operation, Decision, error) {
 	select {
 	case <-breakpoint.resolved:
-		return breakpoint.event, breakpoint.decision, nil
+		return breakpoint.outcome, breakpoint.decision, nil
 	case <-ctx.Done():
 		breakpoint.GiveUp(context.Cause(ctx))
-		return breakpoint.event, Decision{Abandoned: true}, context.Cause(ctx)
+		return breakpoint.event.Operation, Decision{Abandoned: true}, context.Cause(ctx)
 	}
 }
 
@@ -104,7 +122,7 @@ func (g *Gate) Resolve(breakpoint *Breakpoint, action Action) error {
 	if !slices.Contains(g.holding, breakpoint) {
 		select {
 		case <-breakpoint.reached:
-			return fmt.Errorf("%w: %s", ErrResolved, g.swaps.apply(breakpoint.event))
+			return fmt.Errorf("%w: %s", ErrResolved, g.swaps.apply(breakpoint.event).Detailed())
 		default:
 			return ErrNotReached
 		}
@@ -118,8 +136,11 @@ func (g *Gate) Resolve(breakpoint *Breakpoint, action Action) error {
 
 func (g *Gate) resolve(breakpoint *Breakpoint, decision Decision) {
 	g.holding = slices.DeleteFunc(g.holding, func(each *Breakpoint) bool { return each == breakpoint })
-	if breakpoint.recordOnResolve {
-		g.record(&breakpoint.event)
+	op := *breakpoint.event.Operation
+	if op.Fault = decision.action.fault(); breakpoint.recordOnResolve {
+		breakpoint.outcome = g.addEvent(op, breakpoint.event.Phase).Operation
+	} else {
+		breakpoint.outcome = g.record.Put(op)
 	}
 	breakpoint.decision = decision
 	breakpoint.decision.breakpoint = breakpoint
@@ -128,24 +149,24 @@ func (g *Gate) resolve(breakpoint *Breakpoint, decision Decision) {
 
 // MarkDead abandons every event of a worker: those held now, and those still to come. So no request
 // of the worker gets through after the worker is killed. Its exit is still recorded.
-func (g *Gate) MarkDead(worker WorkerID) {
+func (g *Gate) MarkDead(worker history.WorkerID) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	g.dead[worker] = true
 	for _, breakpoint := range g.heldEventsOf(worker) {
-		g.resolve(breakpoint, Decision{Abandoned: true})
+		g.resolve(breakpoint, Decision{Abandoned: true, action: Action{Name: "kill"}})
 	}
 }
 
 // IsHolding reports whether the gate is holding a request or a reply of a worker.
-func (g *Gate) IsHolding(worker WorkerID) bool {
+func (g *Gate) IsHolding(worker history.WorkerID) bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	return len(g.heldEventsOf(worker)) > 0
 }
 
 // ReleaseAll releases the held requests and replies of a worker, and returns their breakpoints.
-func (g *Gate) ReleaseAll(worker WorkerID) []*Breakpoint {
+func (g *Gate) ReleaseAll(worker history.WorkerID) []*Breakpoint {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	held := g.heldEventsOf(worker)
@@ -156,10 +177,10 @@ func (g *Gate) ReleaseAll(worker WorkerID) []*Breakpoint {
 }
 
 // heldEventsOf leaves out a held exit, which must stay held although its worker is dead.
-func (g *Gate) heldEventsOf(worker WorkerID) []*Breakpoint {
+func (g *Gate) heldEventsOf(worker history.WorkerID) []*Breakpoint {
 	var held []*Breakpoint
 	for _, breakpoint := range g.holding {
-		if breakpoint.event.WorkerID() == worker && breakpoint.event.Kind != Exit {
+		if breakpoint.event.WorkerID == worker && breakpoint.event.Kind != history.Exit {
 			held = append(held, breakpoint)
 		}
 	}
@@ -174,5 +195,194 @@ func (g *Gate) Close() {
 	g.closed = true
 	for _, breakpoint := range slices.Clone(g.holding) {
 		g.resolve(breakpoint, Decision{Abandoned: true})
+	}
+}
+
+// History returns the operations and effects so far. However many there are, it does not keep the workers waiting.
+func (g *Gate) History() history.History {
+	g.mutex.Lock()
+	snapshot, swaps := g.record.Snapshot(), g.swaps
+	g.mutex.Unlock()
+	if len(swaps) == 0 {
+		return snapshot.History()
+	}
+	return snapshot.History().Edit(func(op *history.Operation) { op.WorkerID = swaps.of(op.WorkerID) })
+}
+
+// Recorded returns the number of events so far.
+func (g *Gate) Recorded() int {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	return g.record.Events()
+}
+
+// Put records news about an operation that are no event, such as what a fake did with a call. Like Arrive, it returns
+// the operation as it is recorded.
+func (g *Gate) Put(op history.Operation) *history.Operation {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	return g.record.Put(op)
+}
+
+// AddEffects records effects.
+func (g *Gate) AddEffects(effects ...history.Effect) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	g.record.AddEffects(effects...)
+}
+
+// addEvent records an event, and ends the watches that it matches.
+func (g *Gate) addEvent(op history.Operation, phase history.Phase) history.Event {
+	e := g.record.AddEvent(op, phase)
+	g.watches = slices.DeleteFunc(g.watches, func(w watch) bool {
+		matches := w.match(g.swaps.apply(e))
+		if matches {
+			close(w.matched)
+		}
+		return matches
+	})
+	return e
+}
+
+// watch waits for an event.
+type watch struct {
+	match   func(history.Event) bool
+	matched chan struct{}
+}
+
+// Watch returns a channel that is closed when the next matching event is recorded. That happens before the protocol
+// forwards the request or reply. The gate calls match under its lock, so match must not block.
+func (g *Gate) Watch(match func(history.Event) bool) <-chan struct{} {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	matched := make(chan struct{})
+	g.watches = append(g.watches, watch{match: match, matched: matched})
+	return matched
+}
+
+// SwapNames gives the winner of a race the name that the step lists first, and the other way round. From now on,
+// History, Watch and PendingRepeat show the new names, also for earlier events. Methods that take a worker's name, such
+// as MarkDead, still want the name that it had at its start.
+func (g *Gate) SwapNames(winner, listedFirst history.WorkerID) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	g.swaps = g.swaps.with(winner, listedFirst)
+}
+
+// WithCurrentName applies SwapNames to an event that did not come from History, such as Breakpoint.Event.
+func (g *Gate) WithCurrentName(e history.Event) history.Event {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	return g.swaps.apply(e)
+}
+
+// repeat is what remains of a step such as `sever: {worker: a, times: 3}` after the held event. The worker's next two
+// events with the same name and phase get the same action, without being held.
+type repeat struct {
+	action Action
+	origin *Breakpoint // where the action was applied first
+	left   int         // how many events are still to get the action
+}
+
+// PendingRepeat reports whether the action at a breakpoint has hit fewer events than its Times. If so, next is the
+// event that it still waits for. A scenario that ends like this is inconclusive.
+func (g *Gate) PendingRepeat(breakpoint *Breakpoint) (next Address, pending bool) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	for next, again := range g.repeats {
+		if again.origin == breakpoint {
+			next.WorkerID = g.swaps.of(next.WorkerID)
+			return next, true
+		}
+	}
+	return Address{}, false
+}
+
+// repeatedAction returns the repeated action that an event gets. If there is none, it returns the zero Action, which
+// ApplyTo treats as Release.
+func (g *Gate) repeatedAction(e history.Event) Action {
+	if !isAddressable(e) || len(g.repeats) == 0 {
+		return Action{}
+	}
+	for _, address := range AddressesOf(e) {
+		if again, found := g.repeats[address]; found {
+			delete(g.repeats, address)
+			if again.left--; again.left > 0 {
+				g.repeats[address.next()] = again
+			}
+			return again.action
+		}
+	}
+	return Action{}
+}
+
+// counters number the events of each worker, for each name and phase, from 1. A restart resets them.
+//
+// A scenario must hold the same event in every run, but a worker may poll 3 or 300 times before it finds a job. So idle
+// queries must not count. At a request, we can't know yet whether the query will be idle. So each request takes the
+// next number, and an idle reply gives it back:
+//
+//	1st poll   request #1   reply without rows: no number
+//	2nd poll   request #1   reply #1, with a row
+//	3rd poll   request #2   …
+//
+// So a breakpoint at reply #1 holds the poll that finds the job. A breakpoint at request #1 holds the 1st poll.
+//
+// A reply can't just copy the number of its request, because polls on two connections may overlap. The first reply
+// with a row must be #1, even if its request was #2. So replies have a separate counter:
+//
+//	poll A     request #1
+//	poll B     request #2
+//	poll A                  reply without rows: no number
+//	poll B                  reply #1, with a row
+//
+// Calls and COMMITs are not polls, so their reply simply has the number of its request.
+type counters map[counterKey]int
+
+type counterKey struct {
+	history.WorkerID
+	name  string
+	phase history.Phase
+}
+
+// number returns the numbers of an event, one for each of its names.
+func (c counters) number(e history.Event) (numbers []int) {
+	if e.Idle {
+		if e.Phase == history.Reply {
+			c.add(e.Operation, history.Request, -1) // its request no longer counts
+		}
+		return nil
+	}
+	for _, name := range e.Names {
+		isPoll := e.Kind != history.ServiceCall && e.Kind != history.PeerCall && name != history.CommitName
+		if e.Phase == history.Reply && !isPoll {
+			numbers = append(numbers, e.At(history.Request).Nth(name))
+			continue
+		}
+		key := counterKey{e.WorkerID, name, e.Phase}
+		c[key]++
+		numbers = append(numbers, c[key])
+	}
+	return numbers
+}
+
+// add changes the counter of each name under which an operation's request was counted.
+func (c counters) add(op *history.Operation, phase history.Phase, change int) {
+	for _, name := range op.Names[:len(op.Request.Numbers)] {
+		c[counterKey{op.WorkerID, name, phase}] += change
+	}
+}
+
+// CountMissingReplies counts the replies to queries as if they had come. A protocol calls it when no reply event will
+// follow a request: the connection broke, or a fault dropped the request. Such a request never gives its number back,
+// so without this call, all later replies would be one number behind their requests. Call it before the worker can
+// retry. It skips nil, which stands for a message that is no operation.
+func (g *Gate) CountMissingReplies(requests ...*history.Operation) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	for _, op := range requests {
+		if op != nil {
+			g.counters.add(op, history.Reply, +1)
+		}
 	}
 }

@@ -3,16 +3,20 @@ package fault_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // commit is the request of a COMMIT of worker a.
-var commit = fault.Event{
-	Worker: "a", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Names: []string{fault.CommitName},
-}
+var commit = history.Operation{WorkerID: first("a"), Kind: history.Query, Names: []string{history.CommitName}}
+
+// first is the first incarnation of a worker.
+func first(worker string) history.WorkerID { return history.WorkerID{Worker: worker, Incarnation: 1} }
 
 // gateWithBreakpoint makes a gate that holds the first event of an address.
 func gateWithBreakpoint(t *testing.T, address fault.Address) (*fault.Gate, *fault.Breakpoint) {
@@ -35,11 +39,11 @@ type arrival struct {
 func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Breakpoint, <-chan arrival) {
 	t.Helper()
 	g, breakpoint := gateWithBreakpoint(t, fault.Address{
-		Worker: "a", Incarnation: 1, Event: fault.CommitName, Nth: 1, Phase: fault.Request,
+		WorkerID: first("a"), Event: history.CommitName, Nth: 1, Phase: history.Request,
 	})
 	arrivals := make(chan arrival, 1)
 	go func() {
-		_, decision, err := g.Arrive(ctx, commit)
+		_, decision, err := g.Arrive(ctx, commit, history.Request)
 		arrivals <- arrival{decision, err}
 	}()
 	<-breakpoint.Reached()
@@ -108,9 +112,9 @@ func TestAFaultIsLostIfTheConnectionHasEnded(t *testing.T) {
 // A protocol that loses the connection between Admit and Await never calls Await. A step must not wait for the fault.
 func TestAFaultIsLostIfTheProtocolDoesNotAwaitIt(t *testing.T) {
 	g, breakpoint := gateWithBreakpoint(t, fault.Address{
-		Worker: "a", Incarnation: 1, Event: fault.CommitName, Nth: 1, Phase: fault.Request,
+		WorkerID: first("a"), Event: history.CommitName, Nth: 1, Phase: history.Request,
 	})
-	_, held, _ := g.Admit(commit)
+	_, held, _ := g.Admit(commit, history.Request)
 	held.GiveUp(errors.New("the connection has ended"))
 	if !isDone(breakpoint) || !errors.Is(breakpoint.Failure(), fault.ErrTooLate) {
 		t.Errorf("done %t, failure %v", isDone(breakpoint), breakpoint.Failure())
@@ -128,29 +132,35 @@ func TestAFaultIsRepeated(t *testing.T) {
 		t.Errorf("the held event: %s", got)
 	}
 	for _, want := range []string{"blackhole", "release"} {
-		_, decision, _ := g.Arrive(t.Context(), commit)
+		_, decision, _ := g.Arrive(t.Context(), commit, history.Request)
 		if got := does(decision); got != want {
 			t.Errorf("the next event: %s, want %s", got, want)
 		}
+	}
+	var faults []string
+	for _, op := range g.History().Operations {
+		faults = append(faults, op.Fault)
+	}
+	if want := []string{"blackhole", "blackhole", ""}; !slices.Equal(faults, want) {
+		t.Errorf("the history has the faults %q, want %q", faults, want)
 	}
 }
 
 // A breakpoint with Empty holds a write that matched no row. It lets other idle events pass. Its fault can be repeated.
 func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
-	address := fault.Address{Worker: "a", Incarnation: 1, Event: "finish", Phase: fault.Reply, Empty: true}
+	address := fault.Address{WorkerID: first("a"), Event: "finish", Phase: history.Reply, Empty: true}
 	g, breakpoint := gateWithBreakpoint(t, address)
-	finish := fault.Event{Worker: "a", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply,
-		Names: []string{"finish"}, Idle: true}
+	finish := history.Operation{WorkerID: first("a"), Names: []string{"finish"}, Reply: history.Message{Idle: true}}
 	done := make(chan string, 1)
-	arrive := func(e fault.Event) {
-		_, decision, _ := g.Arrive(t.Context(), e)
+	arrive := func(op history.Operation) {
+		_, decision, _ := g.Arrive(t.Context(), op, history.Reply)
 		done <- does(decision)
 	}
 	arrive(finish)
 	if got := <-done; got != "release" {
 		t.Errorf("a query that found nothing: %s", got)
 	}
-	finish.EmptyWrite = true
+	finish.Reply.EmptyWrite = true
 	go arrive(finish)
 	<-breakpoint.Reached()
 	twice := fault.Action{Name: "sever", Do: fault.Target.Sever, Times: 2}
@@ -167,32 +177,10 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	}
 }
 
-func TestALongHistoryKeepsTheLatestRawTexts(t *testing.T) {
-	g := fault.New(fault.NewBreakpointSet())
-	const events = 20000
-	for range events {
-		e := fault.Event{Incarnation: 1, Phase: fault.Request, Raw: fault.RawText("select 1")}
-		if _, _, err := g.Arrive(t.Context(), e); err != nil {
-			t.Fatal(err)
-		}
-	}
-	kept := 0
-	for _, e := range fault.FormatRaw(g.History()) {
-		if e.Text != "" {
-			kept++
-		} else if kept > 0 {
-			t.Fatalf("event %d has lost its text, but an earlier event has not", e.Sequence)
-		}
-	}
-	if kept < 10000 || kept > 17000 {
-		t.Errorf("%d events of %d have their text", kept, events)
-	}
-}
-
 // Worker b wins the race. So it gets the breakpoints of a, and later the name a.
 func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
 	commitOf := func(worker string, nth int) fault.Address {
-		return fault.Address{Worker: worker, Incarnation: 1, Event: fault.CommitName, Nth: nth, Phase: fault.Request}
+		return fault.Address{WorkerID: first(worker), Event: history.CommitName, Nth: nth, Phase: history.Request}
 	}
 	breakpoints := fault.NewBreakpointSet()
 	ofWinner, _ := breakpoints.Set(commitOf("a", 1), commitOf("b", 1))
@@ -200,15 +188,15 @@ func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
 	g := fault.New(breakpoints)
 	commitOfB := commit
 	commitOfB.Worker = "b"
-	if _, held, _ := g.Admit(commitOfB); held != ofWinner {
+	if _, held, _ := g.Admit(commitOfB, history.Request); held != ofWinner {
 		t.Fatal("the winner is not held at the breakpoint of the race")
 	}
-	if _, held, _ := g.Admit(commit); held != ofLoser {
+	if _, held, _ := g.Admit(commit, history.Request); held != ofLoser {
 		t.Fatal("the loser is not held at the breakpoint for b")
 	}
-	g.SwapNames(ofWinner.Event().WorkerID(), commitOf("a", 1).WorkerID())
-	if first := g.History()[0]; first.Worker != "a" {
-		t.Errorf("the history calls the winner %s", first.Worker)
+	g.SwapNames(ofWinner.Event().WorkerID, commitOf("a", 1).WorkerID)
+	if winner := g.History().Operations[0]; winner.Worker != "a" {
+		t.Errorf("the history calls the winner %s", winner.Worker)
 	}
 
 	if err := g.Resolve(ofWinner, fault.Action{Do: fault.Target.Sever, Times: 2}); err != nil {
@@ -217,7 +205,47 @@ func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
 	if next, _ := g.PendingRepeat(ofWinner); next != commitOf("a", 2) {
 		t.Errorf("the repeated fault waits for %s", next)
 	}
-	if _, _, decision := g.Admit(commitOfB); does(decision) != "sever" {
+	if _, _, decision := g.Admit(commitOfB, history.Request); does(decision) != "sever" {
 		t.Errorf("the winner's next COMMIT: %s, want sever", does(decision))
 	}
+}
+
+// Two equal polls overlap, and the later one gets its reply first. Neither label nor order tells the replies apart.
+func TestAReplyJoinsItsOwnRequest(t *testing.T) {
+	g := fault.New(fault.NewBreakpointSet())
+	poll := history.Operation{WorkerID: first("a"), Kind: history.Query, Names: []string{"poll"}}
+	early, _, _ := g.Admit(poll, history.Request)
+	late, _, _ := g.Admit(poll, history.Request)
+	found, empty := *late, *early
+	empty.Reply.Idle = true
+	g.Admit(found, history.Reply)
+	g.Admit(empty, history.Reply)
+	var got []string
+	for _, op := range g.History().Operations {
+		got = append(got, op.At(history.Request).String()+", "+op.At(history.Reply).String())
+	}
+	want := []string{"a.1 query request poll#1, a.1 query reply poll(idle)", "a.1 query request poll#2, a.1 query reply poll#1"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// BenchmarkArriveWhileTheHistoryIsRead shows what a reader costs a worker.
+func BenchmarkArriveWhileTheHistoryIsRead(b *testing.B) {
+	g := fault.New(fault.NewBreakpointSet())
+	for range 50_000 {
+		g.Admit(commit, history.Request)
+	}
+	ctx, stop := context.WithCancel(b.Context())
+	var reader sync.WaitGroup
+	reader.Go(func() {
+		for ctx.Err() == nil {
+			g.History()
+		}
+	})
+	for b.Loop() {
+		g.Admit(commit, history.Request)
+	}
+	stop()
+	reader.Wait()
 }

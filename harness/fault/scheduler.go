@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+
+	"lostreply/harness/history"
 )
 
 // Scheduler is the Policy of a `schedule` step, which makes workers take turns in a given order.
@@ -18,43 +20,43 @@ import (
 type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
-	incarnations map[WorkerID]*scheduledWorker
+	incarnations map[history.WorkerID]*scheduledWorker
 	changed      chan struct{}
 }
 
 // scheduledWorker has a worker's held events, and the last one that was released.
 type scheduledWorker struct {
-	held   []heldEvent // in the order of their arrival
-	latest Event       // the last event that was released, if any
+	held   []heldEvent   // in the order of their arrival
+	latest history.Event // the last event that was released, if any
 }
 
 type heldEvent struct {
-	event      Event
+	event      history.Event
 	breakpoint *Breakpoint
 }
 
 // NewScheduler makes a scheduler without workers. A gate has only one Policy, so the scheduler passes the events of all
 // other workers on to fallback.
 func NewScheduler(fallback Policy) *Scheduler {
-	return &Scheduler{fallback: fallback, incarnations: map[WorkerID]*scheduledWorker{}, changed: make(chan struct{})}
+	return &Scheduler{fallback: fallback, incarnations: map[history.WorkerID]*scheduledWorker{}, changed: make(chan struct{})}
 }
 
 // Schedule adds one incarnation of a worker. Call it before the worker starts.
-func (s *Scheduler) Schedule(worker WorkerID) {
+func (s *Scheduler) Schedule(worker history.WorkerID) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.incarnations[worker] = &scheduledWorker{}
 }
 
 // Decide holds every event of a scheduled worker.
-func (s *Scheduler) Decide(e Event) *Breakpoint {
+func (s *Scheduler) Decide(e history.Event) *Breakpoint {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	worker := s.incarnations[e.WorkerID()]
+	worker := s.incarnations[e.WorkerID]
 	if worker == nil {
 		return s.fallback.Decide(e)
 	}
-	if e.Kind == Exit {
+	if e.Kind == history.Exit {
 		worker.held = nil // the worker has ended: nothing can release these events any more
 	}
 	breakpoint := NewBreakpoint()
@@ -75,10 +77,11 @@ func (s *Scheduler) Changed() <-chan struct{} {
 
 // WorkerStatus is what one incarnation of a scheduled worker is doing.
 type WorkerStatus struct {
-	WorkerID
+	history.WorkerID
 	State State
-	// Event is the event that is held. If none is, it is the last event that was released, if any.
-	Event Event
+	// Event is the event that is held. If none is, it is the last event that was released. Its Operation is nil
+	// if there was none.
+	Event history.Event
 	// Breakpoint is the breakpoint of Event, if it is held.
 	Breakpoint *Breakpoint
 }
@@ -114,14 +117,14 @@ func (s *Scheduler) Statuses() []WorkerStatus {
 // worker with several connections can have both.
 func (w *scheduledWorker) status() WorkerStatus {
 	for _, each := range w.held {
-		if each.event.Phase == Reply {
+		if each.event.Phase == history.Reply {
 			return WorkerStatus{State: ReplyHeld, Event: each.event, Breakpoint: each.breakpoint}
 		}
 	}
 	switch {
 	case len(w.held) > 0:
 		return WorkerStatus{State: RequestHeld, Event: w.held[0].event, Breakpoint: w.held[0].breakpoint}
-	case w.latest.Kind == Exit:
+	case w.latest.Operation != nil && w.latest.Kind == history.Exit:
 		return WorkerStatus{State: Ended, Event: w.latest}
 	default:
 		return WorkerStatus{State: Running, Event: w.latest}

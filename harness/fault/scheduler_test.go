@@ -5,17 +5,17 @@ import (
 	"testing"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // arrive sends an event of a worker to the gate, and returns when the scheduler holds it.
-func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phase fault.Phase) {
+func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phase history.Phase) {
 	t.Helper()
 	changed := s.Changed()
 	go func() {
-		_, decision, _ := g.Arrive(t.Context(), fault.Event{
-			Worker: worker, Incarnation: 1, Kind: fault.Query, Phase: phase, Label: "select 1",
-			Names: []string{"poll"}, Idle: phase == fault.Reply,
-		})
+		_, decision, _ := g.Arrive(t.Context(), history.Operation{
+			WorkerID: first(worker), Kind: history.Query, Names: []string{"poll"}, Reply: history.Message{Idle: true},
+		}, phase)
 		decision.ReportApplied()
 	}()
 	<-changed
@@ -41,16 +41,16 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 		s := fault.NewScheduler(fault.NewBreakpointSet())
 		g := fault.New(s)
 		for _, worker := range order {
-			s.Schedule(fault.WorkerID{Worker: worker, Incarnation: 1})
+			s.Schedule(history.WorkerID{Worker: worker, Incarnation: 1})
 		}
-		for _, phase := range fault.Phases() {
+		for _, phase := range []history.Phase{history.Request, history.Reply} {
 			for _, worker := range order { // the order of arrival, which is chance
 				arrive(t, g, s, worker, phase)
 			}
 			releaseAll(t, g, s)
 		}
 		var lines []string
-		for _, e := range g.History() {
+		for _, e := range g.History().Events() {
 			lines = append(lines, e.Worker+" "+string(e.Phase))
 		}
 		got := strings.Join(lines, ", ")
@@ -63,13 +63,13 @@ func TestTheHistoryHasTheOrderOfTheChoices(t *testing.T) {
 func TestAnAbandonedEventIsInTheHistory(t *testing.T) {
 	s := fault.NewScheduler(fault.NewBreakpointSet())
 	g := fault.New(s)
-	s.Schedule(fault.WorkerID{Worker: "a", Incarnation: 1})
-	arrive(t, g, s, "a", fault.Request)
-	if history := g.History(); len(history) != 0 {
-		t.Fatalf("the event is recorded before it was let go: %v", history)
+	s.Schedule(history.WorkerID{Worker: "a", Incarnation: 1})
+	arrive(t, g, s, "a", history.Request)
+	if events := g.History().Events(); len(events) != 0 {
+		t.Fatalf("the event is recorded before it was let go: %v", events)
 	}
-	g.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
-	if history := g.History(); len(history) != 1 || history[0].Sequence != 1 {
-		t.Errorf("history %v", history)
+	g.MarkDead(history.WorkerID{Worker: "a", Incarnation: 1})
+	if events := g.History().Events(); len(events) != 1 || events[0].Sequence != 1 {
+		t.Errorf("history %v", events)
 	}
 }

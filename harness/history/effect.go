@@ -1,5 +1,11 @@
 package history
 
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+)
+
 // Effect is a lasting change: a committed row, a key of a store, a call that a fake accepted, or a file.
 //
 // Before and After are plain JSON values, as encoding/json gives them with UseNumber: nil, bool, string, json.Number,
@@ -20,6 +26,8 @@ type Effect struct {
 	// Transaction is the same for the effects that happened at once at one Place. It starts at 1, and grows in the order
 	// of the commits there.
 	Transaction int `json:"transaction"`
+	// Operation is the ID of the operation that caused it; 0 if that is not known.
+	Operation int `json:"operation,omitempty"`
 }
 
 // EffectKind says what an [Effect] changed.
@@ -32,3 +40,23 @@ const (
 	CallEffect EffectKind = "call"
 	FileEffect EffectKind = "file"
 )
+
+// Plain returns v as it is after it was written as JSON and read back. See [Effect].
+func Plain(v any) (plain any, err error) {
+	data, err := json.Marshal(v)
+	if err == nil {
+		err = decode(data, &plain)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("make a plain JSON value: %w", err)
+	}
+	return plain, nil
+}
+
+// decode reads JSON with exact numbers. It refuses unknown keys: they mean that another version wrote the text.
+func decode(data []byte, into any) error {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
+	decoder.DisallowUnknownFields()
+	return decoder.Decode(into)
+}

@@ -1,15 +1,18 @@
 package proxy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -40,10 +43,9 @@ type connection struct {
 // pending is a request that has no reply yet.
 type pending struct {
 	Request
-	names    []string
-	numbers  fault.Numbers
-	failure  []byte         // after Fail: the error that replaces the reply
-	decision fault.Decision // after Fail: where to report that the worker has got the error
+	op       *history.Operation // as the gate has recorded it; nil if the request is no event, or gets no reply event
+	failure  []byte             // after Fail: the error that replaces the reply
+	decision fault.Decision     // after Fail: where to report that the worker has got the error
 }
 
 func newConnection(l *Listener, client, server net.Conn, protocol Protocol) *connection {
@@ -147,9 +149,8 @@ func (c *connection) handleRequest(req *Request, size int) error {
 		r.Release()
 		return r.err
 	}
-	r.names = c.listener.namesOf(req, c.protocol.Server())
 	var err error
-	r.numbers, r.decision, r.held, err = c.arrive(&c.fromWorker, c.event(fault.Request, &r.pending))
+	r.op, r.decision, r.held, err = c.arrive(&c.fromWorker, c.operation(req), history.Request)
 	if err != nil {
 		return err
 	}
@@ -211,13 +212,10 @@ func (c *connection) handleReply(parsed *Reply, size int) error {
 	}
 	c.reply = heldReply{connection: c, size: size}
 	r := &c.reply
-	e := c.event(fault.Reply, &req)
-	e.Idle, e.ErrorCode = parsed.Idle, parsed.Error
-	if parsed.Detail != "" {
-		e.Detail = parsed.Detail
-	}
+	op := *req.op
+	op.Reply = history.Message{Idle: parsed.Idle, ErrorCode: parsed.Error, Detail: cmp.Or(parsed.Detail, op.Request.Detail)}
 	var err error
-	if _, r.decision, r.held, err = c.arrive(&c.fromServer, e); err != nil {
+	if _, r.decision, r.held, err = c.arrive(&c.fromServer, op, history.Reply); err != nil {
 		return err
 	}
 	r.decision.ApplyTo(r)
@@ -235,33 +233,37 @@ func (c *connection) deliver() error {
 	return err
 }
 
-func (c *connection) event(phase fault.Phase, req *pending) fault.Event {
-	config, kind := &c.listener.config, fault.Query
+// operation describes a request for the history.
+func (c *connection) operation(req *Request) history.Operation {
+	config, server := &c.listener.config, c.protocol.Server()
+	op := history.Operation{
+		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
+		Kind:     history.Query, To: strings.ToLower(server), Server: server, Session: c.session,
+		Command: req.Command, Item: req.Item, Story: req.Story, Names: c.listener.namesOf(req, server),
+		Access: req.Access, Blocking: req.Blocking, Request: history.Message{Detail: cmp.Or(req.Detail, req.Item)},
+	}
 	if req.Peer {
-		kind = fault.PeerCall
+		op.Kind, op.To, op.Opaque = history.PeerCall, server, true
 	}
-	return fault.Event{
-		Worker: config.Worker, Incarnation: config.Incarnation, Kind: kind, Phase: phase,
-		Server: c.protocol.Server(), Names: req.names,
-		RequestNth: req.numbers, Label: req.Label, Story: req.Story, Detail: req.Detail, Access: req.Access,
-		Session: c.session, Blocking: req.Blocking,
-	}
+	return op
 }
 
 // arrive reports an event to the gate, and waits while the gate holds it. Before waiting, it flushes earlier messages.
 // The bool is true if the event was held.
-func (c *connection) arrive(s *network.Stream, e fault.Event) (fault.Numbers, fault.Decision, bool, error) {
+func (c *connection) arrive(
+	s *network.Stream, op history.Operation, phase history.Phase,
+) (*history.Operation, fault.Decision, bool, error) {
 	gate := c.listener.config.Gate
-	e, breakpoint, decision := gate.Admit(e)
+	recorded, breakpoint, decision := gate.Admit(op, phase)
 	if breakpoint == nil {
-		return e.Nth, decision, false, nil
+		return recorded, decision, false, nil
 	}
 	if err := s.Flush(); err != nil {
 		breakpoint.GiveUp(err)
 		return nil, decision, true, err
 	}
-	e, decision, _ = gate.Await(c.listener.ctx, breakpoint) // if the wait fails, the decision says so
-	return e.Nth, decision, true, nil
+	recorded, decision, _ = gate.Await(c.listener.ctx, breakpoint) // if the wait fails, the decision says so
+	return recorded, decision, true, nil
 }
 
 // forwardRaw copies the rest of a stream that can't be parsed. It reports no events.
@@ -283,7 +285,7 @@ func (c *connection) dropQueue() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for _, each := range c.queue {
-		c.reportMissingReply(each.numbers)
+		c.listener.config.Gate.CountMissingReplies(each.op)
 		each.decision.ReportTooLate(errConnectionEnded)
 	}
 	c.queue, c.undelivered = nil, 0
@@ -292,12 +294,6 @@ func (c *connection) dropQueue() {
 
 // errConnectionEnded is why a fault had no effect.
 var errConnectionEnded = errors.New("its connection ended first")
-
-// reportMissingReply tells the gate that no reply will come to a request.
-func (c *connection) reportMissingReply(numbers fault.Numbers) {
-	config := &c.listener.config
-	config.Gate.CountMissingReply(fault.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation}, numbers)
-}
 
 func (c *connection) forceClose() { _, _ = c.client.Close(), c.server.Close() }
 
@@ -311,7 +307,7 @@ func (c *connection) waitingFor() (label string, waitsForWork bool) {
 			return "", !c.blackholed.Load()
 		}
 		if !c.queue[i].NoEvent && !c.queue[i].Peer {
-			return c.queue[i].Label, false
+			return c.queue[i].Label(), false
 		}
 	}
 	return "", c.subscribed && !c.blackholed.Load()

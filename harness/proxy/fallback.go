@@ -5,12 +5,14 @@ import (
 	"errors"
 	"regexp"
 	"strings"
+
+	"lostreply/harness/history"
 )
 
 // fallback reads any unknown protocol. Everything that the worker sends until the server replies is one request. Data
 // that the server sends before a request, such as a greeting, is not a reply.
 type fallback struct {
-	label       func(text string) string // finds a label for a request's text
+	commandOf   func(text string) history.Command // finds the verb and the object in a request's text
 	awaitsReply bool
 }
 
@@ -32,7 +34,7 @@ func (f *fallback) Request(data []byte) (Request, int, error) {
 	}
 	f.awaitsReply = true
 	text := firstText(data)
-	return Request{Label: f.label(text), Detail: detailOf(text), Replies: 1}, len(data), nil
+	return Request{Command: f.commandOf(text), Detail: detailOf(text), Replies: 1}, len(data), nil
 }
 
 // Reply treats the server's first bytes after a request as the whole reply.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 )
 
@@ -20,23 +21,26 @@ var speaking = []struct{ name, sent, want string }{
 	{"numbers alone", "\x05\x00\x00\x00\x17\x01ab\x00\x01\x00", ""},
 }
 
+// lowerCase takes a whole text for the verb.
+func lowerCase(text string) history.Command { return history.Command{Verb: strings.ToLower(text)} }
+
 func TestTheFirstTextIsTheLabel(t *testing.T) {
 	for _, each := range speaking {
-		speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
+		speaks := proxy.ProtocolOf("shop", nil, lowerCase)
 		asked, size, err := speaks.Request([]byte(each.sent))
 		want, onOneLine := strings.ToLower(each.want), strings.Join(strings.Fields(each.want), " ")
 		if want == "" {
 			want = "shop"
 		}
-		if err != nil || size != len(each.sent) || asked.Label != want || asked.Detail != onOneLine {
-			t.Errorf("%s: %q with %q, %d bytes, %v; want %q with %q", each.name, asked.Label, asked.Detail, size, err, want,
+		if err != nil || size != len(each.sent) || asked.Verb != want || asked.Detail != onOneLine {
+			t.Errorf("%s: %q with %q, %d bytes, %v; want %q with %q", each.name, asked.Verb, asked.Detail, size, err, want,
 				onOneLine)
 		}
 	}
 }
 
 func TestARequestEndsWithItsReply(t *testing.T) {
-	speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
+	speaks := proxy.ProtocolOf("shop", nil, lowerCase)
 	greeting, _, _ := speaks.Reply([]byte("hello"), nil)
 	first, _, _ := speaks.Request([]byte("insert"))
 	more, _, _ := speaks.Request([]byte("and more"))
@@ -50,7 +54,7 @@ func TestARequestEndsWithItsReply(t *testing.T) {
 
 func TestEncryptedConnectionsAndHTTP2HaveNoEvents(t *testing.T) {
 	for _, sent := range []string{"\x16\x03\x01\x00\xf4\x01", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"} {
-		speaks := proxy.ProtocolOf("shop", nil, strings.ToLower)
+		speaks := proxy.ProtocolOf("shop", nil, lowerCase)
 		if asked, _, err := speaks.Request([]byte(sent)); err == nil {
 			t.Errorf("%q is taken for %+v", sent, asked)
 		}

@@ -42,8 +42,8 @@ func (r *heldRequest) Fail(code string) {
 		return
 	}
 	r.fromWorker.Replace(r.size, substitute)
-	r.reportMissingReply(r.numbers)
-	r.numbers, r.failure, r.Replies = nil, errorReply, 1
+	r.listener.config.Gate.CountMissingReplies(r.op)
+	r.op, r.failure, r.Replies = nil, errorReply, 1
 	r.enqueue(&r.pending)
 	r.err = r.fromWorker.Flush()
 }
@@ -78,7 +78,7 @@ func (c *connection) sever() {
 // requests, so that the fault loses the same messages in every run.
 func (r *heldRequest) drop() {
 	r.err = r.fromWorker.Flush()
-	r.reportMissingReply(r.numbers)
+	r.listener.config.Gate.CountMissingReplies(r.op)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for r.undelivered > 0 && r.err == nil && r.listener.ctx.Err() == nil {

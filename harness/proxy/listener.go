@@ -17,7 +17,7 @@ import (
 
 // Config configures a Listener.
 type Config struct {
-	// Worker and Incarnation are the worker and its incarnation, as in fault.Event.
+	// Worker and Incarnation are the worker and its incarnation, as in history.Event.
 	Worker      string
 	Incarnation int
 	Gate        *fault.Gate
@@ -41,7 +41,7 @@ type Listener struct {
 	errs        []error
 }
 
-// firstSession is the first fault.Event.Session of this package. PostgreSQL's are smaller, as they are process ids.
+// firstSession is the first history.Event.Session of this package. PostgreSQL's are smaller, as they are process ids.
 const firstSession = 1 << 31
 
 // New makes a listener. It serves the connections that Serve is given, until Close.
@@ -142,7 +142,7 @@ func (l *Listener) namesOf(req *Request, server string) []string {
 	if len(l.named) == 0 {
 		return names
 	}
-	for _, label := range append([]string{req.Label}, req.Aliases...) {
+	for _, label := range append([]string{req.Label()}, req.Aliases...) {
 		if name, ok := l.named[strings.ToLower(label)]; ok && !slices.Contains(names, name) {
 			names = append(names, name)
 		}

@@ -7,7 +7,8 @@ import (
 	"errors"
 	"regexp"
 	"slices"
-	"strings"
+
+	"lostreply/harness/history"
 )
 
 // mysqlGreeting matches the start of a MySQL or MariaDB handshake.
@@ -15,9 +16,9 @@ var mysqlGreeting = regexp.MustCompile(`(?s)^..\x00\x00\x0a\d`)
 
 // mysql reads the protocol of MySQL and MariaDB (https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html).
 type mysql struct {
-	label        func(text string) string
-	prepared     map[uint32]string // the labels of prepared statements, by id
-	lastPrepared string            // for an EXECUTE that is sent before the reply to its PREPARE has given the id
+	commandOf    func(text string) history.Command
+	prepared     map[uint32]history.Command // by id
+	lastPrepared history.Command            // for an EXECUTE that is sent before the reply to its PREPARE has given the id
 	loggedIn     bool
 	unreadable   error // why nothing more can be read, or nil
 	deprecateEOF bool  // there is no packet between definitions and rows (CLIENT_DEPRECATE_EOF)
@@ -28,8 +29,8 @@ type mysql struct {
 	inRows          bool // after the definitions, rows follow until a closing packet
 }
 
-func newMySQL(label func(text string) string) *mysql {
-	return &mysql{label: label, prepared: map[uint32]string{}}
+func newMySQL(commandOf func(text string) history.Command) *mysql {
+	return &mysql{commandOf: commandOf, prepared: map[uint32]history.Command{}}
 }
 
 // Capability flags in a client's login. clientCompress covers both zlib and zstd.
@@ -48,9 +49,6 @@ const (
 	comStmtSendLongData = 0x18
 	comStmtClose        = 0x19
 )
-
-// preparePrefix begins the label of a request that prepares a statement. Only its execution is an event.
-const preparePrefix = "prepare "
 
 // The first bytes of a server's packets. With clientDeprecateEOF, an OK packet can begin with eofHeader, too.
 const okHeader, eofHeader, errHeader = 0x00, 0xfe, 0xff
@@ -93,12 +91,12 @@ func (m *mysql) Request(data []byte) (Request, int, error) {
 	req := Request{Replies: 1}
 	switch text := firstText(packet[5:]); body[0] {
 	case comQuery:
-		req.Label, req.Detail = m.label(text), detailOf(text)
+		req.Command, req.Detail = m.commandOf(text), detailOf(text)
 	case comStmtPrepare:
-		m.lastPrepared = m.label(text)
-		req.Label, req.NoEvent = preparePrefix+m.lastPrepared, true
+		m.lastPrepared = m.commandOf(text)
+		req.Command, req.NoEvent, req.prepares = m.lastPrepared, true, true // only its execution is an event
 	case comStmtExecute:
-		req.Label = cmp.Or(m.prepared[binary.LittleEndian.Uint32(body[1:])], m.lastPrepared)
+		req.Command = cmp.Or(m.prepared[binary.LittleEndian.Uint32(body[1:])], m.lastPrepared)
 	case comQuit, comStmtSendLongData, comStmtClose:
 		req.NoEvent, req.Replies = true, 0
 	default:
@@ -139,13 +137,11 @@ func (m *mysql) Reply(data []byte, req *Request) (Reply, int, error) {
 // readReplyPacket reads a packet of a reply, and reports whether it is the last one.
 func (m *mysql) readReplyPacket(packet []byte, req *Request) (reply Reply, last bool) {
 	body, size := paddedBody(packet), len(packet)-4
-	name, isPrepare := strings.CutPrefix(req.Label, preparePrefix)
-	isPrepare = isPrepare && req.NoEvent
 	const moreResults = 8 // SERVER_MORE_RESULTS_EXISTS
 	switch first := body[0]; {
 	case m.definitionsLeft > 0:
 		m.definitionsLeft--
-		return reply, m.definitionsLeft == 0 && isPrepare
+		return reply, m.definitionsLeft == 0 && req.prepares
 	case first == errHeader:
 		return Reply{Error: string(bytes.TrimPrefix(body[3:9], []byte("#")))}, true
 	case m.inRows && first == eofHeader && size < 9 && !m.deprecateEOF: // EOF after the rows
@@ -153,8 +149,8 @@ func (m *mysql) readReplyPacket(packet []byte, req *Request) (reply Reply, last 
 		return reply, body[3]&moreResults == 0
 	case m.inRows && (first != eofHeader || size >= 1<<24-1): // a row
 		return reply, false
-	case isPrepare:
-		m.prepared[binary.LittleEndian.Uint32(body[1:])] = name
+	case req.prepares:
+		m.prepared[binary.LittleEndian.Uint32(body[1:])] = req.Command
 		for _, count := range []uint16{binary.LittleEndian.Uint16(body[5:]), binary.LittleEndian.Uint16(body[7:])} {
 			m.definitionsLeft += m.definitionPackets(int(count))
 		}

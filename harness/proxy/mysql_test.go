@@ -39,10 +39,10 @@ func TestMySQLParsing(t *testing.T) {
 			"insert again insert again, failed with 23000"},
 		{"a prepared statement", login + packets(0, "\x16insert jobs") + packets(0, "\x17\x05\x00\x00\x00\x00\x01") +
 			packets(0, "\x19\x05\x00\x00\x00") + packets(0, "\x01"),
-			packets(1, prepared, "?", "?", eof, "a", eof) + packets(1, fine), "prepare insert jobs no-event; insert jobs"},
+			packets(1, prepared, "?", "?", eof, "a", eof) + packets(1, fine), "insert jobs no-event; insert jobs"},
 	} {
 		for _, pieces := range []bool{false, true} {
-			speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower)
+			speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), lowerCase)
 			if got := proxytest.Follow(t, speaks, each.sent, each.said, pieces); got != each.want {
 				t.Errorf("%s: %s, want %s", each.name, got, each.want)
 			}
@@ -51,7 +51,7 @@ func TestMySQLParsing(t *testing.T) {
 }
 
 func TestEncryptedMySQLHasNoEvents(t *testing.T) {
-	speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower)
+	speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), lowerCase)
 	wants := packets(1, "\x05\xaa\x3f\x00\x00\x00\x00\x01")
 	if asked, size, err := speaks.Request([]byte(wants)); size != len(wants) || !asked.NoEvent || err != nil {
 		t.Errorf("a login is %+v, %d bytes, %v", asked, size, err)

@@ -3,7 +3,7 @@
 // and faults.go. The protocols are in mysql.go and fallback.go.
 package proxy
 
-import "lostreply/harness/fault"
+import "lostreply/harness/history"
 
 // Protocol reads one connection. Its methods are called one at a time.
 type Protocol interface {
@@ -24,18 +24,20 @@ type Protocol interface {
 
 // Request is a request of a worker.
 type Request struct {
-	// Label describes it in reports, such as "lpush". Scenarios can use it as the event's name.
-	Label string
+	// Command is what it asks for, such as "lpush". Scenarios can use its label as the event's name.
+	history.Command
+	// Item is the key or the channel that it names first.
+	Item string
 	// Story is its text in a story, such as "adds a job to Redis". It is empty if the label is enough.
 	Story string
 	// Aliases are further names, such as the commands of a transaction.
 	Aliases []string
 	// Peer says that it goes to another of the user's programs. Some such requests never get a reply.
 	Peer bool
-	// Detail is extra text for reports, such as the key.
+	// Detail is extra text for reports. By default, they show the Item.
 	Detail string
-	// Access is fault.Reads if it changes nothing. By default, it may change anything.
-	Access fault.Access
+	// Access is history.Reads if it changes nothing. By default, it may change anything.
+	Access history.Access
 	// NoEvent says that it only manages the connection, or is part of another request.
 	NoEvent bool
 	// Replacement is what the server gets in place of the request; nil for the request itself.
@@ -48,6 +50,8 @@ type Request struct {
 	Polls bool
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.
 	Replies int
+
+	prepares bool // it prepares a statement of MySQL
 }
 
 // MaxDetail is the longest Request.Detail, in bytes.

@@ -16,6 +16,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/store/redis"
 )
@@ -98,12 +99,12 @@ func connect(t *testing.T, breakpoints ...string) *world {
 	armed := fault.NewBreakpointSet()
 	config := proxy.Config{Worker: "a", Incarnation: 1, Named: []string{"get", "set", "subscribe"}}
 	for _, each := range breakpoints {
-		address := fault.Address{Worker: "a", Incarnation: 1}
+		address := fault.Address{WorkerID: history.WorkerID{Worker: "a", Incarnation: 1}}
 		name, phase, _ := strings.Cut(each, " ")
 		if _, err := fmt.Sscanf(strings.Replace(name, "#", " ", 1), "%s %d", &address.Event, &address.Nth); err != nil {
 			t.Fatal(err)
 		}
-		address.Phase = fault.Phase(phase)
+		address.Phase = history.Phase(phase)
 		breakpoint, err := armed.Set(address)
 		if err != nil {
 			t.Fatal(err)
@@ -164,7 +165,7 @@ func (w *world) try(held string, do func(fault.Target)) error {
 	select {
 	case <-breakpoint.Reached():
 	case <-w.ctx.Done():
-		w.Fatalf("%s never came; these did:\n%v", held, w.gate.History())
+		w.Fatalf("%s never came; these did:\n%v", held, w.gate.History().Events())
 	}
 	if err := w.gate.Resolve(breakpoint, fault.Action{Do: do}); err != nil {
 		w.Fatal(err)
@@ -197,9 +198,9 @@ func TestRepliesOfAPipelineBelongToTheirRequests(t *testing.T) {
 	w.hears("+get c done", "+set d 2 done")
 	w.got("get a,set b 1,get c,set d 2")
 	var labels []string
-	for _, e := range w.gate.History() {
-		if e.Phase == fault.Reply {
-			labels = append(labels, fmt.Sprint(e.Label, e.Nth.Of(e.Label), " ", e.Detail))
+	for _, e := range w.gate.History().Events() {
+		if e.Phase == history.Reply {
+			labels = append(labels, fmt.Sprint(e.Label(), e.Nth(e.Label()), " ", e.Detail))
 		}
 	}
 	if want := []string{"get1 a", "set1 b", "get2 c", "set2 d"}; !slices.Equal(labels, want) {

@@ -11,9 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
-	"lostreply/harness/fault"
 	"lostreply/harness/report/picture"
 )
 
@@ -93,14 +91,14 @@ func loadResults(path string) ([]Result, error) {
 		if err != nil {
 			return err
 		}
-		var result Result
-		if err := json.Unmarshal(text, &result); err != nil || result.Scenario == "" {
+		var name struct{ Scenario string }
+		if err := json.Unmarshal(text, &name); err != nil || name.Scenario == "" {
 			return errors.Join(fmt.Errorf("%s is not a saved result", file), err)
 		}
+		var result Result
 		strict := json.NewDecoder(bytes.NewReader(text))
 		strict.DisallowUnknownFields()
-		hasOldPhase := func(e fault.Event) bool { return !slices.Contains(fault.Phases(), e.Phase) }
-		if strict.Decode(new(Result)) != nil || slices.ContainsFunc(result.History, hasOldPhase) {
+		if strict.Decode(&result) != nil {
 			return fmt.Errorf("%s was saved by another version of lostreply: run its scenario again", file)
 		}
 		results = append(results, result)

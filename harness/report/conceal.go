@@ -20,19 +20,5 @@ func (r *Result) Conceal(hide func(string) string) {
 		entry.Line.Columns = hideAll(entry.Line.Columns)
 		entry.Step, entry.Facts, entry.Context = hideAll(entry.Step), hideAll(entry.Facts), hideAll(entry.Context)
 	}
-	for i := range r.Workers {
-		worker := &r.Workers[i]
-		worker.Command, worker.Lines, worker.Output = hideAll(worker.Command), hideAll(worker.Lines), hideAll(worker.Output)
-	}
-	for i := range r.Steps {
-		r.Steps[i].Text = hide(r.Steps[i].Text)
-	}
-	for i := range r.Calls {
-		call := &r.Calls[i]
-		call.Key, call.Request, call.Reply = hide(call.Key), hide(call.Request), hide(call.Reply)
-	}
-	for i := range r.History {
-		e := &r.History[i]
-		e.Label, e.Detail, e.Text = hide(e.Label), hide(e.Detail), hide(e.Text)
-	}
+	r.History = r.History.Final(hide)
 }

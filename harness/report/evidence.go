@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // Evidence is the text of a result without anything that varies from run to run. It has the scenario, the checks, the
@@ -35,9 +36,9 @@ func Evidence(r Result) []byte {
 	for _, limit := range r.Limits {
 		line("  not proved: %s", limit)
 	}
-	for _, worker := range r.Workers {
+	for _, worker := range r.History.Workers {
 		if events := namedEvents(r, worker); events != "" {
-			line("events %s.%d: %s", worker.Name, worker.Incarnation, events)
+			line("events %s: %s", worker.WorkerID, events)
 		}
 	}
 	line("VERDICT %s", r.Verdict)
@@ -69,50 +70,46 @@ func normalise(text string) string {
 //   - empty polls, and a request that had no reply at the end
 //   - events after the last breakpoint, if the worker still ran at the last check
 //   - requests to another program of the system, in a protocol that lostreply does not know
-func namedEvents(r Result, worker Worker) string {
+func namedEvents(r Result, worker history.Worker) string {
 	if worker.Competes {
 		return ""
 	}
-	var kept []fault.Event
-	idleRequests := map[string]int{} // how many were left out, by label: their replies are left out too
-	polls := map[string]bool{}       // the names of the events that are polls
-	for _, e := range r.History {
-		switch {
-		case e.Worker != worker.Name, e.Incarnation != worker.Incarnation, len(e.Names) == 0:
-		case e.Kind == fault.Exit && worker.StillRunning:
-		case e.Kind == fault.PeerCall && e.Server != "":
-		case e.Idle && e.Phase == fault.Request:
-			idleRequests[e.Label]++
-		case e.Idle && idleRequests[e.Label] > 0:
-			idleRequests[e.Label]--
-		case e.Idle:
-			kept, polls[e.Names[0]] = withoutRequestOf(kept, e), true
-		default:
-			kept = append(kept, e)
+	polls := map[string]bool{} // the names of the operations that are polls
+	kept := r.History.Of(worker.WorkerID).Where(func(op *history.Operation) bool {
+		if len(op.Names) > 0 && op.Reply.Idle && !op.Request.Idle {
+			polls[op.Names[0]] = true
 		}
-	}
-	if worker.StillRunning {
+		idle := op.Request.Idle || op.Reply.Idle
+		return len(op.Names) > 0 && !idle && !op.Opaque && !(op.Kind == history.Exit && worker.StillRunning())
+	}).Events()
+	if worker.StillRunning() {
 		kept = kept[:lastHeldIndex(r, kept)+1]
 	}
 	kept = withoutLastPoll(kept, polls)
-	if last := len(kept) - 1; worker.StillRunning && last >= 0 && kept[last].Phase == fault.Request {
+	if last := len(kept) - 1; worker.StillRunning() && last >= 0 && kept[last].Phase == history.Request {
 		kept = kept[:last]
 	}
-	names := make([]string, 0, len(kept))
-	for _, e := range kept {
-		names = append(names, briefEvent(e))
+	// Requests are counted anew: one that overlapped with an empty poll got its number before that poll gave one back.
+	texts, requests := make([]string, len(kept)), map[string]int{}
+	for i, e := range kept {
+		if texts[i] = briefEvent(e); e.Phase == history.Request {
+			for _, name := range e.Names {
+				requests[name]++
+			}
+			texts[i] = fmt.Sprintf("%s#%d request", e.Names[0], requests[e.Names[0]])
+		}
 	}
-	return strings.Join(names, ", ")
+	return strings.Join(texts, ", ")
 }
 
 // lastHeldIndex is the index of the last event that a step held; -1 if there is none.
-func lastHeldIndex(r Result, events []fault.Event) int {
+func lastHeldIndex(r Result, events []history.Event) int {
 	held := map[string]bool{}
 	for _, entry := range r.Entries {
 		held[entry.Text] = held[entry.Text] || entry.Kind == Held
 	}
 	for i, e := range slices.Backward(events) {
-		if slices.ContainsFunc(e.Addresses(), func(a fault.Address) bool { return held[a.String()] }) {
+		if slices.ContainsFunc(fault.AddressesOf(e), func(a fault.Address) bool { return held[a.String()] }) {
 			return i
 		}
 	}
@@ -120,12 +117,12 @@ func lastHeldIndex(r Result, events []fault.Event) int {
 }
 
 // withoutLastPoll removes the request of the last poll if it got no reply. The map polls has the names of all polls.
-func withoutLastPoll(kept []fault.Event, polls map[string]bool) []fault.Event {
+func withoutLastPoll(kept []history.Event, polls map[string]bool) []history.Event {
 	pending := -1
 	for i, e := range kept {
 		switch {
 		case !polls[e.Names[0]]:
-		case e.Phase == fault.Request:
+		case e.Phase == history.Request:
 			pending = i
 		default:
 			pending = -1
@@ -135,14 +132,4 @@ func withoutLastPoll(kept []fault.Event, polls map[string]bool) []fault.Event {
 		return kept
 	}
 	return slices.Delete(kept, pending, pending+1)
-}
-
-// withoutRequestOf removes the request of an idle reply.
-func withoutRequestOf(kept []fault.Event, idle fault.Event) []fault.Event {
-	for i := len(kept) - 1; i >= 0; i-- {
-		if kept[i].Phase == fault.Request && kept[i].Label == idle.Label && kept[i].Kind == idle.Kind {
-			return append(kept[:i], kept[i+1:]...)
-		}
-	}
-	return kept
 }

@@ -1,89 +1,79 @@
 package report_test
 
 import (
-	"slices"
+	"context"
 	"strings"
 	"testing"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 )
 
-// queryEvent is one phase of a poller's query. A query that found nothing has the number 0.
-func queryEvent(phase fault.Phase, name string, nth int) fault.Event {
-	return fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: phase, Names: []string{name}, Label: name,
-		Nth: fault.Numbers{{Name: name, Nth: nth}}, Idle: nth == 0,
+// evidenceOf returns the evidence of a worker's events, as a gate numbers and records them. Each event is a name and a
+// suffix: "take?" is a request, "take!" the reply to the oldest open one, and "take0" an idle reply. "commit-" is the
+// request of a COMMIT that has nothing to save. A step has held the event with the address in held.
+func evidenceOf(events string, stillRunning bool, held string) string {
+	gate, open := fault.New(fault.NewBreakpointSet()), map[string][]*history.Operation{}
+	for _, event := range strings.Fields(events) {
+		name, suffix := event[:len(event)-1], event[len(event)-1]
+		if suffix == '?' || suffix == '-' {
+			op, _, _ := gate.Arrive(context.Background(), history.Operation{
+				WorkerID: w1, Kind: history.Query, Names: []string{name}, Request: history.Message{Idle: suffix == '-'},
+			}, history.Request)
+			open[name] = append(open[name], op)
+			continue
+		}
+		op := *open[name][0]
+		open[name], op.Reply.Idle = open[name][1:], suffix == '0'
+		_, _, _ = gate.Arrive(context.Background(), op, history.Reply)
 	}
-}
-
-// emptyPoll is an empty poll in a transaction. Its COMMIT is idle at both phases.
-func emptyPoll(nth int) []fault.Event {
-	return []fault.Event{
-		queryEvent(fault.Request, "take", nth), queryEvent(fault.Reply, "take", 0),
-		queryEvent(fault.Request, "commit", 0), queryEvent(fault.Reply, "commit", 0),
-	}
-}
-
-// expectTaken checks that a poller's evidence has only the events of its job. With stillRunning, the poller was held at
-// the job's COMMIT and still ran at the last check.
-func expectTaken(t *testing.T, stillRunning bool, history []fault.Event) {
-	t.Helper()
-	worker := report.Worker{Name: "w", Incarnation: 1, StillRunning: stillRunning}
-	r := report.Result{History: history, Workers: []report.Worker{worker}}
+	r := report.Result{History: gate.History(), Entries: []report.Entry{{Kind: report.Held, Text: held}}}
+	r.History.Workers = []history.Worker{{WorkerID: w1, Ending: "exit 0"}}
 	if stillRunning {
-		r.Entries = []report.Entry{{Kind: report.Held, Text: "w.1 commit#1 reply"}}
+		r.History.Workers[0].Ending = ""
 	}
-	want := "events w.1: take#1 request, take#1 reply, commit#1 request, commit#1 reply\n"
-	if got := string(report.Evidence(r)); !strings.Contains(got, want) {
-		t.Errorf("after %d events: no %q in\n%s", len(history), want, got)
-	}
+	_, text, _ := strings.Cut(string(report.Evidence(r)), "events w1.1: ")
+	text, _, _ = strings.Cut(text, "\n")
+	return text
 }
+
+const (
+	emptyPoll = " take? take0 commit- commit0 " // in a transaction
+	job       = " take? take! commit? commit! "
+	taken     = "take#1 request, take#1 reply, commit#1 request, commit#1 reply"
+)
 
 // Evidence must not depend on the number of empty polls, or on what the poller was doing when it was killed.
 func TestEvidenceIgnoresEmptyPolls(t *testing.T) {
-	history := []fault.Event{
-		queryEvent(fault.Request, "take", 1), queryEvent(fault.Reply, "take", 1),
-		queryEvent(fault.Request, "commit", 1), queryEvent(fault.Reply, "commit", 1),
-	}
-	for range 3 {
-		for _, next := range emptyPoll(2) {
-			expectTaken(t, true, history)
-			history = append(history, next)
+	events := emptyPoll + job
+	for _, next := range strings.Fields(strings.Repeat(emptyPoll, 3)) {
+		for _, stillRunning := range []bool{true, false} {
+			if got := evidenceOf(events, stillRunning, "w1.1 commit#1 reply"); got != taken {
+				t.Errorf("%s: got %q", events, got)
+			}
 		}
+		events += " " + next
 	}
 }
 
-// Evidence must not depend on the number of polls before work arrived, even if the poll is not a named event.
+// Evidence must not depend on the polls before work arrived, even if they overlap with the poll that finds it.
 func TestEvidenceOfLateWork(t *testing.T) {
-	var before []fault.Event
-	for range 3 {
-		history := append(slices.Clone(before),
-			queryEvent(fault.Request, "take", 1), queryEvent(fault.Reply, "take", 1),
-			queryEvent(fault.Request, "commit", 1), queryEvent(fault.Reply, "commit", 1))
-		expectTaken(t, false, history)
-		before = append(before, emptyPoll(1)...)
+	for _, events := range []string{
+		job, emptyPoll + job, emptyPoll + emptyPoll + job, "take? take? take0 take! commit? commit!",
+	} {
+		if got := evidenceOf(events, false, ""); got != taken {
+			t.Errorf("%s: got %q", events, got)
+		}
 	}
 }
 
 // Evidence must not depend on how far a worker got after its last breakpoint.
 func TestEvidenceOfUnfinishedWork(t *testing.T) {
-	history := []fault.Event{
-		queryEvent(fault.Request, "take", 1), queryEvent(fault.Reply, "take", 1),
-		queryEvent(fault.Request, "finish", 1), queryEvent(fault.Reply, "finish", 1),
-	}
-	for _, each := range []struct{ held, want string }{
-		{"w.1 take#1 reply", "events w.1: take#1 request, take#1 reply\nVERDICT"},
-		{"", "system \nVERDICT"},
-	} {
-		r := report.Result{Workers: []report.Worker{{Name: "w", Incarnation: 1, StillRunning: true}}}
-		if each.held != "" {
-			r.Entries = []report.Entry{{Kind: report.Held, Text: each.held}}
-		}
-		for got := 2; got <= len(history); got++ {
-			r.History = history[:got]
-			if text := string(report.Evidence(r)); !strings.Contains(text, each.want) {
-				t.Errorf("held at %q, after %d events: no %q in\n%s", each.held, got, each.want, text)
+	for held, want := range map[string]string{"w1.1 take#1 reply": "take#1 request, take#1 reply", "": ""} {
+		for _, events := range []string{"take? take!", "take? take! finish?", "take? take! finish? finish!"} {
+			if got := evidenceOf(events, true, held); got != want {
+				t.Errorf("held at %q, after %s: got %q, want %q", held, events, got, want)
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // maxEarlierEvents is how many events before a failed check are shown.
@@ -40,10 +40,10 @@ func details(r Result, entry Entry) []string {
 		return entry.Context
 	}
 	lines := slices.Clone(check.Explain(entry.Line))
-	previous := previousFailure(r, entry)
+	events, previous := r.History.Events(), previousFailure(r, entry)
+	earlier, later := events[:min(entry.After, len(events))], events[min(entry.After, len(events)):]
 	if previous == nil || previous.After != entry.After {
-		lines = append(lines, earlierEvents(r.History, entry.After)...)
-		lines = append(lines, laterEvents(r, entry.After)...)
+		lines = slices.Concat(lines, earlierEvents(earlier), laterEvents(r.History.Workers, later))
 	}
 	if len(entry.Facts) > 0 {
 		lines = append(lines, "facts at that moment:")
@@ -55,7 +55,7 @@ func details(r Result, entry Entry) []string {
 		lines = append(lines, entry.Context...)
 	}
 	if len(entry.Context) == 0 && previous == nil {
-		lines = append(lines, lastLines(r, entry.After)...)
+		lines = append(lines, lastLines(r.History.Workers, earlier)...)
 	}
 	return lines
 }
@@ -75,29 +75,20 @@ func previousFailure(r Result, entry Entry) *Entry {
 	return nil
 }
 
-// laterEvents lists the first events after an entry, by worker. The parameter after is the entry's After. It leaves out
-// idle queries, and workers whose last events vary from run to run.
-func laterEvents(r Result, after int) []string {
-	varies := map[string]bool{}
-	for _, worker := range r.Workers {
-		if worker.StillRunning || worker.Competes {
-			varies[incarnationID(worker.Name, worker.Incarnation)] = true
-		}
+// laterEvents lists the first of the events after an entry, by worker. It leaves out idle queries, and workers whose
+// last events vary from run to run.
+func laterEvents(workers []history.Worker, later []history.Event) []string {
+	varies := map[history.WorkerID]bool{}
+	for _, worker := range workers {
+		varies[worker.WorkerID] = worker.StillRunning() || worker.Competes
 	}
 	byWorker := map[string][]string{}
-	for _, e := range r.History[min(after, len(r.History)):] {
-		id := incarnationID(e.Worker, e.Incarnation)
-		if varies[id] || e.Idle || len(byWorker[id]) == maxLaterEvents {
-			continue
+	for _, e := range later {
+		if id := e.WorkerID.String(); !varies[e.WorkerID] && !e.Idle && len(byWorker[id]) < maxLaterEvents {
+			byWorker[id] = append(byWorker[id], briefEvent(e))
 		}
-		byWorker[id] = append(byWorker[id], briefEvent(e))
 	}
 	return workerSection("later events, by worker:", byWorker)
-}
-
-// incarnationID names an incarnation: "a.2" is worker a after its first restart.
-func incarnationID(worker string, incarnation int) string {
-	return fmt.Sprintf("%s.%d", worker, incarnation)
 }
 
 // workerSection is a heading with a line for each worker, or nothing if there is no worker.
@@ -112,18 +103,14 @@ func workerSection(heading string, byWorker map[string][]string) []string {
 	return lines
 }
 
-// lastLines returns the last lines of each worker that had an event before the entry.
-func lastLines(r Result, after int) []string {
+// lastLines returns the last lines of each worker that had one of the events.
+func lastLines(workers []history.Worker, events []history.Event) []string {
 	var lines []string
-	for _, worker := range r.Workers {
-		active := slices.ContainsFunc(r.History[:min(after, len(r.History))], func(e fault.Event) bool {
-			return e.Worker == worker.Name && e.Incarnation == worker.Incarnation
-		})
-		if !active || len(worker.Lines) == 0 {
-			continue
+	for _, worker := range workers {
+		if slices.ContainsFunc(events, func(e history.Event) bool { return e.WorkerID == worker.WorkerID }) {
+			worker.LastLines = worker.LastLines[max(0, len(worker.LastLines)-linesPerWorker):]
+			lines = append(lines, worker.Printed()...)
 		}
-		lines = append(lines, worker.Lines[0])
-		lines = append(lines, worker.Lines[max(1, len(worker.Lines)-linesPerWorker):]...)
 	}
 	return lines
 }
@@ -141,41 +128,26 @@ func splitPosition(at string) (file string, line int) {
 	return at[:colon], line
 }
 
-// earlierEvents lists the last events before an entry. Each worker has its own line, because the order of events of
-// two workers varies from run to run.
-func earlierEvents(history []fault.Event, after int) []string {
-	events := withoutRepeatedPolls(history[:min(after, len(history))])
+// earlierEvents lists the last of the events before an entry. Each worker has its own line, because the order of events
+// of two workers varies from run to run. Of consecutive empty polls, only the first is listed: a poller has so many
+// that they would hide its work.
+func earlierEvents(earlier []history.Event) []string {
+	foundNothing, repeated := map[history.WorkerID][]string{}, map[*history.Operation]bool{}
+	for _, e := range earlier {
+		switch {
+		case e.Phase == history.Request:
+		case !e.Idle:
+			delete(foundNothing, e.WorkerID)
+		case slices.Contains(foundNothing[e.WorkerID], e.Label()):
+			repeated[e.Operation] = true
+		default:
+			foundNothing[e.WorkerID] = append(foundNothing[e.WorkerID], e.Label())
+		}
+	}
+	events := slices.DeleteFunc(slices.Clone(earlier), func(e history.Event) bool { return repeated[e.Operation] })
 	byWorker := map[string][]string{}
 	for _, e := range events[max(0, len(events)-maxEarlierEvents):] {
-		id := incarnationID(e.Worker, e.Incarnation)
-		byWorker[id] = append(byWorker[id], briefEvent(e))
+		byWorker[e.WorkerID.String()] = append(byWorker[e.WorkerID.String()], briefEvent(e))
 	}
 	return workerSection("events before it, by worker:", byWorker)
-}
-
-// withoutRepeatedPolls keeps only the first of consecutive empty polls. A poller has so many that they would hide its
-// work.
-func withoutRepeatedPolls(history []fault.Event) []fault.Event {
-	type poll struct{ id, label string }
-	requests, foundNothing, repeated := map[poll]int{}, map[poll]bool{}, map[int]bool{}
-	for i, e := range history {
-		key := poll{incarnationID(e.Worker, e.Incarnation), e.Label}
-		switch {
-		case e.Phase == fault.Request:
-			requests[key] = i
-		case !e.Idle:
-			maps.DeleteFunc(foundNothing, func(other poll, _ bool) bool { return other.id == key.id })
-		case foundNothing[key]:
-			repeated[i], repeated[requests[key]] = true, true
-		default:
-			foundNothing[key] = true
-		}
-	}
-	var kept []fault.Event
-	for i, e := range history {
-		if !repeated[i] {
-			kept = append(kept, e)
-		}
-	}
-	return kept
 }

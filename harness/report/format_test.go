@@ -13,9 +13,8 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 )
 
 // TestFormats compares each format with a golden file that has a result of each kind.
@@ -196,13 +195,14 @@ func TestSchemaHasEachField(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, value := range map[string]any{
-		"result": report.Result{}, "entry": report.Entry{}, "line": check.Line{}, "worker": report.Worker{},
-		"event": fault.Event{}, "step": story.Step{}, "call": story.Call{},
+		"result": report.Result{}, "entry": report.Entry{}, "line": check.Line{},
+		"history": history.History{}, "worker": history.Worker{}, "operation": history.Operation{}, "message": history.Message{},
+		"call": history.Call{}, "effect": history.Effect{}, "step": history.Step{},
 		"summary": check.Summary{},
 	} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
 			key, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if _, known := schema.Defs[name].Properties[key]; !known && key != "-" {
+			if _, known := schema.Defs[name].Properties[key]; !known && key != "-" && !field.Anonymous {
 				t.Errorf("the schema has no %s.%s", name, key)
 			}
 		}

@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
 	"lostreply/harness/report/picture"
 )
 
@@ -81,9 +80,9 @@ func (h *htmlReport) Result(r Result) {
 		diagram.Title, diagram.Failed, diagram.Passed = "", nil, 0 // the page shows them elsewhere
 		view.Picture, view.Messages = template.HTML(diagram.Inline()), packMessages(r)
 	}
-	for _, worker := range r.Workers {
-		name := fmt.Sprintf("%s.%d, %s", worker.Name, worker.Incarnation, worker.Ending)
-		view.Printed = append(view.Printed, htmlOutput{name, strings.Join(worker.Lines, "\n")})
+	for _, worker := range r.History.Workers {
+		name := fmt.Sprintf("%s, %s", worker.WorkerID, worker.Ending)
+		view.Printed = append(view.Printed, htmlOutput{name, strings.Join(worker.Printed(), "\n")})
 	}
 	if r.Skipped == "" && r.Verdict != check.Pass {
 		view.Again = h.options.Rerun.CommandFor(r)
@@ -127,16 +126,9 @@ func htmlEntryOf(r Result, entry Entry) htmlEntry {
 // packMessages returns the requests and replies in full, by the sequence number of each event. They are compressed JSON
 // in Base64, which the page unpacks when somebody clicks on a line of the picture.
 func packMessages(r Result) string {
-	texts, requests := map[int]string{}, map[string]fault.Event{}
-	for _, e := range r.History {
-		roundTrip := fmt.Sprint(e.Worker, e.Incarnation, e.Kind, e.Label)
-		if e.Phase == fault.Request {
-			requests[roundTrip], texts[e.Sequence] = e, e.Text
-			continue
-		}
-		request := requests[roundTrip]
-		texts[e.Sequence] = strings.TrimSpace(request.Text + "\n\n" + e.Text)
-		texts[request.Sequence] = texts[e.Sequence]
+	texts := map[int]string{}
+	for _, e := range r.History.Events() {
+		texts[e.Sequence] = strings.TrimSpace(e.Request.Text + "\n\n" + e.Reply.Text)
 	}
 	plain, err := json.Marshal(texts)
 	var packed bytes.Buffer

@@ -10,7 +10,7 @@ import (
 )
 
 // jsonVersion is the version of the format. It changes if programs that read the document would break.
-const jsonVersion = "lostreply-report/4"
+const jsonVersion = "lostreply-report/5"
 
 //go:embed report.schema.json
 var jsonSchema []byte

@@ -9,8 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
-	"lostreply/harness/report/story"
+	"lostreply/harness/history"
 )
 
 // Kind says what an entry of a result is.
@@ -43,30 +42,10 @@ type Entry struct {
 	After int `json:"after"`
 	// Event is the sequence number of the held event; 0 for none.
 	Event int `json:"event,omitempty"`
+	// WorkerEnded marks an inconclusive entry whose cause is a worker that ended by itself.
+	WorkerEnded bool `json:"worker_ended,omitempty"`
 	// Context is shown below an entry that did not pass, such as the last lines of a worker.
 	Context []string `json:"context,omitempty"`
-}
-
-// Worker is one incarnation of a worker.
-type Worker struct {
-	Name        string `json:"name"`
-	Incarnation int    `json:"incarnation"`
-	Program     string `json:"program"`
-	// Command is the program with its arguments.
-	Command []string `json:"command"`
-	// Ending is how it ended: "exit 0", "signal KILL". Empty if StillRunning.
-	Ending string `json:"ending,omitempty"`
-	// Expected is the ending that a step waited for; empty if no step did.
-	Expected string `json:"expected,omitempty"`
-	// StillRunning marks a worker that lostreply ended after the last check.
-	StillRunning bool `json:"still_running,omitempty"`
-	// Competes marks a worker that ran beside others without a breakpoint, or in a race. The order of its events
-	// varies, so they are not part of evidence.
-	Competes bool `json:"competes,omitempty"`
-	// Lines are a heading, and then the last lines that it printed.
-	Lines []string `json:"lines,omitempty"`
-	// Output is everything that it printed, up to a limit. It is kept only if results are saved.
-	Output []string `json:"output,omitempty"`
 }
 
 // Result is the result of one scenario.
@@ -82,14 +61,9 @@ type Result struct {
 
 	Verdict check.Verdict `json:"verdict"`
 	// Skipped says why the scenario did not run; empty if it ran.
-	Skipped string        `json:"skipped,omitempty"`
-	Entries []Entry       `json:"entries"`
-	Workers []Worker      `json:"workers"`
-	History []fault.Event `json:"history"`
-	// Steps are the steps and checks that ran, in order.
-	Steps []story.Step `json:"steps,omitempty"`
-	// Calls are the calls that services got. The calls of each service are in the order in which they arrived.
-	Calls []story.Call `json:"calls,omitempty"`
+	Skipped string          `json:"skipped,omitempty"`
+	Entries []Entry         `json:"entries"`
+	History history.History `json:"history"`
 	// Attempts is how many times the scenario ran: more than once only with --repeat.
 	Attempts int           `json:"attempts"`
 	Duration time.Duration `json:"duration_ns"`

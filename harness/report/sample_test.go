@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 )
 
@@ -93,11 +93,9 @@ func passed() report.Result {
 				Line: check.Line{Verdict: check.Pass, Title: "push effects", Expected: "1", Actual: "1"},
 			},
 		},
-		Workers: []report.Worker{{
-			Name: "w1", Incarnation: 1, Program: "work", Command: []string{"work", "--once"},
-			Ending: "exit 0", Lines: []string{"last lines of worker w1:", "  done"},
-		}},
-		History: history("w1"),
+		History: pushed(history.Worker{
+			WorkerID: w1, Program: "work", Command: []string{"work", "--once"}, Ending: "exit 0", LastLines: []string{"done"},
+		}),
 	}
 }
 
@@ -123,7 +121,7 @@ func failed() report.Result {
 				Line: check.Line{Verdict: check.Pass, Title: "push effects", Expected: "1", Actual: "1"},
 			},
 		},
-		History: history("w1"),
+		History: pushed(),
 	}
 }
 
@@ -138,20 +136,28 @@ func inconclusive() report.Result {
 	}
 }
 
-func history(worker string) []fault.Event {
-	return []fault.Event{
-		{
-			Sequence: 1, Worker: worker, Incarnation: 1, Kind: fault.Call, Phase: fault.Request,
-			Names: []string{"push"}, Nth: fault.Numbers{{Name: "push", Nth: 1}}, Label: "POST /send",
-		},
-		{
-			Sequence: 2, Worker: worker, Incarnation: 1, Kind: fault.Call, Phase: fault.Reply,
-			Names: []string{"push"}, Nth: fault.Numbers{{Name: "push", Nth: 1}}, Label: "POST /send",
-			Detail: "key=k1",
-		},
-		{
-			Sequence: 3, Worker: worker, Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply,
-			Names: []string{"exit"}, Nth: fault.Numbers{{Name: "exit", Nth: 1}}, Label: "exit 0",
-		},
+var w1 = history.WorkerID{Worker: "w1", Incarnation: 1}
+
+// pushed is the history of a worker that makes one call, and ends.
+func pushed(workers ...history.Worker) history.History {
+	return history.History{
+		Workers: workers,
+		Operations: []*history.Operation{{
+			ID: 1, WorkerID: w1, Kind: history.ServiceCall, To: "push", Server: "push", Names: []string{"push"},
+			Command: history.Command{Verb: "POST", Object: "/send"}, Access: history.Changes,
+			Request: history.Message{Sequence: 1, Numbers: []int{1}},
+			Reply:   history.Message{Sequence: 2, Numbers: []int{1}, Detail: "key=k1"},
+			Call: &history.Call{
+				Number: 1, Nth: 1, Kind: history.RequestCall, Name: "send", Accepted: true, Status: 200,
+				Outcome: history.Replied,
+			},
+		}, {
+			ID: 2, WorkerID: w1, Kind: history.Exit, Names: []string{"exit"}, Command: history.Command{Verb: "exit 0"},
+			Reply: history.Message{Sequence: 3, Numbers: []int{1}},
+		}},
+		Effects: []history.Effect{{
+			Place: "push", Kind: history.CallEffect, Object: "send", After: map[string]any{"path": "/send"},
+			Transaction: 1, Operation: 1,
+		}},
 	}
 }

@@ -2,47 +2,15 @@ package report
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
 	"lostreply/harness/report/picture"
 	"lostreply/harness/report/story"
 )
 
 // Story is what happened in the run, line by line.
-func (r Result) Story() []story.Line {
-	run := story.Run{History: r.History, Steps: r.Steps, Calls: r.Calls}
-	for _, worker := range r.Workers {
-		if worker.Ending != "" && worker.Ending != "signal KILL" {
-			run.Ends = append(run.Ends, story.End{
-				Worker: worker.Name, Incarnation: worker.Incarnation, How: worker.Ending, Why: worker.ExitReason(),
-			})
-		}
-	}
-	return story.Tell(run)
-}
-
-// noOutput stands in for the last lines of a worker that printed nothing.
-const noOutput = "(it printed nothing)"
-
-// errorLine matches a line that names an error.
-var errorLine = regexp.MustCompile(`(?i)error|exception|fatal|panic|already|failed|denied`)
-
-// ExitReason is the line in which the worker says why it ended: the first that names an error, or else the last. It is
-// empty if the worker printed nothing.
-func (w Worker) ExitReason() string {
-	if len(w.Lines) < 2 || strings.TrimSpace(w.Lines[1]) == noOutput {
-		return ""
-	}
-	output := w.Lines[1:] // after the heading
-	if at := slices.IndexFunc(output, errorLine.MatchString); at >= 0 {
-		return strings.TrimSpace(output[at])
-	}
-	return strings.TrimSpace(output[len(output)-1])
-}
+func (r Result) Story() []story.Line { return story.Tell(r.History) }
 
 // storyLines returns the story as text, indented.
 func storyLines(r Result) []string {
@@ -88,8 +56,8 @@ func FailsAt(variant, check string) string { return variant + " fails at " + che
 // Picture is the story and the failed checks, ready to be drawn.
 func (r Result) Picture() picture.Picture {
 	diagram := picture.Picture{Title: r.Title, Lines: r.Story(), Passed: Count(r).Passed}
-	for _, worker := range r.Workers {
-		diagram.Starts = append(diagram.Starts, fault.WorkerID{Worker: worker.Name, Incarnation: worker.Incarnation})
+	for _, worker := range r.History.Workers {
+		diagram.Starts = append(diagram.Starts, worker.WorkerID)
 	}
 	for _, o := range outcomes(r) {
 		line := o.entry.Line

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -9,7 +10,7 @@ import (
 	"github.com/fatih/color"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report/story"
 )
 
@@ -115,35 +116,31 @@ func (t *textReport) printEntry(r Result, entry Entry) {
 }
 
 // briefEvent is an event in a few words, such as "push#1 request".
-func briefEvent(e fault.Event) string {
-	if e.Kind == fault.Exit {
-		return "exit (" + e.Label + ")"
+func briefEvent(e history.Event) string {
+	if e.Kind == history.Exit {
+		return "exit (" + e.Label() + ")"
 	}
 	if len(e.Names) == 0 {
-		return fmt.Sprintf("%s %s", e.Label, e.Phase)
+		return fmt.Sprintf("%s %s", e.Label(), e.Phase)
 	}
 	if e.Idle {
 		return fmt.Sprintf("%s %s (idle)", e.Names[0], e.Phase)
 	}
-	return fmt.Sprintf("%s#%d %s", e.Names[0], e.Nth.Of(e.Names[0]), e.Phase)
+	return fmt.Sprintf("%s#%d %s", e.Names[0], e.Nth(e.Names[0]), e.Phase)
 }
 
 // printHistory prints each worker and each event.
 func (t *textReport) printHistory(r Result) {
-	for _, worker := range r.Workers {
-		ending := worker.Ending
-		if worker.StillRunning {
-			ending = "ended after the last check"
-		}
-		fmt.Fprintf(t.out, "  note worker %s.%d ran %s: %s\n", worker.Name, worker.Incarnation,
-			strings.Join(worker.Command, " "), ending)
-		for _, line := range worker.Lines {
+	for _, worker := range r.History.Workers {
+		fmt.Fprintf(t.out, "  note worker %s ran %s: %s\n", worker.WorkerID, strings.Join(worker.Command, " "),
+			cmp.Or(worker.Ending, "ended after the last check"))
+		for _, line := range worker.Printed() {
 			fmt.Fprintf(t.out, "       %s\n", line)
 		}
 	}
-	for _, e := range r.History {
-		fmt.Fprintf(t.out, "  note event %d %s\n", e.Sequence, e)
-		for _, step := range r.Steps {
+	for _, e := range r.History.Events() {
+		fmt.Fprintf(t.out, "  note event %d %s\n", e.Sequence, e.Detailed())
+		for _, step := range r.History.Steps {
 			if step.Event == e.Sequence {
 				fmt.Fprintf(t.out, "  note %s at event %d\n", step.Kind, e.Sequence)
 			}

@@ -8,22 +8,22 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
-	"lostreply/harness/sandbox/process"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
 // AwaitBreakpoint waits until a breakpoint holds its event, and returns that event. In a race, the first worker to
 // arrive takes the name in breakpoint.Address. The error is Inconclusive if the workers or the context end first.
-func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Breakpoint) (fault.Event, error) {
+func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Breakpoint) (history.Event, error) {
 	armed, wanted := fx.breakpoints[breakpoint], append([]fault.Address{breakpoint.Address}, breakpoint.Rivals...)
 	workers := make([]*Worker, len(wanted))
 	for i, address := range wanted {
 		var err error
 		if workers[i], err = fx.Worker(address.Worker); err != nil {
-			return fault.Event{}, err
+			return history.Event{}, err
 		}
 		ended := workers[i].ended
-		if address.Event == fault.ExitName {
+		if address.Event == history.ExitName {
 			ended = nil // the breakpoint is for the worker's end
 		}
 		select {
@@ -45,13 +45,13 @@ func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Bre
 	for i, address := range wanted {
 		reasons = slices.Concat(reasons,
 			workers[i].uncertainEvents(func(event string) bool { return event == address.Event }),
-			fx.whyNotReached(ctx, address, armed, workers[i]))
+			whyNotReached(ctx, address, armed, workers[i]))
 		hints = slices.Concat(hints, workers[i].bypassedProxy(), workers[i].describeUnparsedConnections(),
-			fx.describeActualEvents(address), workers[i].LastLines())
+			describeActualEvents(fx.History(), fx.system, address), workers[i].LastLines())
 	}
-	return fault.Event{}, Inconclusive{
+	return history.Event{}, Inconclusive{
 		Reason: fmt.Sprintf("breakpoint not reached: %s; %s", breakpoint.Address, strings.Join(reasons, "; ")),
-		Hints:  hints,
+		Hints:  hints, WorkerEnded: slices.ContainsFunc(workers, (*Worker).HasEnded),
 	}
 }
 
@@ -69,14 +69,14 @@ func (w *Worker) describeUnparsedConnections() (lines []string) {
 
 // swapNames gives the winner of a race, e.Worker, the name address.Worker. The worker that had this name gets the
 // winner's old name. So later steps can refer to the winner, whichever worker it was.
-func (fx *Fixture) swapNames(e fault.Event, address fault.Address) {
+func (fx *Fixture) swapNames(e history.Event, address fault.Address) {
 	fx.mutex.Lock()
 	defer fx.mutex.Unlock()
 	winner, other := fx.current[e.Worker], fx.current[address.Worker]
 	if winner == other {
 		return
 	}
-	fx.gate.SwapNames(e.WorkerID(), address.WorkerID())
+	fx.gate.SwapNames(e.WorkerID, address.WorkerID)
 	winner.Name, other.Name = other.Name, winner.Name
 	winner.Incarnation, other.Incarnation = other.Incarnation, winner.Incarnation
 	for _, worker := range []*Worker{winner, other} {
@@ -86,31 +86,29 @@ func (fx *Fixture) swapNames(e fault.Event, address fault.Address) {
 }
 
 // whyNotCounted explains why the breakpoint may have missed events with the wanted name.
-func (fx *Fixture) whyNotCounted(wanted fault.Address, worker *Worker) []string {
-	isEmpty := func(e fault.Event) bool {
-		return e.EmptyWrite && worker.owns(e) && e.Has(wanted.Event) && e.Phase == wanted.Phase
+func whyNotCounted(events []history.Event, wanted fault.Address) []string {
+	isEmpty := func(e history.Event) bool {
+		return e.EmptyWrite && e.Has(wanted.Event) && e.Phase == wanted.Phase
 	}
 	switch {
-	case !wanted.Empty && slices.ContainsFunc(fx.History(), isEmpty):
+	case !wanted.Empty && slices.ContainsFunc(events, isEmpty):
 		return []string{"such a query ran, but matched no row, so it is not counted: to hold it, add empty: true"}
-	case wanted.Event == fault.CommitName:
+	case wanted.Event == history.CommitName:
 		return []string{"only the COMMIT of a transaction that wrote is counted: to hold a statement that commits by " +
 			"itself, give it a name under events in system.yaml"}
 	}
 	return nil
 }
 
-func (fx *Fixture) whyNotReached(
-	ctx context.Context, wanted fault.Address, breakpoint *fault.Breakpoint, worker *Worker,
-) []string {
+func whyNotReached(ctx context.Context, wanted fault.Address, breakpoint *fault.Breakpoint, worker *Worker) []string {
 	if isClosed(breakpoint.Missed()) {
 		return []string{"another breakpoint held this event under a different name: keep one of the two"}
 	}
 	why := fmt.Sprintf("worker %s is still running; %v", worker.Name, context.Cause(ctx))
 	if worker.HasEnded() {
-		why = fmt.Sprintf("worker %s "+process.EndedByItself+" (%s)", worker.Name, worker.Ending())
+		why = fmt.Sprintf("worker %s ended by itself (%s)", worker.Name, worker.Ending())
 	}
-	return append([]string{why}, fx.whyNotCounted(wanted, worker)...)
+	return append([]string{why}, whyNotCounted(worker.History().Events(), wanted)...)
 }
 
 const (
@@ -121,14 +119,12 @@ const (
 
 // describeActualEvents lists a worker's actual events, and marks the one that is most like the wanted one. If
 // system.yaml names the wanted event, it also lists the statements without a name: one of them may be meant.
-func (fx *Fixture) describeActualEvents(wanted fault.Address) []string {
+func describeActualEvents(h history.History, system *scenario.System, wanted fault.Address) []string {
 	var actual []fault.Address
 	listed := map[fault.Address]bool{}
-	for _, e := range fx.gate.History() {
-		if e.Worker != wanted.Worker || e.Incarnation != wanted.Incarnation {
-			continue
-		}
-		for _, address := range e.Addresses() {
+	h = h.Of(wanted.WorkerID)
+	for _, e := range h.Events() {
+		for _, address := range fault.AddressesOf(e) {
 			if !listed[address] { // idle queries have no number, so they share an address
 				actual = append(actual, address)
 			}
@@ -150,10 +146,8 @@ func (fx *Fixture) describeActualEvents(wanted fault.Address) []string {
 			lines = append(lines, omittedMarker)
 		}
 	}
-	unnamed := fx.requestNames(func(e fault.Event) bool {
-		return e.Worker == wanted.Worker && e.Incarnation == wanted.Incarnation && len(e.Names) == 0
-	})
-	if _, named := fx.system.Events.Get(wanted.Event); named && unnamed != noRequests {
+	unnamed := requestNames(h.Where(func(op *history.Operation) bool { return len(op.Names) == 0 }))
+	if _, named := system.Events.Get(wanted.Event); named && unnamed != noRequests {
 		lines = append(lines, "statements without a name in system.yaml: "+unnamed)
 	}
 	return lines
@@ -193,7 +187,7 @@ func (fx *Fixture) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, i
 		return err
 	}
 	for _, worker := range fx.Workers() {
-		if worker.Name != breakpoint.Address.Worker || worker.Incarnation != breakpoint.Address.Incarnation {
+		if worker.id() != breakpoint.Address.WorkerID {
 			continue
 		}
 		if injected.Name != fault.Release().Name {
@@ -207,9 +201,14 @@ func (fx *Fixture) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, i
 }
 
 // noteFault notes that a fault was applied to an event of the worker, which may now try again.
-func (w *Worker) noteFault(e fault.Event) {
-	e.Sequence = w.fixture.Recorded()
-	w.faulted = append(w.faulted, e)
+func (w *Worker) noteFault(e history.Event) {
+	w.faults = append(w.faults, appliedFault{e.Label(), w.fixture.Recorded()})
+}
+
+// appliedFault has the label of an operation that got a fault, and how many events the history had then.
+type appliedFault struct {
+	label string
+	after int
 }
 
 // repeatedFault is a fault for several events in a row.
@@ -242,20 +241,20 @@ func (fx *Fixture) awaitApplied(ctx context.Context, breakpoint *fault.Breakpoin
 	}
 	if err != nil {
 		return Inconclusive{Reason: fmt.Sprintf("%s was not applied to %s: %v",
-			action, fx.gate.WithCurrentName(breakpoint.Event()), err)}
+			action, fx.gate.WithCurrentName(breakpoint.Event()).Detailed(), err)}
 	}
 	return nil
 }
 
-// noRequests is what requestNames returns if no request matches.
+// noRequests is what requestNames returns if there are none.
 const noRequests = "none"
 
-// requestNames lists the names of the matching requests, or the labels of those without a name.
-func (fx *Fixture) requestNames(match func(fault.Event) bool) string {
+// requestNames lists the names of all requests, or the labels of those without a name.
+func requestNames(h history.History) string {
 	var names []string
-	for _, e := range fx.History() {
-		if e.Phase == fault.Request && match(e) {
-			names = append(names, cmp.Or(strings.Join(e.Names, ", "), e.Label))
+	for _, e := range h.Events() {
+		if e.Phase == history.Request {
+			names = append(names, cmp.Or(strings.Join(e.Names, ", "), e.Label()))
 		}
 	}
 	if len(names) == 0 {

@@ -3,11 +3,10 @@ package run
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
-	"lostreply/harness/sandbox/process"
+	"lostreply/harness/history"
 )
 
 // Cut applies a fault to a connection that is not in use. It waits until the named worker has had the given event. Then
@@ -18,9 +17,9 @@ func (fx *Fixture) Cut(ctx context.Context, name, event, action string, apply fu
 	if err != nil {
 		return err
 	}
-	var last fault.Event
+	var last history.Event
 	err = clock.Until(ctx, func(context.Context) (bool, error) {
-		matching := slices.DeleteFunc(fx.History(), func(e fault.Event) bool { return !worker.owns(e) || !e.Has(event) })
+		matching := worker.History().Where(func(op *history.Operation) bool { return op.Has(event) }).Events()
 		if len(matching) == 0 {
 			return false, errIfEnded(worker, "before its "+event)
 		}
@@ -36,10 +35,11 @@ func (fx *Fixture) Cut(ctx context.Context, name, event, action string, apply fu
 		return false, errIfEnded(worker, "with data in flight on the connection of its "+event)
 	})
 	if err != nil {
-		wanted := fault.Address{Worker: name, Incarnation: worker.Incarnation, Event: event, Nth: 1, Phase: fault.Reply}
+		wanted := fault.Address{WorkerID: worker.id(), Event: event, Nth: 1, Phase: history.Reply}
 		return Inconclusive{
-			Reason: fmt.Sprintf("%s was not applied to worker %s: %v", action, name, err),
-			Hints:  append(fx.describeActualEvents(wanted), worker.LastLines()...),
+			Reason:      fmt.Sprintf("%s was not applied to worker %s: %v", action, name, err),
+			Hints:       append(describeActualEvents(fx.History(), fx.system, wanted), worker.LastLines()...),
+			WorkerEnded: worker.HasEnded(),
 		}
 	}
 	worker.noteFault(last)
@@ -51,12 +51,12 @@ func errIfEnded(worker *Worker, when string) error {
 	if !worker.HasEnded() {
 		return nil
 	}
-	return fmt.Errorf("it "+process.EndedByItself+" (%s) %s", worker.Ending(), when)
+	return fmt.Errorf("it ended by itself (%s) %s", worker.Ending(), when)
 }
 
 // connection returns the connection that carried an event, or nil if that connection is closed. A fake finds it by the
 // event's name, and a proxy by e.Session. The result unused is true if nothing is in flight on the connection.
-func (w *Worker) connection(e fault.Event, name string) (conn fault.Connection, unused bool) {
+func (w *Worker) connection(e history.Event, name string) (conn fault.Connection, unused bool) {
 	for _, server := range w.services {
 		if conn, unused = server.Connection(name); conn != nil {
 			return conn, unused

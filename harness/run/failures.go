@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
+	"lostreply/harness/history"
 )
 
 // BadCalls returns failures that count in every scenario: violations, connections that lostreply refused, and
@@ -18,7 +18,7 @@ import (
 func (fx *Fixture) BadCalls() []check.Line {
 	var failures []check.Line
 	for _, name := range slices.Sorted(maps.Keys(fx.services)) {
-		failures = append(failures, violationsOf(name, fx.services[name].Journal())...)
+		failures = append(failures, violationsOf(name, fx.History().Calls(name))...)
 	}
 	for _, w := range fx.Workers() {
 		for _, name := range slices.Sorted(maps.Keys(w.dbListeners)) {
@@ -38,12 +38,12 @@ func (fx *Fixture) BadCalls() []check.Line {
 	return failures
 }
 
-func violationsOf(service string, journal []fakes.Record) []check.Line {
+func violationsOf(service string, calls []*history.Operation) []check.Line {
 	var violations []string
-	for _, record := range journal {
-		if record.Violation != "" {
-			violations = append(violations, fmt.Sprintf("%s %d of worker %s (%s %s): %s", record.Kind, record.Nth,
-				record.Worker, record.Method, record.Path, record.Violation))
+	for _, op := range calls {
+		if op.Call.Violation != "" {
+			violations = append(violations, fmt.Sprintf("%s %d of worker %s (%s %s): %s", op.Call.Kind, op.Call.Nth,
+				op.Worker, op.Verb, op.Object, op.Call.Violation))
 		}
 	}
 	if len(violations) == 0 {

@@ -24,6 +24,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -34,7 +35,7 @@ type Fixture struct {
 	scenario *scenario.Scenario
 	system   *scenario.System
 	shared   *Shared
-	name     string // the unique name of this run: see nameRun
+	name     string           // the unique name of this run: see nameRun
 	sandbox  *sandbox.Sandbox // nil if the machine allows none
 	scratch  string           // the folder for ${scratch}
 
@@ -125,8 +126,8 @@ func (fx *Fixture) System() *scenario.System { return fx.system }
 // Scenario returns the scenario that runs.
 func (fx *Fixture) Scenario() *scenario.Scenario { return fx.scenario }
 
-// History returns all events so far.
-func (fx *Fixture) History() []fault.Event { return fx.gate.History() }
+// History returns the operations and effects so far. Secrets are not concealed in it.
+func (fx *Fixture) History() history.History { return fx.gate.History() }
 
 // Recorded returns the number of events so far.
 func (fx *Fixture) Recorded() int { return fx.gate.Recorded() }

@@ -21,6 +21,8 @@ type Inconclusive struct {
 	Hints []string
 	// At is the place in the scenario, if WhyInconclusive knows one. A step's error has the step's place instead.
 	At yaml.Position
+	// WorkerEnded means that the cause is a worker that ended by itself.
+	WorkerEnded bool
 }
 
 // Error returns the reason.
@@ -31,7 +33,7 @@ func asInconclusive(err error) error {
 	if err == nil {
 		return nil
 	}
-	return Inconclusive{Reason: err.Error()}
+	return Inconclusive{Reason: err.Error(), WorkerEnded: errors.Is(err, process.ErrAlreadyEnded)}
 }
 
 // UntilInconclusive returns a context for the steps. It also ends if the run becomes inconclusive.
@@ -46,13 +48,18 @@ func (fx *Fixture) UntilInconclusive(ctx context.Context) (context.Context, cont
 func (fx *Fixture) WhyInconclusive() []Inconclusive {
 	reasons := fx.unusedScriptEntries()
 	for _, w := range fx.Workers() {
-		for _, text := range slices.Concat(w.bypassedProxy(), w.unexpectedExit(), w.proxyProblems()) {
-			reasons = append(reasons, Inconclusive{Reason: text})
-		}
-		reasons = append(reasons, w.unexplainedExit()...)
+		reasons = slices.Concat(reasons,
+			because(w.bypassedProxy()), w.unexpectedExit(), because(w.proxyProblems()), w.unexplainedExit())
 	}
 	return slices.Concat(reasons,
 		fx.peers.unreachable(), fx.unfinishedRepeats(), fx.statements.unmovedClocks(), fx.ineffectiveRefusals())
+}
+
+func because(texts []string) (reasons []Inconclusive) {
+	for _, text := range texts {
+		reasons = append(reasons, Inconclusive{Reason: text})
+	}
+	return reasons
 }
 
 // bypassedProxy returns a reason if the worker must have used a database, but never connected through lostreply.
@@ -67,7 +74,7 @@ func (w *Worker) bypassedProxy() []string {
 
 // unexpectedExit returns a reason if the worker ended with an error that no step expects. The checks may pass only
 // because the worker did not get further.
-func (w *Worker) unexpectedExit() []string {
+func (w *Worker) unexpectedExit() []Inconclusive {
 	if !w.HasEnded() || w.ExitReported || w.Ending().String() == "exit 0" || w.fixture.MayFail(w) {
 		return nil
 	}
@@ -75,9 +82,9 @@ func (w *Worker) unexpectedExit() []string {
 	if lines := w.Lines(); len(lines) > 0 {
 		lastOutput = fmt.Sprintf(", and printed last: %s", check.Shorten(lines[len(lines)-1].Printable()))
 	}
-	return []string{fmt.Sprintf("worker %s "+process.EndedByItself+" (%s)%s. If you expect that, add "+
-		"`check: {worker: %s, ended: {any: true}}`; or start it again, as your deployment does", w.Name, w.Ending(),
-		lastOutput, w.Name)}
+	return []Inconclusive{{WorkerEnded: true, Reason: fmt.Sprintf("worker %[1]s ended by itself (%[2]s)%[3]s. If you "+
+		"expect that, add `check: {worker: %[1]s, ended: {any: true}}`; or start it again, as your deployment does",
+		w.Name, w.Ending(), lastOutput)}}
 }
 
 // proxyProblems returns the reasons why the worker's events may be incomplete.

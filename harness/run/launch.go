@@ -71,7 +71,7 @@ func (fx *Fixture) newWorker(program, name string, routes *router) *Worker {
 	defer fx.mutex.Unlock()
 	worker := &Worker{
 		Name: name, Incarnation: 1, Program: program, router: routes, values: newPlaceholders(name), fixture: fx,
-		ended: make(chan struct{}), done: make(chan struct{}),
+		after: fx.Recorded(), ended: make(chan struct{}), done: make(chan struct{}),
 	}
 	if definition, _ := fx.system.Programs.Get(program); definition.Sidecar {
 		worker.Incarnation = 0

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -101,16 +102,16 @@ func holderNames(holders []string) string {
 }
 
 // describeEvent returns an event's names (or else its label) and its phase.
-func describeEvent(e fault.Event) string {
-	if e.Worker == "" {
+func describeEvent(e history.Event) string {
+	if e.Operation == nil {
 		return "its start"
 	}
 	var names []string
-	for _, address := range e.Addresses() {
+	for _, address := range fault.AddressesOf(e) {
 		names = append(names, fmt.Sprintf("%s#%d", address.Event, address.Nth))
 	}
 	if len(names) == 0 {
-		names = append(names, e.Label)
+		names = append(names, e.Label())
 	}
 	return fmt.Sprintf("%s %s", strings.Join(names, " "), e.Phase)
 }

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 
 	"lostreply/harness/clock"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
@@ -31,7 +33,7 @@ func (fx *Fixture) awaitReady(ctx context.Context, worker *Worker, program *scen
 			err = fmt.Errorf("it printed no line with %q: %w", ready.Line, err)
 		}
 	case ready.Event != "":
-		err = fx.awaitEvent(ctx, worker, ready.Event)
+		err = awaitEvent(ctx, worker, ready.Event)
 	default:
 		err = awaitHTTP(ctx, worker, ready.HTTP.Value)
 	}
@@ -57,22 +59,24 @@ func awaitServer(ctx context.Context, worker *Worker) error {
 	}
 }
 
-func (fx *Fixture) awaitEvent(ctx context.Context, worker *Worker, name string) error {
-	for {
-		changed := fx.gate.Changed()
-		for _, e := range fx.gate.History() {
-			if worker.owns(e) && e.Has(name) {
-				return nil
-			}
-		}
-		select {
-		case <-changed:
-		case <-worker.ended:
-			return fmt.Errorf("it ended (%s) before event %s", worker.Ending(), name)
-		case <-ctx.Done():
-			return fmt.Errorf("no event %s: %w", name, context.Cause(ctx))
-		}
+func awaitEvent(ctx context.Context, worker *Worker, name string) error {
+	id := worker.id()
+	wanted := func(e history.Event) bool { return e.WorkerID == id && e.Has(name) }
+	happened := func() bool { return slices.ContainsFunc(worker.History().Events(), wanted) }
+	next := worker.fixture.gate.Watch(wanted)
+	if happened() {
+		return nil
 	}
+	select {
+	case <-next:
+	case <-worker.ended:
+	case <-ctx.Done():
+		return fmt.Errorf("no event %s: %w", name, context.Cause(ctx))
+	}
+	if !happened() {
+		return fmt.Errorf("it ended (%s) before event %s", worker.Ending(), name)
+	}
+	return nil
 }
 
 // oneShotClient returns a client that closes each connection after the reply. A worker that serves one connection at a

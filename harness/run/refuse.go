@@ -3,7 +3,7 @@ package run
 import (
 	"fmt"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store/postgres/wire"
 )
@@ -25,8 +25,8 @@ type activeRefusal struct {
 // Refuse makes lostreply refuse new connections of a worker to a database from now on. Later incarnations of the worker
 // are refused, too.
 func (fx *Fixture) Refuse(step Refusal) {
-	until := fx.gate.Watch(func(e fault.Event) bool {
-		return e.Worker == step.UntilWorker && e.Has(step.UntilEvent) && e.Phase == fault.Reply && !e.Idle
+	until := fx.gate.Watch(func(e history.Event) bool {
+		return e.Worker == step.UntilWorker && e.Has(step.UntilEvent) && e.Phase == history.Reply && !e.Idle
 	})
 	active := activeRefusal{Refusal: step, atProxy: wire.NewRefusal(until)}
 	fx.mutex.Lock()

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // A worker is at rest when it does nothing more until it gets work. It can't be asked, so lostreply watches it. Any of
@@ -51,9 +51,9 @@ func (fx *Fixture) AwaitRest(ctx context.Context, workers []*Worker) error {
 			return err
 		}
 		roundEnd := fx.Recorded()
-		work := slices.DeleteFunc(fx.workEvents(), func(e fault.Event) bool { return e.Sequence <= roundStart })
+		work := slices.DeleteFunc(fx.workEvents(), func(e history.Event) bool { return e.Sequence <= roundStart })
 		busy = slices.DeleteFunc(slices.Clone(workers), func(worker *Worker) bool {
-			return !slices.ContainsFunc(work, func(e fault.Event) bool { return !worker.owns(e) })
+			return !slices.ContainsFunc(work, func(e history.Event) bool { return !worker.owns(e) })
 		})
 		if len(busy) == 0 {
 			return nil
@@ -88,12 +88,12 @@ func (w *Worker) mayRetry() bool {
 	switch {
 	case w.HasEnded() || !s.KeepsRunning(w.id()):
 		return false
-	case s.EndsByFact() || s.AffectsAllWorkers() || len(w.faulted) > 0 && !s.MustRest(w.id()):
+	case s.EndsByFact() || s.AffectsAllWorkers() || len(w.faults) > 0 && !s.MustRest(w.id()):
 		return true
 	}
-	return slices.ContainsFunc(w.faulted, func(faulted fault.Event) bool {
-		return !slices.ContainsFunc(w.fixture.History()[faulted.Sequence:], func(e fault.Event) bool {
-			return w.owns(e) && e.Phase == fault.Reply && !e.Idle && e.Label == faulted.Label
+	return slices.ContainsFunc(w.faults, func(faulted appliedFault) bool {
+		return !w.History().Any(func(op *history.Operation) bool {
+			return op.Reply.Sequence > faulted.after && !op.Reply.Idle && op.Label() == faulted.label
 		})
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // Restless says when to stop waiting for workers that keep repeating themselves, and so never come to rest.
@@ -24,7 +24,7 @@ func (fx *Fixture) UntilRestless(ctx context.Context, restless Restless) (contex
 	go func() {
 		newest, since := 0, clock.Now()
 		_ = clock.Until(ctx, func(context.Context) (bool, error) {
-			last, repeated, polled := mostRepeated(fx.History())
+			last, repeated, polled := mostRepeated(fx.History().Replies())
 			if last != newest {
 				newest, since = last, clock.Now()
 			}
@@ -46,19 +46,17 @@ func (fx *Fixture) UntilRestless(ctx context.Context, restless Restless) (contex
 // The other results describe what happened from then on. They count only kinds that occurred more than pollsAtRest
 // times. The result repeated is the label of the most frequent kind that is neither idle nor a read; "" if there is
 // none. The result polled is true if one of the kinds is idle.
-func mostRepeated(history []fault.Event) (last int, repeated string, polled bool) {
+func mostRepeated(replies []history.Event) (last int, repeated string, polled bool) {
 	type kind struct {
 		worker, label string
 		idle          bool
 	}
 	known, reads, counts := map[kind]bool{}, map[string]bool{}, map[kind]int{}
-	for _, e := range history {
-		key := kind{e.Worker, e.Label, e.Idle}
+	for _, e := range replies {
+		key := kind{e.Worker, e.Label(), e.Idle}
+		reads[key.label] = e.Access >= history.Reads
 		switch {
-		case e.Phase == fault.Request:
-			reads[e.Label] = e.Access == fault.Reads || e.Access == fault.Begins
-			continue
-		case e.Idle && e.Has(fault.CommitName): // nothing was written
+		case e.Idle && e.Has(history.CommitName): // nothing was written
 			continue
 		case !known[key]:
 			known[key], last = true, e.Sequence

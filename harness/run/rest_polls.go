@@ -2,12 +2,10 @@ package run
 
 import (
 	"context"
-	"slices"
-	"strings"
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // pollsAtRest is how many times in a row the same poll must find nothing before a worker is at rest. A program that
@@ -23,11 +21,11 @@ const pollsAtRest = 3
 func (fx *Fixture) watchPolls(ctx context.Context, worker *Worker) (progress, atRest <-chan struct{}) {
 	progressed, rested := make(chan struct{}, 1), make(chan struct{}, 1)
 	polls, longest := newEmptyPolls(), 0
-	fx.gate.Watch(func(e fault.Event) (done bool) {
+	fx.gate.Watch(func(e history.Event) (done bool) {
 		if ctx.Err() != nil {
 			return true
 		}
-		if !worker.owns(e) || e.Label == "begin" || worker.isHeartbeat(e) {
+		if !worker.owns(e) || e.Access == history.Begins || worker.isHeartbeat(e) {
 			return false
 		}
 		count := polls.count(e)
@@ -53,30 +51,28 @@ func signal(ch chan<- struct{}) {
 
 // emptyPolls counts one worker's consecutive empty polls.
 type emptyPolls struct {
-	repeats     *repeatDetector
-	lastRequest map[uint32]int // by session: the sequence number of the last request
-	lastEmpty   map[string]int // by label: the sequence number of the last empty poll's reply
-	streaks     map[string]int // by label: consecutive empty polls
-	lastWork    int            // the sequence number of the last reply that was new work
-	lastWorkAt  time.Time
-	grace       time.Duration // how long after lastWorkAt the worker may still be busy: see gracePeriod
+	repeats    *repeatDetector
+	lastEmpty  map[string]int // by label: the sequence number of the last empty poll's reply
+	streaks    map[string]int // by label: consecutive empty polls
+	lastWork   int            // the sequence number of the last reply that was new work
+	lastWorkAt time.Time
+	grace      time.Duration // how long after lastWorkAt the worker may still be busy: see gracePeriod
 }
 
 func newEmptyPolls() *emptyPolls {
 	return &emptyPolls{
-		repeats: newRepeatDetector(), lastRequest: map[uint32]int{}, lastEmpty: map[string]int{},
+		repeats: newRepeatDetector(), lastEmpty: map[string]int{},
 		streaks: map[string]int{}, lastWorkAt: clock.Now(),
 	}
 }
 
 // count returns how many times in a row this poll has found nothing; 0 if e is not the reply to an empty poll.
-func (p *emptyPolls) count(e fault.Event) int {
-	request, repeat := p.repeats.observe(e)
-	if e.Phase == fault.Request {
-		p.lastRequest[e.Session] = e.Sequence
+func (p *emptyPolls) count(e history.Event) int {
+	if e.Phase == history.Request {
 		return 0
 	}
-	if !e.Idle && e.Server != "" && request.Access == fault.Reads { // a Redis read is neither work nor a poll
+	repeat := p.repeats.observe(e)
+	if !e.Idle && e.Kind == history.Query && !e.Transactional && e.Access == history.Reads { // neither work nor a poll
 		return 0
 	}
 	if !e.Idle && repeat == isNew {
@@ -85,10 +81,10 @@ func (p *emptyPolls) count(e fault.Event) int {
 		return 0
 	}
 	// Any SELECT can be a poll, even one that takes a lock, such as pg_try_advisory_lock.
-	isPoll := e.Idle || request.Access == fault.Reads || strings.HasPrefix(e.Label, "select")
+	isPoll := e.Idle || e.Access == history.Reads || e.Verb == "select"
 	// Skip a poll that was sent before the last work or the last empty poll got its reply. It may have missed that
 	// work, and polls that run at the same time count as one.
-	if isPoll && p.lastRequest[e.Session] < max(p.lastWork, p.lastEmpty[e.Label]) {
+	if isPoll && e.Request.Sequence < max(p.lastWork, p.lastEmpty[e.Label()]) {
 		return 0
 	}
 	if !e.Idle {
@@ -97,28 +93,28 @@ func (p *emptyPolls) count(e fault.Event) int {
 	if !isPoll { // a heartbeat
 		return 0
 	}
-	p.lastEmpty[e.Label] = e.Sequence
-	p.streaks[e.Label]++
-	return p.streaks[e.Label]
+	p.lastEmpty[e.Label()] = e.Sequence
+	p.streaks[e.Label()]++
+	return p.streaks[e.Label()]
 }
 
 // isHeartbeat reports whether e is the reply to a known heartbeat of the worker's program.
-func (w *Worker) isHeartbeat(e fault.Event) bool {
-	return e.Phase == fault.Reply && !e.Idle && w.fixture.scenario.Heartbeats[w.Program+" "+e.Label]
+func (w *Worker) isHeartbeat(e history.Event) bool {
+	return e.Phase == history.Reply && !e.Idle && w.fixture.scenario.Heartbeats[w.Program+" "+e.Label()]
 }
 
 // pollsByItself reports whether a worker polls without being called. Each call to the worker may cause one empty query,
 // and one more is allowed. If the same query came back empty more often than that, the worker polls by itself.
 func (w *Worker) pollsByItself() bool {
 	empties, calls := map[string]int{}, int(w.requestsSent.Load())
-	for _, e := range w.fixture.History() {
+	for _, e := range w.fixture.History().Events() {
 		switch {
 		case w.owns(e) && e.Blocking: // no need to poll: the server replies when there is work
 			return false
-		case e.Phase == fault.Request && (w.isCalledBy(e) || w.owns(e) && isListen(e)):
+		case e.Phase == history.Request && (w.isCalledBy(e) || w.owns(e) && isListen(e)):
 			calls++ // LISTEN counts too: the worker then polls once, for jobs that came earlier
-		case w.owns(e) && e.Phase == fault.Reply && e.Idle && !e.Has(fault.CommitName):
-			empties[e.Label]++
+		case w.owns(e) && e.Phase == history.Reply && e.Idle && !e.Has(history.CommitName):
+			empties[e.Label()]++
 		}
 	}
 	for _, count := range empties {
@@ -131,13 +127,13 @@ func (w *Worker) pollsByItself() bool {
 
 // hadEmptyPoll reports whether a worker has ever polled and found nothing.
 func (w *Worker) hadEmptyPoll() bool {
-	return slices.ContainsFunc(w.fixture.History(), func(e fault.Event) bool {
-		return w.owns(e) && e.Phase == fault.Reply && e.Idle && e.Kind == fault.Query && !e.Has(fault.CommitName)
-	})
+	return w.History().Any(func(op *history.Operation) bool { return op.Reply.Idle && !op.Has(history.CommitName) })
 }
 
 // isCalledBy reports whether an event is a call of another worker to this one's program.
-func (w *Worker) isCalledBy(e fault.Event) bool { return e.Kind == fault.PeerCall && e.Has(w.Program) }
+func (w *Worker) isCalledBy(e history.Event) bool {
+	return e.Kind == history.PeerCall && e.Has(w.Program)
+}
 
 // isListen reports whether an event is the statement LISTEN: the database then notifies the worker.
-func isListen(e fault.Event) bool { return strings.HasPrefix(e.Label, "listen") }
+func isListen(e history.Event) bool { return e.Verb == "listen" }

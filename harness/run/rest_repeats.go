@@ -3,10 +3,9 @@ package run
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // repetition says whether a worker has sent the same request before.
@@ -31,7 +30,6 @@ func (r repetition) gracePeriod() time.Duration {
 // repeatDetector detects requests that keep recurring, and so are not work: heartbeats, and polls that always return a
 // row, such as a count.
 type repeatDetector struct {
-	pending map[roundTrip]fault.Event // the requests without a reply
 	// exact and fuzzy have the last reply to each request. The keys of fuzzy leave out numbers and ids.
 	exact, fuzzy map[string]pastReply
 	polls        map[string]int // by worker: how many polls found nothing new
@@ -46,16 +44,9 @@ type pastReply struct {
 	polls    int // repeatDetector.polls of its worker at that time
 }
 
-// roundTrip pairs a request with its reply.
-type roundTrip struct {
-	worker  string
-	session uint32
-	label   string
-}
-
 func newRepeatDetector() *repeatDetector {
 	return &repeatDetector{
-		pending: map[roundTrip]fault.Event{}, exact: map[string]pastReply{}, fuzzy: map[string]pastReply{},
+		exact: map[string]pastReply{}, fuzzy: map[string]pastReply{},
 		polls: map[string]int{}, repeatedLater: map[int]bool{},
 	}
 }
@@ -69,26 +60,21 @@ var (
 	successPattern = regexp.MustCompile(`^(2\d\d|0)\b`)
 )
 
-func withoutTimestamps(e fault.Event) string {
-	return timestampPattern.ReplaceAllString(e.Raw.String(), "")
+func withoutTimestamps(m *history.Message) (text string, known bool) {
+	text, known = m.Content()
+	return timestampPattern.ReplaceAllString(text, ""), known
 }
 
-// observe takes the next event. For a reply, it returns the matching request, and whether the two repeat an earlier
-// query or call.
-func (r *repeatDetector) observe(e fault.Event) (request fault.Event, repeat repetition) {
-	key := roundTrip{e.Worker, e.Session, e.Label}
-	if e.Phase == fault.Request {
-		r.pending[key] = e
-		return e, isNew
+// observe takes the next reply. It returns whether its operation repeats an earlier query or call.
+func (r *repeatDetector) observe(e history.Event) (repeat repetition) {
+	requestText, requestKnown := withoutTimestamps(&e.Request)
+	replyText, replyKnown := withoutTimestamps(&e.Reply)
+	if !requestKnown || !replyKnown {
+		return isNew
 	}
-	request = r.pending[key]
-	delete(r.pending, key)
-	if e.Raw == nil || request.Raw == nil {
-		return request, isNew
-	}
-	requestText := e.Worker + " " + withoutTimestamps(request)
-	current := pastReply{withoutTimestamps(e), e.Sequence, r.polls[e.Worker]}
-	if e.Kind == fault.Query || request.Access == fault.Reads { // a call that may change something is work each time
+	requestText = e.Worker + " " + requestText
+	current := pastReply{replyText, e.Sequence, r.polls[e.Worker]}
+	if e.Kind == history.Query || e.Access == history.Reads { // a call that may change something is work each time
 		previous, known := r.exact[requestText]
 		r.exact[requestText] = current
 		if known && previous.text == current.text {
@@ -96,25 +82,25 @@ func (r *repeatDetector) observe(e fault.Event) (request fault.Event, repeat rep
 		}
 	}
 	switch {
-	case e.Idle || request.Access == fault.Reads:
-		isPing := !strings.Contains(e.Label, " ") // "select 1" has the label "select"
-		if repeat == isSame && !e.Has(fault.CommitName) && !isPing {
+	case e.Idle || e.Access == history.Reads:
+		isPing := e.Object == "" && len(e.Then) == 0 // such as "select 1"
+		if repeat == isSame && !e.Has(history.CommitName) && !isPing {
 			r.polls[e.Worker]++
 		}
 	case repeat == isNew && r.isAlike(e, requestText, current):
 		repeat = isAlike
 	}
-	return request, repeat
+	return repeat
 }
 
 // isAlike reports whether the worker did something like this before, and has had an empty poll since. An UPDATE that
 // gets other rows than before is not alike: it may have taken a job. A failure is not alike: it may be retried.
-func (r *repeatDetector) isAlike(e fault.Event, requestText string, current pastReply) bool {
-	if e.FailedOrAwaitsSync() || e.Kind != fault.Query && !successPattern.MatchString(current.text) {
+func (r *repeatDetector) isAlike(e history.Event, requestText string, current pastReply) bool {
+	if e.FailedOrAwaitsSync() || e.Kind != history.Query && !successPattern.MatchString(current.text) {
 		return false
 	}
 	pattern := idPattern.ReplaceAllString(requestText, "")
-	if e.Kind == fault.Query && !strings.HasPrefix(e.Label, "insert ") {
+	if e.Kind == history.Query && e.Verb != "insert" {
 		pattern += "\n" + current.text
 	}
 	previous, known := r.fuzzy[pattern]
@@ -127,18 +113,16 @@ func (r *repeatDetector) isAlike(e fault.Event, requestText string, current past
 }
 
 // workEvents returns the events that may have given other workers more to do. Reads and heartbeats are left out.
-func (fx *Fixture) workEvents() []fault.Event {
+func (fx *Fixture) workEvents() []history.Event {
 	detector := newRepeatDetector()
-	var work []fault.Event
-	for _, e := range fx.History() {
-		request, repeat := detector.observe(e)
-		changes := request.Access != fault.Begins && request.Access != fault.Reads
-		if e.Phase != fault.Reply || e.Idle || repeat != isNew || !changes {
+	var work []history.Event
+	for _, e := range fx.History().Replies() {
+		if repeat := detector.observe(e); e.Idle || repeat != isNew || e.Access >= history.Reads {
 			continue
 		}
 		if worker, err := fx.Worker(e.Worker); err != nil || !worker.isHeartbeat(e) {
 			work = append(work, e)
 		}
 	}
-	return slices.DeleteFunc(work, func(e fault.Event) bool { return detector.repeatedLater[e.Sequence] })
+	return slices.DeleteFunc(work, func(e history.Event) bool { return detector.repeatedLater[e.Sequence] })
 }

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,9 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"lostreply/fakes"
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // batchDelay is how long a worker that serves calls must send nothing to be at rest. Some libraries collect results for
@@ -58,7 +58,7 @@ func (fx *Fixture) catchUp(ctx context.Context, worker *Worker) error {
 // count.
 func (w *Worker) traffic() uint64 {
 	var total uint64
-	for _, e := range w.fixture.History() {
+	for _, e := range w.fixture.History().Events() {
 		if w.owns(e) || w.isCalledBy(e) {
 			total++
 		}
@@ -72,7 +72,7 @@ func (w *Worker) traffic() uint64 {
 
 // wasCalled reports whether steps or other workers have called a worker.
 func (fx *Fixture) wasCalled(worker *Worker) bool {
-	return fx.scenario.Serves(worker.id()) || slices.ContainsFunc(fx.History(), worker.isCalledBy)
+	return fx.scenario.Serves(worker.id()) || slices.ContainsFunc(fx.History().Events(), worker.isCalledBy)
 }
 
 // canBeCalled reports whether something can still give a worker work: a request, Redis, or a session that listens.
@@ -89,9 +89,8 @@ func (w *Worker) isListening() bool {
 		sessions = append(sessions, listener.Backends()...)
 	}
 	listening := false
-	for _, e := range w.fixture.History() {
+	for _, e := range w.History().Replies() {
 		switch {
-		case !w.owns(e) || e.Phase != fault.Reply:
 		case !isListen(e):
 			if listening {
 				return true
@@ -106,11 +105,10 @@ func (w *Worker) isListening() bool {
 // unfinishedWork describes a worker's unfinished work: a call, or a transaction. It is empty if there is nothing. With
 // ignoreQueries, a query that has no reply yet is not work: a polling worker nearly always waits for one.
 func (fx *Fixture) unfinishedWork(worker *Worker, ignoreQueries bool) string {
-	for _, name := range slices.Sorted(maps.Keys(fx.services)) {
-		for _, record := range fx.services[name].Journal() {
-			if record.Worker == worker.Name && record.Outcome == fakes.OutcomePending {
-				return fmt.Sprintf("a call in flight (%s %s)", record.Method, record.Path)
-			}
+	h := fx.History()
+	for _, op := range h.Operations {
+		if op.Worker == worker.Name && op.Call != nil && op.Call.Outcome == history.Pending {
+			return fmt.Sprintf("a call in flight (%s)", op.Label())
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(fx.sentRequests)) {
@@ -121,14 +119,10 @@ func (fx *Fixture) unfinishedWork(worker *Worker, ignoreQueries bool) string {
 	if label, _ := worker.proxy.PendingRequest(); label != "" && !ignoreQueries {
 		return "no reply yet to " + label
 	}
-	replies, requests := map[uint32]fault.Event{}, map[uint32]fault.Event{} // the last of each session
-	for _, e := range fx.History() {
-		switch {
-		case !worker.owns(e) || e.Kind != fault.Query:
-		case e.Phase == fault.Reply:
-			replies[e.Session] = e
-		default:
-			requests[e.Session] = e
+	replied, sent := map[uint32]*history.Operation{}, map[uint32]*history.Operation{} // the last of each session
+	for _, op := range h.Of(worker.id()).Operations {
+		if sent[op.Session] = op; op.Replied() {
+			replied[op.Session] = op
 		}
 	}
 	for _, listener := range worker.dbListeners {
@@ -136,11 +130,12 @@ func (fx *Fixture) unfinishedWork(worker *Worker, ignoreQueries bool) string {
 			return "database traffic in flight"
 		}
 		for _, session := range listener.Backends() {
-			if e := replies[session]; e.InTransaction && !e.Idle {
-				return fmt.Sprintf("a transaction open since event %d (%s)", e.Sequence, e.Label)
+			last := cmp.Or(replied[session], &history.Operation{})
+			if last.Reply.InTransaction && !last.Reply.Idle {
+				return fmt.Sprintf("a transaction open since event %d (%s)", last.Reply.Sequence, last.Label())
 			}
-			if e := requests[session]; !ignoreQueries && e.Sequence > replies[session].Sequence {
-				return fmt.Sprintf("no reply yet to event %d (%s)", e.Sequence, e.Label)
+			if op := sent[session]; !ignoreQueries && op != nil && op.Request.Sequence > last.Reply.Sequence {
+				return fmt.Sprintf("no reply yet to event %d (%s)", op.Request.Sequence, op.Label())
 			}
 		}
 	}

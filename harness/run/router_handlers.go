@@ -95,7 +95,7 @@ func (r *router) toProgram(conn *network.Connection) bool {
 			if callerFirst {
 				first = callerSide
 			}
-			r.proxy.Serve(callerSide, calleeSide, proxy.ProtocolOf(name, first.First(), sqltext.Label))
+			r.proxy.Serve(callerSide, calleeSide, proxy.ProtocolOf(name, first.First(), sqltext.CommandOf))
 		}
 		return true
 	}

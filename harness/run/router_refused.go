@@ -12,6 +12,7 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/clock"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 )
@@ -175,12 +176,8 @@ func (fx *Fixture) UntilUnknownCall(ctx context.Context) (context.Context, conte
 	go func() {
 		defer stop()
 		_ = clock.Until(ctx, func(context.Context) (bool, error) {
-			for _, records := range fx.Journals() {
-				if slices.ContainsFunc(records, func(r fakes.Record) bool { return r.Kind == fakes.StrayRecord }) {
-					return true, nil
-				}
-			}
-			return len(fx.RefusedConnections()) > 0, nil
+			isStray := func(op *history.Operation) bool { return op.Call != nil && op.Call.Kind == history.StrayCall }
+			return fx.History().Any(isStray) || len(fx.RefusedConnections()) > 0, nil
 		})
 	}()
 	return ctx, stop

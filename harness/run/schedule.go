@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // Goal is how far a scheduled worker may go: until it is about to send the event Before, or until it has the reply to
@@ -35,10 +36,10 @@ func (fx *Fixture) Proceed(ctx context.Context, worker string, goal Goal) error 
 		status := fx.statusOf(worker)
 		name := fmt.Sprintf("worker %s, %s", worker, goal)
 		switch {
-		case status.State == fault.Ended && goal.After == fault.ExitName:
+		case status.State == fault.Ended && goal.After == history.ExitName:
 			return nil
 		case status.State == fault.Ended:
-			return fx.scheduleStuck(locks, "%s: it has ended (%s)", name, status.Event.Label)
+			return fx.scheduleStuck(locks, "%s: it has ended (%s)", name, status.Event.Label())
 		case status.State == fault.Running:
 			return fx.scheduleStuck(locks, "%s: it waits for a lock", name)
 		case goal.Before != "" && status.Event.Has(goal.Before):

@@ -2,79 +2,35 @@ package run
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
-	"lostreply/fakes"
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
-	"lostreply/harness/report/story"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
-// Service returns a service of the system. Its name must be valid: the loader has checked that.
-func (fx *Fixture) Service(name string) *fakes.Service { return fx.services[name] }
-
-// Journal returns the calls that a service received. The name is a service's or a call's, such as stripe or stripe.pay.
-func (fx *Fixture) Journal(name string) check.Table {
-	service, call, _ := strings.Cut(name, ".")
-	return fx.services[service].Table(call)
-}
-
-// Journals returns the journal of each service, by its name.
-func (fx *Fixture) Journals() map[string][]fakes.Record {
-	journals := map[string][]fakes.Record{}
-	for name, service := range fx.services {
-		journals[name] = service.Journal()
-	}
-	return journals
-}
-
-// lostReplyOutcomes has the outcomes of calls whose reply did not arrive because of the service's script.
-var lostReplyOutcomes = map[string]bool{
-	fakes.OutcomeTruncated: true, fakes.OutcomeStalled: true, fakes.OutcomeHung: true, fakes.OutcomeReset: true,
-}
-
-// StoryCalls returns the calls that arrived at services, in the form that stories use.
-func (fx *Fixture) StoryCalls() []story.Call {
-	var calls []story.Call
-	for _, service := range slices.Sorted(maps.Keys(fx.services)) {
-		displayName := fx.system.ServiceName(service)
-		for _, record := range fx.services[service].Journal() {
-			call := story.Call{
-				Worker: record.Worker, Incarnation: record.Incarnation, Service: displayName, Key: record.Key,
-				Accepted: record.Accepted, Replayed: record.Replayed, Request: record.Ref + "\n" + record.Body,
-				Refused: scenario.Status(record.Status).Refusal(), Reply: record.Reply,
-				ReplyLost: lostReplyOutcomes[record.Outcome],
-			}
-			if record.Call != "" {
-				call.Name = scenario.CallName(service, record.Call)
-			}
-			if definition, _ := fx.system.Call(call.Name); len(definition.Says) == 2 {
-				call.Does, call.Done = definition.Says[0], definition.Says[1]
-			}
-			calls = append(calls, call)
-		}
-	}
-	return calls
-}
-
-// Notes returns a note for each read whose reply a fake had to guess, because system.yaml has no such call.
+// Notes returns what a reader should know, although it fails no check.
 func (fx *Fixture) Notes() []string {
 	var notes []string
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(fx.unchangedFiles))) {
 		notes = append(notes, "no program of this run has changed "+name)
 	}
-	for _, name := range slices.Sorted(maps.Keys(fx.services)) {
-		for _, record := range fx.services[name].Journal() {
-			if record.Kind != fakes.ReadRecord || record.Call != "" {
+	return append(notes, guessedReplies(fx.History(), fx.system)...)
+}
+
+// guessedReplies returns a note for each read whose reply a fake had to guess, because system.yaml has no such call.
+func guessedReplies(h history.History, system *scenario.System) []string {
+	var notes []string
+	for _, name := range slices.Sorted(slices.Values(system.Services.Names())) {
+		for _, op := range h.Calls(name) {
+			if op.Call.Kind != history.ReadCall || op.Call.Name != "" {
 				continue
 			}
-			prefix := fmt.Sprintf("%s replied to %s %s with ", name, record.Method, record.Path)
+			prefix := fmt.Sprintf("%s replied to %s with ", name, op.Label())
 			isNoted := func(note string) bool { return strings.HasPrefix(note, prefix) }
 			if !slices.ContainsFunc(notes, isNoted) {
-				notes = append(notes, prefix+check.Shorten(record.Reply)+": this is a guess. If the worker needs "+
+				notes = append(notes, prefix+check.Shorten(op.Call.Reply)+": this is a guess. If the worker needs "+
 					"more, add the call to the service's calls")
 			}
 		}
@@ -94,7 +50,7 @@ func (fx *Fixture) UnusedScriptEntries() []string {
 
 func (fx *Fixture) unusedScriptEntries() []Inconclusive {
 	var reasons []Inconclusive
-	calls := fx.requestNames(func(e fault.Event) bool { return e.Kind == fault.Call })
+	calls := requestNames(fx.History().Where(func(op *history.Operation) bool { return op.Kind == history.ServiceCall }))
 	for _, script := range fx.scenario.Services.Entries {
 		service, _, _ := strings.Cut(script.Name, ".")
 		unused := fx.services[service].Unused()

@@ -9,6 +9,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/process"
@@ -22,7 +23,7 @@ import (
 type holdNothing struct{}
 
 // Decide lets every event pass.
-func (holdNothing) Decide(fault.Event) *fault.Breakpoint { return nil }
+func (holdNothing) Decide(history.Event) *fault.Breakpoint { return nil }
 
 // runSetupProgram runs one of the system's programs, such as a migration, on a database that becomes a template.
 func (shared *Shared) runSetupProgram(

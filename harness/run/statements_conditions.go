@@ -26,9 +26,9 @@ func (fx *Fixture) PollConditions() map[string]Conditions {
 	defer fx.statements.mutex.Unlock()
 	mostFrequent, conditions := map[string]*rowFilter{}, map[string]Conditions{}
 	for statement, filter := range fx.statements.filters {
-		other := mostFrequent[statement.Label]
+		other := mostFrequent[statement.Label()]
 		if other == nil || cmp.Or(cmp.Compare(filter.count, other.count), cmp.Compare(other.order, filter.order)) > 0 {
-			mostFrequent[statement.Label], conditions[statement.Label] = filter, filter.conditions
+			mostFrequent[statement.Label()], conditions[statement.Label()] = filter, filter.conditions
 		}
 	}
 	return conditions

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/process"
 )
 
@@ -22,8 +22,8 @@ const linesShown = 10
 // Worker is one incarnation of a worker: a process group, and its connections.
 type Worker struct {
 	Name        string
-	Incarnation int            // the number of this incarnation, from 1; 0 for a sidecar
-	originalID  fault.WorkerID // its name at the start, by which the gate knows it: see swapNames
+	Incarnation int              // the number of this incarnation, from 1; 0 for a sidecar
+	originalID  history.WorkerID // its name at the start, by which the gate knows it: see swapNames
 	Program     string
 	Command     []string
 	// Expected is how a step expected the worker to end; empty if no step has waited for its end.
@@ -31,9 +31,9 @@ type Worker struct {
 	// ExitReported is true if a failed check already says how the worker ended.
 	ExitReported bool
 
-	// faulted has the events to which a step has applied a fault. In these copies, Sequence is not the event's own
-	// number. It is the length of the history at the time of the fault, so that mayRetry can find the later events.
-	faulted []fault.Event
+	after int // how many events the history had at its start
+	// faults has the operations to which a step has applied a fault, for mayRetry.
+	faults []appliedFault
 
 	*router
 	values       placeholders // what ${main.url} and the like stand for in this incarnation
@@ -55,10 +55,10 @@ func (w *Worker) watch(ctx context.Context) {
 	w.closeErr = errors.Join(w.closeListeners(ctx), w.finishCalls(ctx))
 	w.disconnect()
 	w.exiting.Lock()
-	_, breakpoint, decision := w.fixture.gate.Admit(fault.Event{
-		Worker: w.originalID.Worker, Incarnation: w.originalID.Incarnation, Kind: fault.Exit, Phase: fault.Reply,
-		Names: []string{fault.ExitName}, Label: w.group.Ending().String(),
-	})
+	_, breakpoint, decision := w.fixture.gate.Admit(history.Operation{
+		WorkerID: w.originalID, Kind: history.Exit, Names: []string{history.ExitName},
+		Command: history.Command{Verb: w.group.Ending().String()},
+	}, history.Reply)
 	close(w.ended)
 	w.exiting.Unlock()
 	if breakpoint != nil {
@@ -101,18 +101,41 @@ func (w *Worker) closeServices() {
 // Done returns a channel that is closed when the worker has ended and no step holds its exit.
 func (w *Worker) Done() <-chan struct{} { return w.done }
 
-// owns reports whether an event belongs to this incarnation of the worker.
-func (w *Worker) owns(e fault.Event) bool {
-	return e.Worker == w.Name && e.Incarnation == w.Incarnation
+// History returns the operations of this incarnation so far.
+func (w *Worker) History() history.History { return w.fixture.History().Of(w.id()) }
+
+// Describe returns the worker as a history has it. With allOutput, that includes everything that it has printed.
+func (w *Worker) Describe(allOutput bool) history.Worker {
+	described := history.Worker{
+		WorkerID: w.id(), Program: w.Program, Command: w.Command, After: w.after, Expected: w.Expected,
+		Competes: w.fixture.scenario.Competes(w.id()), LastLines: printable(w.group.LastLines(linesShown)),
+	}
+	if allOutput {
+		described.Output = printable(w.Lines())
+	}
+	if w.HasEnded() {
+		described.Ending = w.Ending().String()
+	}
+	return described
 }
+
+func printable(lines []process.Line) (texts []string) {
+	for _, line := range lines {
+		texts = append(texts, line.Printable())
+	}
+	return texts
+}
+
+// owns reports whether an event belongs to this incarnation of the worker.
+func (w *Worker) owns(e history.Event) bool { return e.WorkerID == w.id() }
 
 // isHeld reports whether the gate holds an event of the worker now.
 func (w *Worker) isHeld() bool {
 	return w.fixture.gate.IsHolding(w.originalID)
 }
 
-func (w *Worker) id() fault.WorkerID {
-	return fault.WorkerID{Worker: w.Name, Incarnation: w.Incarnation}
+func (w *Worker) id() history.WorkerID {
+	return history.WorkerID{Worker: w.Name, Incarnation: w.Incarnation}
 }
 
 // HasEnded reports whether the worker has ended. Its exit may still be held.
@@ -143,16 +166,7 @@ func (w *Worker) Lines() []process.Line { return w.group.Lines() }
 
 // LastLines returns the last lines that the worker has printed, below a heading.
 func (w *Worker) LastLines() []string {
-	lines := w.group.LastLines(linesShown)
-	texts := make([]string, 0, len(lines)+1)
-	texts = append(texts, fmt.Sprintf("last lines of worker %s:", w.Name))
-	for _, line := range lines {
-		texts = append(texts, "  "+line.Printable())
-	}
-	if len(lines) == 0 {
-		texts = append(texts, "  (it printed nothing)")
-	}
-	return texts
+	return history.Worker{WorkerID: w.id(), LastLines: printable(w.group.LastLines(linesShown))}.Printed()
 }
 
 // LastActivity returns a running worker's last request, and LastLines.
@@ -211,7 +225,7 @@ func (w *Worker) Stop(ctx context.Context) error {
 // ReleaseAll lets the worker's held events go on.
 func (w *Worker) ReleaseAll(ctx context.Context) error {
 	for _, breakpoint := range w.fixture.gate.ReleaseAll(w.originalID) {
-		if breakpoint.Event().Phase == fault.Reply {
+		if breakpoint.Event().Phase == history.Reply {
 			continue // a stopped worker takes the reply only after Continue
 		}
 		if err := w.fixture.awaitApplied(ctx, breakpoint, "stop"); err != nil {
@@ -313,14 +327,13 @@ func (w *Worker) hasConnected() bool {
 }
 
 // lastRequest returns the worker's last request, or false if it has sent none.
-func (w *Worker) lastRequest() (fault.Event, bool) {
-	for _, e := range slices.Backward(w.fixture.History()) {
-		if w.owns(e) && e.Phase == fault.Request {
-			e.Detail = "" // it may differ from run to run
+func (w *Worker) lastRequest() (history.Event, bool) {
+	for _, e := range slices.Backward(w.History().Events()) {
+		if e.Phase == history.Request {
 			return e, true
 		}
 	}
-	return fault.Event{}, false
+	return history.Event{}, false
 }
 
 // MayFail reports whether a worker may end with an error: see scenario.Scenario.MayFail.

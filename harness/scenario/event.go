@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
 // eventNames returns the names of events that the system defines. A breakpoint can also name a label, such as "update
 // orders".
 func (s *System) eventNames() []string {
-	return slices.Concat([]string{fault.CommitName, fault.ExitName}, s.CallNames(), s.Events.Names(), s.Programs.Names())
+	return slices.Concat([]string{history.CommitName, history.ExitName}, s.CallNames(), s.Events.Names(), s.Programs.Names())
 }
 
 // PeerEventName returns the name of the events for calls from other programs to this one. That is the program's name.
@@ -27,13 +27,13 @@ func (s *System) PeerEventName(program string) string {
 
 // KeepsConnection returns true if an event's connection can stay open afterwards: not for an exit or a mail.
 func (s *System) KeepsConnection(event string) bool {
-	return event != fault.ExitName && !strings.HasPrefix(event, MailName+".")
+	return event != history.ExitName && !strings.HasPrefix(event, MailName+".")
 }
 
 // IsStatementLabel returns true if an event's name is the label of an SQL statement. Such a label has a space, as in
 // "update orders", or is a single SQL command, such as "vacuum". "commit" is a built-in name, not a label.
 func IsStatementLabel(event string) bool {
-	return event != fault.CommitName && (strings.Contains(event, " ") || slices.Contains(sqlCommands, event))
+	return event != history.CommitName && (strings.Contains(event, " ") || slices.Contains(sqlCommands, event))
 }
 
 // isLabel returns true if an event's name is the label of a statement, such as "update orders", or of a query to

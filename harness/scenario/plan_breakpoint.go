@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -46,7 +47,7 @@ func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Addres
 	p.result.breakpoints = append(p.result.breakpoints, breakpoint)
 	worker.Held = append(worker.Held, breakpoint)
 	worker.breakpoints++
-	if address.Event != fault.ExitName {
+	if address.Event != history.ExitName {
 		worker.explained = true
 	}
 	return breakpoint

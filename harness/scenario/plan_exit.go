@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -37,7 +37,7 @@ func (p *Plan) ExpectOutput(workers Names) {
 // UnexplainedExit returns the error status that steps expect of this incarnation of a worker, if nothing shows why it
 // fails. It might fail only because it can't start. The result found is false if no error status is expected. It is
 // also false if a step expects the worker to print a text, or holds one of its queries or calls.
-func (s *Scenario) UnexplainedExit(id fault.WorkerID) (expected ExpectedExit, found bool) {
+func (s *Scenario) UnexplainedExit(id history.WorkerID) (expected ExpectedExit, found bool) {
 	worker := s.planned.worker(id)
 	if worker.expectedExit == nil || worker.explained {
 		return ExpectedExit{}, false

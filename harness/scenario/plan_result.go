@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // planResult is what a Plan has learnt from all steps. The scenario keeps it for the run.
@@ -26,7 +26,7 @@ func newPlanResult() *planResult {
 }
 
 // worker returns an incarnation of a worker, or an empty Worker if no step starts it.
-func (r *planResult) worker(id fault.WorkerID) Worker {
+func (r *planResult) worker(id history.WorkerID) Worker {
 	for _, worker := range r.incarnations {
 		if worker.WorkerID == id {
 			return *worker
@@ -36,8 +36,8 @@ func (r *planResult) worker(id fault.WorkerID) Worker {
 }
 
 // WorkerIDs returns every incarnation of every worker, in the order of the steps that start them.
-func (s *Scenario) WorkerIDs() []fault.WorkerID {
-	incarnations := make([]fault.WorkerID, len(s.planned.incarnations))
+func (s *Scenario) WorkerIDs() []history.WorkerID {
+	incarnations := make([]history.WorkerID, len(s.planned.incarnations))
 	for i, worker := range s.planned.incarnations {
 		incarnations[i] = worker.WorkerID
 	}
@@ -62,11 +62,11 @@ func (s *Scenario) Labels() []string {
 }
 
 // IsScheduled returns true if schedule steps say when this incarnation of a worker goes on.
-func (s *Scenario) IsScheduled(id fault.WorkerID) bool { return s.planned.worker(id).Scheduled }
+func (s *Scenario) IsScheduled(id history.WorkerID) bool { return s.planned.worker(id).Scheduled }
 
 // RunsInContainer returns true if this incarnation of a worker must be the first process of a container, because it
 // gets a signal.
-func (s *Scenario) RunsInContainer(id fault.WorkerID) bool { return s.planned.worker(id).inContainer }
+func (s *Scenario) RunsInContainer(id history.WorkerID) bool { return s.planned.worker(id).inContainer }
 
 // NeedsContainer returns true if any worker must be the first process of a container.
 func (s *Scenario) NeedsContainer() bool {
@@ -75,7 +75,7 @@ func (s *Scenario) NeedsContainer() bool {
 
 // Competes returns true if this incarnation of a worker runs beside others without a breakpoint, or races with them for
 // one. The order of its events can then differ from run to run.
-func (s *Scenario) Competes(id fault.WorkerID) bool {
+func (s *Scenario) Competes(id history.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return worker.concurrent && worker.breakpoints == 0 || worker.raced
 }
@@ -83,7 +83,7 @@ func (s *Scenario) Competes(id fault.WorkerID) bool {
 // MustRest returns true if the checks under expect must wait until this incarnation of a worker is at rest. That
 // applies to a worker that keeps running after the last step, with two exceptions. One is EndsByFact. The other is a
 // worker that is Awaited and gets no requests from steps.
-func (s *Scenario) MustRest(id fault.WorkerID) bool {
+func (s *Scenario) MustRest(id history.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return s.KeepsRunning(id) && !s.planned.endsByFact && (!worker.Awaited || worker.Serves)
 }
@@ -93,7 +93,7 @@ func (s *Scenario) MustRest(id fault.WorkerID) bool {
 func (s *Scenario) EndsByFact() bool { return s.planned.endsByFact }
 
 // KeepsRunning returns true if this incarnation of a worker can do more after the last step.
-func (s *Scenario) KeepsRunning(id fault.WorkerID) bool {
+func (s *Scenario) KeepsRunning(id history.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return s.Ends == "" && worker.RunsFreely()
 }
@@ -107,14 +107,14 @@ func (s *Scenario) AffectsAllWorkers() bool {
 
 // Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests.
 // lostreply then assumes that it works only when it gets one.
-func (s *Scenario) Serves(id fault.WorkerID) bool {
+func (s *Scenario) Serves(id history.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return worker.Serves && worker.RunsFreely()
 }
 
 // MayFail returns true if this incarnation of a worker may end with an error: a step checks or causes its end, or the
 // worker is started again.
-func (s *Scenario) MayFail(id fault.WorkerID) bool {
+func (s *Scenario) MayFail(id history.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return !worker.Alive || worker.ExitReleased || worker.ExitChecked || worker.Grace > 0 || worker.restarted
 }

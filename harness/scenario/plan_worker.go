@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
 // Worker is what the steps say about one incarnation of a worker.
 type Worker struct {
-	fault.WorkerID
+	history.WorkerID
 	Program string
 	// Alive is true while it may still run.
 	Alive bool
@@ -53,7 +53,7 @@ func (w *Worker) RunsFreely() bool {
 
 // start adds the next incarnation of a worker.
 func (p *Plan) start(at yaml.Position, name yaml.Text, program string, keepsRunning bool) {
-	id := fault.WorkerID{Worker: name.Value, Incarnation: 1}
+	id := history.WorkerID{Worker: name.Value, Incarnation: 1}
 	if earlier := p.workers[name.Value]; earlier != nil {
 		if earlier.Alive && !earlier.ExitReleased && !earlier.ExitChecked {
 			p.Problemf(name.At, "worker %s may still be running: wait for it or kill it before it "+
@@ -198,7 +198,7 @@ func (p *Plan) ValidateReachable(worker, event yaml.Text) {
 	named, isNamed := p.System.Events.Get(event.Value)
 	database := p.System.DatabaseOf(named.Database)
 	switch {
-	case event.Value == fault.CommitName && len(uses) == 0:
+	case event.Value == history.CommitName && len(uses) == 0:
 		p.Problemf(event.At, "worker %s has no commit: its program %s uses no database",
 			worker.Value, planned.Program)
 	case isNamed && database != "" && !slices.Contains(uses, database):

@@ -20,13 +20,18 @@ func (s *System) Call(name string) (Call, bool) {
 // ServiceName returns what people call a service: Stripe, or its host, or else its name in system.yaml.
 func (s *System) ServiceName(service string) string {
 	found, _ := s.Services.Get(service)
+	return found.DisplayName(service)
+}
+
+// DisplayName is System.ServiceName for the service that system.yaml lists under this name.
+func (s Service) DisplayName(service string) string {
 	switch {
 	case service == MailName:
 		return "the mail server"
 	case slices.Contains(ReadyMadeNames(), service):
 		return strings.ToUpper(service[:1]) + service[1:]
-	case len(found.Host) > 0 && strings.Contains(found.Host[0].Host, "."):
-		return found.Host[0].Host
+	case len(s.Host) > 0 && strings.Contains(s.Host[0].Host, "."):
+		return s.Host[0].Host
 	}
 	return service
 }

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -158,7 +158,7 @@ func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEven
 				parameter.Value)
 		}
 	}
-	if entry.Name == fault.CommitName || entry.Name == fault.ExitName {
+	if entry.Name == history.CommitName || entry.Name == history.ExitName {
 		problems.addf(entry.At, "%s is built in; choose another name", entry.Name)
 	}
 }

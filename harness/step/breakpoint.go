@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -38,8 +39,8 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 		p.MustNotBeScheduled(name)
 	}
 	p.ValidateEvent(s.Event)
-	exit, phase := s.Event.Value == fault.ExitName, fault.Phase(s.Phase)
-	if exit && phase == fault.Request {
+	exit, phase := s.Event.Value == history.ExitName, history.Phase(s.Phase)
+	if exit && phase == history.Request {
 		p.Problemf(s.At, "an exit has no request phase: leave phase out")
 	}
 	if exit && s.Nth > 1 {
@@ -49,13 +50,13 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 		p.Problemf(s.At,
 			"missing key \"phase\": request (nothing is done yet) or reply (done, but the worker does not know)")
 	}
-	if s.Fails != "" && phase != fault.Reply {
+	if s.Fails != "" && phase != history.Reply {
 		p.Problemf(s.At, "fails is about a query's reply: use phase: reply")
 	}
 	if exit {
-		phase = fault.Reply
+		phase = history.Reply
 	}
-	if s.Event.Value == fault.CommitName && s.Nth == 0 && !s.Empty {
+	if s.Event.Value == history.CommitName && s.Nth == 0 && !s.Empty {
 		s.planCommit(p)
 	}
 	nth := max(s.Nth, 1)
@@ -85,10 +86,10 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 	switch {
 	case s.Nth > 0:
 		p.Problemf(s.At, "empty holds the first query that matches no row: leave nth out")
-	case s.Event.Value == fault.CommitName:
+	case s.Event.Value == history.CommitName:
 	case !named && !scenario.IsStatementLabel(s.Event.Value):
 		p.Problemf(s.At, "empty is for statements and commit, and %s is neither", s.Event.Value)
-	case s.Phase == string(fault.Request):
+	case s.Phase == string(history.Request):
 		p.Problemf(s.At, "only the reply shows whether a statement matched a row: use phase: reply")
 	}
 }
@@ -109,7 +110,7 @@ func (s *Breakpoint) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, e
 }
 
 // describeMismatch says how the query ended, if that is not as the step expects.
-func (s *Breakpoint) describeMismatch(held fault.Event) string {
+func (s *Breakpoint) describeMismatch(held history.Event) string {
 	switch {
 	case held.AwaitsSync:
 		return "it is not committed yet. PostgreSQL replies to this statement first, and commits later, so the worker has " +
@@ -118,7 +119,7 @@ func (s *Breakpoint) describeMismatch(held fault.Event) string {
 		return fmt.Sprintf("it did not fail with %s: it succeeded", s.Fails)
 	case s.Fails != "":
 		return fmt.Sprintf("it failed with %s, not with %s", held.ErrorCode, s.Fails)
-	case held.ErrorCode == fault.RolledBack:
+	case held.ErrorCode == history.RolledBack:
 		return "its reply was ROLLBACK: its transaction had failed, so nothing was saved (if you " +
 			"expect that, add fails: ROLLBACK)"
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
 	"lostreply/harness/report"
@@ -160,7 +161,7 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 	case subject.Fact.Value != "":
 		return fx.Fact(ctx, subject.Fact.Value, fresh)
 	case subject.Journal.Value != "":
-		return fx.Journal(subject.Journal.Value), nil
+		return fakes.Journal(fx.History().Calls(subject.Journal.Value)), nil
 	default:
 		table, err := fx.File(subject.File.Value)
 		if errors.Is(err, fs.ErrNotExist) {

@@ -52,12 +52,12 @@ func allFacts(ctx context.Context, fx *run.Fixture, fresh bool) []string {
 func defaultReplies(fx *run.Fixture) []string {
 	var lines []string
 	for _, service := range fx.System().Services.Entries {
-		journal := fx.Service(service.Name).Journal()
+		journal := fx.History().Calls(service.Name)
 		if len(journal) == 0 {
 			continue
 		}
-		last := journal[len(journal)-1]
-		if call, _ := service.Value.Calls.Get(last.Call); call.Answer == nil && last.Reply != "" {
+		last := journal[len(journal)-1].Call
+		if call, _ := service.Value.Calls.Get(last.Name); call.Answer == nil && last.Reply != "" {
 			lines = append(lines, fmt.Sprintf("%s replied %s; if a worker needs more, give the call an "+
 				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Reply)))
 		}

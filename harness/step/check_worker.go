@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/run"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
@@ -29,7 +29,7 @@ func evaluateWorkers(fx *run.Fixture, step *Check) ([]check.Line, error) {
 		}
 	case step.Event.Value != "":
 		for _, worker := range workers {
-			lines = append(lines, countEvents(fx, worker, step))
+			lines = append(lines, countEvents(worker, step))
 		}
 	case step.Count != nil:
 		printed := linesOf(workers)
@@ -50,10 +50,10 @@ func evaluateWorkers(fx *run.Fixture, step *Check) ([]check.Line, error) {
 }
 
 // countEvents compares the number of a worker's events of one name. Each is counted at its request.
-func countEvents(fx *run.Fixture, worker *run.Worker, step *Check) check.Line {
+func countEvents(worker *run.Worker, step *Check) check.Line {
 	event, requests := step.Event.Value, int64(0)
-	for _, e := range fx.History() {
-		if e.Worker == worker.Name && e.Incarnation == worker.Incarnation && e.Phase == fault.Request && e.Has(event) {
+	for _, e := range worker.History().Events() {
+		if e.Phase == history.Request && e.Has(event) {
 			requests++
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -33,7 +34,7 @@ func (s *Fail) Plan(p *scenario.Plan) {
 	if s.breakpoint == nil {
 		return
 	}
-	if s.breakpoint.Address.Phase == fault.Reply {
+	if s.breakpoint.Address.Phase == history.Reply {
 		p.Problemf(s.At, "fail works only on a request: use phase: request in the breakpoint")
 	}
 	if s.Status != 0 && !s.Status.IsGRPC() && (s.Status < 400 || s.Status > 599) {

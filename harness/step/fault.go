@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -22,7 +23,7 @@ type HeldEvent struct {
 // Plan finds the event's breakpoint.
 func (h *HeldEvent) Plan(p *scenario.Plan) {
 	h.kind, h.breakpoint = p.Kind, p.TakeBreakpoint(h.At, h.Worker, h.Event)
-	if h.breakpoint != nil && h.breakpoint.Address.Event == fault.ExitName {
+	if h.breakpoint != nil && h.breakpoint.Address.Event == history.ExitName {
 		p.Problemf(h.At, "%s needs a connection, and an exit has none: release it", p.Kind)
 	}
 }

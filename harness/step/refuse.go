@@ -3,7 +3,7 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -82,7 +82,7 @@ func reportUnreachable(p *scenario.Plan, name yaml.Text, consequence string) {
 
 // needsDatabase returns true if the event can come only over a connection to the database.
 func needsDatabase(p *scenario.Plan, event, database string) bool {
-	if event == fault.CommitName {
+	if event == history.CommitName {
 		return p.System.OnlyDatabase() == database
 	}
 	named, known := p.System.Events.Get(event)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -18,7 +19,7 @@ func (*Release) Doc() string { return "Let a held event go on as if nothing had 
 // Plan finds the breakpoint. Unlike a fault, release also works on an exit.
 func (s *Release) Plan(p *scenario.Plan) {
 	s.breakpoint = p.TakeBreakpoint(s.At, s.Worker, s.Event)
-	if s.breakpoint != nil && s.breakpoint.Address.Event == fault.ExitName {
+	if s.breakpoint != nil && s.breakpoint.Address.Event == history.ExitName {
 		p.Worker(s.Worker.Value).ExitReleased = true
 	}
 }

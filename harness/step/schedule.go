@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -80,7 +80,7 @@ func (s *Schedule) Plan(p *scenario.Plan) {
 		names = append(names, entry.Worker.Values()...)
 	}
 	for _, worker := range s.Finish {
-		ScheduleEntry{After: yaml.Text{Value: fault.ExitName}}.planWorker(p, worker, ended)
+		ScheduleEntry{After: yaml.Text{Value: history.ExitName}}.planWorker(p, worker, ended)
 	}
 	s.mustEnd = nil
 	for _, name := range append(names, s.Finish.Values()...) {
@@ -98,7 +98,7 @@ func (s *Schedule) Plan(p *scenario.Plan) {
 
 // plan checks the entry's events.
 func (e ScheduleEntry) plan(p *scenario.Plan) {
-	if e.Before.Value == fault.ExitName {
+	if e.Before.Value == history.ExitName {
 		p.Problemf(e.Before.At, "before can't be exit. Leave before out to let the worker go on by one query or call, "+
 			"or write after: exit")
 	}
@@ -115,7 +115,7 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 	if ended[name.Value] {
 		p.Problemf(name.At, "worker %s has ended earlier in this order", name.Value)
 	}
-	ended[name.Value] = e.After.Value == fault.ExitName
+	ended[name.Value] = e.After.Value == history.ExitName
 	for _, event := range []yaml.Text{e.Before, e.After} {
 		if event.Value != "" {
 			p.ValidateReachable(name, event)

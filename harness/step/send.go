@@ -12,7 +12,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -114,7 +114,7 @@ type requests struct{ named []*namedRequest }
 
 type namedRequest struct {
 	*Send
-	to      fault.WorkerID
+	to      history.WorkerID
 	awaited bool // by a wait step
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
 )
@@ -19,14 +19,14 @@ func (o *outcome) isRepeatedAtOnce() bool {
 }
 
 // beforeTimePasses returns the events before the scenario first moves the clock.
-func (r *observation) beforeTimePasses() []fault.Event {
-	for _, step := range r.result.Steps {
+func (r *observation) beforeTimePasses() []history.Event {
+	for _, step := range r.result.History.Steps {
 		if step.Kind == "advance" {
-			isLater := func(e fault.Event) bool { return e.Sequence > step.After }
-			return slices.DeleteFunc(slices.Clone(r.result.History), isLater)
+			isLater := func(e history.Event) bool { return e.Sequence > step.After }
+			return slices.DeleteFunc(r.result.History.Events(), isLater)
 		}
 	}
-	return r.result.History
+	return r.result.History.Events()
 }
 
 // nameQualifier distinguishes findings that end alike but need different fixes. It is part of a scenario's name, and
@@ -47,8 +47,8 @@ var numberOrID = regexp.MustCompile(`[0-9a-fA-F-]*\d[0-9a-fA-F-]*`)
 // findingKey is the same for outcomes that are reported as one. Two different start-up errors are two findings.
 func (o *outcome) findingKey() string {
 	reason := ""
-	for _, worker := range o.observation.result.Workers {
-		if o.kind == wontStart && slices.Contains(o.broken, worker.Name) {
+	for _, worker := range o.observation.result.History.Workers {
+		if o.kind == wontStart && slices.Contains(o.broken, worker.Worker) {
 			reason = numberOrID.ReplaceAllString(worker.ExitReason(), "")
 		}
 	}
@@ -120,7 +120,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 		return "the call failed, but the worker ignored the error",
 			"save the " + job + " as done only if the call succeeds, and otherwise retry later"
 	}
-	if o.kind == lost && o.server != "" && strings.Contains(o.event, "pop") && o.phase == fault.Reply {
+	if o.kind == lost && o.changesAtOnce() && strings.Contains(o.verb, "pop") && o.phase == history.Reply {
 		return o.server + " removed the job when it handed it out, and the worker never got it",
 			"use a queue that keeps a job until it is done, as BLMOVE and streams do"
 	}
@@ -140,7 +140,7 @@ func (t *trial) explain(o *outcome) (why, fix string) {
 	if o.kind != twice || len(accepted) < 2 {
 		return "", ""
 	}
-	key, nextKey := accepted[0].Key, accepted[1].Key
+	key, nextKey := accepted[0].Call.Key, accepted[1].Call.Key
 	honoursKeys := call.Key != nil && isReadyMade(service) // unknown for other services
 	switch {
 	case o.twoWorkers && key == "" && accepted[0].Worker != accepted[1].Worker && !honoursKeys:
@@ -212,24 +212,26 @@ func (t *trial) describeWork() string {
 			tables = nil
 		}
 	}
-	for _, e := range t.jobRun.result.History {
-		table, writes := story.Writes(e.Label)
+	for _, e := range t.jobRun.result.History.Replies() {
 		switch {
-		case e.Phase != fault.Reply || e.Idle || described[e.Label] || heartbeats[workerAndLabel(e)]:
-		case e.Kind == fault.Call && !story.Reads(e.Label) && len(e.Names) > 0:
+		case e.Idle || described[e.Label()] || heartbeats[workerAndLabel(e.Operation)]:
+		case e.Kind == history.ServiceCall && e.MayChange() && len(e.Names) > 0:
 			flushTables()
-			described[e.Label] = true
-			service := serviceOf(e.Names[0])
-			if call, _ := t.loadedSystem().Call(e.Names[0]); service == scenario.MailName && len(call.Says) > 0 {
+			described[e.Label()] = true
+			if call, _ := t.loadedSystem().Call(e.Names[0]); e.To == scenario.MailName && len(call.Says) > 0 {
 				parts = append(parts, call.Says[0])
 			} else {
-				parts = append(parts, fmt.Sprintf("calls %s at %s", e.Label, t.loadedSystem().ServiceName(service)))
+				parts = append(parts, fmt.Sprintf("calls %s at %s", e.Label(), e.Server))
 			}
-		case e.Server != "" && e.Access == fault.Changes:
+		case e.Kind == history.Query && !e.Transactional && e.MayChange():
 			flushTables()
-			parts, described[e.Label] = append(parts, story.RequestText(e)), true
-		case e.Kind == fault.Query && writes && !described[table]:
-			tables, described[table] = append(tables, table), true
+			parts, described[e.Label()] = append(parts, story.QueryText(e.Operation)), true
+		default:
+			for _, table := range e.Writes {
+				if !described[table] {
+					tables, described[table] = append(tables, table), true
+				}
+			}
 		}
 	}
 	flushTables()

@@ -4,8 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/fakes"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -19,7 +18,7 @@ func TestWhy(t *testing.T) {
 	shop.loaded.Services.Entries = []yaml.Entry[scenario.Service]{{Name: "mail", Value: mail}}
 	atCall := point{event: "mail.send", isCall: true}
 	atUpdate := point{event: "update orders"}
-	slow := faultType{phase: fault.Request, steps: startSecondWorker, twoWorkers: true}
+	slow := faultType{phase: history.Request, steps: startSecondWorker, twoWorkers: true}
 	kill := faultType{steps: killAndRestart, kills: true}
 	for name, each := range map[string]struct {
 		plannedFault plannedFault
@@ -37,9 +36,9 @@ func TestWhy(t *testing.T) {
 	} {
 		o := &outcome{plannedFault: each.plannedFault, verdict: verdict{kind: each.kind, subject: "mail.send"}}
 		if each.kind == twice {
-			o.observation.calls = map[string][]fakes.Record{"mail": {
-				{Call: "send", Accepted: true, Worker: "w"}, {Call: "send", Accepted: true, Worker: each.second},
-			}}
+			calls := arrived(history.Call{Name: "send", Accepted: true}, history.Call{Name: "send", Accepted: true})
+			calls[0].Worker, calls[1].Worker = "w", each.second
+			o.observation.calls = map[string][]*history.Operation{"mail": calls}
 		}
 		if why, _ := shop.explain(o); !strings.Contains(why, each.want) {
 			t.Errorf("%s: it says %q, want %q", name, why, each.want)

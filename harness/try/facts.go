@@ -187,7 +187,7 @@ func containIDs(r *observation, values []any) bool {
 	for _, calls := range r.calls {
 		for _, record := range calls {
 			for _, value := range values {
-				if text, ok := value.(string); ok && record.ID != "" && strings.Contains(text, record.ID) {
+				if text, ok := value.(string); ok && record.Call.ID != "" && strings.Contains(text, record.Call.ID) {
 					return true
 				}
 			}

@@ -7,19 +7,19 @@ import (
 	"fmt"
 	"slices"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // faultType is one way to disturb a worker, such as a kill.
 type faultType struct {
 	name string
 	// phase is Request before the other side has done anything, and Reply when it is done but the worker has no reply.
-	phase fault.Phase
+	phase history.Phase
 	// callRank and writeRank rank the fault at a call and at a write. The lowest is tried first.
 	callRank, writeRank int
 	// steps writes the scenario's steps at the breakpoint; nil without a breakpoint.
 	steps func(w *scenarioWriter, worker string)
-	// callText describes the fault at a call or a Redis command, and writeText at a write to PostgreSQL.
+	// callText describes the fault where a change lasts at once, and writeText where it needs a COMMIT.
 	callText, writeText string
 	// kills: the worker is killed, and started again.
 	kills bool
@@ -32,13 +32,13 @@ type faultType struct {
 // faultTypes returns all faults that are tried at a point. To add one, add it here.
 func faultTypes() []faultType {
 	return []faultType{
-		{name: "killed", phase: fault.Reply, callRank: 0, writeRank: 4, steps: killAndRestart, kills: true,
+		{name: "killed", phase: history.Reply, callRank: 0, writeRank: 4, steps: killAndRestart, kills: true,
 			callText: "is killed before the reply arrives", writeText: "is killed before it hears that this is saved"},
-		{name: "second-worker", phase: fault.Request, callRank: 2, writeRank: 5, steps: startSecondWorker, twoWorkers: true,
+		{name: "second-worker", phase: history.Request, callRank: 2, writeRank: 5, steps: startSecondWorker, twoWorkers: true,
 			callText: "is slow here, and a second worker starts", writeText: "is slow here, and a second worker starts"},
-		{name: "lost-reply", phase: fault.Reply, callRank: 1, writeRank: 3, steps: sever,
+		{name: "lost-reply", phase: history.Reply, callRank: 1, writeRank: 3, steps: sever,
 			callText: "never gets the reply", writeText: "loses its connection, and does not hear that this is saved"},
-		{name: "cut-off", phase: fault.Request, callRank: 6, writeRank: 7, steps: sever,
+		{name: "cut-off", phase: history.Request, callRank: 6, writeRank: 7, steps: sever,
 			callText: "loses its connection before this arrives", writeText: "loses its connection before this is saved"},
 	}
 }
@@ -69,7 +69,7 @@ func (f plannedFault) isFault() bool { return f.name != "" }
 
 // faultText describes what happens to the worker.
 func (f plannedFault) faultText() string {
-	if f.isCall || f.server != "" {
+	if !f.transactional {
 		return f.callText
 	}
 	return f.writeText

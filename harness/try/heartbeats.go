@@ -3,25 +3,24 @@ package try
 import (
 	"context"
 	"slices"
-	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // heartbeats returns the queries and calls of a run without a job, by workerAndLabel. It leaves out SELECTs, commits
 // and idle queries.
 func (r *observation) heartbeats() map[string]bool {
 	found := map[string]bool{}
-	for _, e := range r.result.History {
-		done := e.Phase == fault.Reply && e.Kind != fault.Exit && !e.Idle
-		if done && !e.Has(fault.CommitName) && !strings.HasPrefix(e.Label, "select") {
-			found[workerAndLabel(e)] = true
+	for _, op := range r.result.History.Operations {
+		done := op.Replied() && op.Kind != history.Exit && !op.Reply.Idle
+		if done && !op.Has(history.CommitName) && op.Verb != "select" {
+			found[workerAndLabel(op)] = true
 		}
 	}
 	return found
 }
 
-func workerAndLabel(e fault.Event) string { return e.Worker + " " + e.Label }
+func workerAndLabel(op *history.Operation) string { return op.Worker + " " + op.Label() }
 
 // learnHeartbeats sets noJobRun, the run that shows the heartbeats. Heartbeats get no fault, and are not compared.
 //
@@ -35,24 +34,25 @@ func (t *trial) learnHeartbeats(ctx context.Context, first observation) {
 	if table == "" {
 		return
 	}
-	firstPoll := slices.IndexFunc(first.result.History, func(e fault.Event) bool {
-		return e.Kind == fault.Query && namesTable(table, e.Label[strings.LastIndex(e.Label, " ")+1:])
+	operations := first.result.History.Operations
+	firstPoll := slices.IndexFunc(operations, func(op *history.Operation) bool {
+		return op.Kind == history.Query && namesTable(table, op.Commands()[len(op.Then)].Object)
 	})
-	history := slices.Clone(first.result.History[:max(firstPoll, 0)])
+	operations = slices.Clone(operations[:max(firstPoll, 0)])
 
 	t.beforeNoJobRun, t.noJobRun = first, t.runWithoutFault(ctx, job{seeded: true}, t.workers()...)
 	secondStarted := false
-	for _, e := range t.noJobRun.result.History {
+	t.noJobRun.result.History.Edit(func(op *history.Operation) {
 		for _, each := range t.workers() {
-			if e.Worker == secondWorker(each.name) {
-				e.Worker, secondStarted = each.name, true
+			if op.Worker == secondWorker(each.name) {
+				op.Worker, secondStarted = each.name, true
 			}
 		}
 		if secondStarted {
-			history = append(history, e)
+			operations = append(operations, op)
 		}
-	}
-	t.noJobRun.result.History = history
+	})
+	t.noJobRun.result.History.Operations = operations
 }
 
 // seededTable is the table in which the setup has left jobs that this run has worked on; empty if there is none.

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/fakes"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 )
 
@@ -22,7 +21,7 @@ func inconclusiveBecause(reason string) verdict { return verdict{kind: inconclus
 // whyUnfinished says why a run's final state proves nothing; empty if the programs came to rest.
 func (r *observation) whyUnfinished() string {
 	for _, entry := range r.result.Entries {
-		if entry.Kind == report.Inconclusive && !strings.Contains(entry.Text, process.EndedByItself) {
+		if entry.Kind == report.Inconclusive && !entry.WorkerEnded {
 			return entry.Text
 		}
 	}
@@ -40,10 +39,10 @@ func (t *trial) guessedReply(r *observation, subject string) string {
 			if service == scenario.MailName || label == "" || t.Answers[label] != "" {
 				continue // SMTP's reads are part of sending a mail
 			}
-			sameRead := func(other fakes.Record) bool { return readLabel(other) == label }
+			sameRead := func(other *history.Operation) bool { return readLabel(other) == label }
 			inBaseline := slices.ContainsFunc(t.jobRun.calls[service], sameRead)
-			aboutSubject := service == subjectService && slices.ContainsFunc(r.calls[service], func(r fakes.Record) bool {
-				return r.Call == call && isAbout(record, r, service)
+			aboutSubject := service == subjectService && slices.ContainsFunc(r.calls[service], func(r *history.Operation) bool {
+				return r.Call.Name == call && isAbout(record, r, service)
 			})
 			if aboutSubject || !inBaseline {
 				return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
@@ -57,18 +56,18 @@ func (t *trial) guessedReply(r *observation, subject string) string {
 }
 
 // readLabel formats a read-only call, such as "GET /charges/{id}"; empty for any other call.
-func readLabel(record fakes.Record) string {
-	if record.Kind != fakes.ReadRecord {
+func readLabel(record *history.Operation) string {
+	if record.Call.Kind != history.ReadCall {
 		return ""
 	}
-	return record.Method + " " + pathPattern(record.Path)
+	return record.Verb + " " + pathPattern(record.Object)
 }
 
 // isAbout reports whether a read asks about a call's effect. The path can show that: GET /charges is about POST
 // /charges. So can a shared field: GET /sent?tag=receipt-7 is about a POST with the field Tag: receipt-7. At ready-made
 // services only the path counts, because unrelated calls there often share a field, such as the customer.
-func isAbout(read, call fakes.Record, service string) bool {
-	if read.Path == call.Path || strings.HasPrefix(read.Path, call.Path+"/") {
+func isAbout(read, call *history.Operation, service string) bool {
+	if read.Object == call.Object || strings.HasPrefix(read.Object, call.Object+"/") {
 		return true
 	}
 	readField, _ := sharedField(read, call)
@@ -80,14 +79,14 @@ var commonValue = regexp.MustCompile(`^(\d{0,5}|[A-Za-z]*)$`)
 
 // sharedField finds a value in a read's query string that is also a field of the call. For a common value, the names
 // must match too. It returns the value's name in the read and in the call; both are empty if there is none.
-func sharedField(read, call fakes.Record) (readField, callField string) {
-	for _, readField := range slices.Sorted(maps.Keys(read.Fields)) {
-		value := fmt.Sprint(read.Fields[readField])
-		if slices.Contains(strings.Split(read.Path, "/"), value) { // GET /customers/c-7 is about the customer
+func sharedField(read, call *history.Operation) (readField, callField string) {
+	for _, readField := range slices.Sorted(maps.Keys(read.Call.Fields)) {
+		value := fmt.Sprint(read.Call.Fields[readField])
+		if slices.Contains(strings.Split(read.Object, "/"), value) { // GET /customers/c-7 is about the customer
 			continue
 		}
-		for _, callField := range slices.Sorted(maps.Keys(call.Fields)) {
-			if fmt.Sprint(call.Fields[callField]) == value &&
+		for _, callField := range slices.Sorted(maps.Keys(call.Call.Fields)) {
+			if fmt.Sprint(call.Call.Fields[callField]) == value &&
 				(strings.EqualFold(readField, callField) || !commonValue.MatchString(value)) {
 				return readField, callField
 			}

@@ -4,16 +4,24 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/fakes"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
+
+// httpCall is a call that arrived at a service.
+func httpCall(method, path string, fields map[string]any) *history.Operation {
+	call := &history.Call{Kind: history.RequestCall, Fields: fields}
+	if method == "GET" {
+		call.Kind = history.ReadCall
+	}
+	return &history.Operation{Command: history.Command{Verb: method, Object: path}, Call: call}
+}
 
 // The worker queries the service, and then sends a mail twice.
 func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 	t.Parallel()
-	post := fakes.Record{Kind: fakes.RequestRecord, Call: "email", Method: "POST", Path: "/email", Fields: map[string]any{
-		"Tag": "receipt-1", "Count": "1", "customer": "cus_17",
-	}}
+	post := httpCall("POST", "/email", map[string]any{"Tag": "receipt-1", "Count": "1", "customer": "cus_17"})
+	post.Call.Name = "email"
 	for name, each := range map[string]struct {
 		service, path string
 		asked         map[string]any
@@ -26,8 +34,8 @@ func TestStatusQueryMakesARepeatInconclusive(t *testing.T) {
 		"about the customer":         {"postmark", "/customers/cus_17", map[string]any{"id": "cus_17"}, false},
 		"a service that we know all": {"stripe", "/v1/cards", map[string]any{"customer": "cus_17"}, false},
 	} {
-		get := fakes.Record{Kind: fakes.ReadRecord, Method: "GET", Path: each.path, Fields: each.asked}
-		r := observation{calls: map[string][]fakes.Record{each.service: {get, post, get, post}}}
+		get := httpCall("GET", each.path, each.asked)
+		r := observation{calls: map[string][]*history.Operation{each.service: {get, post, get, post}}}
 		shop := &trial{loaded: &scenario.System{}, jobRun: r}
 		reason := shop.guessedReply(&r, each.service+".email")
 		if (reason != "") != each.inconclusive {

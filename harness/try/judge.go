@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 )
 
@@ -206,22 +206,17 @@ func (o *outcome) doesHang() bool {
 	if !slices.Contains(o.baseline.ended, o.worker) || o.kills || o.twoWorkers || o.lateCommit || !o.reached() {
 		return false
 	}
-	for _, worker := range o.observation.result.Workers {
-		if worker.Name == o.worker && (worker.Ending != "" || worker.Incarnation > 1) {
+	for _, worker := range o.observation.result.History.Workers {
+		if worker.Worker == o.worker && (!worker.StillRunning() || worker.Incarnation > 1) {
 			return false
 		}
 	}
-	requests := map[string]fault.Event{} // by label
-	for _, e := range o.eventsAfter(o.observation.result.History) {
-		switch {
-		case e.Kind == fault.Exit: // lostreply ended it, after the checks
-		case e.Phase == fault.Request:
-			requests[e.Label] = e
-		case e.Kind == fault.Call || mayWriteData(requests[e.Label]):
+	return !slices.ContainsFunc(o.eventsAfter(o.observation.result.History.Events()), func(e history.Event) bool {
+		if e.Phase == history.Request || e.Kind == history.Exit { // lostreply ended it, after the checks
 			return false
 		}
-	}
-	return true
+		return e.Kind == history.ServiceCall || e.MayChange()
+	})
 }
 
 // reached reports whether the fault took place.

@@ -3,31 +3,56 @@ package try
 import (
 	"testing"
 
-	"lostreply/fakes"
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
 )
 
-// ordered has the events of a worker that sends an order, up to the lost reply.
-var ordered = []fault.Event{
-	{Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: fault.Request, Label: "POST /orders"},
-	{Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: fault.Reply, Label: "POST /orders"},
+var w = history.WorkerID{Worker: "w", Incarnation: 1}
+
+// replied stands for a reply. lostReply gives it its place.
+var replied = history.Message{Sequence: 1}
+
+// order is a call that sends an order.
+var order = history.Operation{
+	Kind: history.ServiceCall, Command: history.Command{Verb: "POST", Object: "/orders"}, Reply: replied, Session: 1,
 }
 
-func lostReply(kind kind, after ...fault.Event) *outcome {
-	o := &outcome{verdict: verdict{kind: kind}, baseline: baseline{ended: []string{"w"}}, plannedFault: plannedFault{
-		point: point{worker: "w", event: "POST /orders", nth: 1}, faultType: faultType{phase: fault.Reply, steps: sever},
-	}}
-	o.observation.result = report.Result{
-		History: append(ordered[:2:2], after...),
-		Workers: []report.Worker{{Name: "w", Incarnation: 1}},
-		Entries: []report.Entry{{Kind: report.Held}},
+func query(verb string, access history.Access, reply history.Message) history.Operation {
+	return history.Operation{
+		Kind: history.Query, Command: history.Command{Verb: verb, Object: "jobs"}, Access: access, Reply: reply,
 	}
+}
+
+// lostReply is the outcome of a worker that sends an order, loses the reply, and then does one thing after the other.
+func lostReply(kind kind, after ...history.Operation) *outcome {
+	o := &outcome{verdict: verdict{kind: kind}, baseline: baseline{ended: []string{"w"}}, plannedFault: plannedFault{
+		point: point{worker: "w", event: "POST /orders", nth: 1}, faultType: faultType{phase: history.Reply, steps: sever},
+	}}
+	var record history.Record
+	for _, op := range append([]history.Operation{order}, after...) {
+		if op.WorkerID = w; op.Kind != history.Exit {
+			op = *record.AddEvent(op, history.Request).Operation
+		}
+		if op.Replied() {
+			record.AddEvent(op, history.Reply)
+		}
+	}
+	o.observation.result = report.Result{History: record.Snapshot().History(), Entries: []report.Entry{{Kind: report.Held}}}
+	o.observation.result.History.Workers = []history.Worker{{WorkerID: w}}
 	return o
 }
+
+// arrived makes the operations of calls that arrived at a service.
+func arrived(calls ...history.Call) (operations []*history.Operation) {
+	for _, call := range calls {
+		operations = append(operations, &history.Operation{Call: &call})
+	}
+	return operations
+}
+
+var charged = history.Call{Name: "charge", Accepted: true}
 
 // TestCompare has an example of each rule. The worker charges an order at a shop, and then marks it as paid.
 func TestCompare(t *testing.T) {
@@ -37,7 +62,7 @@ func TestCompare(t *testing.T) {
 		for _, state := range states {
 			table.Rows = append(table.Rows, []any{state})
 		}
-		return observation{tables: map[string]check.Table{"orders": table}, calls: map[string][]fakes.Record{}}
+		return observation{tables: map[string]check.Table{"orders": table}, calls: map[string][]*history.Operation{}}
 	}
 	state := fact{name: "orders_state", table: "orders", column: "state"}
 	rows := fact{name: "orders", table: "orders"}
@@ -63,7 +88,7 @@ func TestCompare(t *testing.T) {
 	} {
 		after := orders(each.states...)
 		for range each.charges {
-			after.calls["shop"] = append(after.calls["shop"], fakes.Record{Call: "charge", Accepted: true})
+			after.calls["shop"] = append(after.calls["shop"], arrived(charged)...)
 		}
 		if got := shop.compare(&after, "shop.charge", shop.baseline.expected); got != each.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, each.want)
@@ -73,52 +98,42 @@ func TestCompare(t *testing.T) {
 
 func TestImmediateRetryIsDetected(t *testing.T) {
 	t.Parallel()
-	emptyPoll := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "select jobs", Idle: true,
-	}
-	fails := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "update jobs"}
-	if !lostReply(twice, emptyPoll, ordered[0]).isRepeatedAtOnce() {
+	emptyPoll := query("select", history.Reads, history.Message{Sequence: 1, Idle: true})
+	emptyPoll.Request.Idle = true
+	fails, again := query("update", history.Changes, history.Message{}), order
+	again.Session = 2
+	if !lostReply(twice, emptyPoll, again).isRepeatedAtOnce() {
 		t.Error("it repeats the call after an empty poll: want at once")
 	}
-	if lostReply(twice, fails, ordered[0]).isRepeatedAtOnce() {
+	if lostReply(twice, fails, again).isRepeatedAtOnce() {
 		t.Error("it repeats the call after it saved that it failed: want not at once")
 	}
-	afterLease := lostReply(twice, emptyPoll, ordered[0])
-	for i := range afterLease.observation.result.History {
-		afterLease.observation.result.History[i].Sequence = i + 1
-	}
-	if afterLease.observation.result.Steps = []story.Step{{Kind: "advance", After: 3}}; afterLease.isRepeatedAtOnce() {
+	afterLease := lostReply(twice, emptyPoll, again)
+	if afterLease.observation.result.History.Steps = []history.Step{{Kind: "advance", After: 4}}; afterLease.isRepeatedAtOnce() {
 		t.Error("it repeats the call only when its lease has expired: want not at once")
 	}
-	if afterLease.observation.result.Steps[0].After = 4; !afterLease.isRepeatedAtOnce() {
+	if afterLease.observation.result.History.Steps[0].After = 5; !afterLease.isRepeatedAtOnce() {
 		t.Error("it repeats the call before the clock moves: want at once")
 	}
-	oneConnection := lostReply(twice, fails, ordered[0])
-	for i := range oneConnection.observation.result.History[:3] {
-		oneConnection.observation.result.History[i].Session = 7
-	}
-	if !oneConnection.isRepeatedAtOnce() {
+	if fails.Session = order.Session; !lostReply(twice, fails, again).isRepeatedAtOnce() {
 		t.Error("it had sent more over the connection that broke, and repeats the call: want at once")
 	}
 }
 
 func TestWorkerThatChangesNothingAndNeverExitsHangs(t *testing.T) {
 	t.Parallel()
-	reads := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "select jobs", Access: fault.Reads,
-	}
-	inserts := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "insert steps"}
-	refused := inserts
-	refused.Phase, refused.ErrorCode = fault.Reply, "23505"
-	endedByLostreply := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply, Label: "exit"}
-	if !lostReply(noProblem, reads, inserts, refused, endedByLostreply).doesHang() {
+	reads := query("select", history.Reads, replied)
+	refused := query("insert", history.Changes, history.Message{Sequence: 1, ErrorCode: "23505"})
+	endedByLostreply := history.Operation{Kind: history.Exit, Reply: replied}
+	if !lostReply(noProblem, reads, refused, endedByLostreply).doesHang() {
 		t.Error("it only reads, is refused, and does not end: want that it hangs")
 	}
-	if lostReply(noProblem, ordered...).doesHang() {
+	again := order
+	if again.Session = 2; lostReply(noProblem, again).doesHang() {
 		t.Error("it calls again: want that it does not hang")
 	}
 	ended := lostReply(noProblem)
-	ended.observation.result.Workers[0].Ending = "exit 0"
+	ended.observation.result.History.Workers[0].Ending = "exit 0"
 	if ended.doesHang() {
 		t.Error("it has ended: want that it does not hang")
 	}
@@ -126,8 +141,8 @@ func TestWorkerThatChangesNothingAndNeverExitsHangs(t *testing.T) {
 
 func TestExactlyOnceTrustsTheKeysOfReadyMadeServices(t *testing.T) {
 	t.Parallel()
-	calls := []fakes.Record{{Call: "pay", Accepted: true}, {Call: "pay", Accepted: true, Replayed: true}}
-	r := observation{exactlyOnce: true, calls: map[string][]fakes.Record{"stripe": calls, "shop": calls}}
+	calls := arrived(history.Call{Name: "pay", Accepted: true}, history.Call{Name: "pay", Accepted: true, Replayed: true})
+	r := observation{exactlyOnce: true, calls: map[string][]*history.Operation{"stripe": calls, "shop": calls}}
 	for call, want := range map[string]int{"stripe.pay": 1, "shop.pay": 2} {
 		if got := r.effects(call); got != want {
 			t.Errorf("%s was repeated with the same key: with --exactly-once that counts as %d, want %d", call, got, want)
@@ -145,9 +160,23 @@ func TestChargedButFailedJobIsLostEvenWithoutLaterCalls(t *testing.T) {
 	o := &outcome{plannedFault: plannedFault{point: point{event: "shop.charge"}}, baseline: shop.baseline, observation: observation{
 		complete: true,
 		tables:   map[string]check.Table{"orders": {Columns: []string{"state"}, Rows: [][]any{{"failed"}}}},
-		calls:    map[string][]fakes.Record{"shop": {{Call: "charge", Accepted: true}}},
+		calls:    map[string][]*history.Operation{"shop": arrived(charged)},
 	}}
 	if got := shop.judge(o, shop.baseline.expected); got.kind != lost {
 		t.Errorf("got %+v, want that the job is lost", got)
+	}
+}
+
+// A crash is a result of a run, whatever its message says. Any other problem means that the run did not finish.
+func TestACrashDoesNotMakeARunUnfinished(t *testing.T) {
+	t.Parallel()
+	r := observation{complete: true}
+	r.result.Entries = []report.Entry{{Kind: report.Inconclusive, Text: "it is gone", WorkerEnded: true}}
+	if why := r.whyUnfinished(); why != "" {
+		t.Errorf("a worker crashed, and the run counts as unfinished: %s", why)
+	}
+	r.result.Entries = []report.Entry{{Kind: report.Inconclusive, Text: `sql: no row with "ended by itself"`}}
+	if r.whyUnfinished() == "" {
+		t.Error("a step failed, and the run counts as finished")
 	}
 }

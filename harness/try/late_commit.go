@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // earlyName is the name of the database session, or of the program, that adds a job first and commits it last.
@@ -55,7 +55,7 @@ func (t *trial) addTwoJobs(w *scenarioWriter, late bool) {
 		w.item("%s", add)
 	case t.job.command:
 		w.item("start: {program: %s, as: %s}", jobProgram, earlyName)
-		w.item("breakpoint: {worker: %s, event: %s, nth: %d, phase: request}", earlyName, fault.CommitName, t.commits)
+		w.item("breakpoint: {worker: %s, event: %s, nth: %d, phase: request}", earlyName, history.CommitName, t.commits)
 		w.item("start: {program: %s, as: %s}", jobProgram, secondWorker(earlyName))
 		w.waitFor(secondWorker(earlyName))
 		w.waitForAll()
@@ -69,16 +69,16 @@ func (t *trial) addTwoJobs(w *scenarioWriter, late bool) {
 }
 
 // jobCommits counts the commits of the --job command in its last run. In its first run, it may also make its tables.
-func jobCommits(history []fault.Event) (commits int) {
+func jobCommits(replies []history.Event) (commits int) {
 	latest := 0
-	for _, e := range history {
+	for _, e := range replies {
 		if e.Worker != jobProgram {
 			continue
 		}
 		if e.Incarnation > latest {
 			latest, commits = e.Incarnation, 0
 		}
-		if e.Phase == fault.Reply && e.Has(fault.CommitName) && !e.Idle && !e.FailedOrAwaitsSync() {
+		if e.Has(history.CommitName) && !e.Idle && !e.FailedOrAwaitsSync() {
 			commits++
 		}
 	}

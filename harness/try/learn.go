@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // NeedsInput is the error of Run when it can't find something out by itself. Its text says what the caller must add.
@@ -59,8 +59,8 @@ func (t *trial) learn(ctx context.Context) error {
 
 // ranOnce reports whether all programs exited with status 0 and saved something. Each run then counts as one job.
 func (r *observation) ranOnce() bool {
-	for _, worker := range r.result.Workers {
-		if worker.Ending != "exit 0" {
+	for _, worker := range r.result.History.Workers {
+		if !worker.Succeeded() {
 			return false
 		}
 	}
@@ -124,16 +124,15 @@ func (t *trial) setupAdvice(lines []string) string {
 
 // answerAdvice asks for the answer to a worker's last call, if the fake had to make one up.
 func (t *trial) answerAdvice(r *observation, worker string) string {
-	for _, e := range slices.Backward(r.result.History) {
-		if e.Worker != worker || e.Kind != fault.Call || len(e.Names) == 0 {
+	for _, e := range slices.Backward(r.result.History.Events()) {
+		if e.Worker != worker || e.Kind != history.ServiceCall || len(e.Names) == 0 {
 			continue
 		}
-		service := serviceOf(e.Names[0])
-		if isReadyMade(service) {
+		if isReadyMade(e.To) {
 			break
 		}
 		return fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
-			"  --answer '%s={\"…\": …}'", t.loadedSystem().ServiceName(service), pathPattern(e.Label))
+			"  --answer '%s={\"…\": …}'", e.Server, e.Verb+" "+pathPattern(e.Object))
 	}
 	return ""
 }

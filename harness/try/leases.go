@@ -12,8 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
-	"lostreply/harness/report"
+	"lostreply/harness/history"
 	"lostreply/harness/store/postgres/sqltext"
 )
 
@@ -83,8 +82,7 @@ const longestTimer = 150 * time.Second
 // result is false in only two cases. Either no worker runs. Or, since the clock moved, the workers have queried all
 // unfinished work and changed nothing.
 func (t *trial) mayStillWork(r *observation) bool {
-	isRunning := func(w report.Worker) bool { return w.Ending == "" }
-	if !slices.ContainsFunc(r.result.Workers, isRunning) {
+	if !slices.ContainsFunc(r.result.History.Workers, history.Worker.StillRunning) {
 		return false
 	}
 	return len(r.statements) == 0 || r.changedSinceAdvance() ||
@@ -106,15 +104,8 @@ func (r *observation) queriedAllTimestamps(f fact) bool {
 // changedSinceAdvance reports whether a worker has changed something since the clock moved: it may be in the middle of
 // the work.
 func (r *observation) changedSinceAdvance() bool {
-	requests := map[string]fault.Event{}
-	return slices.ContainsFunc(r.result.History, func(e fault.Event) bool {
-		key := workerAndLabel(e)
-		if e.Phase == fault.Request {
-			requests[key] = e
-			return false
-		}
-		return e.Sequence > r.advancedAt && e.Kind == fault.Query && !e.Idle && !e.FailedOrAwaitsSync() &&
-			mayWriteData(requests[key])
+	return slices.ContainsFunc(r.result.History.Replies(), func(e history.Event) bool {
+		return e.Sequence > r.advancedAt && e.Kind == history.Query && !e.Idle && !e.FailedOrAwaitsSync() && e.MayChange()
 	})
 }
 

@@ -5,11 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
-	"lostreply/harness/fault"
-	"lostreply/harness/report/story"
-	"lostreply/harness/scenario"
+	"lostreply/harness/history"
 )
 
 // point is an event at which a fault can hurt: a call with an effect, or a write.
@@ -19,9 +16,14 @@ type point struct {
 	label         string // for display: POST /v1/payment_intents
 	nth           int    // of the worker's events with this name, from 1
 	isCall        bool   // a call to a service; otherwise a write
-	server        string // the target of a write, such as Redis; empty for PostgreSQL
+	verb          string
+	server        string // the other side, such as Redis
+	transactional bool   // see history.Operation
 	inTransaction bool   // inside a transaction, which a fault rolls back
 }
+
+// changesAtOnce reports whether the point is a write that needs no COMMIT.
+func (p point) changesAtOnce() bool { return !p.isCall && !p.transactional }
 
 // maxPointsPerEvent limits the points for each event name: more would show nothing new.
 const maxPointsPerEvent = 2
@@ -30,29 +32,22 @@ const maxPointsPerEvent = 2
 func (r *observation) points(heartbeats map[string]bool) []point {
 	var points []point
 	counts := map[string]int{}
-	requests := map[string]fault.Event{} // the last request, by worker and label
-	for _, e := range r.result.History {
-		key := workerAndLabel(e)
-		if e.Phase == fault.Request {
-			requests[key] = e
-			continue
-		}
-		if e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync() || e.Kind == fault.Exit || e.Kind == fault.PeerCall {
+	for _, e := range r.result.History.Replies() {
+		if e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync() || e.Kind == history.Exit || e.Kind == history.PeerCall {
 			continue
 		}
 		p := point{
-			worker: e.Worker, event: nameOfEvent(e), label: e.Label,
-			isCall: e.Kind == fault.Call, server: e.Server, inTransaction: e.InTransaction,
+			worker: e.Worker, event: nameOfEvent(e), label: e.Label(), verb: mainCommand(e.Operation).Verb,
+			isCall: e.Kind == history.ServiceCall, server: e.Server, transactional: e.Transactional, inTransaction: e.InTransaction,
 		}
 		if len(e.Names) > 0 {
-			p.nth = e.Nth.Of(p.event)
+			p.nth = e.Nth(p.event)
 		} else {
 			counts[e.Worker+" "+p.event]++
 			p.nth = counts[e.Worker+" "+p.event]
 		}
-		harmful := p.event == fault.CommitName || p.isCall && !story.Reads(e.Label) ||
-			!p.isCall && mayWriteData(requests[key])
-		if harmful && !heartbeats[key] && p.nth <= maxPointsPerEvent {
+		harmful := p.event == history.CommitName || e.MayChange()
+		if harmful && !heartbeats[workerAndLabel(e.Operation)] && p.nth <= maxPointsPerEvent {
 			points = append(points, p)
 		}
 	}
@@ -60,33 +55,17 @@ func (r *observation) points(heartbeats map[string]bool) []point {
 }
 
 // nameOfEvent is the name of an event in a scenario.
-func nameOfEvent(e fault.Event) string {
+func nameOfEvent(e history.Event) string {
 	if len(e.Names) > 0 {
 		return e.Names[0]
 	}
-	return mainStatement(e.Label)
+	return mainCommand(e.Operation).Label()
 }
 
-// mainStatement picks one label from a batch of statements: the first with more than one word.
-func mainStatement(label string) string {
-	statements := strings.Split(label, "; ")
-	for _, each := range statements {
-		if strings.Contains(each, " ") {
-			return each
-		}
-	}
-	return statements[0]
-}
-
-// sessionStatement matches statements that change only their own connection.
-var sessionStatement = regexp.MustCompile(`^(set|reset|show|discard|deallocate|listen|unlisten)( [^;]*)?$`)
-
-// mayWriteData reports whether a request to a server may change data. A SELECT that locks rows does not count.
-func mayWriteData(query fault.Event) bool {
-	if query.Server == "" && sessionStatement.MatchString(query.Label) {
-		return false
-	}
-	return query.Access == fault.Unknown || query.Access == fault.Changes && !strings.HasPrefix(query.Label, "select ")
+// mainCommand picks one statement from a batch: the first with an object.
+func mainCommand(op *history.Operation) history.Command {
+	commands := op.Commands()
+	return commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
 }
 
 // plannedFault is a type of fault at one point.
@@ -97,8 +76,8 @@ type plannedFault struct {
 
 // eventsAfter returns the events of the worker's first incarnation after the fault, except idle and failed ones. It
 // also omits the session that got the fault: its other events come before the fault in some runs, and after in others.
-func (f plannedFault) eventsAfter(history []fault.Event) []fault.Event {
-	events := slices.DeleteFunc(slices.Clone(history), func(e fault.Event) bool {
+func (f plannedFault) eventsAfter(all []history.Event) []history.Event {
+	events := slices.DeleteFunc(slices.Clone(all), func(e history.Event) bool {
 		return e.Worker != f.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
 	})
 	count := 0
@@ -107,7 +86,7 @@ func (f plannedFault) eventsAfter(history []fault.Event) []fault.Event {
 			count++
 		}
 		if count == f.nth {
-			return slices.DeleteFunc(events[i+1:], func(next fault.Event) bool {
+			return slices.DeleteFunc(events[i+1:], func(next history.Event) bool {
 				return next.Session != 0 && next.Session == e.Session
 			})
 		}
@@ -117,10 +96,10 @@ func (f plannedFault) eventsAfter(history []fault.Event) []fault.Event {
 
 // isRepeatedNext reports whether the same request came again right after the fault. If so, a client library retried it
 // without the worker's knowledge. The SMTP commands that lead up to a mail, such as EHLO, are skipped.
-func (f plannedFault) isRepeatedNext(history []fault.Event) bool {
-	for _, e := range f.eventsAfter(history) {
-		if !story.Reads(e.Label) || !strings.HasPrefix(nameOfEvent(e), scenario.MailName+".") {
-			return nameOfEvent(e) == f.event && e.Phase == fault.Request
+func (f plannedFault) isRepeatedNext(all []history.Event) bool {
+	for _, e := range f.eventsAfter(all) {
+		if e.Kind != history.ServiceCall || e.Access != history.Configures {
+			return nameOfEvent(e) == f.event && e.Phase == history.Request
 		}
 	}
 	return false
@@ -165,13 +144,13 @@ func planFaults(points []point) []plannedFault {
 	return all
 }
 
-// schemaStatement matches statements that make tables. A program that starts with an empty database sends hundreds.
-var schemaStatement = regexp.MustCompile(`^(create|alter|drop|comment|grant|revoke|do|set) ?`)
+// schemaVerb matches the verbs that make tables. A program that starts with an empty database sends hundreds.
+var schemaVerb = regexp.MustCompile(`^(create|alter|drop|comment|grant|revoke|do|set)`)
 
 // redundancy is higher for a fault that is unlikely to show anything new. Such faults are tried later.
 func (f plannedFault) redundancy() int {
 	switch {
-	case !f.isCall && schemaStatement.MatchString(f.event):
+	case !f.isCall && schemaVerb.MatchString(f.verb):
 		return 2
 	case f.nth > 1:
 		return 1

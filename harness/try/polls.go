@@ -5,31 +5,29 @@ import (
 	"regexp"
 	"slices"
 
-	"lostreply/harness/fault"
-	"lostreply/harness/report/story"
+	"lostreply/harness/history"
 	"lostreply/harness/run"
 )
 
-// pollLabel matches the label of a statement that may be a poll, and the table in it.
-var pollLabel = regexp.MustCompile(`^(?:select|update|delete|with-\w+) (\S+)$`)
+// pollVerb matches the verb of a statement that may be a poll.
+var pollVerb = regexp.MustCompile(`^(select|update|delete|with-\w+)$`)
 
 // emptyReply matches a one-row reply that means "nothing", such as a count of 0.
 var emptyReply = regexp.MustCompile(`^.*\n((0|f|false|null) *)+\nSELECT 1\s*$`)
 
-// emptyPollTable returns the table of an empty poll; empty for any other event.
-func emptyPollTable(e fault.Event) string {
-	found := pollLabel.FindStringSubmatch(e.Label)
-	if e.Kind != fault.Query || e.Phase != fault.Reply || found == nil || !e.Idle && !emptyReply.MatchString(e.Text) {
+// emptyPollTable returns the table of the reply to an empty poll; empty for any other reply.
+func emptyPollTable(e history.Event) string {
+	if !e.Transactional || len(e.Then) > 0 || !pollVerb.MatchString(e.Verb) || !e.Idle && !emptyReply.MatchString(e.Text) {
 		return ""
 	}
-	return found[1]
+	return e.Object
 }
 
 // polledTables returns the tables that had empty polls, the most frequent first. Names are spelled as in r.columns.
 func (r *observation) polledTables() []string {
 	counts := map[string]int{}
 	var tables []string
-	for _, e := range r.result.History {
+	for _, e := range r.result.History.Replies() {
 		table := emptyPollTable(e)
 		if table == "" {
 			continue
@@ -52,13 +50,12 @@ func (r *observation) polledTables() []string {
 // polledCall returns the read that the workers repeated most, and its service. Both are empty if no read was repeated.
 func (r *observation) polledCall() (call, service string) {
 	counts, most := map[string]int{}, 1
-	for _, e := range r.result.History {
-		if e.Kind != fault.Call || e.Phase != fault.Reply || !story.Reads(e.Label) || len(e.Names) == 0 {
+	for _, e := range r.result.History.Replies() {
+		if e.Kind != history.ServiceCall || e.MayChange() || len(e.Names) == 0 {
 			continue
 		}
-		if counts[e.Label]++; counts[e.Label] > most {
-			most, call = counts[e.Label], e.Label
-			service = serviceOf(e.Names[0])
+		if counts[e.Label()]++; counts[e.Label()] > most {
+			most, call, service = counts[e.Label()], e.Label(), e.To
 		}
 	}
 	return call, service
@@ -71,10 +68,10 @@ func (r *observation) getsWorkFrom(poll string) bool {
 	for _, each := range r.points(nil) {
 		pollsSince[each.label] = 0
 	}
-	for _, e := range r.result.History {
-		if _, isAction := pollsSince[e.Label]; isAction {
-			pollsSince[e.Label] = 0
-		} else if e.Label == poll && e.Phase == fault.Reply {
+	for _, e := range r.result.History.Events() {
+		if _, isAction := pollsSince[e.Label()]; isAction {
+			pollsSince[e.Label()] = 0
+		} else if e.Label() == poll && e.Phase == history.Reply {
 			for label := range pollsSince {
 				pollsSince[label]++
 			}
@@ -88,10 +85,10 @@ func (r *observation) getsWorkFrom(poll string) bool {
 func (r *observation) wantedValues(table string) run.Conditions {
 	most, label := 0, ""
 	counts := map[string]int{}
-	for _, e := range r.result.History {
+	for _, e := range r.result.History.Replies() {
 		if namesTable(table, emptyPollTable(e)) {
-			if counts[e.Label]++; counts[e.Label] > most {
-				most, label = counts[e.Label], e.Label
+			if counts[e.Label()]++; counts[e.Label()] > most {
+				most, label = counts[e.Label()], e.Label()
 			}
 		}
 	}

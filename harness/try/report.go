@@ -9,10 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 )
@@ -24,7 +23,7 @@ func (t *trial) reportFinding(o *outcome) error {
 		return nil
 	}
 	result := o.observation.result
-	result.History = t.withoutHeartbeats(&result)
+	result.History = t.withoutHeartbeats(result.History)
 	finding := &Finding{Headline: t.headline(o), Summary: o.summary, Story: story.Text(t.story(o, &result))}
 	finding.Why, finding.Fix = t.explain(o)
 	t.findings[o.findingKey()] = finding
@@ -40,27 +39,26 @@ func (t *trial) reportFinding(o *outcome) error {
 	return err
 }
 
-// withoutHeartbeats returns a run's history with its heartbeats marked as idle, so that the story omits them.
-func (t *trial) withoutHeartbeats(result *report.Result) []fault.Event {
-	programs := map[string]string{}
-	for _, worker := range result.Workers {
-		programs[worker.Name] = worker.Program
+// withoutHeartbeats returns a run's history with its heartbeats marked as idle, so that the story omits them. They are
+// not removed, because a step may refer to one.
+func (t *trial) withoutHeartbeats(h history.History) history.History {
+	programs, heartbeats := map[string]string{}, t.noJobRun.heartbeats()
+	for _, worker := range h.Workers {
+		programs[worker.Worker] = worker.Program
 	}
-	heartbeats := t.noJobRun.heartbeats()
-	history := slices.Clone(result.History) // nothing is removed: the steps refer to events by their index
-	for i, e := range history {
-		history[i].Idle = e.Idle || heartbeats[programs[e.Worker]+" "+e.Label]
-	}
-	return history
+	return h.Edit(func(op *history.Operation) {
+		if heartbeats[programs[op.Worker]+" "+op.Label()] {
+			op.Request.Idle, op.Reply.Idle = true, true
+		}
+	})
 }
 
 // story is the story of a run. Its main lines are those that show the finding.
 func (t *trial) story(o *outcome, result *report.Result) []story.Line {
 	at := slices.IndexFunc(t.facts, func(f fact) bool { return f.name == o.subject })
 	isMain := map[int]bool{} // by the events' sequence
-	for _, e := range result.History {
-		table, writes := story.Writes(e.Label)
-		isMain[e.Sequence] = e.Has(o.subject) || at >= 0 && writes && table == t.facts[at].table
+	for _, e := range result.History.Events() {
+		isMain[e.Sequence] = e.Has(o.subject) || at >= 0 && slices.Contains(e.Writes, t.facts[at].table)
 	}
 	lines := result.Story()
 	for i, each := range lines {
@@ -140,8 +138,8 @@ func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 
 // countRepeats adds 1 for each service that got a call again with the same key.
 func (t *trial) countRepeats(o *outcome, counts map[string]int) {
-	for service, records := range o.observation.calls {
-		if slices.ContainsFunc(records, func(r fakes.Record) bool { return r.Replayed }) {
+	for service, calls := range o.observation.calls {
+		if slices.ContainsFunc(calls, func(op *history.Operation) bool { return op.Call.Replayed }) {
 			counts[t.loadedSystem().ServiceName(service)]++
 		}
 	}

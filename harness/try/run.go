@@ -9,12 +9,10 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"lostreply/fakes"
 	"lostreply/harness"
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -26,10 +24,10 @@ type observation struct {
 	result   report.Result
 	complete bool // all steps ran, and all fields below were read
 
-	calls        map[string][]fakes.Record // by service
-	exactlyOnce  bool                      // a call that is repeated with the same key may count again
-	refusedCalls []run.RefusedConnection   // calls to services that have no fake yet
-	whyNoFake    string                    // why one of these services can't have a fake
+	calls        map[string][]*history.Operation // by service; unlike in result, their secrets are not concealed
+	exactlyOnce  bool                            // a call that is repeated with the same key may count again
+	refusedCalls []run.RefusedConnection         // calls to services that have no fake yet
+	whyNoFake    string                          // why one of these services can't have a fake
 
 	columns []column
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
@@ -53,7 +51,11 @@ const maxRows = 1000
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
 	r := observation{exactlyOnce: t.ExactlyOnce}
 	hooks := harness.Hooks{End: func(ctx context.Context, on *run.Fixture) error {
-		r.calls, r.refusedCalls, r.pollConditions = on.Journals(), on.RefusedConnections(), on.PollConditions()
+		r.calls = map[string][]*history.Operation{}
+		for _, service := range s.System.Services.Names() {
+			r.calls[service] = on.History().Calls(service)
+		}
+		r.refusedCalls, r.pollConditions = on.RefusedConnections(), on.PollConditions()
 		r.statements, r.advancedAt = on.RecentStatements()
 		for _, worker := range on.Workers() {
 			if len(worker.Ports()) > 0 {
@@ -82,8 +84,8 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
 		return nil
 	}}
 	r.result = harness.RunScenario(ctx, t.shared, s, hooks)
-	r.commits = jobCommits(r.result.History)
-	r.result.History = slices.DeleteFunc(r.result.History, func(e fault.Event) bool { return e.Worker == jobProgram })
+	r.commits = jobCommits(r.result.History.Replies())
+	r.result.History = r.result.History.Where(func(op *history.Operation) bool { return op.Worker != jobProgram })
 	return r
 }
 
@@ -151,9 +153,9 @@ func (r *observation) problem() string {
 
 // firstFailure is a program that ended with an error, and its last lines; empty if none did.
 func (r *observation) firstFailure() (name string, lines []string) {
-	for _, worker := range r.result.Workers {
-		if worker.Ending != "" && worker.Ending != "exit 0" {
-			return worker.Name, append(worker.Lines, "it ended: "+worker.Ending)
+	for _, worker := range r.result.History.Workers {
+		if !worker.StillRunning() && !worker.Succeeded() {
+			return worker.Worker, append(worker.Printed(), "it ended: "+worker.Ending)
 		}
 	}
 	return "", nil
@@ -161,9 +163,9 @@ func (r *observation) firstFailure() (name string, lines []string) {
 
 // jobOutput is what the command of --job printed: it may say why it added no job.
 func (r *observation) jobOutput() string {
-	for _, worker := range r.result.Workers {
-		if worker.Name == jobProgram && len(worker.Lines) > 1 {
-			return "\nYour command printed:\n" + strings.Join(worker.Lines[1:], "\n")
+	for _, worker := range r.result.History.Workers {
+		if worker.Worker == jobProgram {
+			return "\nYour command printed:\n" + strings.Join(worker.Printed()[1:], "\n")
 		}
 	}
 	return ""
@@ -173,10 +175,10 @@ func (r *observation) jobOutput() string {
 // does not count: every start of a worker may need a new one.
 func (r *observation) callsWithEffect() []string {
 	var calls []string
-	for _, e := range r.result.History {
-		harmless := story.Reads(e.Label) || strings.HasSuffix(e.Label, "/token")
-		if e.Kind == fault.Call && len(e.Names) > 0 && !harmless && !slices.Contains(calls, e.Names[0]) {
-			calls = append(calls, e.Names[0])
+	for _, op := range r.result.History.Operations {
+		hasEffect := op.Kind == history.ServiceCall && op.MayChange() && !strings.HasSuffix(op.Object, "/token")
+		if hasEffect && len(op.Names) > 0 && !slices.Contains(calls, op.Names[0]) {
+			calls = append(calls, op.Names[0])
 		}
 	}
 	return calls
@@ -188,12 +190,12 @@ func (r *observation) countsRepeats(service string) bool {
 	return r.exactlyOnce && !isReadyMade(service)
 }
 
-// accepted returns the records of a call that the service accepted, without repeats that do not count.
-func (r *observation) accepted(name string) []fakes.Record {
+// accepted returns the calls of a name that the service accepted, without repeats that do not count.
+func (r *observation) accepted(name string) []*history.Operation {
 	service, call, _ := strings.Cut(name, ".")
 	repeats := r.countsRepeats(service)
-	return slices.DeleteFunc(slices.Clone(r.calls[service]), func(record fakes.Record) bool {
-		return record.Call != call || !record.Accepted || record.Replayed && !repeats
+	return slices.DeleteFunc(slices.Clone(r.calls[service]), func(op *history.Operation) bool {
+		return op.Call.Name != call || !op.Call.Accepted || op.Call.Replayed && !repeats
 	})
 }
 
@@ -202,22 +204,20 @@ func (r *observation) effects(name string) int { return len(r.accepted(name)) }
 
 // crashed returns the workers whose last incarnation exited with an error.
 func (r *observation) crashed() []string {
-	last := map[string]string{}
-	for _, worker := range r.result.Workers {
-		last[worker.Name] = worker.Ending
+	last := map[string]history.Worker{}
+	for _, worker := range r.result.History.Workers {
+		last[worker.Worker] = worker
 	}
-	maps.DeleteFunc(last, func(_, ending string) bool {
-		return ending == "" || ending == "exit 0" || ending == "signal KILL"
-	})
+	maps.DeleteFunc(last, func(_ string, worker history.Worker) bool { return !worker.Crashed() })
 	return slices.Sorted(maps.Keys(last))
 }
 
 // ended returns the workers that have exited with status 0.
 func (r *observation) ended() []string {
 	var names []string
-	for _, worker := range r.result.Workers {
-		if worker.Ending == "exit 0" && worker.Name != jobProgram {
-			names = append(names, worker.Name)
+	for _, worker := range r.result.History.Workers {
+		if worker.Succeeded() && worker.Worker != jobProgram {
+			names = append(names, worker.Worker)
 		}
 	}
 	return names

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lostreply/fakes"
+	"lostreply/harness/history"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
@@ -50,7 +51,7 @@ func (t *trial) addNewServices(r *observation) error {
 		s := &t.system.services[i]
 		for _, record := range r.calls[s.name] {
 			if isUnknown(record) || t.Answers[readLabel(record)] != "" {
-				s.add(record.Method, record.Path, record.KeyHeader, t.Answers)
+				s.add(record.Verb, record.Object, record.Call.KeyHeader, t.Answers)
 			}
 		}
 		s.findRefs(r.calls[s.name])
@@ -134,13 +135,13 @@ func (s *service) find(method, path string) *call {
 }
 
 // findRefs finds the field that links reads to calls, so that the fake can count the matching effects for ${count}.
-func (s *service) findRefs(records []fakes.Record) {
-	isRead := func(r fakes.Record) bool { return r.Kind == fakes.ReadRecord }
+func (s *service) findRefs(records []*history.Operation) {
+	isRead := func(r *history.Operation) bool { return r.Call.Kind == history.ReadCall }
 	others := slices.DeleteFunc(slices.Clone(records), isRead) // few, even if the worker polls
 	for _, read := range records {
 		for _, record := range others {
 			readField, callField := sharedField(read, record)
-			readCall, writeCall := s.find(read.Method, read.Path), s.find(record.Method, record.Path)
+			readCall, writeCall := s.find(read.Verb, read.Object), s.find(record.Verb, record.Object)
 			if isRead(read) && readField != "" && readCall != nil && writeCall != nil {
 				readCall.ref, writeCall.ref = cmp.Or(readCall.ref, readField), cmp.Or(writeCall.ref, callField)
 			}
@@ -165,6 +166,6 @@ func serviceNameOf(call run.RefusedConnection) string {
 }
 
 // isUnknown reports whether a fake did not know a call. A call that was cut off by a crash does not count.
-func isUnknown(call fakes.Record) bool {
-	return call.Kind == fakes.StrayRecord && call.Outcome != fakes.OutcomeIncomplete
+func isUnknown(call *history.Operation) bool {
+	return call.Call.Kind == history.StrayCall && call.Call.Outcome != history.Incomplete
 }

@@ -3,7 +3,7 @@ package try
 import (
 	"testing"
 
-	"lostreply/fakes"
+	"lostreply/harness/history"
 )
 
 func TestAnAnswerIsForAPathWithOrWithoutItsID(t *testing.T) {
@@ -19,13 +19,13 @@ func TestAnAnswerIsForAPathWithOrWithoutItsID(t *testing.T) {
 
 func TestAReadAndItsWriteHaveTheSameRef(t *testing.T) {
 	t.Parallel()
-	records := []fakes.Record{
-		{Kind: fakes.ReadRecord, Method: "GET", Path: "/messages", Fields: map[string]any{"tag": "receipt-1"}},
-		{Kind: fakes.RequestRecord, Method: "POST", Path: "/email", Fields: map[string]any{"Tag": "receipt-1"}},
+	records := []*history.Operation{
+		httpCall("GET", "/messages", map[string]any{"tag": "receipt-1"}),
+		httpCall("POST", "/email", map[string]any{"Tag": "receipt-1"}),
 	}
 	var mail service
 	for _, each := range records {
-		mail.add(each.Method, each.Path, "", nil)
+		mail.add(each.Verb, each.Object, "", nil)
 	}
 	mail.findRefs(records)
 	if mail.calls[0].ref != "tag" || mail.calls[1].ref != "Tag" {

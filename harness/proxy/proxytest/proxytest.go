@@ -2,6 +2,7 @@
 package proxytest
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -61,11 +62,11 @@ func Follow(t *testing.T, speaks proxy.Protocol, sent, said string, pieces bool)
 }
 
 func tell(asked *proxy.Request, reply proxy.Reply) string {
-	text := asked.Label
+	text := asked.Label()
 	if asked.NoEvent {
 		text += " no-event"
-	} else if asked.Detail != "" {
-		text += " " + asked.Detail
+	} else if detail := cmp.Or(asked.Detail, asked.Item); detail != "" {
+		text += " " + detail
 	}
 	if len(asked.Aliases) > 0 {
 		text += fmt.Sprint(" (", strings.Join(asked.Aliases, " "), ")")

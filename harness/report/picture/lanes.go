@@ -3,17 +3,17 @@ package picture
 import (
 	"slices"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report/story"
 )
 
 // lane is the column of a server, a service or a worker. A restarted worker gets a new lane.
 type lane struct {
-	worker    fault.WorkerID // empty for a server or a service
-	otherSide string         // the server or service; empty for a worker
+	worker    history.WorkerID // empty for a server or a service
+	otherSide string           // the server or service; empty for a worker
 }
 
-func workerLane(line story.Line) lane { return lane{worker: line.WorkerID()} }
+func workerLane(line story.Line) lane { return lane{worker: line.WorkerID} }
 
 func (l lane) name() string {
 	if l.otherSide != "" {
@@ -22,8 +22,8 @@ func (l lane) name() string {
 	return l.worker.Worker
 }
 
-// lanes returns the lanes that the lines need, from left to right: PostgreSQL, the workers, and then services and other
-// servers.
+// lanes returns the lanes that the lines need, from left to right: databases, the workers, and then services and other
+// stores.
 func lanes(p Picture) []lane {
 	var databases, workers, services []lane
 	addOnce := func(to *[]lane, one lane) {
@@ -35,9 +35,9 @@ func lanes(p Picture) []lane {
 		if line.Worker != "" {
 			addOnce(&workers, workerLane(line))
 		}
-		switch line.To {
-		case "":
-		case story.Database:
+		switch {
+		case line.To == "":
+		case line.Database:
 			addOnce(&databases, lane{otherSide: line.To})
 		default:
 			addOnce(&services, lane{otherSide: line.To})

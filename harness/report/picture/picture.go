@@ -10,7 +10,7 @@
 package picture
 
 import (
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report/story"
 )
 
@@ -19,7 +19,7 @@ type Picture struct {
 	Title string
 	Lines []story.Line
 	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
-	Starts []fault.WorkerID
+	Starts []history.WorkerID
 	// ComparedWith is the story of another run, for `lostreply diff`. Lines that only this run has are highlighted.
 	// If ComparedWith is nil, nothing is highlighted.
 	ComparedWith []story.Line

@@ -8,23 +8,27 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report/picture"
 	"lostreply/harness/report/story"
 )
 
+const database = "PostgreSQL"
+
+var a = history.WorkerID{Worker: "a", Incarnation: 1}
+
 // overtaken is a run in which the worker that started first acts last.
 func overtaken() picture.Picture {
 	line := func(worker, to, what, step string) story.Line {
-		return story.Line{Worker: worker, Incarnation: 1, To: to, What: what, Step: step}
+		return story.Line{WorkerID: history.WorkerID{Worker: worker, Incarnation: 1}, To: to, Database: to == database, What: what, Step: step}
 	}
 	return picture.Picture{
-		Starts: []fault.WorkerID{{Worker: "first", Incarnation: 1}, {Worker: "second", Incarnation: 1}},
+		Starts: []history.WorkerID{{Worker: "first", Incarnation: 1}, {Worker: "second", Incarnation: 1}},
 		Lines: []story.Line{
 			line("second", "payments.internal.example", "charges", ""), line("second", "", "stands still", "stop"),
-			line("second", "payments.internal.example", "asks again", ""), line("first", story.Database, "saves orders", ""),
+			line("second", "payments.internal.example", "asks again", ""), line("first", database, "saves orders", ""),
 			line("second", "", "loses its connection", "sever"), line("second", "", "goes on", "continue"),
-			line("second", story.Database, "saves orders", ""),
+			line("second", database, "saves orders", ""),
 		},
 	}
 }
@@ -65,8 +69,8 @@ func TestTextThatFitsIsWhole(t *testing.T) {
 	var lines []story.Line
 	for i, saves := range []string{"saves contract and outbox", "saves delivery", "saves delivery and inbox and ledger"} {
 		worker := []string{"accept", "publish", "consume"}[i]
-		lines = append(lines, story.Line{Worker: worker, Incarnation: 1, What: "is slow here: others go on", Fault: true},
-			story.Line{Worker: worker, Incarnation: 1, To: story.Database, What: saves, Done: "saved"})
+		lines = append(lines, story.Line{WorkerID: history.WorkerID{Worker: worker, Incarnation: 1}, What: "is slow here: others go on", Fault: true},
+			story.Line{WorkerID: history.WorkerID{Worker: worker, Incarnation: 1}, To: database, Database: true, What: saves, Done: "saved"})
 	}
 	if drawn := (picture.Picture{Lines: lines}).SVG(); strings.Count(drawn, "others go on</tspan>") != len(lines)/2 {
 		t.Errorf("a text is cut, although it fits:\n%s", drawn)
@@ -75,8 +79,8 @@ func TestTextThatFitsIsWhole(t *testing.T) {
 
 // Two runs of the same code have other random keys, and two workers may come in another order.
 func TestSameRunTwice(t *testing.T) {
-	charge := story.Line{Worker: "a", Incarnation: 1, To: "Stripe", What: "charges", Key: "…2fde", Done: "charged"}
-	mail := story.Line{Worker: "b", Incarnation: 1, To: "SMTP", What: "sends a mail"}
+	charge := story.Line{WorkerID: a, To: "Stripe", What: "charges", Key: "…2fde", Done: "charged"}
+	mail := story.Line{WorkerID: history.WorkerID{Worker: "b", Incarnation: 1}, To: "SMTP", What: "sends a mail"}
 	again := charge
 	again.Key = "…62e6"
 	once := picture.Picture{Lines: []story.Line{charge, mail}}
@@ -90,8 +94,8 @@ func TestSameRunTwice(t *testing.T) {
 }
 
 func TestAChangedLineIsNotFolded(t *testing.T) {
-	quiet := slices.Repeat([]story.Line{{Worker: "a", Incarnation: 1, To: story.Database, What: "saves orders"}}, 40)
-	charge := []story.Line{{Worker: "a", Incarnation: 1, To: "Stripe", What: "charges"}}
+	quiet := slices.Repeat([]story.Line{{To: database, Database: true, What: "saves orders", WorkerID: a}}, 40)
+	charge := []story.Line{{WorkerID: a, To: "Stripe", What: "charges"}}
 	drawn := picture.Picture{Lines: slices.Concat(quiet, charge, quiet), ComparedWith: slices.Concat(quiet, quiet)}.SVG()
 	coloured := regexp.MustCompile(`class="row new".*`).FindAllString(drawn, -1)
 	if len(coloured) != 1 || !strings.Contains(coloured[0], "charges at Stripe") {

@@ -1,16 +1,23 @@
 package story
 
-import "lostreply/harness/fault"
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"lostreply/harness/history"
+)
 
 // Line is one thing that happened.
 type Line struct {
-	// Worker is the worker that did it, or that a fault was applied to; empty for none, as when a clock was moved.
-	Worker string
-	// Incarnation counts the worker's starts, from 1.
-	Incarnation int
-	// To is the other side: a service, Database, or a server such as Redis. It is empty for none. On the line of a fault,
-	// it is the side whose reply was lost.
+	// WorkerID is the worker that did it, or that a fault was applied to; empty for none, as when a clock was moved.
+	history.WorkerID
+	// To is the other side: a service or a store. It is empty for none. On the line of a fault, it is the side whose
+	// reply was lost.
 	To string
+	// Database marks a To that saves changes in transactions.
+	Database bool
 	// What is the text without the outcome: "charges 49.00 EUR".
 	What string
 	// Key is the call's idempotency key, or the end of a long one.
@@ -65,19 +72,11 @@ func (l Line) Shape() Shape {
 	return Request
 }
 
-// Database is the value of Line.To for PostgreSQL.
-const Database = "PostgreSQL"
-
 // Mark comes before a fault, and before the status of a refused call.
 const Mark = "✗ "
 
 // Restarted is what a story calls a worker from its second start on.
 const Restarted = "restarted"
-
-// WorkerID identifies the line's worker.
-func (l Line) WorkerID() fault.WorkerID {
-	return fault.WorkerID{Worker: l.Worker, Incarnation: l.Incarnation}
-}
 
 // Who is the name that a reader sees: the worker, or Restarted.
 func (l Line) Who() string {
@@ -108,5 +107,118 @@ func (l Line) Outcome() string {
 	return ""
 }
 
-// saved reports whether the line is about a transaction in PostgreSQL that was committed.
-func (l Line) saved() bool { return l.To == Database && l.Done != "" }
+// saved reports whether the line is about a transaction that was committed.
+func (l Line) saved() bool { return l.Database && l.Done != "" }
+
+// maxLines limits the story lines that Text prints.
+const maxLines = 9
+
+// maxWidth is the greatest width of the column before the outcomes, in characters.
+const maxWidth = 70
+
+// Text is a story for a terminal, in at most ten lines: the last may say how many are left out.
+func Text(all []Line) []string {
+	lines, omitted := condensed(all)
+	whoWidth, whatWidth := 0, 0
+	for _, each := range lines {
+		if !each.Fault && each.Worker != "" {
+			whoWidth = max(whoWidth, utf8.RuneCountInString(each.Who()))
+			whatWidth = max(whatWidth, utf8.RuneCountInString(each.sentence()))
+		}
+	}
+	whatWidth = min(whatWidth, maxWidth)
+	texts := make([]string, len(lines))
+	for i, each := range lines {
+		switch {
+		case !each.Fault && each.Worker == "":
+			texts[i] = each.What
+		case each.Fault && each.Worker != "" && (i == 0 || lines[i-1].Who() != each.Who()):
+			texts[i] = Mark + each.Who() + ": " + each.What
+		case each.Fault:
+			texts[i] = Mark + each.What
+		default:
+			text := fmt.Sprintf("%-*s  %-*s   %s", whoWidth, each.Who(), whatWidth, each.sentence(), each.result())
+			texts[i] = strings.TrimRight(text, " ")
+		}
+	}
+	if omitted > 0 {
+		texts = append(texts, fmt.Sprintf("… %d lines are left out", omitted))
+	}
+	return texts
+}
+
+// sentence is like Line.Request, but also names the service, because plain text has no arrow to show it: "charges 49.00
+// EUR at Stripe, key …2fde". A service without a name, such as "the mail server", is left out.
+func (l Line) sentence() string {
+	if l.To != "" && !l.Database && !strings.Contains(l.What, l.To) && !strings.HasPrefix(l.To, "the ") {
+		l.What += " at " + l.To
+	}
+	return l.Request()
+}
+
+// result is Outcome in full words: "✓ charged", "refused: 503", "✓ saved".
+func (l Line) result() string {
+	if l.saved() {
+		return "✓ " + l.Done
+	}
+	return strings.Replace(l.Outcome(), Mark, "refused: ", 1)
+}
+
+// String is the line on its own: "w1 charges 49.00 EUR at Stripe, key …2fde ✓ charged".
+func (l Line) String() string {
+	if l.Fault {
+		return l.Who() + " " + Mark + l.What
+	}
+	return strings.TrimSpace(l.Who() + " " + l.sentence() + " " + l.result())
+}
+
+// condensed drops repeats and the scenario's own SQL. If more than maxLines are left, it first drops lines about saved
+// changes, and then the lines farthest from a fault. `omitted` counts only those farthest lines: the story is complete
+// without the other dropped lines.
+func condensed(all []Line) (lines []Line, omitted int) {
+	isSQL := func(l Line) bool { return l.Step == "sql" }
+	lines = slices.CompactFunc(slices.DeleteFunc(slices.Clone(all), isSQL), sameText)
+	for i, each := range lines {
+		for j, earlier := range lines[:i] {
+			if each.Again && earlier.What == each.What && earlier.To == each.To {
+				lines[i].Main, lines[j].Main = true, true
+			}
+		}
+	}
+	for len(lines) > maxLines {
+		at := slices.IndexFunc(lines, func(l Line) bool { return l.saved() && !l.Main })
+		if at < 0 {
+			at = farthest(lines)
+			omitted++
+		}
+		lines = slices.Delete(lines, at, at+1)
+	}
+	return lines, omitted
+}
+
+// farthest is the index of the line that is farthest from any fault. In a tie, it is the last such line. A line with
+// Main set has the distance 0.
+func farthest(lines []Line) int {
+	at, maxDistance := 0, -1
+	for i, each := range lines {
+		distance := len(lines)
+		for j, other := range lines {
+			if other.Fault {
+				distance = min(distance, max(i-j, j-i))
+			}
+		}
+		if each.Main {
+			distance = 0
+		}
+		if distance >= maxDistance {
+			at, maxDistance = i, distance
+		}
+	}
+	return at
+}
+
+// sameText reports whether two lines have the same text.
+func sameText(a, b Line) bool {
+	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
+		a.TimePasses == b.TimePasses
+}

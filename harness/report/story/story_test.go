@@ -5,77 +5,98 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report/story"
 )
 
-// call returns one phase of a worker's nth call with this name.
-func call(phase fault.Phase, label, name string, nth int) fault.Event {
-	return fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Call, Phase: phase, Label: label, Names: []string{name},
-		Nth: fault.Numbers{{Name: name, Nth: nth}},
-	}
+var w = history.WorkerID{Worker: "w", Incarnation: 1}
+
+// replied stands for a reply. historyOf gives it its place.
+var replied = history.Message{Sequence: 1}
+
+// lostCharge is a charge that never arrived.
+var lostCharge = history.Operation{
+	Kind: history.ServiceCall, Server: "Stripe", Names: []string{"stripe.pay"}, Access: history.Changes,
+	Command: history.Command{Verb: "POST", Object: "/v1/payment_intents"},
 }
 
-// record is a charge as the service recorded it.
-func record(key string) story.Call {
-	return story.Call{
-		Name: "stripe.pay", Worker: "w", Incarnation: 1, Service: "Stripe", Does: "charges", Done: "charged", Key: key,
-		Accepted: true, Request: key,
+// charge is a charge that the service accepted.
+func charge(key string) history.Operation {
+	op := lostCharge
+	op.Reply, op.Call = replied, &history.Call{Key: key, Body: key, Accepted: true, Does: "charges", Done: "charged"}
+	return op
+}
+
+// query is a statement with its reply.
+func query(verb, table string, reply history.Message) history.Operation {
+	reply.Sequence = 1
+	op := history.Operation{
+		Kind: history.Query, Server: "PostgreSQL", Transactional: true, Reply: reply,
+		Command: history.Command{Verb: verb, Object: table}, RollsBack: verb == "rollback",
 	}
+	if table != "" {
+		op.Writes = []string{table}
+	}
+	return op
+}
+
+// historyOf makes a history in which worker w does one thing after the other.
+func historyOf(operations ...history.Operation) history.History {
+	var record history.Record
+	for _, op := range operations {
+		op.WorkerID = w
+		if op.Kind != history.Exit {
+			op = *record.AddEvent(op, history.Request).Operation
+		}
+		if op.Kind == history.Exit || op.Replied() {
+			record.AddEvent(op, history.Reply)
+		}
+	}
+	return record.Snapshot().History()
+}
+
+// withStep adds a step that acts on an event.
+func withStep(kind string, event int, h history.History) history.History {
+	h.Steps = []history.Step{{Kind: kind, Worker: w.Worker, After: event, Event: event}}
+	return h
 }
 
 // expectStory compares the story of a run with the text that a terminal shows.
-func expectStory(t *testing.T, run story.Run, want ...string) {
+func expectStory(t *testing.T, h history.History, want ...string) {
 	t.Helper()
-	for i := range run.History {
-		run.History[i].Sequence = i + 1
-	}
-	if difference := cmp.Diff(want, story.Text(story.Tell(run))); difference != "" {
+	if difference := cmp.Diff(want, story.Text(story.Tell(h))); difference != "" {
 		t.Errorf("-want +got:\n%s", difference)
 	}
 }
 
-const charge, look = "POST /v1/payment_intents", "GET /v1/customers"
-
 // A read-only call gets a line if it was held. The previous line keeps its outcome.
 func TestHeldRead(t *testing.T) {
-	calls := []story.Call{record("a"), {Name: "crm.find", Worker: "w", Incarnation: 1, Service: "CRM", Accepted: true}}
-	history := []fault.Event{
-		call(fault.Request, charge, "stripe.pay", 1), call(fault.Reply, charge, "stripe.pay", 1),
-		call(fault.Request, look, "crm.find", 1), call(fault.Reply, look, "crm.find", 1),
+	look := history.Operation{
+		Kind: history.ServiceCall, Server: "CRM", Names: []string{"crm.find"}, Access: history.Reads,
+		Command: history.Command{Verb: "GET", Object: "/v1/customers"},
 	}
-	expectStory(t, story.Run{
-		History: history[:3], Calls: calls, Steps: []story.Step{{Kind: "kill", Worker: "w", After: 3, Event: 3}},
-	},
+	lost := look
+	look.Reply, look.Call = replied, &history.Call{}
+	expectStory(t, withStep("kill", 3, historyOf(charge("a"), lost, look)),
 		"w  charges at Stripe, key a         ✓ charged",
 		"w  calls GET /v1/customers at CRM",
 		"✗ killed before this arrives",
 	)
-	expectStory(t, story.Run{
-		History: history, Calls: calls, Steps: []story.Step{{Kind: "kill", Worker: "w", After: 4, Event: 4}},
-	},
+	expectStory(t, withStep("kill", 4, historyOf(charge("a"), look)),
 		"w  charges at Stripe, key a         ✓ charged",
 		"w  calls GET /v1/customers at CRM",
 		"✗ killed before the reply arrives",
 	)
 }
 
-// A service records only the calls that arrive. A lost call must not take the record of the next call.
-func TestLostCallHasNoRecord(t *testing.T) {
-	for _, kind := range []string{"sever", "fail"} {
-		expectStory(t, story.Run{
-			History: []fault.Event{
-				call(fault.Request, charge, "stripe.pay", 1),
-				call(fault.Request, charge, "stripe.pay", 2), call(fault.Reply, charge, "stripe.pay", 2),
-			},
-			Calls: []story.Call{record("b")},
-			Steps: []story.Step{{Kind: kind, Worker: "w", After: 1, Event: 1}},
-		},
+// A lost call must not get the outcome of the next call.
+func TestLostCallHasNoOutcome(t *testing.T) {
+	for kind, text := range map[string]string{
+		"sever": "✗ loses its connection before this arrives", "fail": "✗ gets an error",
+	} {
+		expectStory(t, withStep(kind, 1, historyOf(lostCharge, charge("b"))),
 			"w  charges at Stripe",
-			map[string]string{
-				"sever": "✗ loses its connection before this arrives", "fail": "✗ gets an error",
-			}[kind],
+			text,
 			"w  charges at Stripe, key b   ✓ charged",
 		)
 	}
@@ -83,13 +104,7 @@ func TestLostCallHasNoRecord(t *testing.T) {
 
 // A request that a step held and then released is one call, though it has two lines: it is sent only once.
 func TestSlowCall(t *testing.T) {
-	expectStory(t, story.Run{
-		History: []fault.Event{
-			call(fault.Request, charge, "stripe.pay", 1), call(fault.Reply, charge, "stripe.pay", 1),
-		},
-		Calls: []story.Call{record("a")},
-		Steps: []story.Step{{Kind: "release", Worker: "w", After: 1, Event: 1}},
-	},
+	expectStory(t, withStep("release", 1, historyOf(charge("a"))),
 		"w  wants to call Stripe",
 		"✗ is slow here: others go on",
 		"w  charges at Stripe, key a   ✓ charged",
@@ -98,14 +113,7 @@ func TestSlowCall(t *testing.T) {
 
 // One step can lose several calls in a row, but it names only the first. No lost call has an outcome.
 func TestSeveralLostCalls(t *testing.T) {
-	expectStory(t, story.Run{
-		History: []fault.Event{
-			call(fault.Request, charge, "stripe.pay", 1), call(fault.Request, charge, "stripe.pay", 2),
-			call(fault.Request, charge, "stripe.pay", 3), call(fault.Reply, charge, "stripe.pay", 3),
-		},
-		Calls: []story.Call{record("c")},
-		Steps: []story.Step{{Kind: "sever", Worker: "w", After: 1, Event: 1}},
-	},
+	expectStory(t, withStep("sever", 1, historyOf(lostCharge, lostCharge, charge("c"))),
 		"w  charges at Stripe",
 		"✗ loses its connection before this arrives",
 		"w  charges at Stripe",
@@ -115,15 +123,15 @@ func TestSeveralLostCalls(t *testing.T) {
 
 // An event that is normally hidden gets a line if a fault hits it.
 func TestFaultOnAHiddenEvent(t *testing.T) {
-	for text, e := range map[string]fault.Event{
-		"calls billing":                   {Kind: fault.PeerCall, Label: "POST /charge", Names: []string{"billing"}},
-		"sends update jobs to PostgreSQL": {Kind: fault.Query, Label: "update jobs", Idle: true},
-		"sends blpop to Redis":            {Kind: fault.Query, Label: "blpop", Server: "Redis", Access: fault.Changes, Idle: true},
-	} {
-		e.Worker, e.Incarnation, e.Phase = "w", 1, fault.Reply
-		expectStory(t, story.Run{
-			History: []fault.Event{e}, Steps: []story.Step{{Kind: "kill", Worker: "w", After: 1, Event: 1}},
+	idle := history.Message{Sequence: 1, Idle: true}
+	for text, op := range map[string]history.Operation{
+		"calls billing":                   {Kind: history.PeerCall, Names: []string{"billing"}, Reply: replied},
+		"sends update jobs to PostgreSQL": query("update", "jobs", idle),
+		"sends blpop to Redis": {
+			Kind: history.Query, Command: history.Command{Verb: "blpop"}, Server: "Redis", Access: history.Changes, Reply: idle,
 		},
+	} {
+		expectStory(t, withStep("kill", 2, historyOf(op)),
 			"w  "+text,
 			"✗ killed before the reply arrives",
 		)
@@ -132,55 +140,56 @@ func TestFaultOnAHiddenEvent(t *testing.T) {
 
 // A statement that writes nothing must not be described as saving.
 func TestHeldBegin(t *testing.T) {
-	begin := fault.Event{
-		Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Request, Label: "BEGIN", Names: []string{"begin"},
-	}
-	expectStory(t, story.Run{
-		History: []fault.Event{begin}, Steps: []story.Step{{Kind: "kill", Worker: "w", After: 1, Event: 1}},
-	},
-		"w  sends BEGIN to PostgreSQL",
+	begin := query("begin", "", replied)
+	begin.Reply = history.Message{}
+	expectStory(t, withStep("kill", 1, historyOf(begin)),
+		"w  sends begin to PostgreSQL",
 		"✗ killed before this arrives",
 	)
 }
 
 // Rolled-back changes must not appear in the next transaction's line.
 func TestRollback(t *testing.T) {
-	query := func(label, errorCode string, open bool) fault.Event {
-		return fault.Event{
-			Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: label, InTransaction: open, ErrorCode: errorCode,
-		}
-	}
-	expectStory(t, story.Run{History: []fault.Event{
-		query("insert orders", "", true), query("rollback", "", false),
-		query("insert letters", "", true), query("commit", fault.RolledBack, false),
-		query("insert jobs", "", false),
-	}},
+	open := history.Message{InTransaction: true}
+	expectStory(t, historyOf(
+		query("insert", "orders", open), query("rollback", "", replied),
+		query("insert", "letters", open), query("commit", "", history.Message{ErrorCode: history.RolledBack}),
+		query("insert", "jobs", replied),
+	),
 		"w  saves jobs   ✓ saved",
+	)
+}
+
+// A story knows no store by its name: what an operation says about itself is enough.
+func TestAnUnknownStoreIsToldLikeAKnownOne(t *testing.T) {
+	insert := query("put", "orders", history.Message{InTransaction: true})
+	commit := query("finish", "", replied)
+	insert.Server, commit.Server = "Ledger", "Ledger"
+	publish := history.Operation{
+		Kind: history.Query, Server: "Broker", Command: history.Command{Verb: "publish"}, Reply: replied,
+	}
+	expectStory(t, historyOf(insert, commit, publish),
+		"w  saves orders              ✓ saved",
+		"w  sends publish to Broker   ✓ done",
 	)
 }
 
 // Clicking a line in a report must show each event only once.
 func TestWriteOutsideTransactionIsOneEvent(t *testing.T) {
-	insert := fault.Event{
-		Sequence: 7, Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, Label: "insert jobs",
-	}
-	lines := story.Tell(story.Run{History: []fault.Event{insert}})
-	if difference := cmp.Diff([]int{7}, lines[0].Events); difference != "" {
+	lines := story.Tell(historyOf(query("insert", "jobs", replied)))
+	if difference := cmp.Diff([]int{2}, lines[0].Events); difference != "" {
 		t.Errorf("events: -want +got:\n%s", difference)
 	}
 }
 
 // A clean exit gets a line only if the worker got an error and has no other line.
 func TestEndOfAWorkerThatSavedNothing(t *testing.T) {
-	exit := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Exit, Phase: fault.Reply}
-	refused := fault.Event{Worker: "w", Incarnation: 1, Kind: fault.Query, Phase: fault.Reply, ErrorCode: "23505"}
-	ends := []story.End{{Worker: "w", Incarnation: 1, How: story.Success, Why: "not ready: the schema exists"}}
-	expectStory(t, story.Run{History: []fault.Event{refused, exit}, Ends: ends},
-		"w  ends, and has saved nothing: not ready: the schema exists")
-	expectStory(t, story.Run{
-		History: []fault.Event{
-			refused, call(fault.Request, charge, "stripe.pay", 1), call(fault.Reply, charge, "stripe.pay", 1), exit,
-		},
-		Calls: []story.Call{record("a")}, Ends: ends,
-	}, "w  charges at Stripe, key a   ✓ charged")
+	exit, refused := history.Operation{Kind: history.Exit}, query("insert", "jobs", history.Message{ErrorCode: "23505"})
+	workers := []history.Worker{{WorkerID: w, Ending: "exit 0", LastLines: []string{"not ready: the schema exists"}}}
+	h := historyOf(refused, exit)
+	h.Workers = workers
+	expectStory(t, h, "w  ends, and has saved nothing: not ready: the schema exists")
+	h = historyOf(refused, charge("a"), exit)
+	h.Workers = workers
+	expectStory(t, h, "w  charges at Stripe, key a   ✓ charged")
 }

@@ -1,41 +1,44 @@
+// Package story tells what happened in a run: what each worker did, where a reply was lost, and what was done twice. It
+// reads a history, and draws nothing. tell.go finds the lines for operations, steps.go those for steps, and line.go
+// words them.
 package story
 
 import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math"
 	"slices"
+	"strings"
 	"time"
 
-	"lostreply/harness/fault"
+	"golang.org/x/text/currency"
+
+	"lostreply/harness/history"
 )
 
 // Tell gives the lines of a run, in the order of its events.
-func Tell(run Run) []Line {
+func Tell(h history.History) []Line {
 	t := teller{
-		Run: run, steps: run.Steps, stepAt: map[int]Step{}, progress: map[fault.Address]progress{},
-		records: slices.Clone(run.Calls), accepted: map[string]bool{},
-		unsaved: map[fault.WorkerID]changes{}, refused: map[fault.WorkerID]bool{}, lostReplies: map[string]bool{},
+		workers: h.Workers, events: h.Events(), steps: h.Steps, stepAt: map[int]history.Step{},
+		known: map[string]*history.Call{}, accepted: map[string]bool{}, lostReplies: map[string]bool{},
+		unsaved: map[history.WorkerID]changes{}, refused: map[history.WorkerID]bool{},
 	}
-	for _, step := range run.Steps {
+	for _, step := range h.Steps {
 		if step.Event != 0 {
 			t.stepAt[step.Event] = step
 		}
 	}
-	for _, e := range run.History { // at a call's request, addCall must know whether a reply comes
-		if e.Kind != fault.Call || len(e.Names) == 0 {
-			continue
+	for _, op := range h.Operations {
+		if op.Call != nil && len(op.Names) > 0 {
+			t.known[op.Names[0]] = op.Call
 		}
-		call := t.progress[callOf(e)]
-		if e.Phase == fault.Request {
-			_, call.held = t.stepAt[e.Sequence]
-		} else {
-			call.replied = true
-		}
-		t.progress[callOf(e)] = call
 	}
-	for i, e := range run.History {
-		t.addSteps(i)
+	for _, e := range t.events {
+		t.addSteps(e.Sequence)
 		t.addEvent(e)
 	}
-	t.addSteps(len(run.History))
+	t.addSteps(math.MaxInt)
 	if t.endsWithAdvance() { // nothing happened after the clock was moved
 		return t.lines[:len(t.lines)-1]
 	}
@@ -44,42 +47,53 @@ func Tell(run Run) []Line {
 
 // teller turns the events of a run into lines, one event after the other.
 type teller struct {
-	Run
-	lines []Line
+	workers []history.Worker
+	events  []history.Event
+	lines   []Line
 
-	steps  []Step        // the steps that addSteps has not reached yet
-	stepAt map[int]Step  // the step that acted on a held event, by the event's sequence number
-	moved  time.Duration // the clock move that the last line shows, if endsWithAdvance()
+	steps  []history.Step       // the steps that addSteps has not reached yet
+	stepAt map[int]history.Step // the step that acted on a held event, by the event's sequence number
+	moved  time.Duration        // the clock move that the last line shows, if endsWithAdvance()
 
-	progress map[fault.Address]progress // how far each call gets in the whole run, by callOf
-	records  []Call                     // the Calls whose outcome has no line yet
-	accepted map[string]bool            // the requests that services carried out, to detect repeats
-
-	unsaved     map[fault.WorkerID]changes // what each worker has written since its last COMMIT
-	saved       changes                    // the changes in the last line, if Line.saved() is true for it
-	refused     map[fault.WorkerID]bool    // workers that got an error from PostgreSQL
-	lostReplies map[string]bool            // the texts of requests whose reply was lost
+	known       map[string]*history.Call     // by name, a call that has arrived at its service
+	accepted    map[string]bool              // the requests that services carried out, to detect repeats
+	lostReplies map[string]bool              // the texts of requests whose reply was lost
+	unsaved     map[history.WorkerID]changes // what each worker has written since its last COMMIT
+	saved       changes                      // the changes in the last line, if Line.saved() is true for it
+	refused     map[history.WorkerID]bool    // workers that got an error from a database
 }
 
-// lineAbout makes a line about a worker.
-func lineAbout(id fault.WorkerID, to, what string, events ...int) Line {
-	return Line{Worker: id.Worker, Incarnation: id.Incarnation, To: to, What: what, Events: events}
+// noteLine makes a line about the worker of an event, without an arrow.
+func noteLine(e history.Event, what string) Line {
+	return Line{WorkerID: e.WorkerID, What: what, Events: []int{e.Sequence}}
+}
+
+// arrowLine makes a line from the worker of an event to the other side.
+func arrowLine(e history.Event, what string) Line {
+	line := noteLine(e, what)
+	line.To, line.Database = e.Server, e.Transactional
+	return line
+}
+
+// QueryText says what a worker asks of a store: "adds a job to Redis", "sends begin to PostgreSQL".
+func QueryText(op *history.Operation) string {
+	return cmp.Or(op.Story, "sends "+op.Label()+" to "+op.Server)
 }
 
 func (t *teller) add(line Line) { t.lines = append(t.lines, line) }
 
 // addEvent adds the lines of one event, and of the step that acted on it.
-func (t *teller) addEvent(e fault.Event) {
+func (t *teller) addEvent(e history.Event) {
 	switch {
 	case e.Idle: // an empty poll
-	case e.Kind == fault.PeerCall: // a call to another tested program, whose own events tell what it did
-	case e.Kind == fault.Call:
+	case e.Kind == history.PeerCall: // a call to another tested program, whose own events tell what it did
+	case e.Kind == history.ServiceCall:
 		t.addCall(e)
-	case e.Kind == fault.Exit:
-		t.addExit(e.WorkerID())
-	case e.Phase == fault.Reply && e.Server == "": // PostgreSQL
+	case e.Kind == history.Exit:
+		t.addExit(e.WorkerID)
+	case e.Phase == history.Reply && e.Transactional:
 		t.addSaved(e)
-	case e.Phase == fault.Reply: // another server, such as Redis
+	case e.Phase == history.Reply:
 		t.addChange(e)
 	}
 	if step, held := t.stepAt[e.Sequence]; held {
@@ -90,23 +104,198 @@ func (t *teller) addEvent(e fault.Event) {
 // addExit adds the line of a worker that crashed by itself. The line is marked as a fault only if no fault came before:
 // otherwise, the crash is a result of that fault.
 //
-// A worker that ended without an error gets a line only if PostgreSQL refused one of its queries, and the story does
+// A worker that ended without an error gets a line only if a database refused one of its queries, and the story does
 // not mention the worker yet. Without the line, a reader would not see that it ran and saved nothing.
-func (t *teller) addExit(id fault.WorkerID) {
-	at := slices.IndexFunc(t.Ends, func(e End) bool { return id == fault.WorkerID{Worker: e.Worker, Incarnation: e.Incarnation} })
-	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID() == id })
-	if at < 0 || t.Ends[at].How == Success && (mentioned || !t.refused[id]) {
+func (t *teller) addExit(id history.WorkerID) {
+	at := slices.IndexFunc(t.workers, func(w history.Worker) bool { return w.WorkerID == id })
+	if at < 0 {
 		return
 	}
-	end := t.Ends[at]
-	line := lineAbout(id, "", "ends with "+end.How)
-	if end.How == Success {
+	worker, line := t.workers[at], Line{WorkerID: id}
+	switch {
+	case worker.Crashed():
+		line.What, line.Main = "ends with "+worker.Ending, true
+		line.Fault = !slices.ContainsFunc(t.lines, func(l Line) bool { return l.Fault })
+	case worker.Succeeded() && t.refused[id] && !slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID == id }):
 		line.What = "ends, and has saved nothing"
-	} else {
-		line.Main, line.Fault = true, !slices.ContainsFunc(t.lines, func(l Line) bool { return l.Fault })
+	default:
+		return
 	}
-	if end.Why != "" {
-		line.What += ": " + end.Why
+	if why := worker.ExitReason(); why != "" {
+		line.What += ": " + why
+	}
+	t.add(line)
+}
+
+// addCall adds the line of a call that may change something. Usually it does so at the request. But if a step held the
+// request and then let it go on, the story has three lines: "wants to call" at the request, the step's line, and the
+// call itself at the reply.
+func (t *teller) addCall(e history.Event) {
+	_, held := t.stepAt[e.Request.Sequence]
+	atRequest, delayed := e.Phase == history.Request, held && e.Replied()
+	switch {
+	case !e.MayChange():
+	case atRequest && (e.Call == nil || len(e.Names) == 0):
+		line := t.callLine(e)
+		line.RequestLost = e.Call == nil
+		t.add(line)
+	case atRequest && delayed:
+		t.add(noteLine(e, "wants to call "+e.Server)) // no arrow: that comes with the call
+	case atRequest || delayed:
+		t.addOutcome(e)
+	}
+}
+
+// callLine is the line of a call, without its outcome. It has an arrow, and the service's own words, if the service has
+// got a call of this name in the run.
+func (t *teller) callLine(e history.Event) Line {
+	if len(e.Names) == 0 || t.known[e.Names[0]] == nil {
+		return noteLine(e, cmp.Or(e.Story, "calls "+e.Label()))
+	}
+	return arrowLine(e, cmp.Or(e.Story, t.known[e.Names[0]].Does, "calls "+e.Label()))
+}
+
+// addOutcome adds the line of a call that has arrived, and a line for a reply that the service's script withheld.
+func (t *teller) addOutcome(e history.Event) {
+	call, line := e.Call, t.callLine(e)
+	if call.Does != "" {
+		line.What += amount(call.Reply)
+	}
+	line.Key = call.Key
+	fingerprint := strings.Join([]string{e.To, call.Name, call.Ref, call.Body}, "\n")
+	if isRandom(call.Key) { // a retry may have another random key; a key such as "job-17" says what it is for
+		const shown = 4
+		line.Key, fingerprint = "…"+call.Key[len(call.Key)-shown:], strings.ReplaceAll(fingerprint, call.Key, "")
+	}
+	switch done := cmp.Or(call.Done, "accepted"); {
+	case call.Replayed:
+		line.Done = "a repeat: nothing new is done"
+	case call.Accepted && t.accepted[fingerprint]:
+		line.Done, line.Again = done+" again", true
+	case call.Accepted:
+		line.Done, t.accepted[fingerprint] = done, true
+	default:
+		line.Refused = call.Refusal
+	}
+	t.add(line)
+	if call.Outcome.LostByScript() {
+		t.add(Line{WorkerID: e.WorkerID, To: e.Server, What: "the reply never comes", Fault: true})
+	}
+}
+
+// isRandom guesses whether an idempotency key is random, such as a UUID. Keys with a meaning, such as "job-17", are
+// shorter.
+func isRandom(key string) bool {
+	const longestWithMeaning = 12
+	return len(key) > longestWithMeaning
+}
+
+// amount is the money in a reply, such as " 49.00 EUR". Services count it in the currency's smallest unit (ISO 4217).
+func amount(reply string) string {
+	var money struct {
+		Amount   int64
+		Currency string
+	}
+	unit := currency.Unit{}
+	err := json.Unmarshal([]byte(reply), &money)
+	if err == nil {
+		unit, err = currency.ParseISO(money.Currency)
+	}
+	if err != nil || money.Amount == 0 {
+		return ""
+	}
+	digits, _ := currency.Standard.Rounding(unit)
+	value := float64(money.Amount)
+	for range digits {
+		value /= 10
+	}
+	return fmt.Sprintf(" %.*f %s", digits, value, unit)
+}
+
+// changes are what a worker writes in a transaction.
+type changes struct {
+	tables []string
+	events []int // the sequence numbers of the statements
+}
+
+// with returns c plus what the statement of e changes. It has the name history.CommitName if it commits a transaction
+// that wrote something. If no table is known by then, an SQL function did the writing. The story then says "saves its
+// work".
+func (c changes) with(e history.Event) changes {
+	switch {
+	case e.Idle: // it matched no row
+		return c
+	case len(e.Writes) > 0:
+		return c.concat(changes{e.Writes, []int{e.Sequence}})
+	case e.Has(history.CommitName) && len(c.tables) == 0:
+		return changes{tables: []string{"its work"}}
+	}
+	return c
+}
+
+func (c changes) concat(more changes) changes {
+	return changes{slices.Concat(c.tables, more.tables), slices.Concat(c.events, more.events)}
+}
+
+// String lists the tables: "jobs and orders".
+func (c changes) String() string {
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(c.tables))), " and ")
+}
+
+// addSaved collects what a transaction changes, and adds a line when the transaction is committed. Several transactions
+// of one worker in a row share a line.
+func (t *teller) addSaved(e history.Event) {
+	id := e.WorkerID
+	t.refused[id] = t.refused[id] || e.ErrorCode != ""
+	switch {
+	case e.AwaitsSync: // not committed yet: the worker's next Sync message does that, in an event of its own
+		return
+	case e.ErrorCode != "" && e.InTransaction: // it failed, but ROLLBACK TO SAVEPOINT can still rescue what came before
+		return
+	case e.ErrorCode != "", e.RollsBack && !e.InTransaction:
+		delete(t.unsaved, id)
+		return
+	}
+	written := t.unsaved[id].with(e)
+	if e.InTransaction {
+		t.unsaved[id] = written
+		return
+	}
+	delete(t.unsaved, id)
+	if len(written.tables) == 0 {
+		return
+	}
+	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
+	written.events = slices.Compact(append(written.events, e.Sequence))
+	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID == id {
+		t.lines, written = t.lines[:last], t.saved.concat(written)
+	}
+	t.saved = written
+	line := arrowLine(e, "saves "+written.String())
+	line.Done, line.Events = "saved", written.events
+	t.add(line)
+}
+
+// changesAtOnce reports whether a query may change something without a COMMIT.
+func changesAtOnce(e history.Event) bool {
+	return e.Kind == history.Query && !e.Transactional && e.MayChange()
+}
+
+// addChange adds the line of a query that changed something at once. Workers may repeat a query on purpose, so it is
+// "done again" only after a lost reply. Otherwise, repeats in a row share a line.
+func (t *teller) addChange(e history.Event) {
+	if !changesAtOnce(e) || e.ErrorCode != "" {
+		return
+	}
+	line := arrowLine(e, QueryText(e.Operation))
+	line.Done = "done"
+	last := len(t.lines) - 1
+	switch {
+	case t.lostReplies[line.What]:
+		line.Done, line.Again = "done again", true
+	case last >= 0 && t.lines[last].WorkerID == line.WorkerID && t.lines[last].What == line.What:
+		t.lines[last].Events = append(t.lines[last].Events, line.Events...)
+		return
 	}
 	t.add(line)
 }

@@ -4,13 +4,16 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"lostreply/harness/history"
 )
 
 func TestALongStoryKeepsWhatWasDoneTwice(t *testing.T) {
-	charge := Line{Worker: "w", Incarnation: 1, To: "Stripe", What: "charges", Done: "charged"}
-	lines := []Line{charge, {Worker: "w", Incarnation: 1, What: "killed", Fault: true}}
+	first, second := history.WorkerID{Worker: "w", Incarnation: 1}, history.WorkerID{Worker: "w", Incarnation: 2}
+	charge := Line{WorkerID: first, To: "Stripe", What: "charges", Done: "charged"}
+	lines := []Line{charge, {WorkerID: first, What: "killed", Fault: true}}
 	for i := range 2 * maxLines {
-		lines = append(lines, Line{Worker: "w", Incarnation: 2, To: "Slack", What: fmt.Sprint("posts ", i), Done: "posted"})
+		lines = append(lines, Line{WorkerID: second, To: "Slack", What: fmt.Sprint("posts ", i), Done: "posted"})
 	}
 	charge.Incarnation, charge.Done, charge.Again = 2, "charged again", true
 	told := strings.Join(Text(append(lines, charge)), "\n")

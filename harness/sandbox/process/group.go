@@ -21,14 +21,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// EndedByItself is part of every message about a worker that ended too early. By these words, `try` tells such a
-// message from an error of lostreply.
-const EndedByItself = "ended by itself"
-
 // These errors are wrapped in a message that names the worker.
 var (
 	// ErrAlreadyEnded means that the leader had ended by itself, so there was nothing to kill, stop or signal.
-	ErrAlreadyEnded = errors.New("it had already " + EndedByItself)
+	ErrAlreadyEnded = errors.New("it had already ended by itself")
 	// ErrEnded is the error of WaitLine if the worker ended before it wrote the line.
 	ErrEnded = errors.New("it ended without printing the line")
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 )
 
@@ -55,22 +55,22 @@ func (r *protocol) Request(data []byte) (proxy.Request, int, error) {
 
 // parseCommand returns the Request for a command, and updates the connection's state.
 func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request {
-	req := proxy.Request{Label: name, Access: fault.Changes, Replies: 1}
+	req := proxy.Request{Command: history.Command{Verb: name}, Access: history.Changes, Replies: 1}
 	kind := commandKinds[name]
 	switch {
 	case strings.HasSuffix(name, "subscribe"):
 		return r.subscribe(name, arguments)
 	case name == "multi":
-		r.transaction = &proxy.Request{Access: fault.Reads}
+		r.transaction = &proxy.Request{Access: history.Reads}
 		kind = noEvent
 	case name == "discard":
 		r.transaction = nil
 		kind = noEvent
 	case name == "exec" && r.transaction != nil:
 		req, r.transaction = *r.transaction, nil
-		req.Label, req.Replies = "exec", 1
+		req.Verb, req.Replies = "exec", 1
 		if len(req.Aliases) > 0 {
-			req.Label += " " + strings.Join(slices.Compact(slices.Clone(req.Aliases)), " ")
+			req.Verb += " " + strings.Join(slices.Compact(slices.Clone(req.Aliases)), " ")
 		}
 		req.Aliases = append(req.Aliases, "exec")
 		return req
@@ -85,19 +85,19 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Replacement = encodeCommand("SELECT", "0")
 	case kind == runsScript:
 		script := r.scripts.resolve(name, &arguments)
-		req.Label, req.Story, req.Access, req.Polls = script.label, script.story, script.access, script.polls
+		req.Verb, req.Story, req.Access, req.Polls = script.label, script.story, script.access, script.polls
 	}
 	first := arguments.next()
 	if strings.HasPrefix(name, "xread") {
 		req.Blocking, first = arguments.parseXRead(first)
 		req.Polls = !req.Blocking
 	}
-	req.Detail = string(first[:min(len(first), proxy.MaxDetail)])
+	req.Item = string(first[:min(len(first), proxy.MaxDetail)])
 	switch {
 	case kind == noEvent:
 		req.NoEvent = true
 	case kind == reads:
-		req.Access = fault.Reads
+		req.Access = history.Reads
 	case kind == pops:
 		req.Story, req.Polls = "takes work from Redis", true
 	case kind == blocks:
@@ -110,8 +110,8 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Polls = !req.Blocking
 	}
 	if r.transaction != nil && kind != noEvent {
-		r.transaction.Aliases = append(r.transaction.Aliases, req.Label)
-		r.transaction.Access = fault.JoinAccess(r.transaction.Access, req.Access)
+		r.transaction.Aliases = append(r.transaction.Aliases, req.Verb)
+		r.transaction.Access = min(r.transaction.Access, req.Access)
 		req.NoEvent, req.Blocking = true, false
 	}
 	return req
@@ -169,10 +169,10 @@ func (r *protocol) subscribe(name string, channels wordReader) proxy.Request {
 	if r.subscribed[kind] == nil {
 		r.subscribed[kind] = map[string]bool{}
 	}
-	current, req := r.subscribed[kind], proxy.Request{Label: name, Access: fault.Reads}
+	current, req := r.subscribed[kind], proxy.Request{Command: history.Command{Verb: name}, Access: history.Reads}
 	for channel := channels.next(); channel != nil; channel = channels.next() {
 		if req.Replies++; req.Replies == 1 {
-			req.Detail = string(channel[:min(len(channel), proxy.MaxDetail)])
+			req.Item = string(channel[:min(len(channel), proxy.MaxDetail)])
 		}
 		if name == kind {
 			current[string(channel)] = true
@@ -211,7 +211,7 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 		array := wordReader{data[bytes.Index(data, crlf)+len(crlf):]}
 		kind := string(array.next())
 		// The confirmation of a SUBSCRIBE looks like a pushed message, but it is the reply to that request.
-		reply.Pushed = strings.HasSuffix(kind, "message") || first == '>' && (req == nil || kind != req.Label)
+		reply.Pushed = strings.HasSuffix(kind, "message") || first == '>' && (req == nil || kind != req.Verb)
 	case first == '-':
 		reply.Error, _, _ = strings.Cut(string(data[1:size-len(crlf)]), " ")
 		if reply.Error == "NOSCRIPT" { // the client will send the script itself

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // scripts tracks the Lua scripts that a server has received.
@@ -20,7 +20,7 @@ type scripts struct {
 // script describes a Lua script. Its fields are copied into each Request that runs it.
 type script struct {
 	label, story string
-	access       fault.Access
+	access       history.Access
 	polls        bool
 }
 
@@ -106,9 +106,9 @@ func (s *scripts) resolve(command string, arguments *wordReader) script {
 	}
 	switch {
 	case strings.HasSuffix(command, "_ro"):
-		info.access = fault.Reads
-	case info.access == fault.Unknown:
-		info.access = fault.Changes
+		info.access = history.Reads
+	case info.access == history.Unknown:
+		info.access = history.Changes
 	}
 	return info
 }
@@ -122,11 +122,11 @@ var (
 // inspectScript finds out what a script does. Its label is its library's name for it, or its first comment, or else its
 // commands.
 func inspectScript(text string) script {
-	info, writeCommands := script{access: fault.Reads}, []string{}
+	info, writeCommands := script{access: history.Reads}, []string{}
 	for _, match := range quotedWord.FindAllStringSubmatch(text, -1) {
 		name := strings.ToLower(match[1])
 		if kind := commandKinds[name]; kind == writes || kind == pops {
-			info.access = fault.Changes
+			info.access = history.Changes
 			if !slices.Contains(writeCommands, name) {
 				writeCommands = append(writeCommands, name)
 			}

@@ -138,14 +138,14 @@ const syntaxErrorClass = "42"
 // brokenReason says why a variant does not work at all: a worker panics, or its SQL has a syntax error. Every
 // check fails then, so a failure proves nothing. The text is empty if the variant works.
 func brokenReason(r report.Result) string {
-	for _, worker := range r.Workers {
-		if at := slices.IndexFunc(worker.Lines, panicLine.MatchString); at >= 0 {
-			return fmt.Sprintf("worker %s crashes: %s", worker.Name, strings.TrimSpace(worker.Lines[at]))
+	for _, worker := range r.History.Workers {
+		if at := slices.IndexFunc(worker.LastLines, panicLine.MatchString); at >= 0 {
+			return fmt.Sprintf("worker %s crashes: %s", worker.Worker, strings.TrimSpace(worker.LastLines[at]))
 		}
 	}
-	for _, e := range r.History {
+	for _, e := range r.History.Replies() {
 		if strings.HasPrefix(e.ErrorCode, syntaxErrorClass) {
-			return fmt.Sprintf("the server rejects the SQL of worker %s: %s (%s)", e.Worker, e.ErrorCode, e.Label)
+			return fmt.Sprintf("the server rejects the SQL of worker %s: %s (%s)", e.Worker, e.ErrorCode, e.Label())
 		}
 	}
 	return ""

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"lostreply/harness/check"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -34,8 +34,11 @@ func controlCheck(name string, verdict check.Verdict) report.Entry {
 // failedRun returns a failed run of scenario A, in which the worker printed a line and got an SQLSTATE.
 func failedRun(printed, sqlState string) mutation.Run {
 	run := ran(false, line("sent", check.Fail))
-	run.Result.Workers = []report.Worker{{Name: "w", Lines: []string{"last lines of worker w:", printed}}}
-	run.Result.History = []fault.Event{{Worker: "w", Kind: fault.Query, ErrorCode: sqlState}}
+	w := history.WorkerID{Worker: "w"}
+	run.Result.History = history.History{
+		Workers:    []history.Worker{{WorkerID: w, LastLines: []string{printed}}},
+		Operations: []*history.Operation{{WorkerID: w, Reply: history.Message{Sequence: 1, ErrorCode: sqlState}}},
+	}
 	return run
 }
 

@@ -3,15 +3,16 @@ package sqltext
 import (
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
-// accessFinder finds the riskiest thing that a statement can do: see fault.Access. It must get every token, also those
+// accessFinder finds the riskiest thing that a statement can do: see history.Access. It must get every token, also those
 // that the scanner does not keep for the label.
 type accessFinder struct {
 	latest     token
 	beforeName string // the token before the latest name
 	writes     bool   // it has a word from writeWords
+	into       bool   // it has the word INTO, by which a SELECT makes a table
 	unknown    bool   // it calls an unknown function, or reads a system view
 	notifies   bool   // it calls pg_notify
 }
@@ -59,29 +60,35 @@ func (f *accessFinder) add(t token) {
 		f.unknown = f.unknown || !t.quoted && strings.HasPrefix(t.text, "pg_")
 	default:
 		f.beforeName = previous.text
+		f.into = f.into || !t.quoted && t.text == "into"
 		f.writes = f.writes || !t.quoted && writeWords[t.text]
 		f.unknown = f.unknown || strings.HasPrefix(t.text, "pg_")
 	}
 }
 
 // access returns what the statement can do at most. The parameter first is the statement's first word.
-func (f *accessFinder) access(first string) fault.Access {
+func (f *accessFinder) access(first string) history.Access {
 	switch first {
 	case "begin", "start":
-		return fault.Begins
+		return history.Begins
+	case "set", "reset", "discard", "deallocate", "listen", "unlisten":
+		return history.Configures
 	case "show":
-		return fault.Reads
+		return history.Reads
 	case "select", "with", "values", "table":
 		if !f.unknown && !f.writes {
-			return fault.Reads
+			return history.Reads
+		}
+		if first == "select" && !f.unknown && !f.into {
+			return history.Locks
 		}
 		fallthrough
 	case "insert", "update", "delete", "merge":
 		if !f.unknown {
-			return fault.Changes
+			return history.Changes
 		}
 	}
-	return fault.Unknown
+	return history.Unknown
 }
 
 // firstWord is a statement's first token that is not a parenthesis.

@@ -4,25 +4,33 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // Statement is one SQL statement.
 type Statement struct {
 	// Text is the statement as it was sent, with its comments.
 	Text string
-	// Label is the verb and the table, such as "update delivery_task", "with-update river_job" or "commit".
-	Label string
+	// Verb and Object are what it does, and to which table: "update" or "with-update", and "river_job". See Label.
+	Verb, Object string
+	// Writes says that it changes rows of Object.
+	Writes bool
 	// Command is how the server's reply begins, such as "UPDATE" or "COMMIT".
 	Command string
 	// Access is what the statement can do at most.
-	Access fault.Access
+	Access history.Access
 	// HidesWrites says that the statement can change rows even if its reply counts 0 rows. That happens if a WITH query
 	// writes: the reply counts only the rows of the main SELECT or INSERT.
 	HidesWrites bool
 	// Notifies says that it calls pg_notify.
 	Notifies bool
 }
+
+// Asks is the statement as a history has it.
+func (s Statement) Asks() history.Command { return history.Command{Verb: s.Verb, Object: s.Object} }
+
+// Label is the verb and the table, such as "update delivery_task", "with-update river_job" or "commit".
+func (s Statement) Label() string { return s.Asks().Label() }
 
 // Split cuts a text into its statements.
 func Split(text string) []Statement {
@@ -35,21 +43,21 @@ func Split(text string) []Statement {
 	return statements
 }
 
-// Label is the label of a text that need not be SQL, such as "insert orders" or "publish jobs". It is empty if the text
-// has no word.
-func Label(text string) string {
+// CommandOf finds the verb and the object of a text that need not be SQL, such as "insert orders" or "publish jobs". Both
+// are empty if the text has no word.
+func CommandOf(text string) history.Command {
 	text = strings.ReplaceAll(text, "`", `"`) // MySQL quotes names with backticks
 	for _, piece := range splitStatements(text) {
 		for tokens := piece.tokens; len(tokens) > 0; tokens = tokens[1:] {
 			if isName(tokens[0]) {
-				return summarize(tokens).Label
+				return summarize(tokens).Asks()
 			}
 		}
 	}
-	return ""
+	return history.Command{}
 }
 
-// summarize finds the Label, the Command and HidesWrites by a statement's tokens. There must be at least one.
+// summarize finds the Verb, the Object, the Command and what is written by a statement's tokens. There must be at least one.
 func summarize(tokens []token) Statement {
 	for len(tokens) > 1 && tokens[0].text == "(" {
 		tokens = tokens[1:]
@@ -59,9 +67,9 @@ func summarize(tokens []token) Statement {
 	case "with":
 		return summarizeWith(tokens)
 	case "select", "insert", "update", "delete", "merge", "values", "table":
-		return Statement{Label: join(first, mainTable(tokens)), Command: strings.ToUpper(first)}
+		return Statement{Verb: first, Object: mainTable(tokens), Writes: isWriteVerb(first), Command: strings.ToUpper(first)}
 	case "begin", "start":
-		return Statement{Label: "begin", Command: "BEGIN"}
+		return Statement{Verb: "begin", Command: "BEGIN"}
 	case "commit", "end":
 		return summarizeEnd("commit", tokens)
 	case "rollback", "abort":
@@ -70,12 +78,12 @@ func summarize(tokens []token) Statement {
 		return summarizeDefinition(tokens)
 	case "prepare":
 		if len(tokens) > 1 && tokens[1].text == "transaction" {
-			return Statement{Label: "prepare transaction", Command: "PREPARE TRANSACTION"}
+			return Statement{Verb: "prepare transaction", Command: "PREPARE TRANSACTION"}
 		}
 	case "savepoint", "release", "do", "explain", "declare", "fetch", "move", "close":
-		return Statement{Label: first, Command: strings.ToUpper(first)}
+		return Statement{Verb: first, Command: strings.ToUpper(first)}
 	}
-	return Statement{Label: join(first, nameAfter(tokens[1:], "table", "only", "local", "session")),
+	return Statement{Verb: first, Object: nameAfter(tokens[1:], "table", "only", "local", "session"),
 		Command: strings.ToUpper(first)}
 }
 
@@ -94,7 +102,10 @@ func summarizeWith(tokens []token) Statement {
 		if !main || t.depth != depth || t.quoted || previous.text != ")" {
 			continue
 		}
-		summary := Statement{Label: join("with-"+t.text, mainTable(tokens[i:])), Command: strings.ToUpper(t.text)}
+		summary := Statement{
+			Verb: "with-" + t.text, Object: mainTable(tokens[i:]), Command: strings.ToUpper(t.text),
+			Writes: isWriteVerb(t.text) || modifying != nil,
+		}
 		switch t.text {
 		case "select":
 			summary.HidesWrites = modifying != nil && !hasReturning(modifying)
@@ -102,11 +113,11 @@ func summarizeWith(tokens []token) Statement {
 			summary.HidesWrites = modifying != nil
 		}
 		if !isWriteVerb(t.text) && modifying != nil {
-			summary.Label = join("with-"+modifying[0].text, mainTable(modifying))
+			summary.Verb, summary.Object = "with-"+modifying[0].text, mainTable(modifying)
 		}
 		return summary
 	}
-	return Statement{Label: "with", Command: "SELECT", HidesWrites: true}
+	return Statement{Verb: "with", Command: "SELECT", HidesWrites: true}
 }
 
 // hasReturning reports whether a WITH query has a RETURNING.
@@ -176,12 +187,12 @@ func summarizeEnd(word string, tokens []token) Statement {
 	for _, t := range tokens[1:] {
 		switch t.text {
 		case "to":
-			return Statement{Label: word + " to", Command: "ROLLBACK"}
+			return Statement{Verb: word + " to", Command: "ROLLBACK"}
 		case "prepared":
-			return Statement{Label: word + " prepared", Command: strings.ToUpper(word) + " PREPARED"}
+			return Statement{Verb: word + " prepared", Command: strings.ToUpper(word) + " PREPARED"}
 		}
 	}
-	return Statement{Label: word, Command: strings.ToUpper(word)}
+	return Statement{Verb: word, Command: strings.ToUpper(word)}
 }
 
 // summarizeDefinition summarizes CREATE, ALTER and DROP, with the object's kind and name.
@@ -193,10 +204,10 @@ func summarizeDefinition(tokens []token) Statement {
 			continue
 		}
 		name := nameAfter(tokens[i+2:], "if", "not", "exists", "concurrently", "only")
-		return Statement{Label: join(tokens[0].text+" "+t.text, name),
-			Command: strings.ToUpper(tokens[0].text + " " + t.text)}
+		verb := tokens[0].text + " " + t.text
+		return Statement{Verb: verb, Object: name, Command: strings.ToUpper(verb)}
 	}
-	return Statement{Label: tokens[0].text, Command: strings.ToUpper(tokens[0].text)}
+	return Statement{Verb: tokens[0].text, Command: strings.ToUpper(tokens[0].text)}
 }
 
 // nameAfter is the name at the beginning of the tokens, with its schema. It skips the noise words before it.
@@ -215,10 +226,3 @@ func nameAfter(tokens []token, noise ...string) string {
 }
 
 func isName(t token) bool { return t.quoted || t.text != "" && isWordStart(t.text[0]) }
-
-func join(verb, name string) string {
-	if name == "" {
-		return verb
-	}
-	return verb + " " + name
-}

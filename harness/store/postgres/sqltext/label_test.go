@@ -61,11 +61,11 @@ func TestLabels(t *testing.T) {
 			continue
 		}
 		seen := statements[0]
-		got := seen.Label + "/" + seen.Command
+		got := seen.Label() + "/" + seen.Command
 		if seen.HidesWrites {
 			got += " hidden"
 		}
-		if err := errors.Join(scenario.ValidateLabel(seen.Label),
+		if err := errors.Join(scenario.ValidateLabel(seen.Label()),
 			scenario.ValidateLabel(seen.Command)); err != nil {
 			t.Errorf("%s: a scenario could not name it: %v", text, err)
 		}

@@ -3,7 +3,7 @@ package sqltext
 import (
 	"strings"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // token is a word of SQL in lower case, a quoted name, or a symbol. The text of a string is left out.
@@ -18,7 +18,7 @@ type piece struct {
 	text     string
 	from, to int     // its place in the whole text, without the comments before it
 	tokens   []token // those that a label needs
-	access   fault.Access
+	access   history.Access
 	notifies bool // it calls pg_notify
 }
 

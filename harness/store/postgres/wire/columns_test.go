@@ -3,9 +3,11 @@ package wire
 import (
 	"bytes"
 	"net"
+	"strings"
 	"testing"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -27,8 +29,8 @@ func TestDescribedColumnsAreRemembered(t *testing.T) {
 			_ = c.forwardRequests(&messageStream{Stream: network.Stream{From: bytes.NewReader(roundTrip[0]), To: c.server}})
 			_ = c.forwardReplies(&messageStream{Stream: network.Stream{From: bytes.NewReader(roundTrip[1]), To: c.client}})
 		}
-		history := fault.FormatRaw(gate.History())
-		if got := history[len(history)-1].Text; got != "balance\n42\nSELECT 1" {
+		events := gate.History().Final(strings.Clone).Events()
+		if got := events[len(events)-1].Text; got != "balance\n42\nSELECT 1" {
 			t.Errorf("%s: got\n%s", what, got)
 		}
 	}
@@ -37,7 +39,7 @@ func TestDescribedColumnsAreRemembered(t *testing.T) {
 // nothingHeld is the policy of a run without breakpoints.
 type nothingHeld struct{}
 
-func (nothingHeld) Decide(fault.Event) *fault.Breakpoint { return nil }
+func (nothingHeld) Decide(history.Event) *fault.Breakpoint { return nil }
 
 // nowhere is a connection that discards writes.
 type nowhere struct{ net.Conn }

@@ -1,32 +1,34 @@
 package wire
 
-import "lostreply/harness/fault"
+import (
+	"slices"
+	"strings"
 
-// requestEvent is the event of the round trip that has arrived and waits for the gate. Wrote tells whether the
+	"lostreply/harness/history"
+)
+
+// request is the operation of the round trip that has arrived and waits for the gate. Wrote tells whether the
 // transaction that the round trip ends has written anything.
-func (t *roundTrips) requestEvent(wrote bool) fault.Event {
+func (t *roundTrips) request(wrote bool) history.Operation {
 	p := &t.part
 	if p.endsTransaction && !wrote {
 		t.markIdleEnd(p)
 	}
-	e := fault.Event{
-		Phase: fault.Request, Names: p.names, Label: p.labels.String(), Access: p.access(),
-		Idle: p.idle, EmptyWrite: p.emptyWrite, Raw: (*requestText)(p.transcript),
-	}
+	op := p.describe()
+	op.Names = p.names
+	op.Request = history.Message{Idle: p.idle, EmptyWrite: p.emptyWrite, Raw: (*requestText)(p.transcript)}
 	if !p.endsGroup {
-		e.Detail = "flushed"
+		op.Request.Detail = "flushed"
 	}
-	return e
+	return op
 }
 
-// replyEvent is the event of the round trip that the server has just finished.
-func (t *roundTrips) replyEvent() fault.Event {
+// reply is the reply to the round trip that the server has just finished.
+func (t *roundTrips) reply() history.Message {
 	g := t.finished
-	e := fault.Event{
-		Phase: fault.Reply, Names: g.names, Label: g.labels.String(),
-		RequestNth: g.numbers, Idle: g.idle, EmptyWrite: g.emptyWrite,
+	reply := history.Message{
+		Idle: g.idle, EmptyWrite: g.emptyWrite, Raw: (*replyText)(g.transcript),
 		ErrorCode: g.outcome.errorCode, InTransaction: g.after != noTransaction, AwaitsSync: g.outcome.awaitsSync,
-		Raw: (*replyText)(g.transcript),
 	}
 	detail := make([]byte, 0, len(g.outcome.text)+16)
 	detail = append(detail, g.outcome.text...)
@@ -36,23 +38,32 @@ func (t *roundTrips) replyEvent() fault.Event {
 	if g.tooLarge {
 		detail = append(detail, " too large to withhold: the worker has seen its rows"...)
 	}
-	if e.AwaitsSync {
+	if g.outcome.awaitsSync {
 		detail = append(detail, " not committed yet"...)
 	}
-	e.Detail = string(detail)
-	return e
+	reply.Detail = string(detail)
+	return reply
 }
 
-// access is the access of all statements of a part together.
-func (p *part) access() fault.Access {
-	var all []fault.Access
+// describe says what all statements of a part do together.
+func (p *part) describe() history.Operation {
+	op := history.Operation{Kind: history.Query, Server: "PostgreSQL", Transactional: true, Access: history.Begins}
+	var commands []history.Command
 	for _, batch := range p.batches {
 		if batch.unknown {
-			return fault.Unknown
+			commands, op.Access = append(commands, history.Command{Verb: "execute"}), history.Unknown
 		}
 		for _, stmt := range batch.statements {
-			all = append(all, stmt.Access)
+			commands, op.Access = append(commands, stmt.Asks()), min(op.Access, stmt.Access)
+			op.RollsBack = stmt.Verb == "rollback"
+			if table := strings.TrimPrefix(stmt.Object, "public."); stmt.Writes && !slices.Contains(op.Writes, table) {
+				op.Writes = append(op.Writes, table) // without "public.", which ORMs always add
+			}
 		}
 	}
-	return fault.JoinAccess(all...)
+	if commands = slices.Compact(commands); len(commands) > 1 {
+		op.Then = commands[1:]
+	}
+	op.Command = commands[0]
+	return op
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // Once the gate reports a fault as done, its effect must already be visible on the worker's socket.
@@ -18,15 +19,15 @@ func TestAFaultHasItsEffectWhenItIsDone(t *testing.T) {
 	const silence, end, failure, reply = "silence", "end", "an error", "a reply"
 	for _, c := range []struct {
 		does     fault.Action
-		phase    fault.Phase
+		phase    history.Phase
 		expected string
 	}{
-		{severing, fault.Request, end},
-		{severing, fault.Reply, end},
-		{blackholing, fault.Request, silence},
-		{blackholing, fault.Reply, silence},
-		{failing("40001"), fault.Request, failure},
-		{fault.Release(), fault.Reply, reply},
+		{severing, history.Request, end},
+		{severing, history.Reply, end},
+		{blackholing, history.Request, silence},
+		{blackholing, history.Reply, silence},
+		{failing("40001"), history.Request, failure},
+		{fault.Release(), history.Reply, reply},
 	} {
 		breakpoint := fault.NewBreakpoint()
 		b := open(t, breakpoints{addressOf("commit", 1, c.phase): breakpoint})
@@ -109,7 +110,7 @@ func peek(t *testing.T, socket net.Conn) (held string, end error) {
 // If the connection ends first, the gate must not say that the fault was done.
 func TestAFaultAfterTheEndOfItsConnectionIsLost(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
-	b := open(t, breakpoints{addressOf("commit", 1, fault.Request): breakpoint})
+	b := open(t, breakpoints{addressOf("commit", 1, history.Request): breakpoint})
 	socket := b.committing(t)
 	b.reached(t, breakpoint)
 	if err := socket.Close(); err != nil {

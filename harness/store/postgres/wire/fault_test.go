@@ -8,10 +8,11 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // rowAt is the value of stopAtCommit's row while the COMMIT is held at each phase.
-var rowAt = map[fault.Phase]int{fault.Request: 0, fault.Reply: 1}
+var rowAt = map[history.Phase]int{history.Request: 0, history.Reply: 1}
 
 // stopped is a worker that has changed a row and waits for its COMMIT, which is held.
 type stopped struct {
@@ -23,7 +24,7 @@ type stopped struct {
 	pid        uint32   // its backend's
 }
 
-func stopAtCommit(t *testing.T, phase fault.Phase) stopped {
+func stopAtCommit(t *testing.T, phase history.Phase) stopped {
 	t.Helper()
 	breakpoint := fault.NewBreakpoint()
 	b := open(t, breakpoints{addressOf("commit", 1, phase): breakpoint})
@@ -61,7 +62,7 @@ func TestCommitTakesEffectBetweenRequestAndReply(t *testing.T) {
 }
 
 func TestSeverGivesTheSameErrorBeforeAndAfterCommit(t *testing.T) {
-	said := map[fault.Phase]string{}
+	said := map[history.Phase]string{}
 	for phase, expected := range rowAt {
 		s := stopAtCommit(t, phase)
 		s.resolve(t, s.breakpoint, severing)
@@ -79,9 +80,9 @@ func TestSeverGivesTheSameErrorBeforeAndAfterCommit(t *testing.T) {
 		b := s.connect(t)
 		s.exec(t, b, "update counter set n = n")
 	}
-	if said[fault.Request] != said[fault.Reply] {
-		t.Errorf("the worker can tell the phases apart:\n%s\n%s", said[fault.Request],
-			said[fault.Reply])
+	if said[history.Request] != said[history.Reply] {
+		t.Errorf("the worker can tell the phases apart:\n%s\n%s", said[history.Request],
+			said[history.Reply])
 	}
 }
 
@@ -106,7 +107,7 @@ func TestABlackholeLeavesTheConnectionOpen(t *testing.T) {
 }
 
 func TestAFailedCommitEndsItsTransaction(t *testing.T) {
-	s := stopAtCommit(t, fault.Request)
+	s := stopAtCommit(t, history.Request)
 	s.resolve(t, s.breakpoint, failing("40001"))
 	if err := result(t, s.bench, s.committed); sqlState(err) != "40001" {
 		t.Fatalf("expected 40001, got %v", err)
@@ -126,7 +127,7 @@ func TestAFailedStatementAbortsItsTransaction(t *testing.T) {
 		pgx.QueryExecModeCacheStatement}
 	for _, mode := range modes {
 		breakpoint := fault.NewBreakpoint()
-		b := open(t, breakpoints{addressOf("change", 1, fault.Request): breakpoint}, naming("update counter"))
+		b := open(t, breakpoints{addressOf("change", 1, history.Request): breakpoint}, naming("update counter"))
 		b.exec(t, b.harness, "create table counter (n int); insert into counter values (0)")
 		worker := b.connect(t, func(c *pgx.ConnConfig) { c.DefaultQueryExecMode = mode })
 		b.exec(t, worker, "begin")

@@ -26,11 +26,11 @@ func (r *heldRequest) Release() {
 	defer r.decision.ReportApplied()
 	r.mutex.Lock()
 	lost := r.repliesEnded
-	numbers := r.roundTrips.part.numbers
+	request := r.roundTrips.part.request
 	r.roundTrips.markForwarded()
 	r.mutex.Unlock()
 	if lost {
-		r.reportMissingReplies(numbers)
+		r.listener.config.Gate.CountMissingReplies(request)
 	}
 	r.stream.pass()
 	r.err = r.stream.Flush()
@@ -40,7 +40,7 @@ func (r *heldRequest) Release() {
 // transaction is in the state that the worker expects. replaceReply then gives the worker its error, and reports the
 // decision as applied.
 func (r *heldRequest) Fail(sqlState string) {
-	r.reportMissingReplies(r.roundTrips.part.numbers)
+	r.listener.config.Gate.CountMissingReplies(r.roundTrips.part.request)
 	r.stream.drop()
 	r.mutex.Lock()
 	r.pendingFails = append(r.pendingFails, r.decision)
@@ -53,14 +53,14 @@ func (r *heldRequest) Fail(sqlState string) {
 // notice, as if the network were down: the backend stays, with its locks.
 func (r *heldRequest) Blackhole() {
 	defer r.decision.ReportApplied()
-	r.reportMissingReplies(r.roundTrips.part.numbers)
+	r.listener.config.Gate.CountMissingReplies(r.roundTrips.part.request)
 	r.blackhole()
 }
 
 // Sever ends the connection. The server has not seen the round trip.
 func (r *heldRequest) Sever() {
 	defer r.decision.ReportApplied()
-	r.reportMissingReplies(r.roundTrips.part.numbers)
+	r.listener.config.Gate.CountMissingReplies(r.roundTrips.part.request)
 	r.sever(r.awaitServer)
 }
 

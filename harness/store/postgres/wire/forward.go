@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -157,7 +158,7 @@ func (c *connection) gateRequest(requests *messageStream) error {
 	wrote := c.wrote()
 	c.mutex.Lock()
 	c.roundTrips.part.transcript.requests = firstMessages(requests.withheld())
-	event := c.roundTrips.requestEvent(wrote)
+	op := c.roundTrips.request(wrote)
 	batches, inconclusive, bound := c.roundTrips.part.batches, c.roundTrips.inconclusive, c.roundTrips.params
 	c.roundTrips.inconclusive, c.roundTrips.params = nil, nil
 	c.mutex.Unlock()
@@ -172,12 +173,12 @@ func (c *connection) gateRequest(requests *messageStream) error {
 	if len(bound) > 0 && c.listener.config.OnParams != nil {
 		c.listener.config.OnParams(bound)
 	}
-	numbers, decision, err := c.arrive(event)
+	request, decision, err := c.arrive(op, history.Request)
 	if err != nil && c.ctx.Err() == nil {
 		return err
 	}
 	c.mutex.Lock()
-	c.roundTrips.part.numbers = numbers
+	c.roundTrips.part.request = request
 	c.mutex.Unlock()
 	c.request = heldRequest{connection: c, decision: decision, stream: requests, err: errBlackholed}
 	decision.ApplyTo(&c.request)
@@ -192,11 +193,12 @@ func (c *connection) gateReply(replies *messageStream) error {
 	c.mutex.Lock()
 	done := c.roundTrips.finished
 	done.transcript.replies, done.transcript.outcome = firstMessages(replies.withheld()), done.outcome.text
-	event := c.roundTrips.replyEvent()
+	op := *done.request
+	op.Reply = c.roundTrips.reply()
 	c.mutex.Unlock()
 	c.replyAtGate.Lock()
 	defer c.replyAtGate.Unlock()
-	_, decision, err := c.arrive(event)
+	_, decision, err := c.arrive(op, history.Reply)
 	if err != nil && c.ctx.Err() == nil {
 		return err
 	}
@@ -205,15 +207,13 @@ func (c *connection) gateReply(replies *messageStream) error {
 	return c.reply.err
 }
 
-// arrive asks the gate about a round trip, and waits while it is held. It returns the round trip's numbers.
-func (c *connection) arrive(e fault.Event) (fault.Numbers, fault.Decision, error) {
+// arrive asks the gate about a round trip, and waits while it is held. It returns the operation as it is recorded.
+func (c *connection) arrive(op history.Operation, phase history.Phase) (*history.Operation, fault.Decision, error) {
 	config := &c.listener.config
-	e.Worker, e.Incarnation, e.Kind, e.Session = config.Worker, config.Incarnation, fault.Query, c.backend.Load()
-	if config.Database != "" {
-		e.Detail = strings.TrimSpace(config.Database + " " + e.Detail)
-	}
-	e, decision, err := config.Gate.Arrive(c.ctx, e)
-	return e.Nth, decision, err
+	op.Worker, op.Incarnation, op.To, op.Session = config.Worker, config.Incarnation, config.Database, c.backend.Load()
+	message := op.At(phase).Message
+	message.Detail = strings.TrimSpace(config.Database + " " + message.Detail)
+	return config.Gate.Arrive(c.ctx, op, phase)
 }
 
 // endReplies tells the gate which round trips will have no reply. It is called when the proxy has stopped reading
@@ -222,23 +222,17 @@ func (c *connection) endReplies() {
 	c.mutex.Lock()
 	c.repliesEnded = true
 	c.repliesDone.Broadcast()
-	var numbers fault.Numbers
+	var requests []*history.Operation
 	for _, g := range c.roundTrips.queue {
 		for _, flushed := range g.flushed {
-			numbers = append(numbers, flushed.numbers...)
+			requests = append(requests, flushed.request)
 		}
 		if g.executes {
-			numbers = append(numbers, g.numbers...)
+			requests = append(requests, g.request)
 		}
 	}
 	c.mutex.Unlock()
-	c.reportMissingReplies(numbers)
-}
-
-// reportMissingReplies tells the gate that the round trips with these numbers will have no reply.
-func (c *connection) reportMissingReplies(numbers fault.Numbers) {
-	config := &c.listener.config
-	config.Gate.CountMissingReply(fault.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation}, numbers)
+	c.listener.config.Gate.CountMissingReplies(requests...)
 }
 
 // expiredDeadline is a deadline that makes a waiting read return at once.

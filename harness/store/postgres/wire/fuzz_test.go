@@ -19,7 +19,7 @@ func FuzzRoundTrips(f *testing.F) {
 		for len(asked)+len(told) > 0 {
 			if len(told) == 0 || len(asked) > 0 && choice&1 == 0 {
 				if roundTrips.onRequest(asked[0]) == askGate {
-					roundTrips.requestEvent(choice&4 == 0)
+					roundTrips.request(choice&4 == 0)
 					if choice&2 == 0 {
 						roundTrips.markForwarded()
 					} else {
@@ -29,7 +29,7 @@ func FuzzRoundTrips(f *testing.F) {
 				asked = asked[1:]
 			} else {
 				if roundTrips.onReply(told[0]) == askGate {
-					roundTrips.replyEvent()
+					roundTrips.reply()
 				}
 				told = told[1:]
 			}

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // part describes messages of the worker that are forwarded together. It is built up as they arrive, and afterwards
@@ -19,7 +19,6 @@ type part struct {
 
 	batches         []*batch // what it executes; consecutive repeats are listed once
 	names           []string
-	labels          labels
 	first           *statement
 	endsTransaction bool // it has a COMMIT or ROLLBACK
 	rollbacks       int  // how many ROLLBACKs it has
@@ -28,10 +27,10 @@ type part struct {
 	notifies        bool // it calls pg_notify
 	hidesWrites     bool // see sqltext.Statement
 
-	idle       bool          // it found nothing, or ends a transaction that wrote nothing
-	emptyWrite bool          // it is idle, and a write of its transaction matched no row
-	numbers    fault.Numbers // given by the gate, at the request
-	describes  []*prepared   // the statements that it asks the server to describe
+	idle       bool               // it found nothing, or ends a transaction that wrote nothing
+	emptyWrite bool               // it is idle, and a write of its transaction matched no row
+	request    *history.Operation // as the gate has recorded it
+	describes  []*prepared        // the statements that it asks the server to describe
 	transcript *transcript
 }
 
@@ -49,7 +48,6 @@ func (p *part) add(e execution) {
 		p.batches = append(p.batches, e.batch)
 	}
 	p.addNames(e.names)
-	p.labels.add(e.batch.label)
 	for _, stmt := range e.batch.statements {
 		if p.first == nil {
 			p.first = stmt
@@ -59,9 +57,9 @@ func (p *part) add(e execution) {
 		p.hidesWrites = p.hidesWrites || stmt.HidesWrites
 		if !isNeutral(stmt.Command) {
 			p.doesWork = true
-			p.mayWrite = p.mayWrite || stmt.Access != fault.Reads
+			p.mayWrite = p.mayWrite || stmt.Access != history.Reads
 		}
-		if stmt.Command == fault.RolledBack {
+		if stmt.Command == history.RolledBack {
 			p.rollbacks++
 		}
 	}
@@ -132,8 +130,8 @@ type outcome struct {
 	empty      bool   // a statement found nothing
 	wrote      bool   // a statement changed rows, or notified others
 	emptyWrite bool   // a write matched no row
-	errorCode  string // as in fault.Event
-	awaitsSync bool   // as in fault.Event
+	errorCode  string // as in history.Event
+	awaitsSync bool   // as in history.Event
 
 	status           byte // the transaction status after its latest BEGIN, COMMIT or ROLLBACK; 0 if there was none
 	endedTransaction bool // a COMMIT or ROLLBACK came last

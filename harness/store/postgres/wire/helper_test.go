@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/store/postgres/postgrestest"
 	"lostreply/harness/store/postgres/wire"
@@ -27,15 +28,15 @@ const patience = time.Minute
 // breakpoints is a policy that holds the events at these addresses.
 type breakpoints map[fault.Address]*fault.Breakpoint
 
-func addressOf(name string, nth int, phase fault.Phase) fault.Address {
-	return fault.Address{Worker: "a", Incarnation: 1, Event: name, Nth: nth, Phase: phase}
+func addressOf(name string, nth int, phase history.Phase) fault.Address {
+	return fault.Address{WorkerID: history.WorkerID{Worker: "a", Incarnation: 1}, Event: name, Nth: nth, Phase: phase}
 }
 
-func (h breakpoints) Decide(e fault.Event) *fault.Breakpoint {
+func (h breakpoints) Decide(e history.Event) *fault.Breakpoint {
 	if len(h) == 0 {
 		return nil
 	}
-	for _, address := range e.Addresses() {
+	for _, address := range fault.AddressesOf(e) {
 		if breakpoint := h[address]; breakpoint != nil {
 			return breakpoint
 		}
@@ -97,7 +98,7 @@ func open(t testing.TB, policy fault.Policy, change ...func(*wire.Config)) *benc
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		b.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
+		b.gate.MarkDead(history.WorkerID{Worker: "a", Incarnation: 1})
 		if err := b.Close(ctx); err != nil {
 			t.Error(err)
 		}
@@ -155,7 +156,7 @@ func (b *bench) until(t testing.TB, sql string, arguments ...any) {
 }
 
 // reached waits until an event is held, and returns it.
-func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) fault.Event {
+func (b *bench) reached(t testing.TB, breakpoint *fault.Breakpoint) history.Event {
 	t.Helper()
 	select {
 	case <-breakpoint.Reached():
@@ -185,8 +186,8 @@ func (b *bench) resolve(t testing.TB, breakpoint *fault.Breakpoint, does fault.A
 // events is the history, with a line for each event.
 func (b *bench) events() string {
 	text := ""
-	for _, e := range b.gate.History() {
-		text += e.String()
+	for _, e := range b.gate.History().Events() {
+		text += e.Detailed()
 		if e.Idle {
 			text += " idle"
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/store/postgres/wire"
 )
 
@@ -115,7 +116,7 @@ func TestAServerThatDiesOrBreaksTheProtocol(t *testing.T) {
 
 func TestAReplyTooLargeToWithholdKeepsItsEnd(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
-	b := open(t, breakpoints{addressOf("change", 1, fault.Reply): breakpoint}, naming("select generate_series"),
+	b := open(t, breakpoints{addressOf("change", 1, history.Reply): breakpoint}, naming("select generate_series"),
 		func(c *wire.Config) { c.MaxWithheld = 4 << 20 })
 	worker := b.raw(t)
 	const rows = 20

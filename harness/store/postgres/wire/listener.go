@@ -16,7 +16,7 @@ import (
 // Config says which worker a Listener serves, and how it reaches the server. Several connections call its functions at
 // once.
 type Config struct {
-	// Worker and Incarnation are the worker and its incarnation, as in fault.Event.
+	// Worker and Incarnation are the worker and its incarnation, as in history.Event.
 	Worker      string
 	Incarnation int
 	// Database is the system's name of the database, for the history. It may be empty.

@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/store/postgres/wire"
 )
@@ -148,7 +148,7 @@ func TestCloseDoesNotWaitForALogin(t *testing.T) {
 func TestNewConnectionsAreRefusedUntilTheEventComes(t *testing.T) {
 	b := open(t, nil)
 	before := b.connect(t)
-	until := b.gate.Watch(func(e fault.Event) bool { return e.Has(fault.CommitName) })
+	until := b.gate.Watch(func(e history.Event) bool { return e.Has(history.CommitName) })
 	refusal := wire.NewRefusal(until)
 	b.Refuse(refusal)
 	if _, err := pgx.Connect(b.ctx, b.url()); sqlState(err) != "57P03" {

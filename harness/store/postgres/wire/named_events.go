@@ -31,7 +31,7 @@ func (e NamedEvent) fits(statement Statement) bool {
 		return false
 	}
 	label := collapseSpace(e.Label)
-	if label != "" && !strings.EqualFold(label, statement.Label) && !strings.EqualFold(label, statement.Command) {
+	if label != "" && !strings.EqualFold(label, statement.Label()) && !strings.EqualFold(label, statement.Command) {
 		return false
 	}
 	return e.Contains == "" ||
@@ -51,7 +51,7 @@ func (t *roundTrips) namesWith(b *batch, params []value) []string {
 				names = append(names, match.Name)
 			case inconclusive:
 				t.addInconclusive(match.Name, fmt.Sprintf("the type of parameter $%d of %q can't be "+
-					"compared (only text, integer and uuid can)", number, stmt.Label))
+					"compared (only text, integer and uuid can)", number, stmt.Label()))
 			}
 		}
 	}
@@ -68,7 +68,7 @@ func (t *roundTrips) markParamsInconclusive(b *batch) {
 		for _, match := range stmt.matches {
 			if len(match.Params) > 0 {
 				t.addInconclusive(match.Name, fmt.Sprintf("it names parameters, but this driver writes their "+
-					"values into the statement (%s): use contains, and include the value", stmt.Label))
+					"values into the statement (%s): use contains, and include the value", stmt.Label()))
 			}
 		}
 	}

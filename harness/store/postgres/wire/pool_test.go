@@ -9,13 +9,14 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/store/postgres/wire"
 )
 
 // Queries are numbered across all of a pool's connections. Holding one does not block the others.
 func TestAPoolsRoundTripsAreCountedByName(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
-	b := open(t, breakpoints{addressOf("change", 7, fault.Reply): breakpoint}, naming("update counter"))
+	b := open(t, breakpoints{addressOf("change", 7, history.Reply): breakpoint}, naming("update counter"))
 	b.exec(t, b.harness, "create table counter (id int, n int)")
 	b.exec(t, b.harness, "insert into counter select n, 0 from generate_series(1, 20) n")
 	config, err := pgxpool.ParseConfig(b.url())

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/store/postgres/wire"
 )
 
@@ -164,7 +165,7 @@ func TestNotificationsComeWithoutARoundTrip(t *testing.T) {
 
 func TestAnEmptyPollIsIdleAndSoIsItsCommit(t *testing.T) {
 	breakpoint := fault.NewBreakpoint()
-	b := open(t, breakpoints{addressOf("commit", 1, fault.Reply): breakpoint})
+	b := open(t, breakpoints{addressOf("commit", 1, history.Reply): breakpoint})
 	b.exec(t, b.harness, "create table counter (n int)")
 	worker := b.connect(t)
 	poll := func() {
@@ -233,7 +234,7 @@ func TestAStatementThatNobodyWaitsForIsEnded(t *testing.T) {
 	}()
 	b.until(t, `select count(*) = 1 from pg_stat_activity where pid = any($1)
 		and wait_event = 'PgSleep'`, b.Backends())
-	b.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
+	b.gate.MarkDead(history.WorkerID{Worker: "a", Incarnation: 1})
 	_ = socket.Close()
 	<-asleep
 	closed := make(chan error, 1)

@@ -3,7 +3,7 @@ package wire_test
 import (
 	"testing"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -53,7 +53,7 @@ func TestTheEndOfAReplicatingWorkerEndsItsBackend(t *testing.T) {
 	if n := b.value(t, walsenders); n != 1 {
 		t.Fatalf("%d walsenders, expected one", n)
 	}
-	b.gate.MarkDead(fault.WorkerID{Worker: "a", Incarnation: 1})
+	b.gate.MarkDead(history.WorkerID{Worker: "a", Incarnation: 1})
 	_ = worker.PgConn().Conn().Close()
 	if err := b.Close(b.ctx); err != nil {
 		t.Fatal(err)

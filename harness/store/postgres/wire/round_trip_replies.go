@@ -3,9 +3,9 @@ package wire
 import (
 	"bytes"
 
-	"github.com/jackc/pgx/v5/pgproto3"
+	"lostreply/harness/history"
 
-	"lostreply/harness/fault"
+	"github.com/jackc/pgx/v5/pgproto3"
 )
 
 // onReply decides what to do with a message from the server.
@@ -27,7 +27,7 @@ func (t *roundTrips) onReply(f frame) handling {
 		g.outcome.addTag(tag)
 		if string(tag) == "ROLLBACK" {
 			if g.rollbacks--; g.rollbacks < 0 { // no ROLLBACK was sent, so this is the reply to a COMMIT
-				g.outcome.errorCode = fault.RolledBack
+				g.outcome.errorCode = history.RolledBack
 			}
 		}
 	case msgError:

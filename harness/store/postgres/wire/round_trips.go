@@ -60,7 +60,7 @@ type execution struct {
 
 // unknownStatement is a statement whose text the proxy does not have: the worker prepared it with SQL's PREPARE.
 var unknownStatement = &prepared{
-	text: "(a prepared statement whose text is unknown)", batch: &batch{label: "execute", unknown: true},
+	text: "(a prepared statement whose text is unknown)", batch: &batch{unknown: true},
 }
 
 func newRoundTrips(a *analyzer) *roundTrips {

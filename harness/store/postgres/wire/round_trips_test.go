@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -96,7 +96,7 @@ func TestQueriesThatSavedNothing(t *testing.T) {
 	for _, c := range []struct{ what, lines, undone string }{
 		{"done", ">Qinsert into t values (1)_\n<CINSERT 0 1_\n<ZI", ""},
 		{"refused", ">Qinsert into t values (1)_\n<EC23505__\n<ZI", "23505"},
-		{"a COMMIT of nothing", ">Qcommit_\n<CROLLBACK_\n<ZI", fault.RolledBack},
+		{"a COMMIT of nothing", ">Qcommit_\n<CROLLBACK_\n<ZI", history.RolledBack},
 		{"a ROLLBACK", ">Qrollback_\n<CROLLBACK_\n<ZI", ""},
 		{"flushed", insert + ">H\n<1\n<2\n<CINSERT 0 1_", "awaits Sync"},
 		{"flushed in a transaction",
@@ -108,8 +108,8 @@ func TestQueriesThatSavedNothing(t *testing.T) {
 	} {
 		roundTrips := newRoundTrips(newAnalyzer(nil, nil))
 		roundTrips.sequence(c.lines)
-		got := roundTrips.replyEvent().ErrorCode
-		if roundTrips.replyEvent().AwaitsSync {
+		got := roundTrips.reply().ErrorCode
+		if roundTrips.reply().AwaitsSync {
 			got += "awaits Sync"
 		}
 		if got != c.undone {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/store/postgres/sqltext"
 )
 
@@ -20,7 +20,6 @@ type statement struct {
 // batch is the statements of a Query, or the one of a Parse.
 type batch struct {
 	statements  []*statement
-	label       string
 	names       []string // the named events that it matches, whatever its parameters are
 	needsParams bool     // whether it matches another named event depends on its parameters
 	unknown     bool     // the text is not known
@@ -52,11 +51,9 @@ func normalizePing(text string) string {
 
 func (a *analyzer) analyze(text string) *batch {
 	parsed := &batch{}
-	var labels labels
 	for _, sql := range sqltext.Split(text) {
 		stmt := a.statementOf(sql)
 		parsed.statements = append(parsed.statements, stmt)
-		labels.add(stmt.Label)
 		for _, match := range stmt.matches {
 			if len(match.Params) > 0 {
 				parsed.needsParams = true
@@ -65,17 +62,16 @@ func (a *analyzer) analyze(text string) *batch {
 			}
 		}
 	}
-	parsed.label = labels.String()
 	return parsed
 }
 
 func (a *analyzer) statementOf(sql Statement) *statement {
 	commits := sql.Command == "COMMIT" || sql.Command == "COMMIT PREPARED"
 	stmt := &statement{
-		Statement: sql, endsTransaction: commits || sql.Label == "rollback", ignored: a.ignore[normalizePing(sql.Text)],
+		Statement: sql, endsTransaction: commits || sql.Verb == "rollback", ignored: a.ignore[normalizePing(sql.Text)],
 	}
 	if commits {
-		stmt.matches = append(stmt.matches, NamedEvent{Name: fault.CommitName})
+		stmt.matches = append(stmt.matches, NamedEvent{Name: history.CommitName})
 	}
 	for _, event := range a.events {
 		if event.fits(sql) {
@@ -83,23 +79,4 @@ func (a *analyzer) statementOf(sql Statement) *statement {
 		}
 	}
 	return stmt
-}
-
-// labels joins the labels of several statements. It leaves out repeated ones, and the end of a long batch.
-type labels []string
-
-const labelsShown = 4
-
-func (l *labels) add(label string) {
-	if last := len(*l) - 1; last < 0 || (*l)[last] != label {
-		*l = append(*l, label)
-	}
-}
-
-// String is the joined label.
-func (l labels) String() string {
-	if len(l) > labelsShown {
-		return strings.Join(l[:labelsShown], "; ") + "; ..."
-	}
-	return strings.Join(l, "; ")
 }

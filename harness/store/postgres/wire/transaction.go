@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
 // transaction is what the server's replies have shown about the open transaction.
@@ -74,7 +74,7 @@ func (t *roundTrips) markIdleEnd(p *part) {
 	p.idle = !p.doesWork
 	p.emptyWrite = p.idle && t.transaction.emptyWrite
 	if !p.emptyWrite {
-		p.names = slices.DeleteFunc(p.names, func(name string) bool { return name == fault.CommitName })
+		p.names = slices.DeleteFunc(p.names, func(name string) bool { return name == history.CommitName })
 	}
 }
 

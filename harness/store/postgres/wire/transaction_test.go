@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"lostreply/harness/history"
+
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-
-	"lostreply/harness/fault"
 )
 
 // drivers are the ways in which a worker can send the statements of a transaction.
@@ -84,7 +84,7 @@ func TestACommitIsAnEventIfItsTransactionWrote(t *testing.T) {
 		} {
 			worker := b.connect(t)
 			b.exec(t, b.harness, "checkpoint") // makes the next nextval assign a transaction id
-			before := len(b.gate.History())
+			before := b.gate.Recorded()
 			statements := append([]string{"begin"}, strings.Split(c.does, "; ")...)
 			send(t, b, worker, append(statements, "commit"))
 			if got := commits(b, before); got != c.commit {
@@ -113,9 +113,9 @@ func TestConflictingInsertIsNotAWrite(t *testing.T) {
 // commits lists the history's COMMITs, skipping the first `after` events.
 func commits(b *bench, after int) string {
 	var got []string
-	for _, e := range b.gate.History()[after:] {
+	for _, e := range b.gate.History().Events()[after:] {
 		switch {
-		case !e.Has(fault.CommitName) || e.Phase == fault.Request:
+		case !e.Has(history.CommitName) || e.Phase == history.Request:
 		case e.EmptyWrite:
 			got = append(got, "commit, matched no row")
 		case !e.Idle:

@@ -10,9 +10,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/jackc/pgx/v5/pgproto3"
+	"lostreply/harness/history"
 
-	"lostreply/harness/fault"
+	"github.com/jackc/pgx/v5/pgproto3"
 )
 
 // transcript has the messages of one round trip, as raw bytes. They are formatted only on demand.
@@ -47,7 +47,7 @@ func firstMessages(messages []byte) []byte {
 }
 
 // shorten cuts a statement's text to the size that the history shows.
-func shorten(text string) string { return fault.Truncate(text, fault.MaxShownBytes) }
+func shorten(text string) string { return history.Truncate(text, history.MaxShownBytes) }
 
 // String is the round trip's SQL, with the parameters. A statement that is executed several times in a row is written
 // once.
@@ -62,7 +62,7 @@ func (r *requestText) String() string {
 			fmt.Fprintf(&text, "$%d = %s\n", n+1, param.display())
 		}
 	}
-	return fault.Truncate(strings.TrimSpace(text.String()), fault.MaxShownBytes)
+	return history.Truncate(strings.TrimSpace(text.String()), history.MaxShownBytes)
 }
 
 // binds returns the Binds of what was executed. One that is not known is empty.
@@ -114,7 +114,7 @@ func (r *replyText) String() string {
 		}
 	}
 	_ = table.Flush()
-	return fault.Truncate(text.String(), fault.MaxShownBytes) + string(r.outcome)
+	return history.Truncate(text.String(), history.MaxShownBytes) + string(r.outcome)
 }
 
 // columnsOf reads a RowDescription.
@@ -165,5 +165,5 @@ func (v value) display() string {
 	if !utf8.ValidString(text) || strings.ContainsFunc(text, unreadable) {
 		text = `\x` + hex.EncodeToString(v.bytes)
 	}
-	return fault.Truncate(text, valueShown)
+	return history.Truncate(text, valueShown)
 }

@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
-
-	"lostreply/harness/fault"
 )
 
 func TestRoundTripRecordsSQLAndResult(t *testing.T) {
@@ -40,11 +38,11 @@ func TestRoundTripRecordsSQLAndResult(t *testing.T) {
 		worker := b.connect(t)
 		for _, when := range []string{"prepared for it", "prepared before"} {
 			_, _ = worker.Exec(b.ctx, c.sql, c.arguments...) // one case fails on purpose
-			history := fault.FormatRaw(b.gate.History())
-			if asked := history[len(history)-2].Text; asked != c.sql+c.asked {
+			events := b.gate.History().Final(strings.Clone).Events()
+			if asked := events[len(events)-2].Text; asked != c.sql+c.asked {
 				t.Errorf("%s: asked\n%s\nwant\n%s", when, asked, c.sql+c.asked)
 			}
-			if got := history[len(history)-1].Text; got != c.got {
+			if got := events[len(events)-1].Text; got != c.got {
 				t.Errorf("%s, %s: got\n%s\nwant\n%s", c.sql, when, got, c.got)
 			}
 		}

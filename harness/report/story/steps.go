@@ -6,16 +6,16 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness/fault"
+	"lostreply/harness/history"
 )
 
-// addSteps adds the lines of the steps that began when the length of the history was at most `events`. It leaves out
-// faults at a held event: addStepAt adds those.
-func (t *teller) addSteps(events int) {
-	for len(t.steps) > 0 && t.steps[0].After <= events {
+// addSteps adds the lines of the steps that began before the event with this sequence number. It leaves out faults at a
+// held event: addStepAt adds those.
+func (t *teller) addSteps(sequence int) {
+	for len(t.steps) > 0 && t.steps[0].After < sequence {
 		step := t.steps[0]
 		t.steps = t.steps[1:]
-		line := Line{Worker: step.Worker, Step: step.Kind}
+		line := Line{WorkerID: history.WorkerID{Worker: step.Worker}, Step: step.Kind}
 		switch step.Kind {
 		case "advance":
 			if t.endsWithAdvance() { // consecutive clock moves share a line
@@ -35,7 +35,8 @@ func (t *teller) addSteps(events int) {
 			line.What, line.Incarnation = "gets "+step.Text, t.incarnationAt(step)
 		case "kill", "stop", "continue", "terminate", "signal", "sever", "blackhole":
 			if step.Event == 0 {
-				line = faultLine(fault.WorkerID{Worker: step.Worker, Incarnation: t.incarnationAt(step)}, step.Kind, wordings[step.Kind].plain)
+				line.What, line.Incarnation = wordings[step.Kind].plain, t.incarnationAt(step)
+				line.Fault = step.Kind != "continue"
 			}
 		}
 		if line.What != "" {
@@ -68,12 +69,12 @@ func advanceText(by time.Duration) string {
 
 // incarnationAt is the incarnation of the step's worker when the step began: that of the worker's next event, or of its
 // last event if no other follows.
-func (t *teller) incarnationAt(step Step) int {
+func (t *teller) incarnationAt(step history.Step) int {
 	incarnation := 1
-	for i, e := range t.History {
+	for _, e := range t.events {
 		if e.Worker == step.Worker {
 			incarnation = e.Incarnation
-			if i >= step.After {
+			if e.Sequence > step.After {
 				break
 			}
 		}
@@ -84,7 +85,7 @@ func (t *teller) incarnationAt(step Step) int {
 // stepWording holds the texts for what a step does to a worker. The event that the step acted on selects one.
 type stepWording struct {
 	plain string // used if the step acted on no event or on an exit, or if the fitting text below is empty
-	save  texts  // for an event at which changes in PostgreSQL can be lost
+	save  texts  // for an event at which a transaction's changes can be lost
 	other texts  // for other calls and statements
 	loses bool   // the held request or reply never arrives
 }
@@ -128,50 +129,45 @@ var wordings = map[string]stepWording{
 }
 
 // textAt is the text for a step that acted on this event.
-func (w stepWording) textAt(e fault.Event, canLoseChanges bool) string {
+func (w stepWording) textAt(e history.Event, canLoseChanges bool) string {
 	words := w.other
 	if canLoseChanges {
 		words = w.save
 	}
 	switch {
-	case e.Kind == fault.Exit:
+	case e.Kind == history.Exit:
 		return w.plain
-	case e.Phase == fault.Request:
+	case e.Phase == history.Request:
 		return cmp.Or(words.request, w.plain)
 	}
 	return cmp.Or(words.reply, w.plain)
 }
 
-// faultLine is the line of a step that did something to a worker.
-func faultLine(id fault.WorkerID, kind, text string, events ...int) Line {
-	line := lineAbout(id, "", text, events...)
-	line.Step, line.Fault = kind, kind != "continue"
-	return line
-}
-
 // addStepAt adds the line of a step that acted on a held event, such as "killed before this arrives". Such a text
 // refers to the line above. So if the request has no line of its own, addStepAt adds that first.
-func (t *teller) addStepAt(e fault.Event, step Step) {
+func (t *teller) addStepAt(e history.Event, step history.Step) {
 	wording, known := wordings[step.Kind]
 	if !known {
 		return
 	}
-	lostRequest, lostReply := wording.loses && e.Phase == fault.Request, wording.loses && e.Phase == fault.Reply
-	canLoseChanges := t.canLoseChanges(e)
+	lostRequest, lostReply := wording.loses && e.Phase == history.Request, wording.loses && e.Phase == history.Reply
+	// The event is a write, a COMMIT, or another statement of a transaction that has already written.
+	canLoseChanges := e.Transactional && len(t.unsaved[e.WorkerID].with(e).tables) > 0
 	request, hasLine := t.heldRequest(e, canLoseChanges)
 	if !hasLine {
 		request.RequestLost = lostRequest
-		if e.Phase == fault.Request && !lostRequest && (canLoseChanges || changesServer(e)) {
+		if e.Phase == history.Request && !lostRequest && (canLoseChanges || changesAtOnce(e)) {
 			request.To = "" // no arrow: it has not gone out yet
 		}
 		t.add(request)
 	}
 	if canLoseChanges && lostRequest {
-		delete(t.unsaved, e.WorkerID()) // PostgreSQL rolls the transaction back
+		delete(t.unsaved, e.WorkerID) // the database rolls the transaction back
 	}
-	line := faultLine(e.WorkerID(), step.Kind, wording.textAt(e, canLoseChanges), e.Sequence)
+	line := noteLine(e, wording.textAt(e, canLoseChanges))
+	line.Step, line.Fault = step.Kind, true
 	if lostReply {
-		line.To = request.To
+		line.To, line.Database = request.To, request.Database
 		t.lostReplies[request.What] = true
 	}
 	t.add(line)
@@ -179,17 +175,17 @@ func (t *teller) addStepAt(e fault.Event, step Step) {
 
 // heldRequest is the line of a held event's request. hasLine is true if addEvent adds a line for it anyway, now or at
 // the COMMIT. The caller then needs only this line's To and What.
-func (t *teller) heldRequest(e fault.Event, canLoseChanges bool) (line Line, hasLine bool) {
-	id, isReply := e.WorkerID(), e.Phase == fault.Reply
+func (t *teller) heldRequest(e history.Event, canLoseChanges bool) (line Line, hasLine bool) {
+	isReply := e.Phase == history.Reply
 	switch {
-	case e.Kind == fault.Exit:
+	case e.Kind == history.Exit:
 		return Line{}, true
-	case e.Kind == fault.PeerCall:
-		return lineAbout(id, "", "calls "+e.Names[0], e.Sequence), false
-	case e.Kind == fault.Call:
-		return requestLine(e, t.stubRecord(e)), !Reads(e.Label)
+	case e.Kind == history.PeerCall:
+		return noteLine(e, "calls "+e.Names[0]), false
+	case e.Kind == history.ServiceCall:
+		return t.callLine(e), e.MayChange()
 	case canLoseChanges:
-		return lineAbout(id, Database, "wants to save "+t.unsaved[id].with(e).String(), e.Sequence), isReply
+		return arrowLine(e, "wants to save "+t.unsaved[e.WorkerID].with(e).String()), isReply
 	}
-	return lineAbout(id, cmp.Or(e.Server, Database), RequestText(e), e.Sequence), isReply && changesServer(e) && !e.Idle
+	return arrowLine(e, QueryText(e.Operation)), isReply && changesAtOnce(e) && !e.Idle
 }

@@ -1,4 +1,0 @@
-package fakes
-
-// Counts counts the whole journal.
-func (s *Service) Counts() Counts { return countsOf(s.Journal()) }

@@ -1,0 +1,354 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Operation is one thing that a worker did: a request joined with its reply, or the worker's exit.
+type Operation struct {
+	// ID is its place among the operations of the run, from 1.
+	ID int `json:"id"`
+	// WorkerID says who did it.
+	WorkerID
+	Kind Kind `json:"kind"`
+	// To is the name that system.yaml gives the other side: a database, a service or a program. Server is what people
+	// call it: "PostgreSQL", "Stripe".
+	To     string `json:"to,omitempty"`
+	Server string `json:"server,omitempty"`
+	// Session identifies the connection of a query.
+	Session uint32 `json:"session,omitempty"`
+
+	// Command is what the request asks for. If it has several statements, Then has the others.
+	Command
+	Then []Command `json:"then,omitzero"`
+	// Item is the key or the channel that it names first. It may differ between runs, so the label leaves it out.
+	Item string `json:"item,omitempty"`
+	// Story replaces the label in stories and pictures, if it is set: "adds a job to Redis".
+	Story string `json:"story,omitempty"`
+	// Names are the names by which steps can refer to it, such as "stripe.pay", "commit" or "update orders". There can
+	// be several, because users may define additional names for SQL statements. There can also be none: to keep the
+	// output short, a query gets a name like "update orders" only if the scenario uses that name.
+	Names []string `json:"names,omitzero"`
+
+	Access Access `json:"access"`
+	// Transactional means that what it changes lasts only once its session commits. Otherwise a change lasts at once.
+	Transactional bool `json:"transactional,omitempty"`
+	// Writes are the tables into which it writes, as far as its text shows.
+	Writes []string `json:"writes,omitzero"`
+	// RollsBack means that its last statement undoes the transaction.
+	RollsBack bool `json:"rolls_back,omitempty"`
+	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
+	Blocking bool `json:"blocking,omitempty"`
+	// Opaque is true for a peer call in a protocol other than HTTP. How many there are may vary from run to run.
+	Opaque bool `json:"opaque,omitempty"`
+
+	// Request is what was sent. An exit has none.
+	Request Message `json:"request,omitzero"`
+	// Reply is the outcome, even if a fault kept it from the worker. See Replied.
+	Reply Message `json:"reply,omitzero"`
+	// Call is what a fake knows about a call. It is nil unless the call arrived there.
+	Call *Call `json:"call,omitempty"`
+	// Fault is the step that hit it: "kill", "sever", "blackhole" or "fail". If there is a reply, the fault hit that, and
+	// the other side has done the work. Otherwise it hit the request.
+	Fault string `json:"fault,omitempty"`
+}
+
+// Kind is the kind of an operation.
+type Kind string
+
+// The kinds of operations. All but Exit differ in who replies.
+const (
+	Query       Kind = "query"     // a store that lostreply provides, such as PostgreSQL
+	ServiceCall Kind = "call"      // the fake of a service, such as Stripe
+	PeerCall    Kind = "peer call" // another of the user's programs, such as their API or their own MySQL server
+	Exit        Kind = "exit"      // the end of a worker's process group; its verb says how: "exit 0"
+)
+
+// The built-in names of operations.
+const (
+	// ExitName is the name of a worker's exit. A breakpoint can hold it: the worker's processes are gone, but steps such
+	// as `wait` don't see its end until it is released.
+	ExitName = "exit"
+	// CommitName is the name of a COMMIT statement. `commit#1` should be the first COMMIT that saves something, so there
+	// are three cases:
+	//
+	//   - The transaction changed rows: its COMMIT has this name, and a number.
+	//   - It tried to write, but matched no row: its COMMIT has this name, but no number (see Message.EmptyWrite).
+	//   - It only read: its COMMIT has neither.
+	CommitName = "commit"
+)
+
+// Has reports whether name is one of the operation's names.
+func (op *Operation) Has(name string) bool { return slices.Contains(op.Names, name) }
+
+// Replied reports whether the other side has replied.
+func (op *Operation) Replied() bool { return op.Reply.Sequence > 0 }
+
+// MayChange reports whether the request may change data. To lock rows is no change.
+func (op *Operation) MayChange() bool { return op.Access <= Changes }
+
+// Commands returns all that the request asks for.
+func (op *Operation) Commands() []Command { return append([]Command{op.Command}, op.Then...) }
+
+// maxCommandsShown is how many statements of a request its label shows.
+const maxCommandsShown = 4
+
+// Label describes the operation to a reader, whether or not it has Names: "POST /send", "begin; update orders".
+func (op *Operation) Label() string {
+	label := op.Command.Label()
+	for i, command := range op.Then {
+		if i+1 == maxCommandsShown {
+			return label + "; ..."
+		}
+		label += "; " + command.Label()
+	}
+	return label
+}
+
+// String says who did what: "a.1 POST /send".
+func (op *Operation) String() string { return op.WorkerID.String() + " " + op.Label() }
+
+// Command is a verb and its object.
+type Command struct {
+	// Verb is the method of HTTP, or the command or statement: "POST", "lpush", "update", "create table".
+	Verb string `json:"verb,omitempty"`
+	// Object is the path, the table, or the address of a mail. It is empty if there is none.
+	Object string `json:"object,omitempty"`
+}
+
+// Label is the command in words: "update orders".
+func (c Command) Label() string {
+	if c.Object == "" {
+		return c.Verb
+	}
+	return c.Verb + " " + c.Object
+}
+
+// Access is what a request may do to the other side's data. A protocol guesses it from the SQL, the command or the HTTP
+// method. A request with several statements has the access of the riskiest, which is the lowest.
+type Access uint8
+
+// The kinds of access, from the most to the least risky.
+const (
+	Unknown    Access = iota // may do anything: COMMIT, ALTER TABLE, SELECT add_job()
+	Changes                  // changes data: UPDATE, or an HTTP POST
+	Locks                    // reads and locks rows: SELECT … FOR UPDATE
+	Configures               // changes only its own connection: SET, LISTEN, or the commands of SMTP before DATA
+	Reads                    // only reads: an HTTP GET, or a SELECT whose functions are known to be harmless
+	Begins                   // only begins a transaction
+)
+
+var accessNames = []string{"unknown", "changes", "locks", "configures", "reads", "begins"}
+
+// MarshalText returns the access's name.
+func (a Access) MarshalText() ([]byte, error) { return []byte(accessNames[a]), nil }
+
+// UnmarshalText reads what MarshalText wrote.
+func (a *Access) UnmarshalText(name []byte) error {
+	at := slices.Index(accessNames, string(name))
+	if at < 0 {
+		return fmt.Errorf("unknown access %q", name)
+	}
+	*a = Access(at)
+	return nil
+}
+
+// Message is the request or the reply of an operation.
+type Message struct {
+	// Sequence is its place among the events of the run, from 1. It is 0 if the message is no event: it was a sidecar's,
+	// was incomplete, or came after its worker was killed.
+	Sequence int `json:"sequence,omitempty"`
+	// Numbers says for each of the operation's Names which occurrence this is: 2 for a worker's second "commit". An idle
+	// message has none.
+	Numbers []int `json:"numbers,omitzero"`
+
+	// Idle means that a query found or changed nothing, like a poll that finds no job. Usually only the reply is idle, as
+	// the request can't show it. These are idle:
+	//
+	//   - a reply in which a database reports 0 rows;
+	//   - the reply to a command that takes a job, such as LPOP, if it got none;
+	//   - the request and the reply of a COMMIT or ROLLBACK whose transaction changed no row.
+	Idle bool `json:"idle,omitempty"`
+	// EmptyWrite is true for an Idle message that tried to write: an UPDATE that matched no row, for example, or the
+	// COMMIT of a transaction with only such writes. It is the only kind of idle message that a breakpoint can hold.
+	EmptyWrite bool `json:"empty_write,omitempty"`
+	// InTransaction is true for a reply if a transaction is open after it.
+	InTransaction bool `json:"in_transaction,omitempty"`
+	// AwaitsSync is true for a reply that comes before its statement is committed. Outside a transaction, PostgreSQL
+	// commits when the driver sends the message Sync. A few drivers ask for the reply first, and send Sync later.
+	AwaitsSync bool `json:"awaits_sync,omitempty"`
+	// ErrorCode is set in the reply to a query that failed: "23505", for example, or RolledBack.
+	ErrorCode string `json:"error_code,omitempty"`
+
+	// Detail follows the label in a list of events: "key=order-1", "SELECT 1". It may differ between runs, so evidence
+	// leaves it out.
+	Detail string `json:"detail,omitempty"`
+	// Text is the whole message, such as SQL with its parameters. Formatting it would slow the worker down. So a
+	// protocol sets Raw, and History.Final turns that into Text after the run.
+	Text string       `json:"text,omitempty"`
+	Raw  fmt.Stringer `json:"-"`
+}
+
+// RolledBack is the Message.ErrorCode of a COMMIT whose transaction had already failed. PostgreSQL has no error code
+// for that: it just replies "ROLLBACK".
+const RolledBack = "ROLLBACK"
+
+// FailedOrAwaitsSync reports whether the reply's query has saved nothing so far: it failed, or is not committed yet.
+func (m *Message) FailedOrAwaitsSync() bool { return m.ErrorCode != "" || m.AwaitsSync }
+
+// Content returns the whole message, also while the run goes on. It is not known if the protocol keeps none, or if the
+// message is very old: see keptTexts.
+func (m *Message) Content() (text string, known bool) {
+	raw := m.Raw
+	if kept, ok := raw.(*perishable); ok {
+		raw = kept.load()
+	}
+	if raw == nil {
+		return m.Text, m.Text != ""
+	}
+	return raw.String(), true
+}
+
+// RawText is a Message.Raw that is text already.
+type RawText string
+
+// String returns the text.
+func (t RawText) String() string { return string(t) }
+
+// MaxShownBytes is the length to which protocols Truncate a Message.Text.
+const MaxShownBytes = 4 << 10
+
+// Truncate shortens text to limit bytes and adds "…".
+func Truncate[T string | []byte](text T, limit int) string {
+	if len(text) <= limit {
+		return string(text)
+	}
+	return strings.ToValidUTF8(string(text[:limit]), "") + "…"
+}
+
+// Phase says whether an event comes before or after the other side has done the work.
+type Phase string
+
+// The two phases of an operation. At Request, the other side has done nothing yet. At Reply, it has done the work, but
+// the worker does not know that yet. An exit has the phase Reply.
+const (
+	Request Phase = "request"
+	Reply   Phase = "reply"
+)
+
+// Event is an operation at one of its phases: a point in the run's order, at which a fault can come. It is only a view.
+// In a history, the event of a request already shows the reply that the request will get.
+type Event struct {
+	*Operation
+	*Message // the operation's Request or Reply
+	Phase    Phase
+}
+
+// At returns the operation's event at a phase.
+func (op *Operation) At(phase Phase) Event {
+	if phase == Request {
+		return Event{op, &op.Request, phase}
+	}
+	return Event{op, &op.Reply, phase}
+}
+
+// Nth returns the event's number for a name. It returns 0 if the event has no such name, or was not counted.
+func (e Event) Nth(name string) int {
+	if at := slices.Index(e.Names, name); at >= 0 && at < len(e.Numbers) {
+		return e.Numbers[at]
+	}
+	return 0
+}
+
+// String writes the event as one line of text, without its Detail.
+func (e Event) String() string {
+	line := fmt.Sprintf("%s %s %s", e.WorkerID, e.Kind, e.Phase)
+	for _, name := range e.Names {
+		if e.Idle {
+			line += fmt.Sprintf(" %s(idle)", name)
+		} else {
+			line += fmt.Sprintf(" %s#%d", name, e.Nth(name))
+		}
+	}
+	if label := e.Label(); label != "" {
+		line += " (" + label + ")"
+	}
+	return line
+}
+
+// Detailed is String with the event's Detail.
+func (e Event) Detailed() string { return strings.TrimSuffix(e.String()+" "+e.Detail, " ") }
+
+// Call is what the fake of a service knows about a call that has arrived.
+type Call struct {
+	// Number is its place in the order of arrival at the service, and Nth that among the calls of its Kind; from 1.
+	Number int      `json:"number"`
+	Nth    int      `json:"nth"`
+	Kind   CallKind `json:"kind"`
+	// Name is its name in system.yaml; empty if it is not listed there.
+	Name string `json:"name,omitempty"`
+
+	// Key is its idempotency key. KeyHeader is set for a stray: the header that seems to have the key, if any.
+	Key       string `json:"key,omitempty"`
+	KeyHeader string `json:"key_header,omitempty"`
+	// Ref says what the call is about; empty if that is not known.
+	Ref string `json:"ref,omitempty"`
+	// Body is as it was sent. Fields are plain JSON values, from the URL and the body.
+	Body   string         `json:"body,omitempty"`
+	Fields map[string]any `json:"fields,omitzero"`
+
+	// Accepted is true if the service did what the call asked for. Replayed is true if it had done so before, for a call
+	// with the same key, and did nothing new.
+	Accepted bool `json:"accepted,omitempty"`
+	Replayed bool `json:"replayed,omitempty"`
+	// Does and Done are words for the call and its success: "charges", "charged". Both are empty if system.yaml has none.
+	Does string `json:"does,omitempty"`
+	Done string `json:"done,omitempty"`
+	// ID identifies what the call has made, such as a charge. A replay has the ID of the first call.
+	ID string `json:"id,omitempty"`
+	// Violation says what was wrong with the call, or with the answer that system.yaml or the script gives it. It is empty
+	// if nothing was wrong. A violation fails the scenario.
+	Violation string `json:"violation,omitempty"`
+
+	// Reply is the body of the reply, even if the worker never got it. It is empty if the fake made none.
+	Reply string `json:"reply,omitempty"`
+	// Status is that of the reply, by HTTP or gRPC; 0 if none was sent. If it refuses the call, Refusal has it as users
+	// write it: "503", "UNAVAILABLE".
+	Status  int     `json:"status,omitempty"`
+	Refusal string  `json:"refusal,omitempty"`
+	Outcome Outcome `json:"outcome"`
+}
+
+// CallKind is the kind of a call.
+type CallKind string
+
+// The kinds of calls.
+const (
+	RequestCall CallKind = "request" // it changes something
+	ReadCall    CallKind = "read"    // it changes nothing; system.yaml need not list it
+	StrayCall   CallKind = "stray"   // a write that system.yaml does not list, an incomplete call, or no HTTP at all
+)
+
+// Outcome is how a service ended a call. It can't know what the worker got. An outcome is recorded before it happens.
+type Outcome string
+
+// The outcomes of calls.
+const (
+	Pending    Outcome = "pending"    // the call arrived, and has no reply yet
+	Replied    Outcome = "replied"    // a whole reply was sent
+	Truncated  Outcome = "truncated"  // the script said to send part of a reply, and to close the connection
+	Stalled    Outcome = "stalled"    // the script said to send part of a reply, and then nothing
+	Hung       Outcome = "hung"       // the script said to send no reply
+	Reset      Outcome = "reset"      // the script said to reset the connection
+	Severed    Outcome = "severed"    // a fault closed the connection
+	Blackholed Outcome = "blackholed" // a fault left the call without a reply
+	Abandoned  Outcome = "abandoned"  // the worker was killed before its reply was sent
+	Incomplete Outcome = "incomplete" // the connection ended in the middle of the call
+)
+
+// LostByScript reports whether the service's script kept the reply from the worker.
+func (o Outcome) LostByScript() bool {
+	return o == Truncated || o == Stalled || o == Hung || o == Reset
+}

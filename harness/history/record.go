@@ -1,0 +1,88 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"sync/atomic"
+)
+
+// Record collects the operations and effects of a run. Its zero value is empty. One goroutine at a time may use it.
+//
+// Workers wait while a record is written, so a reader must not keep it busy. That is why a record only grows. An
+// operation that gets its reply is not changed: a new version of it is added. So a Snapshot is only a length, and its
+// reader does the rest of the work while the run goes on.
+type Record struct {
+	now    Snapshot
+	events int
+	texts  []*perishable // of the latest events, as a ring
+}
+
+// Snapshot is a record at one moment. It can be read while the record is written.
+type Snapshot struct {
+	versions   []*Operation // a later one replaces an earlier one with the same ID
+	operations int
+	effects    []Effect
+}
+
+// Put adds an operation. If that has an ID already, it replaces the earlier version. Put returns it as it is recorded.
+func (r *Record) Put(op Operation) *Operation {
+	if op.ID == 0 {
+		r.now.operations++
+		op.ID = r.now.operations
+	}
+	r.now.versions = append(r.now.versions, &op)
+	return &op
+}
+
+// AddEvent is Put for an operation that has reached a phase. That makes its message the next event.
+func (r *Record) AddEvent(op Operation, phase Phase) Event {
+	r.events++
+	message, text := op.At(phase).Message, new(perishable)
+	text.raw.Store(new(message.Raw))
+	message.Sequence, message.Raw = r.events, text
+	if at := (r.events - 1) % keptTexts; at < len(r.texts) {
+		r.texts[at].raw.Store(nil)
+		r.texts[at] = text
+	} else {
+		r.texts = append(r.texts, text)
+	}
+	return r.Put(op).At(phase)
+}
+
+// AddEffects adds effects.
+func (r *Record) AddEffects(effects ...Effect) { r.now.effects = append(r.now.effects, effects...) }
+
+// Events returns the number of events so far.
+func (r *Record) Events() int { return r.events }
+
+// Snapshot returns the record as it is now. It copies nothing.
+func (r *Record) Snapshot() Snapshot { return r.now }
+
+// History returns the latest version of each operation, and the effects.
+func (s Snapshot) History() History {
+	h := History{Operations: make([]*Operation, s.operations), Effects: slices.Clip(s.effects)}
+	for _, op := range s.versions {
+		h.Operations[op.ID-1] = op
+	}
+	return h
+}
+
+// keptTexts is how many of the latest events keep their Message.Raw. Older ones drop it to save memory, so reports show
+// them without their Text.
+const keptTexts = 16 << 10
+
+// perishable is a Message.Raw that the record can drop while others read it.
+type perishable struct{ raw atomic.Pointer[fmt.Stringer] }
+
+func (p *perishable) load() fmt.Stringer {
+	if raw := p.raw.Load(); raw != nil {
+		return *raw
+	}
+	return nil
+}
+
+// String returns the text, or "" if there is none.
+func (p *perishable) String() string {
+	text, _ := (&Message{Raw: p}).Content()
+	return text
+}
