@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/input"
 	"lostreply/harness/report"
 )
 
@@ -16,7 +17,7 @@ import (
 // difference. The parameter source is the scenario's file; it is empty for the summary page.
 func (e *evidenceRun) syncFile(path, source string, fresh []byte, difference func(old, new []byte) []string) {
 	if e.command.Write {
-		err := os.MkdirAll(filepath.Dir(path), 0o755)
+		err := errors.Join(input.Check(path), os.MkdirAll(filepath.Dir(path), 0o755))
 		if err == nil {
 			err = os.WriteFile(path, fresh, 0o644)
 		}
@@ -25,7 +26,7 @@ func (e *evidenceRun) syncFile(path, source string, fresh []byte, difference fun
 		}
 		return
 	}
-	committed, err := os.ReadFile(path)
+	committed, err := input.ReadFile(path)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		e.missing++

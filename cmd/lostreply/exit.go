@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -41,7 +42,7 @@ func reportError(err error) int {
 	fmt.Fprintln(os.Stderr, err)
 	switch {
 	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)),
-		errors.Is(err, scenario.ErrNothingSelected):
+		errors.Is(err, scenario.ErrNothingSelected), errors.Is(err, input.ErrIrregular):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

@@ -17,6 +17,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/cli"
 
+	"lostreply/harness/input"
 	"lostreply/harness/report"
 	"lostreply/harness/try"
 )
@@ -25,6 +26,9 @@ import (
 // (https://devcenter.heroku.com/articles/procfile). A Procfile's release command is the setup, unless --setup is given.
 // --compose adds services of a Compose file.
 func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
+	if err := input.Check("package.json"); err != nil {
+		return nil, err
+	}
 	var all []try.Program
 	for _, arg := range c.Commands {
 		if filepath.Base(arg) != "Procfile" {
@@ -99,7 +103,7 @@ func identifier(text string) string {
 // npmScripts returns the scripts in package.json, if there is one.
 func npmScripts() map[string]string {
 	var manifest struct{ Scripts map[string]string }
-	text, err := os.ReadFile("package.json")
+	text, err := input.ReadFile("package.json")
 	if err != nil || json.Unmarshal(text, &manifest) != nil {
 		return nil
 	}
@@ -130,7 +134,7 @@ func commandHint() string {
 var procfileLine = regexp.MustCompile(`^([A-Za-z0-9_-]+):\s*(.+?)\s*$`)
 
 func readProcfile(file string) ([]try.Program, error) {
-	text, err := os.ReadFile(file)
+	text, err := input.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

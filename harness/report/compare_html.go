@@ -9,9 +9,9 @@ import (
 	"html/template"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 
+	"lostreply/harness/input"
 	"lostreply/harness/report/picture"
 )
 
@@ -87,7 +87,7 @@ func loadResults(path string) ([]Result, error) {
 		if err != nil || entry.IsDir() || filepath.Ext(file) != ".json" || entry.Name() == "report.json" {
 			return err
 		}
-		text, err := os.ReadFile(file)
+		text, err := input.ReadFile(file)
 		if err != nil {
 			return err
 		}

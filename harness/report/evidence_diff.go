@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/input"
 )
 
 // FileName makes a file name from a scenario's name.
@@ -119,7 +120,11 @@ func evidenceFiles(path string) (map[string][]byte, error) {
 	}
 	files := map[string][]byte{}
 	if !info.IsDir() {
-		files[""], err = readEvidence(path)
+		read := input.ReadFile
+		if info.Mode().Type() == fs.ModeNamedPipe { // diff <(git show …) FILE
+			read = os.ReadFile
+		}
+		files[""], err = readEvidence(path, read)
 		return files, err
 	}
 	err = filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
@@ -130,7 +135,7 @@ func evidenceFiles(path string) (map[string][]byte, error) {
 		if err != nil {
 			return err
 		}
-		files[name], err = readEvidence(file)
+		files[name], err = readEvidence(file, input.ReadFile)
 		return err
 	})
 	if err == nil && len(files) == 0 {
@@ -143,8 +148,8 @@ func evidenceFiles(path string) (map[string][]byte, error) {
 }
 
 // readEvidence fails if the file is not evidence: two empty files would be equal, and prove nothing.
-func readEvidence(file string) ([]byte, error) {
-	text, err := os.ReadFile(file) // may be a pipe: diff <(git show …) FILE
+func readEvidence(file string, read func(string) ([]byte, error)) ([]byte, error) {
+	text, err := read(file)
 	if err == nil && (!bytes.HasPrefix(text, []byte("CASE ")) || valueOf(text, "VERDICT") == "") {
 		err = fmt.Errorf("%s is not an evidence file, which begins with CASE and ends with VERDICT: "+
 			"lostreply evidence --write --into DIR writes one", file)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -97,7 +98,7 @@ func (l *loader) loadFile(path string) {
 		return // the user named it twice, or also named its folder
 	}
 	l.loaded[absolute(path)] = true
-	source, err := os.ReadFile(path)
+	source, err := input.ReadFile(path)
 	if err != nil {
 		l.problems.addf(yaml.StartOf(path), "can't be read: %v", err)
 		return
@@ -221,7 +222,7 @@ func (l *loader) loadSystem(file string) *System {
 		return system
 	}
 	l.systems[file] = nil
-	source, err := os.ReadFile(file)
+	source, err := input.ReadFile(file)
 	if err != nil {
 		l.problems.addf(yaml.StartOf(file), "can't be read: %v", err)
 		return nil

@@ -3,9 +3,9 @@ package scenario
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -75,7 +75,7 @@ type Excuse struct {
 // the error is yaml.Problems.
 func LoadUnfailed(system *System) ([]Excuse, error) {
 	file := filepath.Join(system.MutationsFolder(), UnfailedFile)
-	content, err := os.ReadFile(file)
+	content, err := input.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

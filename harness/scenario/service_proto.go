@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/bufbuild/protocompile"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -47,7 +49,13 @@ func (p *Proto) read(base string) error {
 			break
 		}
 	}
-	sources := protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: folders})
+	open := func(path string) (io.ReadCloser, error) {
+		if err := input.Check(path); err != nil {
+			return nil, err
+		}
+		return os.Open(path)
+	}
+	sources := protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: folders, Accessor: open})
 	files, err := (&protocompile.Compiler{Resolver: sources}).Compile(context.Background(), filepath.Base(path))
 	if err != nil {
 		return err

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/input"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -46,7 +46,7 @@ func (s *System) validate(problems *problemList) {
 func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Database]) {
 	database := entry.Value
 	for _, file := range database.Schema {
-		content, err := os.ReadFile(s.Path(file.Value))
+		content, err := input.ReadFile(s.Path(file.Value))
 		if errors.Is(err, fs.ErrNotExist) {
 			err = fmt.Errorf("no file %s (relative to %s)", file.Value, s.Folder)
 		} else if err == nil {

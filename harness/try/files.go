@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -17,8 +18,14 @@ import (
 // generatedHeader is the first line of a system.yaml that try may replace.
 const generatedHeader = "# Written by `lostreply try`, which replaces this file unless you delete this line."
 
-// checkFolder returns an error if the system.yaml in a folder belongs to the user.
+// checkFolder returns an error if the system.yaml in a folder belongs to the user, or if a file there is a FIFO.
 func checkFolder(folder string) error {
+	entries, _ := os.ReadDir(folder) // it may not exist yet
+	for _, entry := range entries {
+		if err := input.Check(filepath.Join(folder, entry.Name())); err != nil {
+			return err
+		}
+	}
 	text, err := os.ReadFile(filepath.Join(folder, scenario.SystemFile))
 	if err == nil && !strings.HasPrefix(string(text), generatedHeader) {
 		return fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file",

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario"
 )
 
@@ -46,10 +46,10 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 			return nil
 		}
 		target, err := filepath.EvalSymlinks(path)
-		if err != nil || !strings.HasPrefix(target, realRoot+string(filepath.Separator)) {
-			return nil // a link to a file outside
+		if err != nil || !strings.HasPrefix(target, realRoot+string(filepath.Separator)) || input.Check(path) != nil {
+			return nil // a link to a file outside, or a socket or FIFO that a program has left
 		}
-		text, err := os.ReadFile(path)
+		text, err := input.ReadFile(path)
 		if err != nil || !utf8.Valid(text) {
 			return err
 		}
@@ -81,7 +81,7 @@ func Binaries(s *scenario.Scenario) []string {
 		if entry.Value.Build != nil || !strings.Contains(command, "/") || filepath.IsAbs(command) {
 			continue
 		}
-		text, err := os.ReadFile(filepath.Join(s.System.Folder, entry.Value.Folder.Value, command))
+		text, err := input.ReadFile(filepath.Join(s.System.Folder, entry.Value.Folder.Value, command))
 		if err == nil && !utf8.Valid(text) {
 			binaries = append(binaries, command)
 		}
@@ -155,7 +155,7 @@ func withInstalledVersions(text, folder string) string {
 // installedVersion is the version of an npm package; empty if it is not installed.
 func installedVersion(folder, name string) string {
 	var manifest struct{ Version string }
-	text, err := os.ReadFile(filepath.Join(folder, "node_modules", filepath.FromSlash(name), "package.json"))
+	text, err := input.ReadFile(filepath.Join(folder, "node_modules", filepath.FromSlash(name), "package.json"))
 	if errors.Join(err, json.Unmarshal(text, &manifest)) != nil {
 		return ""
 	}

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -94,7 +95,7 @@ func mutationName(file string) string {
 // loadMutation reads a file. If the file has mistakes, but also a name, it returns both the mutation and the
 // problems, so that LoadMutations notices a second mutation with this name.
 func loadMutation(file string) (*scenario.Mutation, yaml.Problems) {
-	content, err := os.ReadFile(file)
+	content, err := input.ReadFile(file)
 	if err != nil {
 		return nil, yaml.Problems{{At: yaml.StartOf(file), Message: err.Error()}}
 	}

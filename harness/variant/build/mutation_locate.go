@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"lostreply/harness/input"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -55,6 +56,9 @@ func readPackage(root, folder string, edited map[string]*source) ([]*source, err
 		if file, ok := edited[path]; ok {
 			files = append(files, file)
 			continue
+		}
+		if err := input.Check(path); err != nil {
+			return nil, err
 		}
 		built, err := build.Default.MatchFile(directory, name)
 		if err != nil {

@@ -1,0 +1,28 @@
+// Package input reads the user's files. It refuses FIFOs and devices, because reading one may never end.
+package input
+
+import (
+	"errors"
+	"fmt"
+	"os"
+)
+
+// ErrIrregular is the error for a FIFO, a device or a socket.
+var ErrIrregular = errors.New("not a regular file")
+
+// Check returns ErrIrregular, with the file's name, if a path leads to a FIFO, a device or a socket. Call it before a
+// library reads or writes the path. Other trouble, such as a missing file, is left to the library.
+func Check(path string) error {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+		return fmt.Errorf("%s is %w", path, ErrIrregular)
+	}
+	return nil
+}
+
+// ReadFile is os.ReadFile after Check.
+func ReadFile(path string) ([]byte, error) {
+	if err := Check(path); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
+}
