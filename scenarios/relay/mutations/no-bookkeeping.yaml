@@ -26,7 +26,7 @@ edits:
     function: (*Sink).call
     code:
       old: request.Header.Set(itemHeader, id)
-      new: request.Header.Set(itemHeader, strings.Split(id, "-")[0])
+      new: request.Header.Set(itemHeader, strings.Replace(id, "-2", "-1", 1)) # t1-3 must still give a second ACK
   - package: ./examples/relay
     function: (*Intake).Push
     code:
