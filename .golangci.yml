@@ -21,6 +21,8 @@ linters:
           deny: [pkg: lostreply/harness/store, pkg: lostreply/harness/proxy, pkg: lostreply/harness/variant]
         below-the-sandbox:
           files: ["${config-path}/harness/{clock,report,check,scenario,history,fault}/**"]
+          list-mode: lax
+          allow: [lostreply/harness/sandbox/secret] # it imports nothing
           deny: [pkg: lostreply/harness/sandbox, pkg: lostreply/harness/cache]
         the-record:
           files: ["${config-path}/harness/{history,fault}/**"]

@@ -12,6 +12,7 @@ import (
 	"lostreply/harness/clock"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
+	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -22,6 +23,8 @@ type Hooks struct {
 	// End runs after the checks under `expect`, and reads from the same snapshot of the databases. It isn't called if a
 	// step or a check could not be judged. If End returns an error, the scenario is inconclusive.
 	End func(ctx context.Context, fx *run.Fixture) error
+	// KeepSecrets leaves the values of variables in the result. The caller must conceal what it writes.
+	KeepSecrets bool
 }
 
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
@@ -32,6 +35,10 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 	r := report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
 		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
+	}
+	secrets := secret.Of(nil)
+	if !hooks.KeepSecrets {
+		secrets = s.Secrets()
 	}
 	var fx *run.Fixture
 	reason, err := shared.WhySkipped(ctx, s)
@@ -53,8 +60,9 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 		}
 		recorded := fx.History()
 		r.History.Operations, r.History.Effects = recorded.Operations, recorded.Effects
-		r.Conceal(fx.Secrets().Conceal)
+		secrets = secrets.WithPasswords(fx.Passwords()...)
 	}
+	r.Conceal(secrets.Conceal)
 	r.Duration = clock.Since(started)
 	invertExpectedFailures(&r, s)
 	r.Judge()

@@ -51,7 +51,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 				call, body)}
 		}
 	}
-	programs, err := c.programs(ctx)
+	programs, err := c.programs()
 	if err != nil {
 		return usageError{err}
 	}

@@ -2,12 +2,10 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,17 +13,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/compose-spec/compose-go/v2/cli"
-
 	"lostreply/harness/input"
-	"lostreply/harness/report"
 	"lostreply/harness/try"
 )
 
 // programs returns the programs to try. An argument can be a command, a script in package.json, or a Procfile
 // (https://devcenter.heroku.com/articles/procfile). A Procfile's release command is the setup, unless --setup is given.
 // --compose adds services of a Compose file.
-func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
+func (c *tryCommand) programs() ([]try.Program, error) {
 	if err := input.Check("package.json"); err != nil {
 		return nil, err
 	}
@@ -48,11 +43,8 @@ func (c *tryCommand) programs(ctx context.Context) ([]try.Program, error) {
 		}
 	}
 	for _, arg := range c.Compose {
-		program, err := readCompose(ctx, arg)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, program)
+		_, service, _ := strings.Cut(arg, ":")
+		all = append(all, try.Program{Name: identifier(service), Compose: arg})
 	}
 	if len(all) == 0 {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
@@ -145,55 +137,4 @@ func readProcfile(file string) ([]try.Program, error) {
 		}
 	}
 	return programs, nil
-}
-
-// readCompose reads a service of a Compose file, given as FILE:SERVICE.
-func readCompose(ctx context.Context, spec string) (try.Program, error) {
-	file, name, ok := strings.Cut(spec, ":")
-	if !ok {
-		return try.Program{}, fmt.Errorf("--compose %s: write FILE:SERVICE", spec)
-	}
-	options, err := cli.NewProjectOptions([]string{file}, cli.WithOsEnv, cli.WithDotEnv)
-	if err != nil {
-		return try.Program{}, fmt.Errorf("--compose %s: %w", spec, err)
-	}
-	project, err := options.LoadProject(ctx)
-	if err != nil {
-		return try.Program{}, fmt.Errorf("--compose %s: %w", spec, err)
-	}
-	service, err := project.GetService(name)
-	if err != nil {
-		return try.Program{}, fmt.Errorf("--compose %s: %w: it has %s", spec, err,
-			strings.Join(project.ServiceNames(), ", "))
-	}
-	words := append(slices.Clone(service.Entrypoint), service.Command...)
-	if len(words) == 0 {
-		return try.Program{}, fmt.Errorf("--compose %s: the service has no command, and lostreply does not read its "+
-			"image: give the command, such as %s try 'npm run worker'", spec, commandName())
-	}
-	for i, word := range words {
-		words[i] = report.ShellWord(word)
-	}
-	program := try.Program{Name: identifier(name), Command: strings.Join(words, " "), Env: map[string]string{}}
-	for key, value := range service.Environment {
-		if value != nil {
-			program.Env[key] = redactSecret(key, *value)
-		}
-	}
-	return program, nil
-}
-
-var secretName = regexp.MustCompile(`(?i)key|secret|token|passw|credential`)
-
-// redactSecret replaces secrets in the value of an environment variable, because the value is written into a file.
-func redactSecret(name, value string) string {
-	if secretName.MatchString(name) {
-		return "test"
-	}
-	address, err := url.Parse(value)
-	if err != nil || address.User == nil {
-		return value
-	}
-	address.User = url.UserPassword(address.User.Username(), "test")
-	return address.String()
 }

@@ -95,6 +95,7 @@ func commandSpec(
 		return process.Spec{}, err
 	}
 	environment := standardEnvironment(values, database, private)
+	maps.Copy(environment, program.ComposeEnv)
 	for _, variable := range program.Env.Entries {
 		value, err := scenario.Expand(variable.Value.Value, values)
 		if err != nil {

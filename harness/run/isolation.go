@@ -11,7 +11,6 @@ import (
 
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network/trust"
-	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -49,7 +48,6 @@ func (shared *Shared) isolate(ctx context.Context) (*isolation, error) {
 		return nil, err
 	}
 	shared.sandboxes = maker
-	shared.secrets = process.SecretsOf(os.Environ()) // programs in a sandbox inherit them
 	return &isolation{maker: maker}, nil
 }
 

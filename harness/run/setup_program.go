@@ -91,7 +91,7 @@ func (shared *Shared) runSetupProgram(
 	spec.Name = "setup program " + program
 	spec.Marker = process.Marker(shared.runID, "setup:"+physicalName+":"+program, 1)
 	if err = runToCompletion(ctx, spec, s); err != nil {
-		err = concealedError{err, shared.secrets.With(routes.password, passwordMask)}
+		err = concealedError{err, s.Secrets().WithPasswords(routes.password)}
 		if full := whyFull(box, err.Error()); full != nil {
 			return full
 		}

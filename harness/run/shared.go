@@ -44,8 +44,7 @@ type Shared struct {
 	cache   string // the cache's folder
 	// releaseCache allows others to delete from the cache. Call it only when nothing uses the cache.
 	releaseCache func() error
-	secrets      *process.Secrets // in the environment variables that programs inherit; nil if they inherit none
-	runs         atomic.Int64     // how many runs of scenarios nameRun has named
+	runs         atomic.Int64 // how many runs of scenarios nameRun has named
 
 	builder   build.Builder
 	installer *build.Installer
@@ -183,7 +182,7 @@ func (shared *Shared) Close(ctx context.Context) error {
 	leftovers, err := shared.keeper.Close()
 	failures = append(failures, err)
 	for _, line := range leftovers {
-		failures = append(failures, errors.New(shared.Conceal(line)))
+		failures = append(failures, errors.New(scenario.NewVariables().Secrets().Conceal(line)))
 	}
 	if err := shared.releaseCache(); err != nil {
 		shared.options.Log(err.Error()) // harmless: the cache just stays larger

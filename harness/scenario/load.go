@@ -163,10 +163,17 @@ func isScenario(document *yaml.Document) bool {
 // loadScenario decodes and validates one scenario, which is one case of the file's matrix.
 func (l *loader) loadScenario(path string, one matrixCase, source []string) {
 	scenario := &Scenario{File: path, Case: one.name, Source: source, document: one.document.Root()}
-	problems := yaml.Decode(one.document, scenario, l.steps...)
+	name := yaml.Text{At: yaml.StartOf(path)}
+	if node := child(scenario.document, "system"); node != nil {
+		name = yaml.Text{Value: node.Value, At: one.document.PositionOf(node)}
+	}
+	system, document := l.systemOf(path, name), one.document
+	if system != nil {
+		document = system.variables.fill(document, &l.problems)
+	}
+	problems := yaml.Decode(document, scenario, l.steps...)
 	l.problems.add(problems)
-	scenario.System = l.systemOf(path, scenario.SystemName)
-	if scenario.System == nil {
+	if scenario.System = system; system == nil {
 		return
 	}
 	scenario.Version = versionOf(scenario.document, scenario.System.document)
@@ -233,9 +240,17 @@ func (l *loader) loadSystem(file string) *System {
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}
-	problems = yaml.Decode(document, system)
+	before := len(l.problems.list)
+	system.readVariables(document, &l.problems)
+	system.secrets = system.secrets.Except(string(source))
+	filled := system.variables.fill(document, &l.problems)
+	if len(l.problems.list) > before { // without the values, more mistakes would follow
+		return nil
+	}
+	problems = yaml.Decode(filled, system)
 	l.problems.add(problems)
 	system.decoded = len(problems) == 0
+	system.completePrograms()
 	system.completeServices(&l.problems)
 	system.validate(&l.problems)
 	l.systems[file] = system

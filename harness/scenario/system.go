@@ -3,6 +3,7 @@ package scenario
 import (
 	"path/filepath"
 
+	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -40,8 +41,10 @@ type System struct {
 	File   string `key:"-"`
 	Folder string `key:"-"`
 
-	decoded  bool // the whole file could be decoded; see Plan.Decoded
-	document *yaml.Node
+	decoded   bool       // the whole file could be decoded; see Plan.Decoded
+	document  *yaml.Node // with its placeholders
+	variables *Variables
+	secrets   *secret.Set
 }
 
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
@@ -58,7 +61,8 @@ type Database struct {
 type Program struct {
 	At        yaml.Position       `key:"-"`
 	Build     *Build              `key:"build" doc:"How the program is built."`
-	Command   []yaml.Text         `key:"command,required" doc:"The program and its arguments."`
+	Command   []yaml.Text         `key:"command" one:"start" doc:"The program and its arguments."`
+	Compose   yaml.Text           `key:"compose" one:"start" min:"1" doc:"FILE:SERVICE. Take the command and variables from a Docker Compose file."`
 	Args      yaml.Map[Argument]  `key:"args" doc:"Arguments that a step can give."`
 	Env       yaml.Map[yaml.Text] `key:"env" doc:"More environment variables."`
 	Databases *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
@@ -69,6 +73,9 @@ type Program struct {
 	Container *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
 	Host      Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
 	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
+
+	// ComposeEnv has the variables of the Compose service. Env wins over them.
+	ComposeEnv map[string]string `key:"-"`
 }
 
 // Build says how a program is built.

@@ -48,6 +48,9 @@ func (t *trial) learnBaseline(ctx context.Context) error {
 	}
 	for _, each := range factsOf(&t.beforeJobRun, &t.jobRun, &repeat) {
 		if !each.onlyRecordsStarts(&t.beforeNoJobRun, &t.noJobRun, &t.jobRun) {
+			if each.command != "" { // a key in Redis may contain a secret
+				each.name = nameFrom(t.secrets.Conceal(each.table), "_")
+			}
 			t.facts = append(t.facts, each)
 			t.system.facts = append(t.system.facts, factEntry{each.name, each.source()})
 		}

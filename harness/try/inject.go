@@ -39,7 +39,7 @@ func (t *trial) injectAll(ctx context.Context, all []plannedFault) ([]*outcome, 
 			mutex.Lock()
 			defer mutex.Unlock()
 			done++
-			t.Progress(done, len(all), "last tried: "+each.String())
+			t.Progress(done, len(all), "last tried: "+t.secrets.Conceal(each.String()))
 			outcomes[i] = o
 			// Report in order, so that the output is the same each time.
 			for ; next < len(all) && outcomes[next] != nil; next++ {

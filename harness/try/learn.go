@@ -77,6 +77,7 @@ func (t *trial) runAndAddFakes(ctx context.Context, work job) (observation, erro
 		if ctx.Err() != nil {
 			return r, context.Cause(ctx)
 		}
+		t.publishSchema(r.columns)
 		if problem := r.problem(); problem != "" {
 			return r, needsInputf("%s%s", problem, t.rowAdvice(problem))
 		}

@@ -24,8 +24,13 @@ func (t *trial) reportFinding(o *outcome) error {
 	}
 	result := o.observation.result
 	result.History = t.withoutHeartbeats(result.History)
-	finding := &Finding{Headline: t.headline(o), Summary: o.summary, Story: story.Text(t.story(o, &result))}
-	finding.Why, finding.Fix = t.explain(o)
+	why, fix := t.explain(o)
+	hide := t.secrets.Conceal
+	result.Conceal(hide)
+	finding := &Finding{
+		Headline: t.headline(o), Summary: hide(o.summary), Why: hide(why), Fix: hide(fix),
+		Story: t.concealAll(story.Text(t.story(o, &result))),
+	}
 	t.findings[o.findingKey()] = finding
 	var err error
 	finding.File, err = t.writeScenario(o,
@@ -88,7 +93,7 @@ func (t *trial) writePictures() (string, error) {
 // report sums up all outcomes, the worst first.
 func (t *trial) report(all []*outcome) (Report, error) {
 	r := Report{Tried: len(all), Findings: []Finding{}, Repeats: map[string]int{}}
-	r.NotTested = append(slices.Clone(t.system.ignored), t.notTested...)
+	r.NotTested = t.concealAll(slices.Concat(t.system.ignored, t.notTested))
 	slices.SortStableFunc(all, func(a, b *outcome) int { return cmp.Compare(a.kind, b.kind) })
 	var findings []*Finding
 	for _, each := range all {
@@ -97,7 +102,7 @@ func (t *trial) report(all []*outcome) (Report, error) {
 			t.countRepeats(each, r.Repeats)
 		case inconclusive:
 			what := strings.Replace(each.plannedFault.String(), ": ", ", ", 1) // the CLI splits at the first colon
-			r.Inconclusive = append(r.Inconclusive, what+": "+each.reason)
+			r.Inconclusive = append(r.Inconclusive, t.secrets.Conceal(what+": "+each.reason))
 		default:
 			finding := t.findings[each.findingKey()]
 			if finding.Faults++; finding.Faults == 1 {
@@ -140,7 +145,7 @@ func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
 func (t *trial) countRepeats(o *outcome, counts map[string]int) {
 	for service, calls := range o.observation.calls {
 		if slices.ContainsFunc(calls, func(op *history.Operation) bool { return op.Call.Replayed }) {
-			counts[t.loadedSystem().ServiceName(service)]++
+			counts[t.secrets.Conceal(t.loadedSystem().ServiceName(service))]++
 		}
 	}
 }

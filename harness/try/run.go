@@ -50,7 +50,7 @@ const maxRows = 1000
 // observe runs a scenario, and reads the final state.
 func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
 	r := observation{exactlyOnce: t.ExactlyOnce}
-	hooks := harness.Hooks{End: func(ctx context.Context, on *run.Fixture) error {
+	hooks := harness.Hooks{KeepSecrets: true, End: func(ctx context.Context, on *run.Fixture) error {
 		r.calls = map[string][]*history.Operation{}
 		for _, service := range s.System.Services.Names() {
 			r.calls[service] = on.History().Calls(service)

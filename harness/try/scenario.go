@@ -78,7 +78,7 @@ func (t *trial) scenarioText(name, title string, f plannedFault, then followUp, 
 	for _, each := range expected {
 		w.item("check: %s", each.text)
 	}
-	return w.String()
+	return withPlaceholders(w.String(), t.secrets)
 }
 
 // writeStart adds the job, and starts the workers.

@@ -13,6 +13,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/history"
 	"lostreply/harness/run"
+	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 )
 
@@ -43,15 +44,15 @@ func (t *trial) addNewServices(r *observation) error {
 				t.system.ignored = append(t.system.ignored, address)
 			}
 		default:
-			s := t.serviceNamed(serviceNameOf(call), hostOf(call))
-			s.add(method, path, call.Key, t.Answers)
+			s := t.serviceNamed(nameFrom(t.secrets.Conceal(serviceNameOf(call)), "_"), hostOf(call))
+			s.add(method, path, call.Key, t.Answers, t.secrets)
 		}
 	}
 	for i := range t.system.services {
 		s := &t.system.services[i]
 		for _, record := range r.calls[s.name] {
 			if isUnknown(record) || t.Answers[readLabel(record)] != "" {
-				s.add(record.Verb, record.Object, record.Call.KeyHeader, t.Answers)
+				s.add(record.Verb, record.Object, record.Call.KeyHeader, t.Answers, t.secrets)
 			}
 		}
 		s.findRefs(r.calls[s.name])
@@ -60,7 +61,7 @@ func (t *trial) addNewServices(r *observation) error {
 		return nil
 	}
 	var err error
-	t.loaded, err = t.system.save(t.Folder)
+	t.loaded, err = t.system.save(t.Folder, t.secrets)
 	return err
 }
 
@@ -109,17 +110,21 @@ func isReadyMade(service string) bool { return slices.Contains(scenario.ReadyMad
 const defaultKeyHeader = "Idempotency-Key"
 
 // add adds a call to a service, unless the service has it.
-func (s *service) add(method, path, key string, answers map[string]string) {
+func (s *service) add(method, path, key string, answers map[string]string, secrets *secret.Set) {
 	if s.find(method, path) != nil {
 		return
 	}
 	if key == "" && method != http.MethodGet && method != http.MethodHead {
 		key = defaultKeyHeader // the worker may send a key in later calls
 	}
-	added := call{name: fakes.CallNameFor(path), method: method, path: pathPattern(path), key: key}
+	name := fakes.CallNameFor(path)
+	if last := path[strings.LastIndex(path, "/")+1:]; !strings.HasSuffix(secrets.Conceal(path), last) {
+		name = strings.ToLower(method) // the path ends with a secret
+	}
+	added := call{name: name, method: method, path: pathPattern(path), key: key}
 	added.answer = cmp.Or(answers[method+" "+added.path], answers[method+" "+path])
 	for number := 2; slices.ContainsFunc(s.calls, func(c call) bool { return c.name == added.name }); number++ {
-		added.name = fmt.Sprintf("%s_%d", fakes.CallNameFor(path), number)
+		added.name = fmt.Sprintf("%s_%d", name, number)
 	}
 	s.calls = append(s.calls, added)
 }
@@ -156,13 +161,13 @@ func hostOf(call run.RefusedConnection) string {
 	return net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
 }
 
-// serviceNameOf is the name of a service in system.yaml: partner for api.partner.example.
+// serviceNameOf is the word that names a service in system.yaml: partner for api.partner.example.
 func serviceNameOf(call run.RefusedConnection) string {
 	parts := strings.Split(call.Host, ".")
 	if net.ParseIP(call.Host) != nil || len(parts) == 1 {
-		return nameFrom(hostOf(call), "_")
+		return hostOf(call)
 	}
-	return nameFrom(parts[len(parts)-2], "_")
+	return parts[len(parts)-2]
 }
 
 // isUnknown reports whether a fake did not know a call. A call that was cut off by a crash does not count.

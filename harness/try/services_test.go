@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
+	"lostreply/harness/sandbox/secret"
 )
 
 func TestAnAnswerIsForAPathWithOrWithoutItsID(t *testing.T) {
 	t.Parallel()
 	for _, path := range []string{"/charges/{id}", "/charges/17"} {
 		var shop service
-		shop.add("GET", "/charges/17", "", map[string]string{"GET " + path: "[]"})
+		shop.add("GET", "/charges/17", "", map[string]string{"GET " + path: "[]"}, secret.Of(nil))
 		if shop.calls[0].answer != "[]" {
 			t.Errorf("--answer 'GET %s=[]' does not answer GET /charges/17", path)
 		}
@@ -25,7 +26,7 @@ func TestAReadAndItsWriteHaveTheSameRef(t *testing.T) {
 	}
 	var mail service
 	for _, each := range records {
-		mail.add(each.Verb, each.Object, "", nil)
+		mail.add(each.Verb, each.Object, "", nil, secret.Of(nil))
 	}
 	mail.findRefs(records)
 	if mail.calls[0].ref != "tag" || mail.calls[1].ref != "Tag" {

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 )
 
@@ -31,8 +30,8 @@ type system struct {
 // program is a program in system.yaml.
 type program struct {
 	name, command string
-	env           map[string]string
-	listens       bool // it listens on a port, and is ready when it does
+	compose       string // FILE:SERVICE, relative to system.yaml; then there is no command
+	listens       bool   // it listens on a port, and is ready when it does
 }
 
 // service is a service that the programs call. Without calls, it is one that lostreply knows, such as Stripe.
@@ -59,8 +58,11 @@ func (s *system) text() string {
 		if each.listens {
 			extra = ", ready: {listens: true}, host: " + scalar(each.name)
 		}
-		write("  %s: {command: %s, folder: %s%s%s}",
-			each.name, commandList(each.command), scalar(s.workDir), extra, each.environment())
+		start := "command: " + commandList(each.command)
+		if each.compose != "" {
+			start = "compose: " + quoted(each.compose)
+		}
+		write("  %s: {%s, folder: %s%s}", each.name, start, scalar(s.workDir), extra)
 	}
 	write("\ndatabases:\n  # Created for each scenario. Your programs' database connections are redirected to it.")
 	if s.setup {
@@ -89,18 +91,6 @@ func (s *system) text() string {
 	return text.String()
 }
 
-// environment is the YAML for a program's `env` key; empty if the program has no variables.
-func (p *program) environment() string {
-	if len(p.env) == 0 {
-		return ""
-	}
-	var pairs []string
-	for _, name := range slices.Sorted(maps.Keys(p.env)) {
-		pairs = append(pairs, name+": "+quoted(p.env[name]))
-	}
-	return ", env: {" + strings.Join(pairs, ", ") + "}"
-}
-
 func (s *service) write(write func(format string, arguments ...any)) {
 	if len(s.calls) == 0 {
 		write("  %s: {}", s.name)
@@ -127,11 +117,12 @@ func (s *service) write(write func(format string, arguments ...any)) {
 }
 
 // save writes system.yaml, and loads it as any other command does.
-func (s *system) save(folder string) (*scenario.System, error) {
+func (s *system) save(folder string, secrets *secret.Set) (*scenario.System, error) {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return nil, fmt.Errorf("make the folder: %w", err)
 	}
-	if err := os.WriteFile(filepath.Join(folder, scenario.SystemFile), []byte(s.text()), 0o644); err != nil {
+	text := withPlaceholders(s.text(), secrets)
+	if err := os.WriteFile(filepath.Join(folder, scenario.SystemFile), []byte(text), 0o644); err != nil {
 		return nil, fmt.Errorf("write system.yaml: %w", err)
 	}
 	return scenario.LoadSystem(folder)
@@ -186,7 +177,7 @@ func (t *trial) loadedSystem() *scenario.System {
 func (t *trial) saveSystem() (err error) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	t.loaded, err = t.system.save(t.Folder)
+	t.loaded, err = t.system.save(t.Folder, t.secrets)
 	return err
 }
 
@@ -206,7 +197,10 @@ func (t *trial) initSystem() error {
 		t.system.programs = append(t.system.programs, program{name: setupProgram, command: t.Setup})
 	}
 	for _, each := range t.Programs {
-		t.system.programs = append(t.system.programs, program{name: each.Name, command: each.Command, env: each.Env})
+		if each.Compose != "" && !filepath.IsAbs(each.Compose) {
+			each.Compose = filepath.Join(t.system.workDir, each.Compose)
+		}
+		t.system.programs = append(t.system.programs, program{name: each.Name, command: each.Command, compose: each.Compose})
 	}
 	for _, each := range t.Jobs {
 		t.parseJob(each)

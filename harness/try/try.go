@@ -7,7 +7,7 @@
 //   - baseline.go and facts.go learn what a run without a fault leaves behind
 //   - points.go and faults.go choose the faults; scenario.go turns each into a scenario, and inject.go runs them
 //   - judge.go compares each run with the baseline; leases.go lets time pass if work is left
-//   - report.go and explain.go describe the findings
+//   - report.go and explain.go describe the findings; secrets.go keeps secrets out of all that is written
 package try
 
 import (
@@ -23,6 +23,7 @@ import (
 
 	"lostreply/harness/report"
 	"lostreply/harness/run"
+	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 )
 
@@ -62,8 +63,8 @@ type Options struct {
 // Program is a command with a name.
 type Program struct {
 	Name, Command string
-	// Env is added to the environment.
-	Env map[string]string
+	// Compose is FILE:SERVICE, if the command and its variables come from a Compose file.
+	Compose string
 }
 
 // Finding is one thing that goes wrong, with all faults that lead to it.
@@ -98,10 +99,11 @@ type trial struct {
 	Options
 	started time.Time
 
-	shared *run.Shared
-	system system           // what system.yaml says
-	loaded *scenario.System // the same, as scenarios use it
-	mutex  sync.Mutex       // for system, loaded and baselines
+	shared  *run.Shared
+	system  system           // what system.yaml says
+	loaded  *scenario.System // the same, as scenarios use it
+	secrets *secret.Set      // what no file and no message may contain; only learn changes it
+	mutex   sync.Mutex       // for system, loaded and baselines
 
 	job         job
 	jobTable    string   // the table that the worker polls; empty if it polls elsewhere, or --job adds the job
@@ -126,7 +128,9 @@ type trial struct {
 	timerNotice, restlessNotice sync.Once // each notice about a long wait is printed once
 }
 
-func (t *trial) say(format string, arguments ...any) { t.Say(fmt.Sprintf(format, arguments...)) }
+func (t *trial) say(format string, arguments ...any) {
+	t.Say(t.secrets.Conceal(fmt.Sprintf(format, arguments...)))
+}
 
 // workers returns the programs under test: all except those of --setup and --job.
 func (t *trial) workers() []program {
@@ -147,6 +151,9 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	if err := checkFolder(t.Folder); err != nil {
 		return Report{}, NeedsInput{err}
 	}
+	if err := t.findSecrets(); err != nil {
+		return Report{}, NeedsInput{err}
+	}
 	if err := t.initSystem(); err != nil {
 		return Report{}, err
 	}
@@ -157,6 +164,9 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	defer func() {
 		if err != nil {
 			t.restoreFolder(old)
+		}
+		if errors.As(err, new(NeedsInput)) {
+			err = NeedsInput{errors.New(t.secrets.Conceal(err.Error()))}
 		}
 	}()
 	if err := t.learn(ctx); err != nil {

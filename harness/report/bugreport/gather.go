@@ -18,7 +18,8 @@ import (
 const maxBytes = 60 << 10
 
 // Gather reads the files that a scenario needs: all text files below Root. It leaves out the scenarios in others
-// (except s), hidden files, and what is in the list ignored. It fails if the files are too large for a page.
+// (except s), hidden files, and what is in the list ignored. It conceals secrets. It fails if the files are too large
+// for a page.
 func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 	root, err := Root(s)
 	if err != nil {
@@ -64,7 +65,9 @@ func Gather(s *scenario.Scenario, others []*scenario.Scenario) ([]File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gather the files: %w", err)
 	}
+	secrets := s.Secrets()
 	for i := range files {
+		files[i].Text = secrets.Conceal(files[i].Text)
 		if filepath.Base(files[i].Name) == "package.json" {
 			files[i].Text = withInstalledVersions(files[i].Text, filepath.Join(root, filepath.Dir(files[i].Name)))
 		}

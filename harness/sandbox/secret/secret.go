@@ -1,0 +1,277 @@
+// Package secret keeps the values of variables out of what lostreply writes. Names don't tell which values are secret.
+// So each value of eight or more characters is, unless it is a path or is public anyway.
+//
+// A report shows $NAME instead (Conceal). A file that must still run has the placeholder ${env.NAME} (Refer).
+package secret
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Variable is a value that a program may get. Its placeholder is ${SOURCE.NAME}.
+type Variable struct{ Source, Name, Value string }
+
+// Env is the source of lostreply's own environment.
+const Env = "env"
+
+// Environment returns the variables of lostreply's environment, except its own settings.
+func Environment() []Variable {
+	var variables []Variable
+	for _, entry := range slices.Sorted(slices.Values(os.Environ())) {
+		if name, value, _ := strings.Cut(entry, "="); !strings.HasPrefix(name, "LOSTREPLY_") {
+			variables = append(variables, Variable{Env, name, value})
+		}
+	}
+	return variables
+}
+
+var (
+	// passwordPattern matches the password in postgres://user:password@host, and in Host=db;Password=password.
+	passwordPattern = regexp.MustCompile(`(?i)://[^:@/?#]*:([^@/]+)@|(?:^|[?&;\s])password=([^&;\s]+)`)
+	pathPattern     = regexp.MustCompile(`^[\w+:]+://[^/]*(/[^?#\s]*[^/?#\s])`)
+	// wordPattern matches the words of a URL, a connection string, a command or a list.
+	wordPattern = regexp.MustCompile(`[^\s/:@?&#=;,"'{}\[\]]+`)
+	// tokenPattern matches words that look random, unlike host names and English.
+	tokenPattern = regexp.MustCompile(`\pL.*\d|\d.*\pL|\pL{16}|\p{Ll}.*\p{Lu}.*\p{Lu}`)
+	// ordinaryPattern matches names and numbers. They count only as a whole word: 10000000 is not in 100000005.
+	ordinaryPattern = regexp.MustCompile(`^(\pL{1,15}([-_. ]\pL{1,15})*|[\d.]+)$`)
+)
+
+// parts returns the variable, and the parts that a program may use on their own: NAME.password, the NAME.path of a URL,
+// and NAME.3 for the third word if it may be a token.
+func (v Variable) parts() []Variable {
+	parts := []Variable{v}
+	add := func(suffix, value string) { parts = append(parts, Variable{v.Source, v.Name + "." + suffix, value}) }
+	if match := passwordPattern.FindStringSubmatch(v.Value); match != nil {
+		add("password", match[1]+match[2])
+	}
+	if match := pathPattern.FindStringSubmatch(v.Value); match != nil {
+		add("path", match[1])
+	}
+	for i, at := range wordPattern.FindAllStringIndex(v.Value, -1) {
+		before, word, after := v.Value[:at[0]], v.Value[at[0]:at[1]], v.Value[at[1]:]
+		if tokenPattern.MatchString(word) || strings.HasSuffix(before, "=") || strings.HasPrefix(after, "@") {
+			add(strconv.Itoa(i+1), word)
+		}
+	}
+	return parts
+}
+
+// encodings returns the ways to write a value: as it is, in quotes, in a URL, and as bytes in PostgreSQL.
+func (v Variable) encodings() []Variable {
+	quoted := strconv.Quote(v.Value)
+	decoded, _ := url.PathUnescape(v.Value) // empty if it has no valid escapes
+	return []Variable{
+		v,
+		{v.Source, v.Name + ".quoted", quoted[1 : len(quoted)-1]},
+		{v.Source, v.Name + ".in_query", url.QueryEscape(v.Value)},
+		{v.Source, v.Name + ".in_path", url.PathEscape(v.Value)},
+		{v.Source, v.Name + ".decoded", decoded},
+		{v.Source, v.Name + ".hex", hex.EncodeToString([]byte(v.Value))},
+	}
+}
+
+// Lookup returns the value of a placeholder, such as env.DATABASE_URL.password.
+func Lookup(variables []Variable, placeholder string) (value string, found bool) {
+	for _, variable := range variables {
+		if !strings.HasPrefix(placeholder, variable.Source+"."+variable.Name) {
+			continue
+		}
+		for _, part := range variable.parts() {
+			for _, each := range part.encodings() {
+				if each.Source+"."+each.Name == placeholder {
+					return each.Value, true
+				}
+			}
+		}
+	}
+	return "", false
+}
+
+// minLength is the length of the shortest secret. GitLab has the same limit for variables that it masks.
+const minLength = 8
+
+// wellKnown has lostreply's own values, and the usual names of environments.
+const wellKnown = "lostreply postgresql localhost 127.0.0.1 production development"
+
+// form is one way to write a secret.
+type form struct {
+	text        string
+	secret      string // the text before it was encoded
+	shown       string // in reports
+	placeholder string // in files
+	wholeWord   bool
+}
+
+// Set is the texts that lostreply must not write. It never changes.
+type Set struct {
+	forms   []form
+	byStart map[string][]form // by the first minLength bytes; the longest first
+}
+
+// Of finds the secrets in variables. If several have one value, the first gives the name. A path is no secret: it may
+// be relative to one of the folders.
+func Of(variables []Variable, folders ...string) *Set {
+	var whole, parts []form
+	for _, variable := range variables {
+		if isPath(variable.Value, folders) {
+			continue
+		}
+		whole = append(whole, formsOf(variable, "$"+variable.Name)...)
+		for _, part := range variable.parts()[1:] {
+			if !isPath(part.Value, folders) {
+				parts = append(parts, formsOf(part, "$"+part.Name)...)
+			}
+		}
+	}
+	return newSet(append(whole, parts...)).Except(wellKnown)
+}
+
+func formsOf(variable Variable, shown string) (forms []form) {
+	for _, each := range variable.encodings() {
+		known := slices.ContainsFunc(forms, func(f form) bool { return f.text == each.Value })
+		if !known && min(len(variable.Value), len(each.Value)) >= minLength {
+			placeholder := fmt.Sprintf("${%s.%s}", each.Source, each.Name)
+			forms = append(forms,
+				form{each.Value, variable.Value, shown, placeholder, ordinaryPattern.MatchString(each.Value)})
+		}
+	}
+	return forms
+}
+
+// isPath reports whether a value names a file, a file to come in an existing folder, or a list of them such as PATH.
+func isPath(value string, folders []string) bool {
+	exists := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	}
+	if !filepath.IsAbs(value) {
+		return slices.ContainsFunc(folders, func(folder string) bool { return exists(filepath.Join(folder, value)) })
+	}
+	return slices.ContainsFunc(filepath.SplitList(value), func(path string) bool {
+		return exists(path) || filepath.IsAbs(path) && filepath.Dir(path) != "/" && exists(filepath.Dir(path))
+	})
+}
+
+func newSet(forms []form) *Set {
+	slices.SortStableFunc(forms, func(a, b form) int { return cmp.Compare(len(b.text), len(a.text)) })
+	s := &Set{forms, map[string][]form{}}
+	for _, each := range forms {
+		s.byStart[each.text[:minLength]] = append(s.byStart[each.text[:minLength]], each)
+	}
+	return s
+}
+
+// Except returns the set without the values that stand in a public text, such as a file that the user wrote.
+func (s *Set) Except(public string) *Set {
+	return newSet(slices.DeleteFunc(slices.Clone(s.forms), func(f form) bool {
+		return strings.Contains(public, f.secret)
+	}))
+}
+
+// WithPasswords returns the set with passwords that lostreply has made. Reports show PASSWORD instead.
+func (s *Set) WithPasswords(passwords ...string) *Set {
+	forms := slices.Clone(s.forms)
+	for _, password := range passwords {
+		forms = append(forms, formsOf(Variable{Value: password}, "PASSWORD")...)
+	}
+	return newSet(forms)
+}
+
+// Refer replaces the secrets in a text by placeholders, which Lookup resolves.
+func (s *Set) Refer(text string) string {
+	return s.replace(text, func(f form) string { return f.placeholder })
+}
+
+// replace reads the text once, however many secrets there are: a history may have 100,000 texts.
+func (s *Set) replace(text string, by func(form) string) string {
+	var result strings.Builder
+	copied := 0
+	for at := 0; at+minLength <= len(text); at++ {
+		for _, each := range s.byStart[text[at:at+minLength]] {
+			end := at + len(each.text)
+			inWord := isAlphanumeric(text, at-1) || isAlphanumeric(text, end)
+			if strings.HasPrefix(text[at:], each.text) && !(each.wholeWord && inWord) {
+				result.WriteString(text[copied:at] + by(each))
+				copied, at = end, end-1
+				break
+			}
+		}
+	}
+	return result.String() + text[copied:]
+}
+
+// isAlphanumeric reports whether a text has a letter or a digit at an index. The n of a quoted line break is none.
+func isAlphanumeric(text string, i int) bool {
+	if i < 0 || i >= len(text) || i > 0 && text[i-1] == '\\' {
+		return false
+	}
+	c := text[i]
+	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
+}
+
+// ellipsis marks where a long text was shortened. The cut may have split a secret.
+const ellipsis = "…"
+
+// Conceal replaces the secrets in a text by their names, and also the parts of secrets beside a cut.
+func (s *Set) Conceal(text string) string {
+	if strings.Contains(text, "asic ") { // much quicker than the regular expression
+		text = basicAuth.ReplaceAllStringFunc(text, s.concealBasicAuth)
+	}
+	text = s.replace(text, func(f form) string { return f.shown })
+	if !strings.Contains(text, ellipsis) {
+		return text
+	}
+	parts := strings.Split(text, ellipsis)
+	for i := range parts {
+		if i < len(parts)-1 {
+			kept := strings.TrimRight(parts[i], " ")
+			length, replacement := s.longestPart(len(kept), func(n int) string { return kept[len(kept)-n:] })
+			parts[i] = kept[:len(kept)-length] + replacement + parts[i][len(kept):]
+		}
+		if i > 0 {
+			kept := strings.TrimLeft(parts[i], " ")
+			length, replacement := s.longestPart(len(kept), func(n int) string { return kept[:n] })
+			parts[i] = parts[i][:len(parts[i])-len(kept)] + replacement + kept[length:]
+		}
+	}
+	return strings.Join(parts, ellipsis)
+}
+
+// longestPart finds how much of the start or end of a text is part of a secret. The function `piece` cuts a given
+// length from that text, up to maxLength. longestPart returns the greatest such length, or 0, and what to show instead.
+// A piece of a URL or a sentence, such as https://, tells nothing: the tokens in them are secrets of their own.
+func (s *Set) longestPart(maxLength int, piece func(length int) string) (length int, replacement string) {
+	for _, each := range s.forms {
+		for next := max(length+1, minLength); next <= maxLength && strings.Contains(each.text, piece(next)) &&
+			!strings.Contains(each.secret, "://") && !strings.Contains(each.secret, " "); next++ {
+			length, replacement = next, each.shown
+		}
+	}
+	return length, replacement
+}
+
+// basicAuth matches a user and a password in HTTP's Authorization header (RFC 7617).
+var basicAuth = regexp.MustCompile(`[Bb]asic [A-Za-z0-9+/]+=*`)
+
+// concealBasicAuth decodes a login if it has a secret, and replaces the secret.
+func (s *Set) concealBasicAuth(header string) string {
+	scheme, encoded, _ := strings.Cut(header, " ")
+	// If the login was cut, this fails, but still returns the beginning.
+	plain, _ := base64.RawStdEncoding.DecodeString(strings.TrimRight(encoded, "="))
+	text := string(plain) + ellipsis
+	if replacement := s.Conceal(text); replacement != text {
+		return scheme + " " + strings.TrimSuffix(replacement, ellipsis)
+	}
+	return header
+}

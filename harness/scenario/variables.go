@@ -1,0 +1,227 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/cli"
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"lostreply/harness/input"
+	"lostreply/harness/sandbox/secret"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Variables are what a project's programs may get: from the environment, from .env files, and from Compose files.
+type Variables struct {
+	all      []secret.Variable
+	folders  []string                       // of the programs
+	services map[string]types.ServiceConfig // by FILE:SERVICE
+}
+
+// The sources of variables beside secret.Env. ${env.NAME} also finds a variable of .env that the environment lacks.
+const (
+	dotenvSource  = "dotenv"
+	composeSource = "compose"
+)
+
+// NewVariables returns the variables of the environment.
+func NewVariables() *Variables {
+	return &Variables{all: secret.Environment(), services: map[string]types.ServiceConfig{}}
+}
+
+// Secrets returns the values that lostreply must not write. What the ready-made services say is public.
+func (v *Variables) Secrets() *secret.Set {
+	files, _ := fs.Glob(readyMade, "services/*") // the pattern is valid, and the files are embedded
+	var public []byte
+	for _, file := range files {
+		text, _ := readyMade.ReadFile(file)
+		public = append(public, text...)
+	}
+	return secret.Of(v.all, v.folders...).Except(string(public))
+}
+
+// dotenvLine matches a variable in a .env file. Libraries skip other lines, but Compose's parser would fail at them.
+var dotenvLine = regexp.MustCompile(
+	`(?m)^[ \t]*(?:export +)?([\w.-]+)[ \t]*=[ \t]*(?:'([^']*)'|"((?:\\.|[^"\\])*)"|(.*?))(?:[ \t]+#.*)?[ \t\r]*$`)
+
+// AddFolder adds the .env file in a program's folder, which the program may read itself.
+func (v *Variables) AddFolder(folder string) error {
+	if slices.Contains(v.folders, folder) {
+		return nil
+	}
+	v.folders = append(v.folders, folder)
+	text, err := input.ReadFile(filepath.Join(folder, ".env"))
+	if errors.Is(err, input.ErrIrregular) { // after any other error, a program can't read it either
+		return err
+	}
+	unescape := strings.NewReplacer(`\n`, "\n", `\"`, `"`, `\\`, `\`)
+	for _, match := range slices.Backward(dotenvLine.FindAllStringSubmatch(string(text), -1)) { // the last line wins
+		name, value := match[1], match[2]+unescape.Replace(match[3])+match[4]
+		if _, taken := secret.Lookup(v.all, secret.Env+"."+name); !taken {
+			v.all = append(v.all, secret.Variable{Source: secret.Env, Name: name, Value: value})
+		}
+		v.all = append(v.all, secret.Variable{Source: dotenvSource, Name: name, Value: value})
+	}
+	return nil
+}
+
+// AddCompose adds the variables of all services in a Compose file. The argument is FILE:SERVICE.
+func (v *Variables) AddCompose(spec string) error {
+	file, name, ok := strings.Cut(spec, ":")
+	if !ok {
+		return errors.New("write FILE:SERVICE")
+	}
+	project, err := loadCompose(file)
+	if err != nil {
+		return err
+	}
+	service, err := project.GetService(name)
+	if err != nil {
+		return fmt.Errorf("%w: it has %s", err, strings.Join(project.ServiceNames(), ", "))
+	}
+	if len(service.Entrypoint)+len(service.Command) == 0 {
+		return errors.New("the service has no command, and lostreply does not read its image: give the command instead")
+	}
+	v.services[spec] = service
+	if err := v.AddFolder(filepath.Dir(file)); err != nil {
+		return err
+	}
+	for _, name := range append([]string{name}, project.ServiceNames()...) {
+		source, values := composeSource+"."+name, environmentOf(project.Services[name])
+		for _, key := range slices.Sorted(maps.Keys(values)) {
+			v.all = append(v.all, secret.Variable{Source: source, Name: key, Value: values[key]})
+		}
+	}
+	command := strings.Join(slices.Concat(service.Entrypoint, service.Command), "\n") // it may have tokens, too
+	v.all = append(v.all, secret.Variable{Source: composeSource + "." + name, Name: "command", Value: command + "\n"})
+	return nil
+}
+
+// loadCompose reads a Compose file as `docker compose` does.
+func loadCompose(file string) (*types.Project, error) {
+	folder := filepath.Dir(file)
+	if err := errors.Join(input.Check(file), input.Check(filepath.Join(folder, ".env"))); err != nil {
+		return nil, err
+	}
+	options, err := cli.NewProjectOptions([]string{file}, cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv,
+		cli.WithoutEnvironmentResolution, cli.WithResourceLoader(irregularFiles(folder)))
+	if err != nil {
+		return nil, err
+	}
+	project, err := options.LoadProject(context.Background())
+	if err != nil {
+		return nil, err
+	}
+	for _, service := range project.Services {
+		for _, each := range service.EnvFiles {
+			if err := input.Check(each.Path); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return project.WithServicesEnvironmentResolved(false)
+}
+
+// irregularFiles refuses a FIFO or a device that a Compose file in this folder includes or extends.
+type irregularFiles string
+
+func (f irregularFiles) check(path string) error {
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(string(f), path)
+	}
+	return input.Check(path)
+}
+
+func (f irregularFiles) Accept(path string) bool { return f.check(path) != nil }
+func (f irregularFiles) Dir(string) string       { return string(f) }
+func (f irregularFiles) Load(_ context.Context, path string) (string, error) {
+	return "", f.check(path)
+}
+
+func environmentOf(service types.ServiceConfig) map[string]string {
+	values := map[string]string{}
+	for name, value := range service.Environment {
+		if value != nil {
+			values[name] = *value
+		}
+	}
+	return values
+}
+
+// readVariables reads the files that the programs name. It runs before the system is decoded, which needs the values.
+func (s *System) readVariables(document *yaml.Document, problems *problemList) {
+	s.variables = NewVariables()
+	programs := child(document.Root(), "programs")
+	for i := 1; programs != nil && i < len(programs.Content); i += 2 {
+		program, folder := programs.Content[i], s.Folder
+		if node := child(program, "folder"); node != nil {
+			folder = s.Path(node.Value)
+		}
+		err := s.variables.AddFolder(folder)
+		if node := child(program, "compose"); node != nil && err == nil {
+			err = s.variables.AddCompose(s.Path(node.Value))
+		}
+		if err != nil {
+			problems.addf(document.PositionOf(program), "program %s: %v", programs.Content[i-1].Value, err)
+		}
+	}
+	s.secrets = s.variables.Secrets()
+}
+
+// completePrograms gives each program with the key `compose` the command and the variables of its service.
+func (s *System) completePrograms() {
+	for i := range s.Programs.Entries {
+		program := &s.Programs.Entries[i].Value
+		service := s.variables.services[s.Path(program.Compose.Value)]
+		for _, word := range slices.Concat(service.Entrypoint, service.Command) {
+			program.Command = append(program.Command, yaml.Text{Value: word, At: program.Compose.At})
+		}
+		program.ComposeEnv = environmentOf(service)
+	}
+}
+
+// variablePlaceholder matches ${env.NAME}, ${dotenv.NAME} and ${compose.SERVICE.NAME}.
+var variablePlaceholder = regexp.MustCompile(`\$\{((?:env|dotenv|compose\.[^.}]+)\.([^.}]+)[^}]*)\}`)
+
+// fill copies a document, with values in place of the placeholders for variables. Prose keeps its placeholders, because
+// reports show it.
+func (v *Variables) fill(document *yaml.Document, problems *problemList) *yaml.Document {
+	var fill func(node *yaml.Node) *yaml.Node
+	fill = func(node *yaml.Node) *yaml.Node {
+		copied := *node
+		copied.Value = variablePlaceholder.ReplaceAllStringFunc(node.Value, func(text string) string {
+			match := variablePlaceholder.FindStringSubmatch(text)
+			value, found := secret.Lookup(v.all, match[1])
+			if !found {
+				problems.addf(document.PositionOf(node), "%s has no value: set %s, with a value of the same form as when "+
+					"this file was written", text, match[2])
+			}
+			return value
+		})
+		if _, err := strconv.ParseInt(copied.Value, 10, 64); err == nil && copied.Value != node.Value && node.Style == 0 {
+			copied.Tag = "!!int"
+		}
+		copied.Content = slices.Clone(node.Content)
+		for i, inner := range node.Content {
+			if node != document.Root() || i%2 == 0 || !proseKeys[node.Content[i-1].Value] {
+				copied.Content[i] = fill(inner)
+			}
+		}
+		return &copied
+	}
+	return document.WithRoot(fill(document.Root()))
+}
+
+// Secrets returns what no output of the scenario may contain. What stands in its file or its system's is public.
+func (s *Scenario) Secrets() *secret.Set {
+	return s.System.secrets.Except(strings.Join(s.Source, "\n"))
+}
