@@ -53,13 +53,16 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 	}
 	if entry != nil && entry.Answer != nil {
 		scripted = entry.Answer
+		if base.NoReply != "" { // it has nothing that the script's answer could build on
+			base = &scenario.Answer{}
+		}
 	}
 	if status := int(scripted.Status); scripted.NoReply == "" && status != 0 && !scenario.IsSuccess(status) {
 		refused := refusal(status, http.StatusText(status))
 		base = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
 	}
-	if scripted.NoReply != "" || base.NoReply != "" {
-		return reply{noReply: cmp.Or(scripted.NoReply, base.NoReply)}
+	if noReply := cmp.Or(scripted.NoReply, base.NoReply); noReply != "" {
+		return reply{noReply: noReply}
 	}
 	values := s.placeholdersFor(call, accepted)
 	result := reply{status: http.StatusOK, headers: map[string]string{}}

@@ -192,6 +192,14 @@ func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
 	expectCounts(t, s.Counts(), counts{Requests: 3})
 }
 
+func TestAScriptsAnswerReplacesAUsualAnswerWithoutAReply(t *testing.T) {
+	for _, usual := range []string{"reset", "hang"} {
+		s := newTestService(t, "push", "calls: {send: {post: /send, answer: "+usual+"}}",
+			"send: [{answer: {body: here}}]", nil)
+		expectReply(t, s.send("k"), 200, "here")
+	}
+}
+
 func TestScriptsChooseByKeyAndRef(t *testing.T) {
 	s := newTestService(t, "sms", `calls: {send: {post: /send, ref: ref, key: {header: Idempotency-Key, replays: false}}}`,
 		`send:
