@@ -63,7 +63,7 @@ func (s *Service) read(r *http.Request) call {
 	if isDisconnect(err) || err != nil && r.ProtoMajor > 1 { // HTTP/2 gives other errors for that
 		call.Outcome = history.Incomplete
 	}
-	if call.grpc && err == nil {
+	if call.grpc && err == nil && len(body) <= MaxBodyBytes {
 		call.Body, err = call.unpack(body, r.Header.Get("Grpc-Encoding"))
 	}
 	call.raw = rawRequest(r, []byte(call.Body))

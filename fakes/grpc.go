@@ -55,8 +55,11 @@ func (c *call) unpack(body []byte, compression string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if message, err = io.ReadAll(io.LimitReader(unzipped, MaxBodyBytes)); err != nil {
+		if message, err = io.ReadAll(io.LimitReader(unzipped, MaxBodyBytes+1)); err != nil {
 			return "", err
+		}
+		if len(message) > MaxBodyBytes {
+			return "", fmt.Errorf("the unzipped message is longer than %d bytes", MaxBodyBytes)
 		}
 	}
 	if c.procedure == nil {

@@ -13,8 +13,10 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/encoding/gzip"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
@@ -102,6 +104,25 @@ func TestSettleWaitsForGRPCCallsSentJustBeforeTheEnd(t *testing.T) {
 		s.settle()
 		if got := s.Counts(); got.Requests != i+1 || got.Effects != i+1 {
 			t.Fatalf("after %d calls: %+v", i+1, got)
+		}
+	}
+}
+
+func TestAGRPCMessageThatIsTooLongIsRefused(t *testing.T) {
+	t.Parallel()
+	for _, options := range [][]grpc.CallOption{nil, {grpc.UseCompressor(gzip.Name)}} {
+		s := newTestService(t, "payments", "calls: {charge: {post: /shop.Payments/Charge}}", "", nil)
+		conn, err := grpc.NewClient(strings.TrimPrefix(s.url, "http://"),
+			grpc.WithTransportCredentials(insecure.NewCredentials()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		message := wrapperspb.Bytes(make([]byte, 2*fakes.MaxBodyBytes))
+		err = conn.Invoke(t.Context(), "/shop.Payments/Charge", message, &emptypb.Empty{}, options...)
+		_ = conn.Close()
+		s.settle()
+		if got := s.Journal(); err == nil || len(got) != 1 || !strings.Contains(got[0].Violation, "is longer than") {
+			t.Errorf("compressed: %t: the client got %v, and the journal has %+v", options != nil, err, s.Counts())
 		}
 	}
 }
