@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"strconv"
 )
 
 // mysqlGreeting matches the start of a MySQL or MariaDB handshake.
@@ -180,11 +181,26 @@ func (m *mysql) definitionPackets(columns int) int {
 // numberSize returns the size of a length-encoded integer, from its first byte.
 func numberSize(data []byte) int { return max(1, map[byte]int{0xfc: 3, 0xfd: 4, 0xfe: 9}[data[0]]) }
 
-// Failure returns an error with an SQLSTATE. The server gets a ping instead of the request.
+// mysqlStates has the SQLSTATE of frequent errors, by number: a duplicate key, a deadlock, a shutdown, a read-only
+// transaction, an interrupted query, a syntax error and too many connections.
+var mysqlStates = map[uint16]string{
+	1062: "23000", 1213: "40001", 1053: "08S01", 1792: "25006", 1317: "70100", 1064: "42000", 1040: "08004",
+}
+
+// Failure returns the error with this SQLSTATE or number. The server gets a ping instead of the request.
 func (*mysql) Failure(code string, _ *Request) (errorReply, substitute []byte) {
-	if len(code) != 5 {
-		code = "HY000"
+	number, state := uint16(1105), "HY000" // an unknown error
+	if len(code) == len(state) {
+		state = code
+		for known, its := range mysqlStates {
+			if its == state {
+				number = known
+			}
+		}
+	} else if given, err := strconv.ParseUint(code, 10, 16); err == nil {
+		number, state = uint16(given), cmp.Or(mysqlStates[uint16(given)], state)
 	}
-	text := "\xff\x51\x04#" + code + "this statement fails, as the scenario says"
+	text := string(binary.LittleEndian.AppendUint16([]byte{errHeader}, number)) + "#" + state +
+		"this statement fails, as the scenario says"
 	return append([]byte{byte(len(text)), 0, 0, 1}, text...), []byte{1, 0, 0, 0, 0x0e}
 }

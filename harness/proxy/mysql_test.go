@@ -1,6 +1,7 @@
 package proxy_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -58,5 +59,18 @@ func TestEncryptedMySQLHasNoEvents(t *testing.T) {
 	}
 	if asked, _, err := speaks.Request([]byte("\x16\x03\x01")); err == nil {
 		t.Errorf("what is encrypted is %+v", asked)
+	}
+}
+
+// Drivers and frameworks decide by the error's number whether to try again.
+func TestAMySQLErrorHasTheNumberOfItsCode(t *testing.T) {
+	for code, want := range map[string]string{
+		"40001": "1213#40001", "23000": "1062#23000", "1205": "1205#HY000", "1213": "1213#40001", "22003": "1105#22003",
+		"BUSY": "1105#HY000",
+	} {
+		reply, _ := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower).Failure(code, nil)
+		if got := fmt.Sprint(int(reply[5])+int(reply[6])<<8) + string(reply[7:13]); got != want {
+			t.Errorf("%s gives the error %s, want %s", code, got, want)
+		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 type Fail struct {
 	Fault
 	SQLState string `key:"sqlstate" one:"error" pattern:"^[0-9A-Z]{5}$" doc:"A PostgreSQL or MySQL error, such as 40001."`
-	Code     string `key:"code" one:"error" pattern:"^[A-Za-z0-9_]+$" doc:"The error code of any other server: one word, such as Redis's READONLY."`
+	Code     string `key:"code" one:"error" pattern:"^[A-Za-z0-9_]+$" doc:"The error code of any other server: one word, such as Redis's READONLY or MySQL's \"1205\"."`
 	// Status is checked by Plan.
 	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE."`
 }
