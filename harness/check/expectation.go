@@ -75,9 +75,9 @@ func compare(subject string, table Table, expectation Expectation) []Line {
 	return lines
 }
 
-// vacuousReason says why a pass would prove nothing, or returns an empty string. There are two reasons. The table in
-// Requires is empty. Or a negative control has no Requires and its own table is empty, as it would also be if nothing
-// had run.
+// vacuousReason says why a pass would prove nothing, or returns an empty string. The table in Requires may be empty.
+// Without Requires, the table itself may be missing. Or it is a negative control's and is empty, as it would also be if
+// nothing had run.
 func vacuousReason(table Table, expectation Expectation) string {
 	if required := expectation.Requires; required != nil {
 		if required.Table.empty() {
@@ -86,7 +86,7 @@ func vacuousReason(table Table, expectation Expectation) string {
 		return ""
 	}
 	if expectation.Exposes == "" || !table.empty() {
-		return ""
+		return table.Missing
 	}
 	return "an empty result proves nothing: use `of` to name the rows that must exist"
 }

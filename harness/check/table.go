@@ -16,6 +16,8 @@ type Table struct {
 	Rows [][]any
 	// Counts are the counts of a journal (requests, effects, …).
 	Counts []NamedCount
+	// Missing says why there is nothing to read, if so. A check may then fail, but can't pass.
+	Missing string
 }
 
 // NamedCount is one of a journal's counts.

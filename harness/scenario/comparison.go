@@ -27,7 +27,7 @@ type Comparison struct {
 	Column         *[]yaml.Value         `key:"column" doc:"The values of one column, in order."`
 	Set            *[]yaml.Value         `key:"set" doc:"The values of one column, in any order."`
 	Count          *Count                `key:"count" doc:"The number of rows, or a journal's counts: {effects: 1}. Bounds are {min: 1, max: 2}."`
-	Matches        *string               `key:"matches" doc:"Regular expression (RE2) for each value of a column."`
+	Matches        *string               `key:"matches" min:"1" doc:"Regular expression (RE2) for each value of a column."`
 	UnchangedSince yaml.Text             `key:"unchanged_since" doc:"Must be the same as at the earlier check with as: NAME."`
 	ChangedSince   yaml.Text             `key:"changed_since" doc:"Must have changed since the earlier check with as: NAME."`
 	Ended          *Ended                `key:"ended" doc:"How a worker ended."`

@@ -165,6 +165,7 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 	default:
 		table, err := fx.File(subject.File.Value)
 		if errors.Is(err, fs.ErrNotExist) {
+			table.Missing = "no worker wrote the file " + subject.File.Value // its name may be misspelt
 			return table, nil
 		}
 		return table, err
