@@ -228,7 +228,10 @@ func (s *Set) Conceal(text string) string {
 	if strings.Contains(text, "asic ") { // much quicker than the regular expression
 		text = basicAuth.ReplaceAllStringFunc(text, s.concealBasicAuth)
 	}
-	text = s.replace(text, func(f form) string { return f.shown })
+	return s.replace(s.concealCuts(text), func(f form) string { return f.shown })
+}
+
+func (s *Set) concealCuts(text string) string {
 	if !strings.Contains(text, ellipsis) {
 		return text
 	}
