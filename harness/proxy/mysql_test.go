@@ -68,7 +68,7 @@ func TestAMySQLErrorHasTheNumberOfItsCode(t *testing.T) {
 		"40001": "1213#40001", "23000": "1062#23000", "1205": "1205#HY000", "1213": "1213#40001", "22003": "1105#22003",
 		"BUSY": "1105#HY000",
 	} {
-		reply, _ := proxy.ProtocolOf("shop", []byte(mysqlGreeting), strings.ToLower).Failure(code, nil)
+		reply, _ := proxy.ProtocolOf("shop", []byte(mysqlGreeting), lowerCase).Failure(code, nil)
 		if got := fmt.Sprint(int(reply[5])+int(reply[6])<<8) + string(reply[7:13]); got != want {
 			t.Errorf("%s gives the error %s, want %s", code, got, want)
 		}
