@@ -1,14 +1,22 @@
 package fakes
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/base64"
 	"errors"
 	"io"
 	"log"
+	"mime"
+	"mime/multipart"
+	"mime/quotedprintable"
 	"net"
 	"net/http"
+	"net/mail"
+	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
@@ -131,3 +139,159 @@ func (s *mailSession) handleCommand(command, ref string, fields map[string]any) 
 
 // errNoReply ends a command after its connection was closed. The SMTP server can't send it any more.
 var errNoReply = errors.New("the connection was closed without a reply")
+
+// mailConnection reads all the time, even while the SMTP server handles a command. So it notices a worker that hangs up
+// while it waits for a reply.
+type mailConnection struct {
+	net.Conn
+	ctx context.Context // ends when the worker hangs up
+
+	mutex        sync.Mutex // guards the fields below
+	readable     *sync.Cond // signalled when data or an error arrives
+	unread       bytes.Buffer
+	readErr      error
+	writes       chan struct{} // closed, and replaced, by each write
+	partialReply []byte        // the first lines of an incomplete reply
+}
+
+func newMailConnection(conn net.Conn) *mailConnection {
+	ctx, cancel := context.WithCancel(context.Background())
+	c := &mailConnection{Conn: conn, ctx: ctx, writes: make(chan struct{})}
+	c.readable = sync.NewCond(&c.mutex)
+	go func() {
+		defer cancel()
+		buffer := make([]byte, 4<<10)
+		for {
+			n, err := conn.Read(buffer)
+			c.mutex.Lock()
+			c.unread.Write(buffer[:n])
+			c.readErr = err
+			c.readable.Broadcast()
+			c.mutex.Unlock()
+			if err != nil {
+				return
+			}
+		}
+	}()
+	return c
+}
+
+// Read waits for the next bytes, or for the end of the connection.
+func (c *mailConnection) Read(p []byte) (int, error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	for c.unread.Len() == 0 && c.readErr == nil {
+		c.readable.Wait()
+	}
+	if c.unread.Len() == 0 {
+		return 0, c.readErr
+	}
+	return c.unread.Read(p)
+}
+
+// continuationLine matches a line of a reply that is not its last one: see RFC 5321, section 4.2.1.
+var continuationLine = regexp.MustCompile(`^\d{3}-`)
+
+// Write collects the lines of a reply, and sends them in one piece, as real mail servers do. The library go-smtp writes
+// each line by itself, and some clients would then lose lines.
+func (c *mailConnection) Write(text []byte) (int, error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.partialReply = append(c.partialReply, text...)
+	if continuationLine.Match(text) {
+		return len(text), nil
+	}
+	_, err := c.Conn.Write(c.partialReply)
+	c.partialReply = nil
+	close(c.writes)
+	c.writes = make(chan struct{})
+	return len(text), err
+}
+
+// nextWrite returns a channel that is closed by the next write.
+func (c *mailConnection) nextWrite() <-chan struct{} {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.writes
+}
+
+// singleListener is a net.Listener with one connection. It ends with that connection.
+type singleListener struct {
+	*mailConnection
+	once sync.Once
+}
+
+// Accept returns the connection. The second call waits until the worker hangs up, and returns io.EOF.
+func (l *singleListener) Accept() (conn net.Conn, err error) {
+	l.once.Do(func() { conn = l.mailConnection })
+	if conn == nil {
+		<-l.ctx.Done()
+		err = io.EOF
+	}
+	return conn, err
+}
+
+// Addr returns an empty address, as there is no socket.
+func (l *singleListener) Addr() net.Addr { return &net.TCPAddr{} }
+
+// statusWriter is an http.ResponseWriter for a mail server. It passes the status on, and drops headers and body.
+type statusWriter struct {
+	conn     *mailConnection
+	status   int
+	statuses chan int // gets the status once
+}
+
+// Header returns headers that nobody reads.
+func (w *statusWriter) Header() http.Header { return http.Header{} }
+
+// WriteHeader keeps the status until Flush.
+func (w *statusWriter) WriteHeader(status int) { w.status = status }
+
+// Write drops the body.
+func (w *statusWriter) Write(body []byte) (int, error) { return len(body), nil }
+
+// Flush passes the status on, and returns when the mail server has replied, or the worker has hung up.
+func (w *statusWriter) Flush() {
+	written := w.conn.nextWrite()
+	w.statuses <- w.status
+	select {
+	case <-written:
+	case <-w.conn.ctx.Done():
+	}
+}
+
+// readMail returns the subject and the text of a mail, as fields of the call.
+func readMail(raw []byte) map[string]any {
+	fields := map[string]any{"subject": "", "text": string(raw)}
+	message, err := mail.ReadMessage(bytes.NewReader(raw))
+	if err != nil {
+		return fields // the mail has no valid header, which RFC 5321 allows
+	}
+	subject := message.Header.Get("Subject")
+	if decoded, err := new(mime.WordDecoder).DecodeHeader(subject); err == nil {
+		subject = decoded
+	}
+	fields["subject"] = subject
+	fields["text"] = textOf(message.Header.Get, message.Body)
+	return fields
+}
+
+// textOf returns the first text of a mail, or of one of its parts (RFC 2045 and 2046).
+func textOf(header func(string) string, body io.Reader) string {
+	mediaType, parameters, _ := mime.ParseMediaType(header("Content-Type"))
+	if strings.HasPrefix(mediaType, "multipart/") {
+		part, err := multipart.NewReader(body, parameters["boundary"]).NextRawPart()
+		if err != nil {
+			return ""
+		}
+		return textOf(part.Header.Get, part)
+	}
+	switch strings.ToLower(header("Content-Transfer-Encoding")) {
+	case "quoted-printable":
+		body = quotedprintable.NewReader(body)
+	case "base64":
+		body = base64.NewDecoder(base64.StdEncoding, body)
+	}
+	text, _ := io.ReadAll(body) // on an error, keep the part that was read
+	return strings.TrimSpace(strings.ReplaceAll(string(text), "\r\n", "\n"))
+}

@@ -1,8 +1,29 @@
+// Package fakes stands in for the services that workers call over HTTP, gRPC or SMTP. It runs in lostreply's own
+// process. A fake is a Service. system.yaml says how it replies, and a scenario's Script can change that for single
+// calls. Read this file first, and then service_call.go, which takes a call along this path:
+//
+//	read -> gate (request) -> journal -> acceptance -> gate (reply) -> reply
+//
+// A service keeps no record of its own. Its journal is a view of the run's history: the operations that have a
+// history.Call. If a fault stops a call at its request, the call is not in the journal, even if the step `fail` replies
+// to it. An outcome is recorded before the worker can see it.
+//
+// All workers share a service's journal, counts and idempotency keys. Each incarnation of a worker has its own Server,
+// so that the journal can say who made a call.
+//
+// If the worker hangs up, its held request still counts: it is accepted when the breakpoint ends, and the reply goes
+// nowhere. The request is dropped only if a fault stops it, or if the worker is killed.
+//
+// Peer calls over HTTP use the same Server, and also pass the gate twice: see peer_call.go. The other program sends the
+// reply, and no journal has these calls.
 package fakes
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
 	"sync"
@@ -73,5 +94,140 @@ func (s *Service) Close() {
 	s.mutex.Unlock()
 	for _, server := range servers {
 		server.Close()
+	}
+}
+
+// Script says what happens to a service's calls in one scenario. Its keys are the names of the calls in system.yaml. A
+// call that matches no entry is accepted, and gets its usual answer.
+type Script map[string][]scenario.ScriptEntry
+
+// selection stands for the calls that an entry of a script counts: all calls with a name, or only those with a key, a
+// ref or both.
+type selection struct {
+	name string
+	key  string // empty for any
+	ref  string // empty for any
+}
+
+// countForScript counts a call in each selection that it belongs to. The caller holds the mutex.
+func (s *Service) countForScript(call call) {
+	for _, key := range slices.Compact([]string{"", call.Key}) {
+		for _, ref := range slices.Compact([]string{"", call.Ref}) {
+			s.countsForScript[selection{call.Name, key, ref}]++
+		}
+	}
+}
+
+// findEntry returns the first entry of the script that fits a call, or nil. The caller holds the mutex.
+func (s *Service) findEntry(call call) *scenario.ScriptEntry {
+	script := s.script[call.Name]
+	for i := range script {
+		entry := &script[i]
+		matches := (entry.Key == "" || entry.Key == call.Key) && (entry.Ref == "" || entry.Ref == call.Ref)
+		if matches && (entry.Request == 0 || entry.Request == s.countsForScript[selection{call.Name, entry.Key, entry.Ref}]) {
+			return entry
+		}
+	}
+	return nil
+}
+
+// Unused returns the entries of the script that have matched no call so far.
+func (s *Service) Unused() []scenario.ScriptEntry {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	var unused []scenario.ScriptEntry
+	for _, call := range slices.Sorted(maps.Keys(s.script)) {
+		for i := range s.script[call] {
+			if entry := &s.script[call][i]; !s.used[entry] {
+				unused = append(unused, *entry)
+			}
+		}
+	}
+	return unused
+}
+
+// acceptance is what the service remembers of a call that it accepted. Its zero value stands for a call that it did not
+// accept.
+type acceptance struct {
+	id          string
+	key         string         // its key in Service.acceptances; empty for none
+	request     string         // the whole call, to compare it with later calls that have the same key
+	replyFields map[string]any // the fields of the first reply, which a replay gets again
+	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
+}
+
+// accept carries out a call, and records its effect under the ID of its operation. If the call has a known idempotency
+// key, it is a replay: it gets the first acceptance again, and nothing new is done. If that key came with a different
+// request before, accept returns the status of a refusal instead.
+//
+// The key's setting `reused` is that status. If it is 2xx, the different request is not refused, but counts as a
+// replay. That is how Web Push works: a message with a known Topic replaces the first one, so the user still sees one
+// message.
+func (s *Service) accept(operation int, call call) (accepted acceptance, refusalStatus int) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	request, key := call.method+" "+call.path+" "+string(mustMarshal(call.Fields)), ""
+	if call.Key != "" && call.definition.Key.ReplaysAnswer() {
+		key = call.Key
+		reused := cmp.Or(call.definition.Key.Reused, http.StatusUnprocessableEntity)
+		replaces := scenario.IsSuccess(reused)
+		if replaces {
+			key += " " + call.path // only a message to the same receiver is replaced
+		}
+		accepted, accepted.replayed = s.acceptances[key]
+		if accepted.replayed && accepted.request != request && !replaces {
+			return acceptance{}, reused
+		}
+	}
+	if !accepted.replayed {
+		accepted = acceptance{id: idOf(call), key: key, request: request}
+		if accepted.id == "" {
+			accepted.id = s.newID(call)
+		}
+		if key != "" {
+			s.acceptances[key] = accepted
+		}
+		if call.Ref != "" {
+			s.idsByRef[call.Ref] = append(s.idsByRef[call.Ref], accepted.id)
+		}
+		s.effects++
+		s.gate.AddEffects(history.Effect{
+			Place: s.name, Kind: history.CallEffect, Object: call.Name, ID: call.Key, After: call.content(),
+			Transaction: s.effects, Operation: operation,
+		})
+	}
+	return accepted, 0
+}
+
+// content is all that a call says, as a plain JSON value.
+func (c *call) content() map[string]any {
+	content := map[string]any{"method": c.method, "path": c.path, "fields": c.Fields}
+	if !c.structured && c.Body != "" {
+		content["body"] = c.Body
+	}
+	return content
+}
+
+// newID returns the next id, such as push-msg-0001. The caller holds the mutex.
+func (s *Service) newID(call call) string {
+	prefix, format := call.definition.ID, "%s%d"
+	if prefix == "" {
+		prefix, format = s.name+"-msg-", "%s%04d"
+	}
+	s.lastIDs[prefix]++
+	return fmt.Sprintf(format, prefix, s.lastIDs[prefix])
+}
+
+// saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.
+func (s *Service) saveReply(accepted acceptance, fields map[string]any) {
+	if accepted.id == "" || accepted.replayed {
+		return
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.objects[accepted.id] = fields
+	if accepted.key != "" {
+		accepted.replyFields = fields
+		s.acceptances[accepted.key] = accepted
 	}
 }

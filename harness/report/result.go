@@ -1,15 +1,19 @@
 // Package report writes results: in the formats of --format, as evidence that is compared byte for byte, and as
 // SUMMARY.md. It runs nothing, so it can also print a saved result.
 //
-// Start with Result, below. format.go lists the formats, and each has a file of its own. They share outcome.go, which
-// words a failure in one line, and explain.go, which adds the details.
+// Start with Result, below. format.go lists the formats, and most have a file of their own. They share explain.go, which
+// words a failure, in one line and in detail.
 package report
 
 import (
+	"fmt"
+	"slices"
 	"time"
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/report/picture"
+	"lostreply/harness/report/story"
 )
 
 // Kind says what an entry of a result is.
@@ -92,4 +96,92 @@ func (r *Result) Lines() []check.Line {
 		}
 	}
 	return lines
+}
+
+// Conceal removes secrets: it calls hide on each text that a worker, a service or a database may have written. This one
+// place is enough, because every format is made from results. The names of workers, events and checks are not changed:
+// they come from the project's own files, and evidence compares them.
+func (r *Result) Conceal(hide func(string) string) {
+	hideAll := func(texts []string) (hidden []string) { // a new slice: other results may share the old one
+		for _, text := range texts {
+			hidden = append(hidden, hide(text))
+		}
+		return hidden
+	}
+	for i := range r.Entries {
+		entry := &r.Entries[i]
+		if entry.Kind != Held { // the text of a held event has only names
+			entry.Text = hide(entry.Text)
+		}
+		entry.Line.Expected, entry.Line.Actual = hide(entry.Line.Expected), hide(entry.Line.Actual)
+		entry.Line.Why, entry.Line.Difference = hide(entry.Line.Why), hideAll(entry.Line.Difference)
+		entry.Line.Columns = hideAll(entry.Line.Columns)
+		entry.Step, entry.Facts, entry.Context = hideAll(entry.Step), hideAll(entry.Facts), hideAll(entry.Context)
+	}
+	r.History = r.History.Final(hide)
+}
+
+// Story is what happened in the run, line by line.
+func (r Result) Story() []story.Line { return story.Tell(r.History) }
+
+// storyLines returns the story as text, indented.
+func storyLines(r Result) []string {
+	lines := story.Text(r.Story())
+	for i := range lines {
+		lines[i] = "  " + lines[i]
+	}
+	return lines
+}
+
+// ShortReport describes a result that did not pass: its story, each outcome that did not pass, and the number of checks
+// that passed.
+func ShortReport(r Result) []string {
+	lines := storyLines(r)
+	var previous []string
+	for _, o := range notPassed(r) {
+		lines = append(lines, fmt.Sprintf("%s %s   %s", o.word(), o.describe(), o.entry.At))
+		if why := o.reasons(); !slices.Equal(why, previous) {
+			previous = why
+			for _, line := range why {
+				lines = append(lines, "     "+line)
+			}
+		}
+	}
+	if passed := Count(r).Passed; passed > 0 {
+		lines = append(lines, fmt.Sprintf("ok   %d of the checks", passed))
+	}
+	return lines
+}
+
+// FirstFailure is the first outcome that did not pass, in a few words; empty if all passed.
+func FirstFailure(r Result) string {
+	for _, o := range notPassed(r) {
+		return o.describe()
+	}
+	return ""
+}
+
+// FailsAt is the text for check.Line.Exposes if a check must fail against a variant, such as an old version of a
+// library. Picture recognises such a check by this text, and draws it as failed.
+func FailsAt(variant, check string) string { return variant + " fails at " + check }
+
+// Picture is the story and the failed checks, ready to be drawn.
+func (r Result) Picture() picture.Picture {
+	diagram := picture.Picture{Title: r.Title, Lines: r.Story(), Passed: Count(r).Passed}
+	for _, worker := range r.History.Workers {
+		diagram.Starts = append(diagram.Starts, worker.WorkerID)
+	}
+	for _, o := range outcomes(r) {
+		line := o.entry.Line
+		switch {
+		case o.verdict != check.Pass:
+			diagram.Failed = append(diagram.Failed, o.describe())
+		case line.Exposes == FailsAt(r.Variant, line.Title):
+			o.entry.Line.Exposes = ""
+			diagram.Failed = append(diagram.Failed, o.describe())
+		case line.Exposes != "":
+			diagram.Exposed = append(diagram.Exposed, line.Exposes)
+		}
+	}
+	return diagram
 }

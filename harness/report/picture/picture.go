@@ -6,10 +6,13 @@
 //	    |          |   x- - - - - - - - - - -|     another row: the reply is lost
 //	  a lane     a lane                   a lane
 //
-// lanes.go chooses the columns, rows.go the rows, and layout.go their positions in pixels.
+// This file chooses the lanes and the rows. svg.go gives them their positions in pixels, and draws them.
 package picture
 
 import (
+	"slices"
+	"strings"
+
 	"lostreply/harness/history"
 	"lostreply/harness/report/story"
 )
@@ -31,4 +34,130 @@ type Picture struct {
 	Exposed []string
 	// Passed is how many checks passed.
 	Passed int
+}
+
+// lane is the column of a server, a service or a worker. A restarted worker gets a new lane.
+type lane struct {
+	worker    history.WorkerID // empty for a server or a service
+	otherSide string           // the server or service; empty for a worker
+}
+
+func workerLane(line story.Line) lane { return lane{worker: line.WorkerID} }
+
+func (l lane) name() string {
+	if l.otherSide != "" {
+		return l.otherSide
+	}
+	return l.worker.Worker
+}
+
+// lanes returns the lanes that the lines need, from left to right: databases, the workers, and then services and other
+// stores.
+func lanes(p Picture) []lane {
+	var databases, workers, services []lane
+	addOnce := func(to *[]lane, one lane) {
+		if !slices.Contains(*to, one) {
+			*to = append(*to, one)
+		}
+	}
+	for _, line := range p.Lines {
+		if line.Worker != "" {
+			addOnce(&workers, workerLane(line))
+		}
+		switch {
+		case line.To == "":
+		case line.Database:
+			addOnce(&databases, lane{otherSide: line.To})
+		default:
+			addOnce(&services, lane{otherSide: line.To})
+		}
+	}
+	started := func(l lane) int { return slices.Index(p.Starts, l.worker) }
+	slices.SortStableFunc(workers, func(a, b lane) int { return started(a) - started(b) })
+	return slices.Concat(databases, workers, services)
+}
+
+const (
+	// contextLines is how many lines stay unfolded on each side of an important line.
+	contextLines = 3
+	// minFolded is the fewest consecutive lines that are folded.
+	minFolded = 20
+)
+
+// row is one line of a story, or a fold: many lines in which nothing went wrong, drawn as one.
+type row struct {
+	story.Line               // empty in a fold
+	folded      []story.Line // empty unless it is a fold
+	highlighted bool         // Picture.ComparedWith lacks the line
+}
+
+func (r row) isFold() bool { return len(r.folded) > 0 }
+
+// involves reports whether the worker of a lane did something in the row.
+func (r row) involves(l lane) bool {
+	if r.isFold() {
+		return slices.ContainsFunc(r.folded, func(line story.Line) bool { return workerLane(line) == l })
+	}
+	return workerLane(r.Line) == l
+}
+
+// rows returns the rows of a picture, from top to bottom.
+func rows(p Picture) []row {
+	lines, highlighted := p.Lines, make([]bool, len(p.Lines))
+	if p.ComparedWith != nil {
+		highlighted = missingFrom(p.ComparedWith, lines)
+	}
+	keep := make([]bool, len(lines))
+	for i, line := range lines {
+		if important := line.Fault || line.TimePasses || highlighted[i] || i == 0 || i == len(lines)-1; important {
+			for j := max(0, i-contextLines); j < min(len(lines), i+contextLines+1); j++ {
+				keep[j] = true
+			}
+		}
+	}
+	var all []row
+	for i := 0; i < len(lines); i++ {
+		end := i
+		for end < len(lines) && !keep[end] {
+			end++
+		}
+		if end-i >= minFolded {
+			all = append(all, row{folded: lines[i:end]})
+			i = end - 1
+			continue
+		}
+		all = append(all, row{Line: lines[i], highlighted: highlighted[i]})
+	}
+	return all
+}
+
+// Matches reports whether two runs had the same lines and the same failed checks. The order of the lines doesn't
+// matter: it varies if several workers run at once.
+func (p Picture) Matches(other Picture) bool {
+	return len(p.Lines) == len(other.Lines) && !slices.Contains(missingFrom(other.Lines, p.Lines), true) &&
+		slices.Equal(p.Failed, other.Failed)
+}
+
+// missingFrom reports, for each element of `lines`, whether `other` lacks it. Repeats count: if `lines` has two equal
+// charges and `other` has one, the second charge is missing.
+func missingFrom(other, lines []story.Line) []bool {
+	unmatched := map[string]int{}
+	for _, line := range other {
+		unmatched[signature(line)]++
+	}
+	missing := make([]bool, len(lines))
+	for i, line := range lines {
+		unmatched[signature(line)]--
+		missing[i] = unmatched[signature(line)] < 0
+	}
+	return missing
+}
+
+// signature is the text by which lines of two runs are compared.
+func signature(l story.Line) string {
+	// A story shortens a long idempotency key to "…2fde". Such a key is usually random, so it must not count as a change.
+	if strings.HasPrefix(l.Key, "…") {
+		l.Key = "…"
+	}
+	return l.Who() + " " + l.To + " " + l.Request() + " " + l.Outcome()
 }
