@@ -99,7 +99,7 @@ func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks
 	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
 		return
 	}
-	err := fx.InSnapshot(ctx, func() error {
+	err := fx.Stores.InSnapshot(ctx, func() error {
 		if !runSteps(ctx, fx, s.Expect, r) {
 			return errStopped
 		}

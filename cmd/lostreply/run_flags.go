@@ -35,7 +35,7 @@ func (f *runFlags) runScenarios(
 ) (reported int, err error) {
 	parallel := parallelOrDefault(f.Parallel)
 	shared, err := run.Open(run.Options{
-		Variant: f.Variant, Parallel: parallel, KeepDatabases: f.Keep, SaveResults: f.saveResults,
+		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults, Effects: f.saveResults,
 		Log: logToStderr,
 	})
 	if err != nil {

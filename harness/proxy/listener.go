@@ -33,20 +33,22 @@ type Listener struct {
 	stop    context.CancelCauseFunc
 	traffic atomic.Uint64 // bytes read from all sides
 
-	mutex       sync.Mutex // guards the fields below
-	closing     bool
-	serving     sync.WaitGroup
-	open        map[*connection]bool
-	nextSession uint32
-	errs        []error
+	mutex   sync.Mutex // guards the fields below
+	closing bool
+	serving sync.WaitGroup
+	open    map[*connection]bool
+	errs    []error
 }
 
 // firstSession is the first history.Event.Session of this package. PostgreSQL's are smaller, as they are process ids.
 const firstSession = 1 << 31
 
+// sessions counts the connections of all listeners: a worker has several, and their sessions must differ.
+var sessions atomic.Uint32
+
 // New makes a listener. It serves the connections that Serve is given, until Close.
 func New(ctx context.Context, config Config) *Listener {
-	l := &Listener{config: config, named: map[string]string{}, open: map[*connection]bool{}, nextSession: firstSession}
+	l := &Listener{config: config, named: map[string]string{}, open: map[*connection]bool{}}
 	for _, name := range config.Named {
 		l.named[strings.ToLower(name)] = name
 	}
@@ -63,8 +65,7 @@ func (l *Listener) Serve(client, server net.Conn, protocol Protocol) {
 		return
 	}
 	c := newConnection(l, client, server, protocol)
-	c.session = l.nextSession
-	l.nextSession++
+	c.session = firstSession + sessions.Add(1)
 	l.open[c] = true
 	l.serving.Go(func() {
 		c.serve()

@@ -44,7 +44,7 @@ func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Bre
 	var reasons, hints []string
 	for i, address := range wanted {
 		reasons = slices.Concat(reasons,
-			workers[i].uncertainEvents(func(event string) bool { return event == address.Event }),
+			workers[i].doubts(func(event string) bool { return event == address.Event }),
 			whyNotReached(ctx, address, armed, workers[i]))
 		hints = slices.Concat(hints, workers[i].bypassedProxy(), workers[i].describeUnparsedConnections(),
 			describeActualEvents(fx.History(), fx.system, address), workers[i].LastLines())
@@ -58,10 +58,7 @@ func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Bre
 // describeUnparsedConnections has a line for each reason why the proxy passed traffic on without events, such as
 // encryption.
 func (w *Worker) describeUnparsedConnections() (lines []string) {
-	if w.proxy == nil {
-		return nil
-	}
-	for _, why := range w.proxy.Errors() {
+	for _, why := range w.problems().Unparsed {
 		lines = append(lines, fmt.Sprintf("a connection of worker %s has no events: %v", w.Name, why))
 	}
 	return slices.Compact(lines)
@@ -183,7 +180,7 @@ func (fx *Fixture) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, i
 	}
 	err := fx.awaitApplied(ctx, fx.breakpoints[breakpoint], injected.Name)
 	// A failed release is fine if the scenario crashes a server: the crash may have ended the held query.
-	if err != nil && !(injected.Name == fault.Release().Name && fx.scenario.NeedsOwnServer()) {
+	if err != nil && !(injected.Name == fault.Release().Name && fx.scenario.CrashesAnyStore()) {
 		return err
 	}
 	for _, worker := range fx.Workers() {

@@ -24,8 +24,8 @@ const authorityFileKey = "lostreply.authority"
 // newPlaceholders returns placeholders that have only the worker's name.
 func newPlaceholders(worker string) placeholders { return placeholders{scenario.WorkerName: worker} }
 
-// addDatabase adds ${NAME.url}, ${NAME.host} and so on for a database.
-func (v placeholders) addDatabase(name string, address *url.URL) {
+// addStore adds ${NAME.url}, ${NAME.host} and so on for a store.
+func (v placeholders) addStore(name string, address *url.URL) {
 	password, _ := address.User.Password()
 	maps.Copy(v, placeholders{
 		name + ".url": address.String(), name + ".host": address.Hostname(), name + ".port": address.Port(),
@@ -83,18 +83,18 @@ func freePort() (port string, err error) {
 // commandSpec returns what to execute: the program's command with its arguments, its folder and its environment
 // variables. The caller adds the other fields.
 //
-// DATABASE_URL and the PG variables point to the given database. They are not set if its name is empty. If private is
-// true, the program runs in a private network and can't reach real services. So it may safely inherit lostreply's
-// environment variables.
+// The argument stores has the variables by which the program finds its stores. If private is true, the program runs in a
+// private network and can't reach real services. So it may safely inherit lostreply's environment variables.
 func commandSpec(
 	system *scenario.System, program *scenario.Program, arguments []string, values placeholders,
-	database string, private bool,
+	stores map[string]string, private bool,
 ) (process.Spec, error) {
 	command, err := commandLine(program, arguments, values)
 	if err != nil {
 		return process.Spec{}, err
 	}
-	environment := standardEnvironment(values, database, private)
+	environment := standardEnvironment(values, private)
+	maps.Copy(environment, stores)
 	maps.Copy(environment, program.ComposeEnv)
 	for _, variable := range program.Env.Entries {
 		value, err := scenario.Expand(variable.Value.Value, values)
@@ -147,32 +147,15 @@ func commandLine(program *scenario.Program, arguments []string, values placehold
 }
 
 // standardEnvironment returns the environment variables that every program gets.
-func standardEnvironment(values placeholders, database string, private bool) map[string]string {
-	environment := map[string]string{
-		"LOSTREPLY_WORKER_NAME": values[scenario.WorkerName],
-		"PGSSLMODE":             "disable", // a program that asks for TLS in its own settings still gets it
-	}
+func standardEnvironment(values placeholders, private bool) map[string]string {
+	environment := map[string]string{"LOSTREPLY_WORKER_NAME": values[scenario.WorkerName]}
 	if file := values[authorityFileKey]; private {
 		maps.Copy(environment, trust.Files{PEM: file}.Variables())
 	} else if file != "" { // no SSL_CERT_FILE: the program may also call real services
-		environment["PGSSLROOTCERT"], environment["NODE_EXTRA_CA_CERTS"] = file, file
+		environment["NODE_EXTRA_CA_CERTS"] = file
 	}
 	if folder := values[scenario.InstallName]; folder != "" {
 		environment["NODE_PATH"] = filepath.Join(folder, "node_modules")
-	}
-	if url := values[scenario.RedisName+".url"]; url != "" {
-		environment["REDIS_URL"] = url
-	}
-	if database == "" {
-		return environment
-	}
-	for variable, field := range map[string]string{
-		"DATABASE_URL": "url", "PGHOST": "host", "PGPORT": "port", "PGUSER": "user",
-		"PGDATABASE": "name", "PGPASSWORD": "password",
-	} {
-		if value := values[database+"."+field]; value != "" {
-			environment[variable] = value
-		}
 	}
 	return environment
 }

@@ -62,7 +62,7 @@ func (w *Worker) connection(e history.Event, name string) (conn fault.Connection
 			return conn, unused
 		}
 	}
-	for _, listener := range w.dbListeners {
+	for _, listener := range w.listeners {
 		if conn, unused = listener.Connection(e.Session); conn != nil {
 			return conn, unused
 		}

@@ -21,12 +21,9 @@ func (fx *Fixture) BadCalls() []check.Line {
 		failures = append(failures, violationsOf(name, fx.History().Calls(name))...)
 	}
 	for _, w := range fx.Workers() {
-		for _, name := range slices.Sorted(maps.Keys(w.dbListeners)) {
-			for _, requested := range w.dbListeners[name].WrongDatabases() {
-				failures = append(failures, check.Line{Verdict: check.Fail, Title: fmt.Sprintf(
-					"%s.%d asked for the database %s, which isn't the one it was given",
-					w.Name, w.Incarnation, check.Text(requested))})
-			}
+		for _, violation := range w.problems().Violations {
+			failures = append(failures,
+				check.Line{Verdict: check.Fail, Title: fmt.Sprintf("%s.%d %s", w.Name, w.Incarnation, violation)})
 		}
 		for _, refused := range w.refusedConnections() {
 			failures = append(failures, check.Line{

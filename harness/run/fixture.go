@@ -1,5 +1,5 @@
-// Package run provides what a running scenario uses. Each run has its own Fixture: databases, fakes, workers and
-// their events. Shared has what all runs share: PostgreSQL servers, built programs and loaded schemas.
+// Package run provides what a running scenario uses. Each run has its own Fixture: stores, fakes, workers and
+// their events. Shared has what all runs share: the drivers of the stores, and built programs.
 //
 // Read these files first, in this order:
 //
@@ -15,11 +15,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
-
-	"github.com/jackc/pgx/v5"
 
 	"lostreply/fakes"
 	"lostreply/harness/check"
@@ -27,7 +24,6 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
 )
 
 // Fixture holds the resources of one run of a scenario. Steps use it one at a time, but workers can exit at any time.
@@ -45,27 +41,21 @@ type Fixture struct {
 	scheduler   *fault.Scheduler
 	breakpoints map[*scenario.Breakpoint]*fault.Breakpoint
 
-	databases  map[string]*Database
-	redis      *redisServer // nil if the system has none
-	services   map[string]*fakes.Service
-	peers      peers
-	statements *statementTracker
-
-	lockQueryMutex sync.Mutex // see lockHolders
+	// Stores are the run's databases and other servers that keep state.
+	Stores   Stores
+	services map[string]*fakes.Service
+	peers    peers
+	refusals refusals
 
 	mutex    sync.Mutex         // guards this group of fields
 	workers  []*Worker          // every incarnation of every worker
 	current  map[string]*Worker // the last incarnation of each worker, by name
 	sidecars []*Worker
-	refusals []activeRefusal
-	sessions map[sessionKey]*pgx.Conn
 
 	unchangedFiles []string // those that checks have read as they are on the machine
 	repeatedFaults []repeatedFault
 	remembered     map[string]check.Table  // see Remember
 	sentRequests   map[string]*SentRequest // see RememberRequest
-	snapshots      map[string]pgx.Tx       // by database; nil outside of InSnapshot
-	snapshotFacts  map[string]check.Table  // the facts that were read in the snapshots
 
 	context context.Context // ends in TearDown
 	cancel  context.CancelFunc
@@ -79,10 +69,8 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	fx := &Fixture{
 		scenario: s, system: s.System, shared: shared, name: shared.nameRun(s),
 		breakpoints: map[*scenario.Breakpoint]*fault.Breakpoint{},
-		databases:   map[string]*Database{}, services: map[string]*fakes.Service{},
-		current: map[string]*Worker{}, sessions: map[sessionKey]*pgx.Conn{},
+		services:    map[string]*fakes.Service{}, current: map[string]*Worker{},
 		remembered: map[string]check.Table{}, sentRequests: map[string]*SentRequest{},
-		statements: newStatementTracker(),
 	}
 	for _, program := range s.System.Programs.Entries {
 		fx.peers.addresses = append(fx.peers.addresses, program.Value.Host...)
@@ -107,12 +95,12 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 		fx.services[service.Name] = fakes.New(service.Name, service.Value, script, fx.gate)
 	}
 	shared.buildFor(ctx, s)
-	err := fx.openDatabases(ctx)
+	err := shared.prepareStores(ctx, s)
 	if err == nil { // now the setup programs have run
 		err = fx.openFiles(ctx)
 	}
 	if err == nil {
-		fx.redis, err = shared.openRedis(ctx, s, fx.name)
+		err = fx.Stores.start(ctx, shared, s, fx.name, shared.options.Effects, s.System.Stores())
 	}
 	if err != nil {
 		return nil, errors.Join(err, fx.TearDown(ctx))
@@ -169,13 +157,7 @@ func (fx *Fixture) TearDown(ctx context.Context) error {
 	for _, service := range fx.services {
 		service.Close()
 	}
-	failures = append(failures, fx.releaseSessions(ctx))
-	for _, name := range slices.Sorted(maps.Keys(fx.databases)) {
-		failures = append(failures, fx.databases[name].close(ctx))
-	}
-	if fx.redis != nil {
-		failures = append(failures, fx.redis.Close(ctx))
-	}
+	failures = append(failures, fx.Stores.close(ctx))
 	fx.cancel()
 	failures = append(failures, fx.closeFiles())
 	return errors.Join(failures...)
@@ -191,9 +173,4 @@ func (fx *Fixture) endWorkers(ctx context.Context) error {
 	}
 	ended.Wait()
 	return errors.Join(failures...)
-}
-
-// Database returns a database of the system: the only one if the name is empty. The loader has checked the name.
-func (fx *Fixture) Database(name yaml.Text) *Database {
-	return fx.databases[fx.system.DatabaseOf(name)]
 }

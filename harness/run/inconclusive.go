@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"syscall"
 
 	"lostreply/harness/check"
 	"lostreply/harness/sandbox/process"
@@ -52,7 +50,7 @@ func (fx *Fixture) WhyInconclusive() []Inconclusive {
 			because(w.bypassedProxy()), w.unexpectedExit(), because(w.proxyProblems()), w.unexplainedExit())
 	}
 	return slices.Concat(reasons,
-		fx.peers.unreachable(), fx.unfinishedRepeats(), fx.statements.unmovedClocks(), fx.ineffectiveRefusals())
+		fx.peers.unreachable(), fx.unfinishedRepeats(), fx.Stores.unnoticedAdvances(), fx.refusals.ineffective())
 }
 
 func because(texts []string) (reasons []Inconclusive) {
@@ -65,7 +63,8 @@ func because(texts []string) (reasons []Inconclusive) {
 // bypassedProxy returns a reason if the worker must have used a database, but never connected through lostreply.
 func (w *Worker) bypassedProxy() []string {
 	healthy := !w.HasEnded() || w.Ending().String() == "exit 0"
-	if w.isPrivate() || !healthy || w.hasConnected() || len(w.dbListeners) == 0 || !w.fixture.usesDatabases(w.Program) {
+	if w.isPrivate() || !healthy || w.hasConnected() || w.system.Databases.Len() == 0 ||
+		!w.fixture.usesDatabases(w.Program) {
 		return nil
 	}
 	return []string{fmt.Sprintf("worker %s never connected through the database proxy: it bypasses "+
@@ -91,14 +90,7 @@ func (w *Worker) unexpectedExit() []Inconclusive {
 func (w *Worker) proxyProblems() []string {
 	var reasons []string
 	add := func(problem any) { reasons = append(reasons, fmt.Sprintf("worker %s: %v", w.Name, problem)) }
-	for _, database := range slices.Sorted(maps.Keys(w.dbListeners)) {
-		for _, err := range w.dbListeners[database].Errors() {
-			if !w.fixture.scenario.NeedsOwnServer() || !isServerDown(err) {
-				add(err)
-			}
-		}
-	}
-	for _, reason := range w.uncertainEvents(w.fixture.scenario.Uses) {
+	for _, reason := range w.doubts(func(event string) bool { return event == "" || w.fixture.scenario.Uses(event) }) {
 		add(reason)
 	}
 	if w.HasEnded() && w.closeErr != nil {
@@ -107,24 +99,14 @@ func (w *Worker) proxyProblems() []string {
 	return reasons
 }
 
-// uncertainEvents covers the events of which the proxy can't tell whether they happened. It returns the reason for each
-// one whose name passes the filter wanted.
-func (w *Worker) uncertainEvents(wanted func(event string) bool) []string {
-	var reasons []string
-	for _, database := range slices.Sorted(maps.Keys(w.dbListeners)) {
-		for _, event := range w.dbListeners[database].InconclusiveEvents() {
-			if wanted(event.Event) {
-				reasons = append(reasons, event.String())
-			}
+// doubts returns the reasons why the worker's events may be incomplete, for each event whose name passes the filter.
+func (w *Worker) doubts(wanted func(event string) bool) (reasons []string) {
+	for _, doubt := range w.problems().Doubts {
+		if wanted(doubt.Event) {
+			reasons = append(reasons, doubt.Reason)
 		}
 	}
 	return reasons
-}
-
-// isServerDown reports whether an error means that the server is down. That is expected if the scenario crashes it.
-func isServerDown(err error) bool {
-	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ENOENT) ||
-		errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }
 
 func (fx *Fixture) usesDatabases(program string) bool {

@@ -1,78 +1,13 @@
 package run
 
 import (
-	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
-
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
-	"lostreply/harness/scenario/yaml"
 )
-
-// blockingSQL takes a list of server process ids as $1. It returns a row for each process that waits for a lock: its
-// id, and the ids of the processes that it waits for.
-const blockingSQL = `select pid, pg_blocking_pids(pid) from unnest($1::int[]) pid
-	where cardinality(pg_blocking_pids(pid)) > 0`
-
-// lockHolders returns the running workers that wait for a lock, each with the lock's holders: worker names, or "" for
-// any other session.
-func (fx *Fixture) lockHolders(ctx context.Context, running map[string]bool) (map[string][]string, error) {
-	fx.lockQueryMutex.Lock() // a session takes one query at a time
-	defer fx.lockQueryMutex.Unlock()
-	holders := map[string][]string{}
-	for _, database := range slices.Sorted(maps.Keys(fx.databases)) {
-		owners := fx.backends(database)
-		var pids []int32
-		for pid, worker := range owners {
-			if running[worker] {
-				pids = append(pids, int32(pid))
-			}
-		}
-		if len(pids) == 0 {
-			continue
-		}
-		connection, err := fx.DefaultSession(ctx, yaml.Text{Value: database})
-		if err != nil {
-			return nil, err
-		}
-		rows, err := connection.Query(ctx, blockingSQL, pids)
-		if err != nil {
-			return nil, fmt.Errorf("ask which backends wait for locks: %w", err)
-		}
-		var pid int32
-		var blocking []int32
-		_, err = pgx.ForEachRow(rows, []any{&pid, &blocking}, func() error {
-			waiting := owners[uint32(pid)]
-			for _, holder := range blocking {
-				holders[waiting] = append(holders[waiting], owners[uint32(holder)])
-			}
-			return nil
-		})
-		if err != nil {
-			return nil, fmt.Errorf("ask which backends wait for locks: %w", err)
-		}
-	}
-	return holders, nil
-}
-
-// backends returns the server processes that serve workers in a database now, with the workers' names.
-func (fx *Fixture) backends(database string) map[uint32]string {
-	owners := map[uint32]string{}
-	for _, worker := range fx.Workers() {
-		if worker.HasEnded() || worker.dbListeners[database] == nil {
-			continue
-		}
-		for _, pid := range worker.dbListeners[database].Backends() {
-			owners[pid] = worker.Name
-		}
-	}
-	return owners
-}
 
 var stateTexts = map[fault.State]string{
 	fault.Running: "runs; its last event", fault.RequestHeld: "waits for its turn", fault.ReplyHeld: "is held at",

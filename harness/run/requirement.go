@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/store/redis"
 	"lostreply/harness/variant/build"
 )
 
@@ -19,9 +18,9 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 	if reason, err := shared.whyNeedsPrivateNetwork(ctx, s.System); reason != "" || err != nil {
 		return reason, err
 	}
-	if s.System.Redis != nil {
-		if _, err := redis.Find(); err != nil {
-			return err.Error(), nil
+	for _, definition := range s.System.Stores() {
+		if missing := kindOf(definition).Missing; missing != nil && missing() != nil {
+			return missing().Error(), nil
 		}
 	}
 	if s.NeedsContainer() {

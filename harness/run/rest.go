@@ -188,7 +188,7 @@ func (fx *Fixture) awaitLock(ctx context.Context, worker *Worker) error {
 	}
 	const otherSession = ""
 	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		holders, err := fx.lockHolders(ctx, running)
+		holders, err := fx.Stores.lockHolders(ctx, fx.Workers(), running)
 		stuck := blockedWorkers(holders, func(name string) bool { return running[name] || name == otherSession })
 		return stuck[worker.Name], err
 	})

@@ -51,7 +51,7 @@ func (fx *Fixture) awaitServerAtRest(ctx context.Context, worker *Worker) error 
 // catchUp waits until all threads of a worker sleep, and what it has sent has arrived. On a busy machine, a worker that
 // is in the middle of its work may wait a long time for a CPU.
 func (fx *Fixture) catchUp(ctx context.Context, worker *Worker) error {
-	return errors.Join(worker.awaitSleep(ctx), fx.awaitSidecars(ctx), worker.network.CatchUp(), fx.catchUpRedis(ctx))
+	return errors.Join(worker.awaitSleep(ctx), fx.awaitSidecars(ctx), worker.network.CatchUp(), fx.Stores.catchUp(ctx))
 }
 
 // traffic counts a worker's traffic so far: its events, and bytes outside of events. Traffic between others does not
@@ -63,11 +63,7 @@ func (w *Worker) traffic() uint64 {
 			total++
 		}
 	}
-	for _, listener := range w.dbListeners {
-		bytes, _ := listener.Traffic()
-		total += bytes
-	}
-	return total + w.proxy.Traffic()
+	return total + w.activity().Bytes
 }
 
 // wasCalled reports whether steps or other workers have called a worker.
@@ -75,20 +71,16 @@ func (fx *Fixture) wasCalled(worker *Worker) bool {
 	return fx.scenario.Serves(worker.id()) || slices.ContainsFunc(fx.History().Events(), worker.isCalledBy)
 }
 
-// canBeCalled reports whether something can still give a worker work: a request, Redis, or a session that listens.
+// canBeCalled reports whether something can still give a worker work: a request, a store, or a session that listens.
 func (fx *Fixture) canBeCalled(worker *Worker) bool {
-	_, waitsForWork := worker.proxy.PendingRequest()
-	return waitsForWork || fx.wasCalled(worker) || worker.isPrivate() && len(worker.Ports()) > 0 || worker.isListening()
+	return worker.activity().AwaitsWork || fx.wasCalled(worker) ||
+		worker.isPrivate() && len(worker.Ports()) > 0 || worker.isListening()
 }
 
 // isListening reports whether the worker has run LISTEN in a session that is still open, and has had another reply
 // since. Right after LISTEN, it does not wait yet: it usually polls once, for jobs that came earlier.
 func (w *Worker) isListening() bool {
-	var sessions []uint32
-	for _, listener := range w.dbListeners {
-		sessions = append(sessions, listener.Backends()...)
-	}
-	listening := false
+	sessions, listening := w.activity().Sessions, false
 	for _, e := range w.History().Replies() {
 		switch {
 		case !isListen(e):
@@ -116,8 +108,9 @@ func (fx *Fixture) unfinishedWork(worker *Worker, ignoreQueries bool) string {
 			return "not replied to " + sent.label
 		}
 	}
-	if label, _ := worker.proxy.PendingRequest(); label != "" && !ignoreQueries {
-		return "no reply yet to " + label
+	activity := worker.activity()
+	if activity.Unfinished != "" && !ignoreQueries {
+		return activity.Unfinished
 	}
 	replied, sent := map[uint32]*history.Operation{}, map[uint32]*history.Operation{} // the last of each session
 	for _, op := range h.Of(worker.id()).Operations {
@@ -125,18 +118,13 @@ func (fx *Fixture) unfinishedWork(worker *Worker, ignoreQueries bool) string {
 			replied[op.Session] = op
 		}
 	}
-	for _, listener := range worker.dbListeners {
-		if _, busy := listener.Traffic(); busy && !ignoreQueries {
-			return "database traffic in flight"
+	for _, session := range activity.Sessions {
+		last := cmp.Or(replied[session], &history.Operation{})
+		if last.Reply.InTransaction && !last.Reply.Idle {
+			return fmt.Sprintf("a transaction open since event %d (%s)", last.Reply.Sequence, last.Label())
 		}
-		for _, session := range listener.Backends() {
-			last := cmp.Or(replied[session], &history.Operation{})
-			if last.Reply.InTransaction && !last.Reply.Idle {
-				return fmt.Sprintf("a transaction open since event %d (%s)", last.Reply.Sequence, last.Label())
-			}
-			if op := sent[session]; !ignoreQueries && op != nil && op.Request.Sequence > last.Reply.Sequence {
-				return fmt.Sprintf("no reply yet to event %d (%s)", op.Request.Sequence, op.Label())
-			}
+		if op := sent[session]; !ignoreQueries && op != nil && op.Request.Sequence > last.Reply.Sequence {
+			return fmt.Sprintf("no reply yet to event %d (%s)", op.Request.Sequence, op.Label())
 		}
 	}
 	return ""

@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"crypto/rand"
+	"net/url"
 	"slices"
 	"sync"
 
@@ -14,28 +15,28 @@ import (
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
-	"lostreply/harness/store/postgres/wire"
+	"lostreply/harness/store"
 )
 
-// router has the network of one incarnation of a worker, and decides where its connections lead: to databases, fakes,
-// Redis or other programs. In a private network, the worker can call any address. The first of the handlers that
+// router has the network of one incarnation of a worker, and decides where its connections lead: to stores, fakes
+// or other programs. In a private network, the worker can call any address. The first of the handlers that
 // recognises a connection takes it.
 type router struct {
-	shared      *Shared
-	system      *scenario.System
-	program     string
-	authority   savedAuthority
-	abort       context.CancelCauseFunc // ends the run as inconclusive, with a reason
-	sandbox     *sandbox.Sandbox        // the run's; nil if the machine allows none
-	network     network.Network
-	password    string // for the databases; empty in a private network, where nobody else reaches them
-	peers       *peers
-	listensAt   scenario.Places           // where the worker itself listens; the peers' mutex guards it
-	listening   chan struct{}             // closed when the worker listens, or if that can't be known
-	dbListeners map[string]*wire.Listener // by database
-	redis       *redisServer              // nil if the system has none
-	proxy       *proxy.Listener           // for Redis, and for peer calls that are not HTTP
-	services    map[string]*fakes.Server  // by service, or otherPrograms
+	shared    *Shared
+	system    *scenario.System
+	program   string
+	authority savedAuthority
+	abort     context.CancelCauseFunc // ends the run as inconclusive, with a reason
+	sandbox   *sandbox.Sandbox        // the run's; nil if the machine allows none
+	network   network.Network
+	password  string // for the databases; empty in a private network, where nobody else reaches them
+	peers     *peers
+	listensAt scenario.Places            // where the worker itself listens; the peers' mutex guards it
+	listening chan struct{}              // closed when the worker listens, or if that can't be known
+	listeners map[string]store.Listener  // by store
+	storeURLs map[*store.Kind][]*url.URL // where the worker finds these listeners
+	proxy     *proxy.Listener            // for peer calls that are not HTTP
+	services  map[string]*fakes.Server   // by service, or otherPrograms
 
 	mutex   sync.Mutex // guards refused
 	refused []RefusedConnection
@@ -49,7 +50,7 @@ const otherPrograms = ""
 // protocols in which the server speaks first, such as SMTP.
 func (r *router) handlers() []network.Handler {
 	return []network.Handler{
-		r.toProgram, r.toMail, r.refuseUnknownPort, r.decrypt, r.toService, r.toDatabase, r.toRedis, r.refuseUnknown,
+		r.toProgram, r.toMail, r.refuseUnknownPort, r.decrypt, r.toService, r.toStore, r.refuseUnknown,
 	}
 }
 
@@ -67,7 +68,8 @@ func (shared *Shared) connect(
 	r := &router{shared: shared, system: system, program: program, authority: authority,
 		abort: abort, sandbox: box, network: &network.Shared{},
 		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}),
-		dbListeners: map[string]*wire.Listener{}, services: map[string]*fakes.Server{}}
+		listeners: map[string]store.Listener{}, storeURLs: map[*store.Kind][]*url.URL{},
+		services: map[string]*fakes.Server{}}
 	if box == nil {
 		r.password = rand.Text()
 		return r, nil
@@ -91,12 +93,10 @@ func (r *router) disconnect() {
 	r.sandbox.NoteExit()
 }
 
-// spec returns what to execute for the worker, and adds the missing placeholders to values. DATABASE_URL points to the
-// given database; it is not set if that name is empty. The caller sets Name and Marker in the result.
-// For contained, see sandbox.Program.
+// spec returns what to execute for the worker, and adds the missing placeholders to values. The caller sets Name and
+// Marker in the result. For contained, see sandbox.Program.
 func (r *router) spec(
-	ctx context.Context, s *scenario.Scenario, database string,
-	arguments yaml.Map[yaml.Value], values placeholders, contained bool,
+	ctx context.Context, s *scenario.Scenario, arguments yaml.Map[yaml.Value], values placeholders, contained bool,
 ) (process.Spec, error) {
 	program := r.shared.programOf(s, r.program)
 	names, given := program.Arguments(arguments)
@@ -108,7 +108,7 @@ func (r *router) spec(
 	if err := values.choosePorts(&program); err != nil {
 		return process.Spec{}, err
 	}
-	spec, err := commandSpec(r.system, &program, names, values, database, r.isPrivate())
+	spec, err := commandSpec(r.system, &program, names, values, r.storeEnvironment(), r.isPrivate())
 	if err != nil {
 		return process.Spec{}, err
 	}
@@ -147,18 +147,9 @@ func coversOf(bundles []trust.Bundle) []sandbox.Cover {
 	return covers
 }
 
-// localPorts returns the ports of the worker's localhost that lead to databases, Redis and fakes.
+// localPorts returns the ports of the worker's localhost that lead to stores and fakes.
 func (r *router) localPorts() []uint16 {
-	var ports []uint16
-	if r.system.Databases.Len() > 0 {
-		ports = append(ports, wire.Port)
-	}
-	for _, database := range r.system.Databases.Entries {
-		ports = append(ports, database.Value.Places.LocalPorts()...)
-	}
-	if r.system.Redis != nil {
-		ports = append(append(ports, redisPorts...), r.system.Redis.Places.LocalPorts()...)
-	}
+	ports := storePlaces(r.system).LocalPorts()
 	for _, service := range r.system.Services.Entries {
 		ports = append(ports, service.Value.Host.LocalPorts()...)
 	}

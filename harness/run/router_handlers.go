@@ -3,7 +3,6 @@ package run
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -16,28 +15,20 @@ import (
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store/postgres/sqltext"
-	"lostreply/harness/store/postgres/wire"
-	"lostreply/harness/store/redis"
 )
 
-// databasePorts are the usual ports of PostgreSQL and of its poolers.
-var databasePorts = []uint16{wire.Port, 6432, 6543}
+// webPorts are the usual ports of HTTP and gRPC.
+var webPorts = []uint16{80, 443, 3000, 8000, 8080, 8443, 50051}
 
-// clientFirstPorts are the usual ports of protocols in which the client speaks first: HTTP, gRPC, PostgreSQL and Redis.
-var clientFirstPorts = append([]uint16{80, 443, 3000, 8000, 8080, 8443, 50051},
-	slices.Concat(databasePorts, redisPorts)...)
-
-// refuseUnknownPort refuses a connection if its address is not in system.yaml, and its port is not in clientFirstPorts.
-// Such a client may wait for the server to speak first. The later handlers would then wait forever for its first bytes.
+// refuseUnknownPort refuses a connection if its address is not in system.yaml, and its port is not a usual one of the
+// web or of a store. Such a client may wait for the server to speak first. The later handlers would then wait forever for
+// its first bytes.
 func (r *router) refuseUnknownPort(conn *network.Connection) bool {
-	known := slices.Contains(clientFirstPorts, conn.Port)
+	known := slices.Contains(webPorts, conn.Port) || kindAt(conn.Port) != nil ||
+		storePlaces(r.system).Match(conn.Host, conn.Port)
 	for _, service := range r.system.Services.Entries {
 		known = known || service.Value.Host.Match(conn.Host, conn.Port)
 	}
-	for _, database := range r.system.Databases.Entries {
-		known = known || database.Value.Places.Match(conn.Host, conn.Port)
-	}
-	known = known || r.system.Redis != nil && r.system.Redis.Places.Match(conn.Host, conn.Port)
 	if !known {
 		r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port})
 		conn.Reset()
@@ -141,68 +132,4 @@ func (r *router) toMail(conn *network.Connection) bool {
 		fake.Serve(conn)
 	}
 	return true
-}
-
-// redisPorts are the usual ports of Redis, without TLS and with it.
-var redisPorts = []uint16{redis.Port, 6380}
-
-// toRedis handles connections that speak the protocol of Redis, whatever their address.
-func (r *router) toRedis(conn *network.Connection) bool {
-	if !redis.IsRedis(conn.Peek(2)) {
-		return false
-	}
-	if r.redis == nil {
-		r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port, Request: redisRequest})
-		conn.Reset()
-		return true
-	}
-	r.redis.serve(r.proxy, conn)
-	return true
-}
-
-// toDatabase handles connections that speak PostgreSQL, whatever their address. If the system has several databases,
-// the address and the name decide which one is meant.
-func (r *router) toDatabase(conn *network.Connection) bool {
-	first := conn.Peek(wire.StartupHeaderSize)
-	if len(r.dbListeners) > 0 && len(first) == 0 && slices.Contains(databasePorts, conn.Port) {
-		_ = conn.Close() // the worker exited before it sent anything, such as a cancel request
-		return true
-	}
-	if len(r.dbListeners) == 0 || !wire.IsStartup(first) {
-		return false
-	}
-	if name := r.system.OnlyDatabase(); name != "" && r.dbListeners[name] != nil {
-		r.dbListeners[name].Serve(conn)
-		return true
-	}
-	client, requested, err := wire.RequestedDatabase(context.Background(), conn, r.authority.Authority)
-	if err != nil {
-		_ = conn.Close()
-		return true
-	}
-	for _, database := range r.system.Databases.Entries {
-		listener := r.dbListeners[database.Name]
-		if listener != nil && database.Value.Places.MatchDatabase(conn.Host, conn.Port, requested) {
-			listener.Serve(client)
-			return true
-		}
-	}
-	r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port, Request: databaseRequest + " " + requested})
-	conn.Reset()
-	return true
-}
-
-// checkDatabaseName aborts the run if system.yaml has only one database, but the programs connect by two different
-// names. They then expect two databases. A name that system.yaml lists for the database is always allowed.
-func (r *router) checkDatabaseName(name string) {
-	only := r.system.OnlyDatabase()
-	definition, _ := r.system.Databases.Get(only)
-	if only == "" || definition.Places.HasDatabase(name) {
-		return
-	}
-	first, known := r.shared.databaseNames.LoadOrStore(r.system.File, name)
-	if known && first != name {
-		r.abort(fmt.Errorf("the programs use two databases, %s and %s: say where each is, in %s: "+
-			"databases: {%s: {at: /%s}, %s: {at: /%s}}", first, name, r.system.File, only, first, name, name))
-	}
 }

@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store"
 )
 
 // RefusedConnection is a connection that lostreply has refused: system.yaml has nothing for its address, or the worker
@@ -22,25 +23,27 @@ import (
 type RefusedConnection struct {
 	Host    string
 	Port    uint16
-	Request string // what the worker asked for, such as "POST /services" or "database shop"; empty if unknown
+	Request string // what the worker asked for, such as "POST /services"; empty if unknown
 	Key     string // the name of the header with an idempotency key; empty if there was none
 	GRPC    bool
 	Near    string // a host in system.yaml that is spelled almost like this one; empty if there is none
+	// Store is the kind of store that the worker wanted, or nil. Database is the name that it asked for, if that mattered.
+	Store    *store.Kind
+	Database string
 	// Distrust is why the worker refused the fake's certificate; empty if it did not.
 	Distrust string
 }
 
-// databaseRequest is the first word of the Request of a RefusedConnection to a database.
-const databaseRequest = "database"
-
-// redisRequest is the Request of a RefusedConnection to Redis.
-const redisRequest = "Redis"
-
 // String formats the connection for messages: hooks.slack.com:443 (POST /services/T1).
 func (c RefusedConnection) String() string {
 	text := net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
-	if c.Request != "" {
+	switch {
+	case c.Request != "":
 		text += " (" + c.Request + ")"
+	case c.Database != "":
+		text += " (database " + c.Database + ")"
+	case c.Store != nil:
+		text += " (" + c.Store.Name + ")"
 	}
 	return text
 }
@@ -60,9 +63,6 @@ func (c RefusedConnection) problem() string {
 	}
 	return fmt.Sprintf("called %s, which has no fake", c)
 }
-
-// IsRedis reports whether the connection was to Redis.
-func (c RefusedConnection) IsRedis() bool { return c.Request == redisRequest }
 
 // installCommands has the command that downloads packages from each domain.
 var installCommands = map[string]string{
@@ -90,10 +90,8 @@ func (c RefusedConnection) remedy() string {
 		return fmt.Sprintf("system.yaml has `host: %s`: did you mean %s?", c.Near, c.Host)
 	case c.Installs() != "":
 		return fmt.Sprintf("it wants to download a package: run `%s` first, and start what that installs", c.Installs())
-	case method == databaseRequest:
-		return fmt.Sprintf("add it to databases in system.yaml, or give one `at: %s/%s`", c.yamlAddress(), path)
-	case c.IsRedis():
-		return "put `redis: {}` in system.yaml"
+	case c.Store != nil:
+		return c.Store.Advice(strings.TrimSuffix(c.yamlAddress()+"/"+c.Database, "/"))
 	case c.GRPC:
 		return fmt.Sprintf("add to services `NAME: {host: %s, proto: FILE}`, with the .proto file of that service, or put "+
 			"`ignore: [%s]` in system.yaml", c.Host, c.yamlAddress())
@@ -109,9 +107,6 @@ func (c RefusedConnection) remedy() string {
 			"system.yaml", c.Host, fakes.CallNameFor(path), strings.ToLower(method), path, key, c.yamlAddress())
 	case scenario.ReadyMadeAt(c.Host, c.Port) == scenario.MailName:
 		return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made mail server", scenario.MailName)
-	case slices.Contains(databasePorts, c.Port):
-		return fmt.Sprintf("if that is a database, add it to databases in system.yaml, or give one `at: %s`",
-			c.yamlAddress())
 	}
 	if c.Host == "localhost" {
 		return fmt.Sprintf("put `ignore: [%s]` in system.yaml, or add the program that listens there, with "+
@@ -143,11 +138,8 @@ func (r *router) refusedConnections() []RefusedConnection {
 	if private, ok := r.network.(*network.Private); ok {
 		for _, port := range private.Refused() {
 			if _, inSystem := r.peers.listeningAt("localhost", port); !inSystem {
-				refused := RefusedConnection{Host: "localhost", Port: port}
-				if slices.Contains(redisPorts, port) { // no bytes were sent, so go by the port
-					refused.Request = redisRequest
-				}
-				r.refuse(refused)
+				// No bytes were sent, so go by the port.
+				r.refuse(RefusedConnection{Host: "localhost", Port: port, Store: kindAt(port)})
 			}
 		}
 	}

@@ -142,7 +142,7 @@ func (fx *Fixture) settle(ctx context.Context) (locks map[string][]string, err e
 		}
 		settled := false
 		if !justChanged || !anyTrue(running) {
-			if locks, err = fx.lockHolders(ctx, running); err != nil {
+			if locks, err = fx.Stores.lockHolders(ctx, fx.Workers(), running); err != nil {
 				return nil, fx.scheduleTimeout(ctx, err)
 			}
 			settled = allStuck(running, locks)

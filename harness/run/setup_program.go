@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,8 +16,7 @@ import (
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
-	"lostreply/harness/store/postgres/cluster"
-	"lostreply/harness/store/postgres/wire"
+	"lostreply/harness/store"
 )
 
 // holdNothing is the gate's policy for setup programs: they run before the scenario.
@@ -25,19 +25,25 @@ type holdNothing struct{}
 // Decide lets every event pass.
 func (holdNothing) Decide(history.Event) *fault.Breakpoint { return nil }
 
-// runSetupProgram runs one of the system's programs, such as a migration, on a database that becomes a template.
+// runSetupProgram runs one of the system's programs, such as a migration, on a store that becomes a template.
 func (shared *Shared) runSetupProgram(
-	ctx context.Context, server *cluster.Server, physicalName string, s *scenario.Scenario,
-	database, program string,
+	ctx context.Context, s *scenario.Scenario, definition scenario.Store, program string, target store.Store,
 ) (err error) {
-	target := &Database{Name: database, physicalName: physicalName, server: server,
-		superuser: wantsSuperuser(s, database)}
-	defer target.closePool(context.WithoutCancel(ctx)) // a database can be copied only if nobody is connected to it
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	key := shared.setupKey(s, database)
+	run, cleanUp := "setup:"+shared.nameRun(s), context.WithoutCancel(ctx)
+	// The program may need the other kinds of stores to start at all. What it writes there does not reach the scenario.
+	var others Stores
+	defer func() { err = errors.Join(err, others.close(cleanUp)) }()
+	err = others.start(ctx, shared, s, run, false, slices.DeleteFunc(s.System.Stores(), func(other scenario.Store) bool {
+		return other.Kind == definition.Kind || len(other.Setup) > 0
+	}))
+	if err != nil {
+		return err
+	}
+	key := shared.setupKey(s, definition.Name)
 	var earlier []sandbox.Layer
-	if definition, _ := s.System.Databases.Get(database); definition.Setup[0].Value != program {
+	if definition.Setup[0].Value != program {
 		earlier = shared.filesOfSetup(key)
 	}
 	box, err := shared.openSandbox(ctx, s.System, earlier)
@@ -50,46 +56,25 @@ func (shared *Shared) runSetupProgram(
 		return err
 	}
 	defer routes.disconnect()
-	listener, err := wire.New(ctx, wire.Config{
-		Worker: program, Incarnation: 1, Database: database,
-		Password: routes.password, Login: target.login(), OnDatabaseName: routes.checkDatabaseName,
-		Dial: target.dial, Gate: fault.New(holdNothing{}), Terminate: target.terminate,
-		Authority: routes.authority.Authority,
-	})
-	if err != nil {
-		return err
-	}
+	client := store.Client{Worker: program, Incarnation: 1, Gate: fault.New(holdNothing{})}
+	routes.proxy = proxy.New(ctx, proxy.Config{Worker: program, Gate: client.Gate})
 	defer func() {
 		if err != nil {
-			listener.GiveUp()
+			routes.giveUp()
 		}
-		err = errors.Join(err, listener.Close(context.WithoutCancel(ctx)))
+		err = errors.Join(err, routes.closeListeners(cleanUp))
 	}()
-	routes.dbListeners[database] = listener
-	address, err := routes.network.Serve(database, wire.Port, listener.Serve)
-	if err != nil {
+	stores, values := maps.Clone(others.byName), newPlaceholders(program)
+	stores[definition.Name] = target
+	if err := routes.listen(ctx, stores, client, func(string) bool { return false }, values); err != nil {
 		return err
 	}
-	values := newPlaceholders(program)
-	values.addDatabase(database, listener.URL(address))
-	// This Redis is only for the program: what it writes there does not reach the scenario.
-	if routes.redis, err = shared.openRedis(ctx, s, "setup:"+physicalName); err != nil {
-		return err
-	}
-	if routes.redis != nil {
-		defer func() { err = errors.Join(err, routes.redis.Close(context.WithoutCancel(ctx))) }()
-	}
-	proxyConfig := proxy.Config{Worker: program, Gate: fault.New(holdNothing{})}
-	if err := routes.startProxy(ctx, proxyConfig, values); err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, routes.proxy.Close(context.WithoutCancel(ctx))) }()
-	spec, err := routes.spec(ctx, s, database, yaml.Map[yaml.Value]{}, values, false)
+	spec, err := routes.spec(ctx, s, yaml.Map[yaml.Value]{}, values, false)
 	if err != nil {
 		return err
 	}
 	spec.Name = "setup program " + program
-	spec.Marker = process.Marker(shared.runID, "setup:"+physicalName+":"+program, 1)
+	spec.Marker = process.Marker(shared.runID, run+":"+program, 1)
 	if err = runToCompletion(ctx, spec, s); err != nil {
 		err = concealedError{err, s.Secrets().WithPasswords(routes.password)}
 		if full := whyFull(box, err.Error()); full != nil {
@@ -103,9 +88,8 @@ func (shared *Shared) runSetupProgram(
 	for _, call := range routes.refusedConnections() {
 		err = errors.Join(err, fmt.Errorf("it %s: %s", call.problem(), call.remedy()))
 	}
-	for _, requested := range listener.WrongDatabases() {
-		err = errors.Join(err, fmt.Errorf("it asked for the database %s, but was given %s",
-			requested, physicalName))
+	for _, violation := range routes.problems().Violations {
+		err = errors.Join(err, errors.New("it "+violation))
 	}
 	return err
 }
@@ -131,9 +115,6 @@ func runToCompletion(ctx context.Context, spec process.Spec, s *scenario.Scenari
 	var last []string
 	for _, line := range group.LastLines(20) {
 		last = append(last, "  "+line.Printable())
-	}
-	if lines := strings.Join(last, "\n"); missingPrivilege.MatchString(lines) {
-		last = append(last, superuserHint)
 	}
 	return fmt.Errorf("it ended with %s; its last lines:\n%s", ending, strings.Join(last, "\n"))
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -24,8 +23,8 @@ import (
 type Options struct {
 	// Variant is a mutation, or a variant in system.yaml. It replaces the variants of the scenarios.
 	Variant string
-	// Parallel is how many scenarios run at the same time. Default: twice the cores.
-	Parallel int
+	// Effects makes the stores record their effects, for the history.
+	Effects bool
 	// KeepDatabases keeps the databases after the run. KeptDatabases says how to connect to them.
 	KeepDatabases bool
 	// HideFacts omits the facts from a failed check.
@@ -49,27 +48,21 @@ type Shared struct {
 	builder   build.Builder
 	installer *build.Installer
 
-	authority     *once[savedAuthority]
-	isolation     *once[*isolation]
-	sandboxes     *sandbox.Maker // that of isolation, for Close
-	bundles       sync.Map       // []sandbox.Cover by trust.Program.Key
-	databaseNames sync.Map       // by system file: the name by which programs connect to the system's only database
+	authority *once[savedAuthority]
+	isolation *once[*isolation]
+	sandboxes *sandbox.Maker // that of isolation, for Close
+	bundles   sync.Map       // []sandbox.Cover by trust.Program.Key
+	drivers   drivers
 
 	setupFiles sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
 
-	mutex     sync.Mutex              // guards the fields below
-	servers   map[int]*sharedPostgres // by major version; 0 for any
-	templates map[templateKey]*once[string]
-	installs  map[string]*once[string]
-	closers   []func(context.Context) error // see onClose
-	kept      []string                      // see KeptDatabases
+	mutex    sync.Mutex // guards the fields below
+	installs map[string]*once[string]
+	closers  []func(context.Context) error // see onClose
 }
 
 // Open starts the keeper. Everything else starts when a scenario needs it. Call Close at the end.
 func Open(options Options) (*Shared, error) {
-	if options.Parallel < 1 {
-		options.Parallel = 2 * runtime.NumCPU()
-	}
 	options.Log = deduplicated(options.Log)
 	if err := process.BecomeSubreaper(); err != nil {
 		return nil, fmt.Errorf("prepare the run: %w", err)
@@ -83,8 +76,7 @@ func Open(options Options) (*Shared, error) {
 	}
 	shared := &Shared{
 		options: options, runID: hex.EncodeToString(name), cache: folder, releaseCache: release,
-		builder: build.Builder{CacheDir: folder},
-		servers: map[int]*sharedPostgres{}, templates: map[templateKey]*once[string]{},
+		builder:  build.Builder{CacheDir: folder},
 		installs: map[string]*once[string]{},
 	}
 	shared.authority = newOnce(shared.makeAuthority)
@@ -95,6 +87,7 @@ func Open(options Options) (*Shared, error) {
 		return nil, errors.Join(fmt.Errorf("prepare the run: %w", err), release())
 	}
 	shared.keeper = keeper
+	shared.openDrivers()
 	return shared, nil
 }
 
@@ -125,38 +118,14 @@ func (shared *Shared) nameRun(s *scenario.Scenario) string {
 // example, there is no PostgreSQL, or a program does not compile.
 func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenario) error {
 	group, ctx := errgroup.WithContext(ctx)
-	started := map[*sharedPostgres]bool{}
-	for _, s := range scenarios {
-		if s.System.Databases.Len() > 0 && !started[shared.postgres(s.System)] {
-			started[shared.postgres(s.System)] = true
-			group.Go(func() error {
-				_, err := shared.serverFor(ctx, s.System)
-				return err
-			})
-		}
-	}
 	group.Go(func() error {
 		_, err := shared.isolation.get(ctx)
 		return err
 	})
 	runnable := shared.runnable(ctx, scenarios)
-	group.Go(func() error { return shared.prepareTemplates(ctx, runnable) })
+	group.Go(func() error { return shared.prepareStores(ctx, runnable...) })
 	group.Go(func() error { return shared.prepareBuilds(ctx, runnable, shared.options.Log) })
 	return group.Wait()
-}
-
-func (shared *Shared) prepareTemplates(ctx context.Context, scenarios []*scenario.Scenario) error {
-	for _, s := range scenarios {
-		for _, database := range s.System.Databases.Names() {
-			if s.NeedsServerFor(database) {
-				continue
-			}
-			if _, err := shared.template(s, database).get(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 // onClose adds a function for Close to call. Close calls these functions in reverse order.
@@ -188,20 +157,6 @@ func (shared *Shared) Close(ctx context.Context) error {
 		shared.options.Log(err.Error()) // harmless: the cache just stays larger
 	}
 	return errors.Join(failures...)
-}
-
-// addKept adds a line to KeptDatabases.
-func (shared *Shared) addKept(line string) {
-	shared.mutex.Lock()
-	defer shared.mutex.Unlock()
-	shared.kept = append(shared.kept, line)
-}
-
-// KeptDatabases returns a line for each database that Options.KeepDatabases has kept: how to connect to it.
-func (shared *Shared) KeptDatabases() []string {
-	shared.mutex.Lock()
-	defer shared.mutex.Unlock()
-	return slices.Clone(shared.kept)
 }
 
 // once makes a value at the first call of get. Later calls return the same value or error. If making it failed because

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -81,17 +80,6 @@ func (w *Worker) finishCalls(ctx context.Context) error {
 	return errors.Join(failures...)
 }
 
-func (w *Worker) closeListeners(ctx context.Context) error {
-	var failures []error
-	for _, database := range slices.Sorted(maps.Keys(w.dbListeners)) {
-		failures = append(failures, w.dbListeners[database].Close(ctx))
-	}
-	if w.proxy != nil {
-		failures = append(failures, w.proxy.Close(ctx))
-	}
-	return errors.Join(failures...)
-}
-
 func (w *Worker) closeServices() {
 	for _, server := range w.services {
 		server.Close()
@@ -132,6 +120,13 @@ func (w *Worker) owns(e history.Event) bool { return e.WorkerID == w.id() }
 // isHeld reports whether the gate holds an event of the worker now.
 func (w *Worker) isHeld() bool {
 	return w.fixture.gate.IsHolding(w.originalID)
+}
+
+// currentName is Name, for other goroutines than that of the steps: see swapNames.
+func (w *Worker) currentName() string {
+	w.fixture.mutex.Lock()
+	defer w.fixture.mutex.Unlock()
+	return w.Name
 }
 
 func (w *Worker) id() history.WorkerID {
@@ -282,9 +277,7 @@ func (w *Worker) tearDown(ctx context.Context) error {
 		if err := w.group.KillIfAlive(ctx); err != nil {
 			return err
 		}
-		for _, listener := range w.dbListeners {
-			listener.GiveUp()
-		}
+		w.giveUp()
 	}
 	w.closeServices()
 	select {
@@ -318,12 +311,9 @@ func (w *Worker) MarkActive() { w.active.Store(true) }
 
 // hasConnected reports whether the worker has ever connected to a database through lostreply.
 func (w *Worker) hasConnected() bool {
-	for _, listener := range w.dbListeners {
-		if listener.Connections() > 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(w.system.Databases.Names(), func(name string) bool {
+		return w.listeners[name].Activity().Connections > 0
+	})
 }
 
 // lastRequest returns the worker's last request, or false if it has sent none.

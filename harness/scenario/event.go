@@ -43,10 +43,10 @@ func (s *System) isLabel(event string) bool {
 		s.hasOtherServers() && !strings.Contains(event, ".") && !slices.Contains(s.eventNames(), event)
 }
 
-// hasOtherServers returns true if workers may talk to a server other than PostgreSQL. Each protocol has labels of its
+// hasOtherServers returns true if workers may talk to a server that takes no SQL. Each protocol has labels of its
 // own, so their form can't be checked.
 func (s *System) hasOtherServers() bool {
-	return s.Redis != nil || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
+	return s.HasStoreWithoutSQL() || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
 		return program.Value.Sidecar && len(program.Value.Host) > 0
 	})
 }

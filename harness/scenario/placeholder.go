@@ -35,11 +35,6 @@ func Expand(text string, values map[string]string) (string, error) {
 	return expanded, err
 }
 
-// databaseFields returns the fields in the placeholders of a database, such as ${main.url}.
-func databaseFields() []string {
-	return []string{"host", "name", "password", "port", "url", "user"}
-}
-
 // Placeholders that every program can use.
 const (
 	WorkerName  = "worker"  // the worker's name
@@ -55,13 +50,10 @@ func (s *System) programPlaceholders(program *Program) []string {
 	if s.installs(program) {
 		names = append(names, InstallName)
 	}
-	for _, database := range s.Databases.Names() {
-		for _, field := range databaseFields() {
-			names = append(names, database+"."+field)
+	for _, store := range s.Stores() {
+		for _, field := range store.Kind.Fields {
+			names = append(names, store.Name+"."+field)
 		}
-	}
-	if s.Redis != nil {
-		names = append(names, RedisName+".url", RedisName+".host", RedisName+".port")
 	}
 	for _, service := range s.Services.Names() {
 		names = append(names, service+".url")

@@ -225,9 +225,9 @@ func (p *Plan) CountCheck(outputOnly bool) {
 // MarkExposed notes that a check shows the damage that the scenario's variant does.
 func (p *Plan) MarkExposed() { p.result.exposes = true }
 
-// NeedServer notes that a step crashes or restarts the server of a database, so no other scenario may share it.
+// MarkCrashed notes that a step crashes or restarts the server of a store.
 // Standby is true if a second server must be there to take over.
-func (p *Plan) NeedServer(database string, standby bool) {
+func (p *Plan) MarkCrashed(database string, standby bool) {
 	p.result.servers[database] = p.result.servers[database] || standby
 }
 

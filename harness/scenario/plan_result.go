@@ -119,15 +119,14 @@ func (s *Scenario) MayFail(id history.WorkerID) bool {
 	return !worker.Alive || worker.ExitReleased || worker.ExitChecked || worker.Grace > 0 || worker.restarted
 }
 
-// NeedsServerFor returns true if a step crashes or restarts the server of this database. No other scenario may
-// share it then.
-func (s *Scenario) NeedsServerFor(database string) bool {
-	_, needed := s.planned.servers[database]
-	return needed
+// Crashes returns true if a step crashes or restarts the server of this store.
+func (s *Scenario) Crashes(store string) bool {
+	_, crashes := s.planned.servers[store]
+	return crashes
 }
 
-// NeedsOwnServer returns true if a step crashes or restarts any server.
-func (s *Scenario) NeedsOwnServer() bool { return len(s.planned.servers) > 0 }
+// CrashesAnyStore returns true if a step crashes or restarts any server.
+func (s *Scenario) CrashesAnyStore() bool { return len(s.planned.servers) > 0 }
 
 // HasStandby returns true if a step lets the standby of this database take over.
 func (s *Scenario) HasStandby(database string) bool { return s.planned.servers[database] }

@@ -36,7 +36,7 @@ func (s *System) validate(problems *problemList) {
 	for _, entry := range s.Facts.Entries {
 		s.validateFact(problems, entry)
 	}
-	s.validateRedis(problems)
+	s.validateStores(problems)
 	s.validateRequirements(problems)
 	for _, entry := range s.PreFix.Entries {
 		problems.mustBeOneOf("variant", entry.Value, s.VariantNames())

@@ -2,14 +2,13 @@ package step
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
-	"lostreply/harness/store/postgres/dbclock"
+	"lostreply/harness/store"
 )
 
 // Advance moves the clock of one database forward, and Redis's expiry times.
@@ -27,9 +26,7 @@ func (*Advance) Doc() string {
 
 // Plan checks that the clock can be moved.
 func (s *Advance) Plan(p *scenario.Plan) {
-	if !p.System.MeansRedis(s.Database) {
-		p.Database(s.At, s.Database)
-	}
+	p.Store(s.At, s.Database)
 	if s.By <= 0 && p.Decoded {
 		p.Problemf(s.At, "by must be more than 0: the clock only goes forward")
 	}
@@ -38,28 +35,7 @@ func (s *Advance) Plan(p *scenario.Plan) {
 	}
 }
 
-// Do moves the clock forward, or with Rows, the timestamps back. A worker that filters rows by its own clock would not
-// notice a moved clock. So after a move without Rows, lostreply watches for such workers.
+// Do lets the time pass.
 func (s *Advance) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	if s.Database.Value == "" || fx.System().MeansRedis(s.Database) {
-		if err := fx.AdvanceRedis(ctx, s.By); err != nil {
-			return nil, err
-		}
-	}
-	if fx.System().MeansRedis(s.Database) {
-		return nil, nil
-	}
-	connection, err := fx.DefaultSession(ctx, s.Database)
-	if err != nil {
-		return nil, err
-	}
-	if s.Rows {
-		fx.NoteRowsMovedBack(s.Database)
-		return nil, dbclock.Age(ctx, connection, s.By)
-	}
-	fx.NoteClockAdvanced(s.Database, s.At)
-	if err := dbclock.Advance(ctx, connection, s.By); err != nil {
-		return nil, fmt.Errorf("advance by %s: %w", s.By, err)
-	}
-	return nil, nil
+	return nil, fx.Stores.Advance(ctx, s.Database, store.Advance{At: s.At, By: s.By, Rows: s.Rows, After: fx.Recorded()})
 }

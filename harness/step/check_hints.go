@@ -17,7 +17,7 @@ const maxRows = 5
 func allFacts(ctx context.Context, fx *run.Fixture, fresh bool) []string {
 	var lines, empty []string
 	for _, entry := range fx.System().Facts.Entries {
-		table, err := fx.FactInSavepoint(ctx, entry.Name, fresh)
+		table, err := fx.Stores.Fact(ctx, entry.Name, fresh)
 		if err != nil {
 			lines = append(lines, entry.Name+": "+check.Shorten(err.Error()))
 			if ctx.Err() != nil { // a locked table used up the time for all facts

@@ -7,14 +7,17 @@ import (
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
 )
 
-// Database crashes or restarts the server of a database, or lets its standby take over. No other scenario shares the
-// server then.
+// Database crashes or restarts the server of a database, or lets its standby take over. The other databases stay
+// up.
 type Database struct {
 	At     yaml.Position `key:"-"`
 	Name   yaml.Text     `key:"name" doc:"The database, or redis. Default: the only one."`
 	Action string        `key:"do,required" enum:"crash,restart,detach,promote" doc:"crash: kill the server; restart: start it again; promote: crash it, and let its standby take over; detach: the standby gets no new commits, so promote loses them."`
+
+	noun string // how a story calls the server
 }
 
 // Doc is the step's line in the reference.
@@ -24,11 +27,7 @@ func (*Database) Doc() string {
 
 // StoryText says what happens to the server.
 func (s *Database) StoryText() string {
-	server := "the database"
-	if s.Name.Value == scenario.RedisName {
-		server = "Redis"
-	}
-	return server + map[string]string{
+	return s.noun + map[string]string{
 		"crash":   " crashes",
 		"restart": " starts again",
 		"promote": "'s standby takes over",
@@ -44,24 +43,21 @@ type standbys struct {
 
 // Plan checks that the standby is still there, and that a later step promotes a detached one.
 func (s *Database) Plan(p *scenario.Plan) {
-	if p.System.MeansRedis(s.Name) {
-		p.NeedServer(scenario.RedisName, false)
-		if s.Action != "crash" && s.Action != "restart" {
-			p.Problemf(s.At, "%s: Redis has no standby here", s.Action)
-		}
+	target, found := p.Store(s.At, s.Name)
+	if !found {
 		return
 	}
-	name := p.Database(s.At, s.Name)
-	if _, known := p.System.Databases.Get(name); !known {
-		return
-	}
-	p.NeedServer(name, s.Action == "promote")
+	name := target.Name
+	s.noun = target.Kind.Noun
+	p.MarkCrashed(name, s.Action == "promote")
 	earlier := scenario.State[standbys](p)
 	if earlier.detached == nil {
 		earlier.detached, earlier.promoted = map[string]*Database{}, map[string]bool{}
 	}
 	switch {
 	case s.Action != "detach" && s.Action != "promote":
+	case !target.Kind.Standby:
+		p.Problemf(s.At, "%s: %s has no standby here", s.Action, target.Kind.Name)
 	case earlier.promoted[name]:
 		p.Problemf(s.At, "%s: the standby of database %s has already taken over, and there is "+
 			"no other", s.Action, name)
@@ -81,26 +77,17 @@ func (s *Database) Plan(p *scenario.Plan) {
 	}
 }
 
-// Do closes lostreply's own connections to the server, and then crashes, restarts or replaces it.
+// Do crashes, restarts or replaces the server.
 func (s *Database) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	if fx.System().MeansRedis(s.Name) {
-		if s.Action == "crash" {
-			return nil, fx.Redis().Crash(ctx)
-		}
-		return nil, fx.Redis().Restart(ctx)
-	}
-	if err := fx.CloseSessions(ctx, s.Name); err != nil {
-		return nil, err
-	}
-	target := fx.Database(s.Name)
+	target := fx.Stores.Get(s.Name)
 	switch s.Action {
 	case "crash":
 		return nil, target.Crash(ctx)
 	case "restart":
 		return nil, target.Restart(ctx)
 	case "detach":
-		return nil, target.Detach(ctx)
+		return nil, target.(store.Standby).Detach(ctx)
 	default:
-		return nil, target.Promote(ctx)
+		return nil, target.(store.Standby).Promote(ctx)
 	}
 }

@@ -45,11 +45,12 @@ func (s *Fail) Plan(p *scenario.Plan) {
 	}
 }
 
-// hasOtherServer returns true if a system has a server besides PostgreSQL.
+// hasOtherServer returns true if a system has a server that may take no SQL.
 func hasOtherServer(system *scenario.System) bool {
-	return system.Redis != nil || slices.ContainsFunc(system.Programs.Entries, func(e yaml.Entry[scenario.Program]) bool {
-		return e.Value.Sidecar || len(e.Value.Host) > 0
-	})
+	return system.HasStoreWithoutSQL() ||
+		slices.ContainsFunc(system.Programs.Entries, func(e yaml.Entry[scenario.Program]) bool {
+			return e.Value.Sidecar || len(e.Value.Host) > 0
+		})
 }
 
 // isCall returns true if the held event is a call, not a query. That includes a peer call, whose event is named after

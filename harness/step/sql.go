@@ -4,15 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
 )
 
 // SQL runs statements over a connection of lostreply. A named session has its own connection until the scenario
@@ -35,50 +33,26 @@ func (s *SQL) StoryText() string { return strings.Join(strings.Fields(s.Run), " 
 // Plan checks that the system has the database.
 func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
 
-// Do runs the statements.
+// Do runs the statements. The scenario is inconclusive if the server refuses one, if the time runs out, or if the last
+// INSERT, UPDATE or DELETE does not change as many rows as expected.
 func (s *SQL) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	connection, err := fx.Session(ctx, s.Database, s.Session)
-	if err != nil {
-		return nil, err
+	change, err := fx.Stores.Get(s.Database).(store.Sessions).Exec(ctx, s.Session, s.Run)
+	var reason string
+	switch rejected, isRejected := errors.AsType[store.Rejected](err); {
+	case isRejected:
+		reason = "sql: " + rejected.Error()
+	case err != nil && ctx.Err() != nil:
+		reason = fmt.Sprintf("sql did not end: %v", context.Cause(ctx))
+	case err != nil:
+		return nil, fmt.Errorf("sql: %w", err)
+	case change == nil && s.Changes != nil:
+		reason = "sql: changes is given, but there is no INSERT, UPDATE or DELETE"
+	case change != nil && s.Changes == nil && change.Rows == 0:
+		reason = fmt.Sprintf("sql: %s changed no row; if you expect that, add changes: 0", change.Summary)
+	case change != nil && s.Changes != nil && change.Rows != *s.Changes:
+		reason = fmt.Sprintf("sql: %s changed %d rows, not %d", change.Summary, change.Rows, *s.Changes)
+	default:
+		return nil, nil
 	}
-	results, err := connection.PgConn().Exec(ctx, s.Run).ReadAll()
-	if err != nil {
-		return nil, inconclusiveSQL(ctx, err)
-	}
-	return nil, s.checkRowCount(results)
-}
-
-// inconclusiveSQL returns run.Inconclusive if PostgreSQL refused a statement, or if the time ran out.
-func inconclusiveSQL(ctx context.Context, err error) error {
-	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return run.Inconclusive{Reason: fmt.Sprintf("sql: %s (SQLSTATE %s)", pgErr.Message, pgErr.Code)}
-	}
-	if ctx.Err() != nil {
-		return run.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(ctx))}
-	}
-	return fmt.Errorf("sql: %w", err)
-}
-
-// checkRowCount returns run.Inconclusive if the last INSERT, UPDATE or DELETE did not change as many rows as
-// expected.
-func (s *SQL) checkRowCount(results []*pgconn.Result) error {
-	for _, result := range slices.Backward(results) {
-		tag := result.CommandTag
-		if !tag.Insert() && !tag.Update() && !tag.Delete() {
-			continue
-		}
-		rows := tag.RowsAffected()
-		switch {
-		case s.Changes == nil && rows == 0:
-			return run.Inconclusive{Reason: fmt.Sprintf(
-				"sql: %s changed no row; if you expect that, add changes: 0", tag)}
-		case s.Changes != nil && rows != int64(*s.Changes):
-			return run.Inconclusive{Reason: fmt.Sprintf("sql: %s changed %d rows, not %d", tag, rows, *s.Changes)}
-		}
-		return nil
-	}
-	if s.Changes != nil {
-		return run.Inconclusive{Reason: "sql: changes is given, but there is no INSERT, UPDATE or DELETE"}
-	}
-	return nil
+	return nil, run.Inconclusive{Reason: reason}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
-	"lostreply/harness/run"
+	"lostreply/harness/store/postgres"
 )
 
 // pollVerb matches the verb of a statement that may be a poll.
@@ -82,7 +82,7 @@ func (r *observation) getsWorkFrom(poll string) bool {
 
 // wantedValues returns the values that a row must have for the worker to find it. They come from the statement that
 // found nothing most often in this table.
-func (r *observation) wantedValues(table string) run.Conditions {
+func (r *observation) wantedValues(table string) postgres.Conditions {
 	most, label := 0, ""
 	counts := map[string]int{}
 	for _, e := range r.result.History.Replies() {

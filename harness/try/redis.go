@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/run"
+	"lostreply/harness/store/redis"
 )
 
 // bookkeepingKey matches keys in which libraries keep their own counts and notes. Keys whose names match
@@ -37,8 +37,8 @@ func redisFacts(before, after, repeat *observation) []fact {
 	return append(lengths, values...)
 }
 
-func hasKey(r *observation, key run.Key) bool {
-	return slices.ContainsFunc(r.keys, func(other run.Key) bool {
+func hasKey(r *observation, key redis.Key) bool {
+	return slices.ContainsFunc(r.keys, func(other redis.Key) bool {
 		return other.Name == key.Name && other.CountCommand == key.CountCommand
 	})
 }

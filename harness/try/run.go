@@ -17,6 +17,8 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
+	"lostreply/harness/store/postgres"
+	"lostreply/harness/store/redis"
 )
 
 // observation is what happened in one run of the workers, and what it left behind.
@@ -31,11 +33,11 @@ type observation struct {
 
 	columns []column
 	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
-	keys    []run.Key              // of Redis
+	keys    []redis.Key            // of Redis
 
-	commits        int                       // how often the --job command committed in its last run
-	listening      []string                  // workers that listen on a port
-	pollConditions map[string]run.Conditions // for each label, the values that its statement looks for
+	commits        int                            // how often the --job command committed in its last run
+	listening      []string                       // workers that listen on a port
+	pollConditions map[string]postgres.Conditions // for each label, the values that its statement looks for
 
 	statements []string // the statements since the timestamps were moved back, or since the start
 	advancedAt int      // the length of the history at that moment
@@ -55,26 +57,29 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
 		for _, service := range s.System.Services.Names() {
 			r.calls[service] = on.History().Calls(service)
 		}
-		r.refusedCalls, r.pollConditions = on.RefusedConnections(), on.PollConditions()
-		r.statements, r.advancedAt = on.RecentStatements()
+		database := on.Stores.Get(yaml.Text{}).(*postgres.Database)
+		r.refusedCalls, r.pollConditions = on.RefusedConnections(), database.PollConditions()
+		r.statements, r.advancedAt = database.RecentStatements()
 		for _, worker := range on.Workers() {
 			if len(worker.Ports()) > 0 {
 				r.listening = append(r.listening, worker.Name)
 			}
 		}
-		rows, err := on.Rows(ctx, columnsSQL)
+		rows, err := on.Stores.Rows(ctx, columnsSQL)
 		if err != nil {
 			return err
 		}
 		r.columns, r.tables = columnsOf(rows), map[string]check.Table{}
 		for _, table := range tablesOf(r.columns) {
-			r.tables[table], err = on.Rows(ctx, fmt.Sprintf("select * from %s limit %d", table, maxRows))
+			r.tables[table], err = on.Stores.Rows(ctx, fmt.Sprintf("select * from %s limit %d", table, maxRows))
 			if err != nil {
 				return err
 			}
 		}
-		if r.keys, err = on.RedisKeys(ctx, maxRows); err != nil {
-			return err
+		if server, ok := on.Stores.Get(yaml.Text{Value: "redis"}).(*redis.Store); ok {
+			if r.keys, err = server.Keys(ctx, maxRows); err != nil {
+				return err
+			}
 		}
 		for _, key := range r.keys {
 			r.tables[key.Name] = key.Value

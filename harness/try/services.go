@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/run"
 	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store/redis"
 )
 
 // addNewServices adds the services and calls that a run used, and that system.yaml does not list yet. If anything
@@ -31,7 +32,7 @@ func (t *trial) addNewServices(r *observation) error {
 		switch {
 		case readyMade != "" && call.Distrust == "":
 			t.serviceNamed(readyMade, "")
-		case call.IsRedis():
+		case call.Store == redis.Kind:
 			t.system.redis = true
 		case call.Distrust != "":
 			return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s",
@@ -39,7 +40,7 @@ func (t *trial) addNewServices(r *observation) error {
 		case call.Installs() != "":
 			return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
 				"Run `%s` first, and try again", call.Host, call.Installs())
-		case !speaksHTTP || method == "database":
+		case !speaksHTTP:
 			if !slices.Contains(t.system.ignored, address) { // it was refused, and will be again
 				t.system.ignored = append(t.system.ignored, address)
 			}

@@ -66,7 +66,7 @@ func (r *observation) readUntil(ctx context.Context, on *run.Fixture, until stri
 	if until == "" {
 		return
 	}
-	rows, err := on.Rows(ctx, until)
+	rows, err := on.Stores.Rows(ctx, until)
 	if err != nil {
 		r.whyNotDone = err.Error()
 	} else {

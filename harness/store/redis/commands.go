@@ -45,6 +45,3 @@ func indexByCommand(lists map[commandKind]string) map[string]commandKind {
 	}
 	return all
 }
-
-// IsRedisRead reports whether a command reads data, and changes nothing.
-func IsRedisRead(command string) bool { return commandKinds[strings.ToLower(command)] == reads }

@@ -12,16 +12,8 @@ import (
 	"lostreply/harness/proxy"
 )
 
-// Port is the port on which Redis listens by default.
-const Port = 6379
-
 // Wire knows the scripts of one Redis server. All connections to the server share it.
 type Wire struct{ scripts scripts }
-
-// IsRedis reports whether a client's first bytes are Redis's protocol.
-func IsRedis(first []byte) bool {
-	return len(first) > 1 && first[0] == '*' && '1' <= first[1] && first[1] <= '9'
-}
 
 // Connection returns the protocol of a new connection to the server.
 func (r *Wire) Connection() proxy.Protocol {

@@ -10,15 +10,15 @@ import (
 	"lostreply/harness/check"
 )
 
-// Read runs a command for a check, and returns its result as rows. A hash has one row, with a column for each field.
+// Query runs a command for a check, and returns its result as rows. A hash has one row, with a column for each field.
 // Any other result has a row for each value, and a column with the command's name, such as get. If each value has two
 // parts, such as the member and score of ZRANGE … WITHSCORES, the columns are zrange and zrange2. If there is no value,
 // there is no row.
 //
-// Read refuses commands that may change something, as the next check must find the same data. It also refuses those
+// Query refuses commands that may change something, as the next check must find the same data. It also refuses those
 // that read no data, such as PING: a check of their reply would prove nothing.
-func (s *Server) Read(ctx context.Context, command ...string) (check.Table, error) {
-	if !IsRedisRead(command[0]) {
+func (s *Server) Query(ctx context.Context, command ...string) (check.Table, error) {
+	if commandKinds[strings.ToLower(command[0])] != reads {
 		return check.Table{}, fmt.Errorf("%s is not a read-only command that returns data", command[0])
 	}
 	var words []any
@@ -64,4 +64,53 @@ func tableOf(command string, value any) check.Table {
 		table.Rows = [][]any{{v}}
 	}
 	return table
+}
+
+// Key is one key of Redis, with its value.
+type Key struct {
+	Name         string
+	CountCommand string // the command that counts its items; empty for a string
+	Value        check.Table
+}
+
+// commandsByType has the commands that read and count the values of each type.
+var commandsByType = map[string]struct{ read, count string }{
+	"string": {"GET", ""}, "list": {"LRANGE", "LLEN"}, "set": {"SMEMBERS", "SCARD"}, "zset": {"ZRANGE", "ZCARD"},
+	"stream": {"XRANGE", "XLEN"},
+}
+
+// Keys returns keys with their values, sorted by name. The argument limit is the maximum number of keys, and
+// also of items in each list, sorted set or stream. Hashes are left out: they usually hold the details of a job, and
+// the other keys refer to them.
+func (s *Server) Keys(ctx context.Context, limit int) ([]Key, error) {
+	names, err := s.Query(ctx, "KEYS", "*")
+	if err != nil {
+		return nil, err
+	}
+	var keys []Key
+	for _, row := range names.Rows {
+		name := fmt.Sprint(row[0])
+		kind, err := s.Do(ctx, "TYPE", name)
+		if err != nil {
+			return nil, err
+		}
+		commands, known := commandsByType[fmt.Sprint(kind)]
+		if !known || len(keys) == limit {
+			continue
+		}
+		command := []string{commands.read, name}
+		switch commands.read {
+		case "LRANGE", "ZRANGE":
+			command = append(command, "0", fmt.Sprint(limit-1))
+		case "XRANGE":
+			command = append(command, "-", "+", "COUNT", fmt.Sprint(limit))
+		}
+		value, err := s.Query(ctx, command...)
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, Key{Name: name, CountCommand: commands.count, Value: value})
+	}
+	slices.SortFunc(keys, func(a, b Key) int { return strings.Compare(a.Name, b.Name) })
+	return keys, nil
 }

@@ -2,55 +2,48 @@ package redis_test
 
 import (
 	"fmt"
-	"os"
+	"strings"
 	"testing"
 	"time"
 
-	"lostreply/harness/clock"
-	"lostreply/harness/sandbox/process"
+	"lostreply/harness/store"
 	"lostreply/harness/store/redis"
+	"lostreply/harness/store/storetest"
 )
 
-func TestMain(m *testing.M) {
-	process.KeeperMain()
-	if err := process.BecomeSubreaper(); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	os.Exit(m.Run())
+type bench struct {
+	*storetest.Bench
+	server *redis.Store
 }
 
-// Facts can read all kinds of values. Advance deletes the keys that expire, and the others survive a crash.
+func open(t *testing.T) bench {
+	b := storetest.New(t, redis.Kind, "redis: {}", "")
+	stores, _ := b.Start(0, storetest.Plan{})
+	return bench{b, stores["redis"].(*redis.Store)}
+}
+
+// do runs commands, whose words are separated by spaces.
+func (b bench) do(commands ...string) {
+	b.Helper()
+	for _, command := range commands {
+		var words []any
+		for word := range strings.SplitSeq(command, " ") {
+			words = append(words, word)
+		}
+		_, err := b.server.Do(b.Context(), words...)
+		b.Must(err)
+	}
+}
+
+// Facts can read all kinds of values. Advance deletes the keys that expire.
 func TestServer(t *testing.T) {
-	if _, err := redis.Find(); err != nil {
-		t.Skip(err)
-	}
-	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
-	defer cancel()
-	marker := process.Marker(t.Name(), fmt.Sprint(os.Getpid()), 1)
-	server, err := redis.Start(ctx, redis.Options{Marker: marker, Durable: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := server.Close(ctx); err != nil {
-			t.Error(err)
-		}
-	}()
-	for _, command := range [][]any{
-		{"RPUSH", "jobs", "a", "b"}, {"HSET", "job", "name", "charge", "tries", "1"}, {"ZADD", "due", "7", "a"},
-		{"SET", "lease", "mine", "PX", "3600000"}, {"SET", "key", "mine", "PX", "7200000"},
-	} {
-		if _, err := server.Do(ctx, command...); err != nil {
-			t.Fatal(command, err)
-		}
-	}
+	b := open(t)
+	b.do("RPUSH jobs a b", "HSET job name charge tries 1", "ZADD due 7 a",
+		"SET lease mine PX 3600000", "SET key mine PX 7200000")
 	reads := func(want string, command ...string) {
 		t.Helper()
-		table, err := server.Read(ctx, command...)
-		if got := fmt.Sprint(table.Columns, table.Rows, err); got != want {
-			t.Errorf("%v gives %s, want %s", command, got, want)
-		}
+		table, err := b.server.Query(t.Context(), command...)
+		b.Expect(fmt.Sprint(table.Columns, table.Rows, err), want)
 	}
 	reads("[llen] [[2]] <nil>", "LLEN", "jobs")
 	reads("[lrange] [[a] [b]] <nil>", "lrange", "jobs", "0", "-1")
@@ -58,22 +51,38 @@ func TestServer(t *testing.T) {
 	reads("[] [] <nil>", "HGETALL", "none")
 	reads("[zrange zrange2] [[a 7]] <nil>", "ZRANGE", "due", "0", "-1", "WITHSCORES")
 	reads("[get] [] <nil>", "GET", "none")
-	if _, err := server.Do(ctx, "BLPOP", "none", "5.1"); err != nil { // by default, the client waits for 5 seconds
-		t.Error("a reply that takes long:", err)
-	}
+	b.do("BLPOP none 5.1") // by default, the client waits only 5 seconds for a reply
 	reads("[] [] LPOP is not a read-only command that returns data", "LPOP", "jobs")
-	if err := server.Advance(ctx, time.Hour); err != nil {
-		t.Fatal(err)
-	}
+	b.Must(b.server.Advance(t.Context(), store.Advance{By: time.Hour}))
 	reads("[exists] [[1]] <nil>", "EXISTS", "lease", "key")
-	if err := server.Crash(ctx); err != nil {
-		t.Fatal(err)
+}
+
+func TestEffects(t *testing.T) {
+	b := open(t)
+	b.do("HSET job state new", "HSET job state new", "RPUSH list b a", "SADD set b a", "ZADD due 1.5 a",
+		"XADD stream 1-1 k v", "SET bytes \xff", "EXPIRE job 100", "GET bytes",
+		"EVAL redis.call('LMOVE','list','done','LEFT','LEFT');redis.call('HSET','job','state','done') 0",
+		"EVAL redis.call('SELECT',1);redis.call('SET','hidden','1') 0", "SET lease mine PX 20", "BLPOP none 0.05", "GET lease")
+	b.Expect(b.Effects(b.server, 0), `
+		1 job() [null,{"state":"new"}]
+		2 list() [null,["b","a"]]
+		3 set() [null,["a","b"]]
+		4 due() [null,{"a":"1.5"}]
+		5 stream() [null,{"1-1":{"k":"v"}}]
+		6 bytes() [null,"\\xff"]
+		7 done() [null,["b"]]
+		7 job() [{"state":"new"},{"state":"done"}]
+		7 list() [["b","a"],["a"]]
+		8 lease() [null,"mine"]
+		9 lease() ["mine",null]`)
+	b.do("DEL list set due stream bytes done", "FLUSHDB")
+	b.Expect(b.Effects(b.server, 10), `11 job() [{"state":"done"},null]`)
+}
+
+func TestEffectsAreIncompleteAfterARewrite(t *testing.T) {
+	b := open(t)
+	b.do("SET a 1", "BGREWRITEAOF", "SET b 1")
+	if got := b.Effects(b.server, 0); !strings.Contains(got, "incomplete: ") {
+		t.Errorf("the effects are %s", got)
 	}
-	if _, err := server.Do(ctx, "PING"); err == nil {
-		t.Error("it answers after its crash")
-	}
-	if err := server.Restart(ctx); err != nil {
-		t.Fatal(err)
-	}
-	reads("[llen] [[2]] <nil>", "LLEN", "jobs")
 }

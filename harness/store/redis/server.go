@@ -1,4 +1,3 @@
-// Package redis runs a Redis server for a scenario, and reads its data.
 package redis
 
 import (
@@ -40,6 +39,7 @@ type Options struct {
 	// Keeper removes the server's folder if lostreply itself is killed.
 	Keeper *process.Keeper
 	// Durable says that a crash loses nothing that the server has acknowledged. Otherwise a crash loses everything.
+	// The server writes its file before it replies. It need not sync: a run kills processes, never the machine.
 	Durable bool
 }
 
@@ -100,7 +100,8 @@ func (s *Server) launch(ctx context.Context) error {
 	group, err := process.Start(ctx, process.Spec{
 		Name: "Redis", Path: s.program, Dir: s.folder, Env: process.Environment(nil),
 		Args: []string{"--port", "0", "--unixsocket", s.socket(), "--unixsocketperm", "700", "--save", "",
-			"--appendonly", appendOnly, "--appendfsync", "always", "--dir", s.folder},
+			"--appendonly", appendOnly, "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0",
+			"--dir", s.folder},
 		Marker: s.options.Marker,
 	})
 	if err != nil {
@@ -143,32 +144,19 @@ func (s *Server) Do(ctx context.Context, command ...any) (any, error) {
 	return value, err
 }
 
-// IsUp reports whether the server runs.
-func (s *Server) IsUp() bool { return !s.group.LeaderHasEnded() }
-
 // CatchUp waits until the server has replied to all earlier commands of all clients. One PING is not enough: Redis runs
 // a batch of commands from several clients, and then sends the replies in any order. The second PING is in a later
 // batch, which begins only after the last of these replies.
 func (s *Server) CatchUp(ctx context.Context) error {
+	if s.group.LeaderHasEnded() {
+		return nil
+	}
 	for range 2 {
 		if _, err := s.Do(ctx, "PING"); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// advanceScript reduces the time to live of every key. A key with no time left is deleted at once.
-const advanceScript = `
-for _, key in ipairs(redis.call('KEYS', '*')) do
-	local left = redis.call('PTTL', key)
-	if left >= 0 then redis.call('PEXPIRE', key, left - tonumber(ARGV[1])) end
-end`
-
-// Advance shortens the time to live of each key that has one, as if the duration had passed.
-func (s *Server) Advance(ctx context.Context, by time.Duration) error {
-	_, err := s.Do(ctx, "EVAL", advanceScript, 0, by.Milliseconds())
-	return err
 }
 
 // Crash kills the server with SIGKILL, so it can't shut down cleanly. It succeeds if the server is already down.

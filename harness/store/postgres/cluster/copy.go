@@ -1,15 +1,50 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 )
+
+// templatesSQL lists the folders of all databases but the current one.
+const templatesSQL = `SELECT ARRAY(SELECT 'base/' || oid FROM pg_database WHERE datname <> current_database())`
+
+// Copy stops the server, and returns another one with the same databases and roles. Restart starts either.
+//
+// From then on, the databases that exist now may only be cloned, on both servers. They share their files, so a further
+// server costs the same time and memory however many templates there are.
+func (s *Server) Copy(ctx context.Context) (*Server, error) {
+	if s.IsUp() {
+		if err := s.queryValue(ctx, templatesSQL, &s.templates); err != nil {
+			return nil, fmt.Errorf("list the templates: %w", err)
+		}
+	}
+	return s.copy(ctx)
+}
+
+// copy stops the server, and returns another one with the same data.
+func (s *Server) copy(ctx context.Context) (*Server, error) {
+	if err := s.Stop(ctx); err != nil {
+		return nil, err
+	}
+	dir, err := newServerDir(ctx, filepath.Dir(s.dir.path))
+	if err != nil {
+		return nil, err
+	}
+	if err := copyTree(s.dir.data(), dir.data(), s.templates); err != nil {
+		return nil, errors.Join(err, dir.remove())
+	}
+	other := newServer(s.binaries, s.runAs, dir)
+	other.templates = slices.Clone(s.templates)
+	return other, nil
+}
 
 const (
 	copiers    = 2         // a data directory has a thousand small files: two goroutines copy them faster
@@ -17,8 +52,8 @@ const (
 )
 
 // copyTree copies a folder, which may hold only folders and regular files, as a data directory does. It takes half as
-// long as os.CopyFS, and every start of a server waits for it.
-func copyTree(from, to string) error {
+// long as os.CopyFS, and every start of a server waits for it. The files in the subfolders `linked` get hard links.
+func copyTree(from, to string, linked []string) error {
 	paths := make(chan string)
 	var group errgroup.Group
 	for range copiers {
@@ -26,7 +61,11 @@ func copyTree(from, to string) error {
 			buffer := make([]byte, copyBuffer)
 			var copyErr error
 			for path := range paths { // to the end even after an error, or the send below would block
-				if copyErr == nil {
+				switch {
+				case copyErr != nil:
+				case slices.Contains(linked, filepath.Dir(path)):
+					copyErr = os.Link(filepath.Join(from, path), filepath.Join(to, path))
+				default:
 					copyErr = copyFile(filepath.Join(from, path), filepath.Join(to, path), buffer)
 				}
 			}

@@ -24,7 +24,7 @@ func TestCopyTreeCopiesFilesAndFolders(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(from, "pg_twophase"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := copyTree(from, to); err != nil {
+	if err := copyTree(from, to, nil); err != nil {
 		t.Fatal(err)
 	}
 	for name, text := range want {
@@ -42,11 +42,11 @@ func TestCopyTreeRefusesWhatItCanNotCopy(t *testing.T) {
 	if err := os.Symlink("elsewhere", filepath.Join(from, "pg_wal")); err != nil {
 		t.Fatal(err)
 	}
-	err := copyTree(from, filepath.Join(t.TempDir(), "copy"))
+	err := copyTree(from, filepath.Join(t.TempDir(), "copy"), nil)
 	if err == nil || !strings.Contains(err.Error(), "pg_wal") {
 		t.Errorf("got %v, want an error that names pg_wal", err)
 	}
-	if err := copyTree(filepath.Join(from, "absent"), t.TempDir()); err == nil {
+	if err := copyTree(filepath.Join(from, "absent"), t.TempDir(), nil); err == nil {
 		t.Error("a folder that is not there was copied")
 	}
 }

@@ -14,9 +14,6 @@ import (
 // maintenanceDB is the database to connect to for CREATE DATABASE and DROP DATABASE.
 const maintenanceDB = "postgres"
 
-// maxIdleConnections is how many unused connections to that database stay open.
-const maxIdleConnections = 4
-
 // executeTimeout is how long it may take to make or drop a database.
 const executeTimeout = 60 * time.Second
 
@@ -24,7 +21,7 @@ const executeTimeout = 60 * time.Second
 type Clock int
 
 const (
-	// MovableClock is the clock of harness/clock. It is installed before the schema is loaded.
+	// MovableClock is the clock of package dbclock. It is installed before the schema is loaded.
 	MovableClock Clock = iota
 	// RealClock is PostgreSQL's own clock.
 	RealClock
@@ -34,43 +31,30 @@ const (
 // name is conn.Config().Database. All connections of these programs must have ended when Loader returns.
 type Loader func(ctx context.Context, conn *pgx.Conn) error
 
-// releaseConn keeps a connection for the next acquireConn, or closes it if there are enough.
-func (s *Server) releaseConn(conn *pgx.Conn) {
-	s.mutex.Lock()
-	if len(s.idle) < maxIdleConnections && !conn.IsClosed() {
-		s.idle = append(s.idle, conn)
-		conn = nil
+// administer lends out the server's connection to the maintenance database, to one caller at a time.
+func (s *Server) administer(ctx context.Context, use func(*pgx.Conn) error) (err error) {
+	s.adminMutex.Lock()
+	defer s.adminMutex.Unlock()
+	if s.admin == nil || s.admin.IsClosed() {
+		if s.admin, err = s.connect(ctx, maintenanceDB); err != nil {
+			return err
+		}
 	}
-	s.mutex.Unlock()
-	if conn != nil {
-		_ = conn.Close(context.Background())
-	}
+	return use(s.admin)
 }
 
-// acquireConn returns an unused connection to the maintenance database, or a new one. Call releaseConn afterwards.
-func (s *Server) acquireConn(ctx context.Context) (*pgx.Conn, error) {
-	s.mutex.Lock()
-	if last := len(s.idle) - 1; last >= 0 {
-		defer s.mutex.Unlock()
-		conn := s.idle[last]
-		s.idle = s.idle[:last]
-		return conn, nil
-	}
-	s.mutex.Unlock()
-	return s.connect(ctx, maintenanceDB)
-}
-
-// closeIdle closes the unused connections. It is for a server that has ended, or is about to.
+// closeIdle closes that connection. It is for a server that has ended, or is about to.
 func (s *Server) closeIdle() {
-	s.mutex.Lock()
-	idle := s.idle
-	s.idle = nil
-	s.mutex.Unlock()
-	for _, conn := range idle {
-		ctx, cancel := clock.WithDeadline(context.Background(), time.Second)
-		_ = conn.Close(ctx)
-		cancel()
+	s.adminMutex.Lock()
+	defer s.adminMutex.Unlock()
+	if s.admin != nil {
+		_ = s.admin.Close(context.Background()) // if that fails, it is closed already
 	}
+}
+
+// queryValue reads one value from the maintenance database.
+func (s *Server) queryValue(ctx context.Context, query string, dest any, arguments ...any) error {
+	return s.administer(ctx, func(conn *pgx.Conn) error { return conn.QueryRow(ctx, query, arguments...).Scan(dest) })
 }
 
 // execute runs statements, each in its own transaction. The end of ctx does not interrupt them: an interrupted CREATE
@@ -81,17 +65,14 @@ func (s *Server) execute(ctx context.Context, statements ...string) error {
 	}
 	ctx, cancel := clock.WithDeadline(context.WithoutCancel(ctx), executeTimeout)
 	defer cancel()
-	conn, err := s.acquireConn(ctx)
-	if err != nil {
-		return err
-	}
-	defer s.releaseConn(conn)
-	for _, statement := range statements {
-		if _, err := conn.Exec(ctx, statement, pgx.QueryExecModeSimpleProtocol); err != nil {
-			return err
+	return s.administer(ctx, func(conn *pgx.Conn) error {
+		for _, statement := range statements {
+			if _, err := conn.Exec(ctx, statement, pgx.QueryExecModeSimpleProtocol); err != nil {
+				return err
+			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // quoteIdentifier writes a name in SQL's double quotes.
@@ -108,9 +89,6 @@ func (s *Server) Create(ctx context.Context, name string, kind Clock, load Loade
 		if err = s.load(ctx, name, load); err != nil {
 			err = errors.Join(err, s.Drop(context.WithoutCancel(ctx), name))
 		}
-	}
-	if err == nil {
-		err = s.execute(ctx, saveSettingsSQL)
 	}
 	if err != nil {
 		return fmt.Errorf("create database %s: %w", name, err)
@@ -142,20 +120,6 @@ func (s *Server) grantOwnerSQL() string {
 	return statements
 }
 
-// AsRole calls fn while the connection acts as another role, which then owns what fn creates. After an error, the
-// connection stays in that role.
-func AsRole(ctx context.Context, conn *pgx.Conn, role string, fn func() error) error {
-	_, err := conn.Exec(ctx, "SET SESSION AUTHORIZATION "+quoteIdentifier(role))
-	if err != nil {
-		return err
-	}
-	if err := fn(); err != nil {
-		return err
-	}
-	_, err = conn.Exec(ctx, "RESET SESSION AUTHORIZATION")
-	return err
-}
-
 func (s *Server) createFrom(ctx context.Context, template, name string) error {
 	statement := "CREATE DATABASE " + quoteIdentifier(name) + " TEMPLATE " + quoteIdentifier(template) + " OWNER " + owner
 	if s.binaries.major >= 15 { // older versions always copy files
@@ -173,22 +137,16 @@ func (s *Server) Clone(ctx context.Context, template string) (string, error) {
 	return name, nil
 }
 
-// All databases share the settings of roles (ALTER ROLE … SET). Create saves them in a table, for ResetSettings.
-const (
-	saveSettingsSQL = `SELECT pg_advisory_xact_lock(1);
-		DROP TABLE IF EXISTS saved_settings;
-		CREATE TABLE saved_settings AS SELECT * FROM pg_db_role_setting WHERE setdatabase = 0`
-	resetSettingsSQL = `SELECT pg_advisory_xact_lock(1);
-		DELETE FROM pg_db_role_setting WHERE setdatabase = 0;
-		INSERT INTO pg_db_role_setting SELECT * FROM saved_settings`
-)
+// sharedStateSQL lists what a program can change outside its database: roles, settings and replication slots.
+const sharedStateSQL = `SELECT concat(
+	ARRAY(SELECT r::text FROM pg_authid r ORDER BY 1), ARRAY(SELECT m::text FROM pg_auth_members m ORDER BY 1),
+	ARRAY(SELECT s::text FROM pg_db_role_setting s WHERE setdatabase = 0 ORDER BY 1),
+	ARRAY(SELECT slot_name FROM pg_replication_slots ORDER BY 1), pg_read_file('postgresql.auto.conf'))`
 
-// ResetSettings gives all roles the settings that they had after the last Create.
-func (s *Server) ResetSettings(ctx context.Context) error {
-	if err := s.execute(ctx, resetSettingsSQL); err != nil {
-		return fmt.Errorf("reset the settings of roles: %w", err)
-	}
-	return nil
+// SharedState returns a text that changes if anything changes that outlives the server's databases.
+func (s *Server) SharedState(ctx context.Context) (state string, err error) {
+	err = s.queryValue(ctx, sharedStateSQL, &state)
+	return state, err
 }
 
 // Drop removes a database and ends all connections to it. It returns no error if there is no such database.

@@ -70,7 +70,7 @@ func makeDataDir(ctx context.Context, binaries Binaries, runAs identity, base, t
 	if err != nil {
 		return err
 	}
-	server := newServer(binaries, runAs, dir, minConnections)
+	server := newServer(binaries, runAs, dir)
 	defer func() { err = errors.Join(err, server.Close(ctx)) }()
 	if err := initdb(binaries, runAs, dir); err != nil {
 		return err

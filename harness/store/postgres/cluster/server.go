@@ -37,38 +37,42 @@ const (
 	socketName = ".s.PGSQL.5432"
 )
 
-const minConnections = 200
+const maxConnections = 200
 
 // Server is a PostgreSQL server that lostreply has started. Its data and its socket are in a directory of its
 // own. It ends when this process does, even if that is killed.
 type Server struct {
-	binaries    Binaries
-	runAs       identity
-	dir         serverDir
-	connections int          // max_connections
-	clones      atomic.Int64 // how many databases Clone has made
+	binaries Binaries
+	runAs    identity
+	dir      serverDir
+	clones   atomic.Int64 // how many databases Clone has made
 
-	mutex      sync.Mutex  // guards the fields below
-	postmaster *child      // the last one that was started, or nil
-	idle       []*pgx.Conn // unused connections to maintenanceDB
+	closed atomic.Bool
+	// templates are the folders of databases that nobody writes to any more, below the data directory: see Copy.
+	templates []string
+
+	mutex      sync.Mutex // guards postmaster
+	postmaster *child     // the last one that was started, or nil
+
+	adminMutex sync.Mutex // is held while admin is in use
+	admin      *pgx.Conn  // a connection to maintenanceDB, or nil
 }
 
-func newServer(binaries Binaries, runAs identity, dir serverDir, connections int) *Server {
-	return &Server{binaries: binaries, runAs: runAs, dir: dir, connections: connections}
+func newServer(binaries Binaries, runAs identity, dir serverDir) *Server {
+	return &Server{binaries: binaries, runAs: runAs, dir: dir}
 }
 
 // Start starts a server on a fresh copy of the prepared data directory (see preparedDataDir), and returns when the
-// server is ready. The server allows the given number of connections, but at least 200. Close ends it and removes
-// everything.
-func Start(ctx context.Context, binaries Binaries, connections int) (*Server, error) {
+// server is ready. Close ends it and removes everything.
+func Start(ctx context.Context, binaries Binaries) (*Server, error) {
 	base, err := baseFolder()
 	if err != nil {
 		return nil, err
 	}
-	return startIn(ctx, base, binaries, connections)
+	return startIn(ctx, base, binaries)
 }
 
-func startIn(ctx context.Context, base string, binaries Binaries, connections int) (*Server, error) {
+func startIn(ctx context.Context, base string, binaries Binaries) (*Server, error) {
 	// If a postmaster is killed, its backends must become children of this process, so that awaitGone can reap them.
 	// Otherwise they go to process 1, which in most containers leaves them as zombies. PostgreSQL then thinks that they
 	// still use its shared memory.
@@ -85,12 +89,12 @@ func startIn(ctx context.Context, base string, binaries Binaries, connections in
 		prepared, err = preparedDataDir(ctx, binaries, runAs, base)
 	}
 	if err == nil {
-		err = copyTree(prepared, dir.data())
+		err = copyTree(prepared, dir.data(), nil)
 	}
 	if err != nil {
 		return nil, errors.Join(err, dir.remove())
 	}
-	server := newServer(binaries, runAs, dir, max(connections, minConnections))
+	server := newServer(binaries, runAs, dir)
 	if err := server.launch(ctx); err != nil {
 		return nil, fmt.Errorf("start PostgreSQL: %w", errors.Join(err, server.Close(ctx)))
 	}
@@ -113,7 +117,7 @@ func (s *Server) launch(ctx context.Context) error {
 		// If lostreply dies, SIGQUIT ends the postmaster at once, with all its backends.
 		postmaster, err := spawn(s.runAs, s.dir, syscall.SIGQUIT, filepath.Join(s.binaries.dir, "postgres"),
 			"-D", s.dir.data(), "-c", "unix_socket_directories="+s.dir.sockets(),
-			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", s.connections))
+			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", maxConnections))
 		if err != nil {
 			return false, err
 		}
@@ -138,12 +142,8 @@ func (s *Server) awaitReady(ctx context.Context, postmaster *child) error {
 		if !isReady(s.dir.data(), postmaster.pid) {
 			return false, nil
 		}
-		var conn *pgx.Conn
-		if conn, lastErr = s.connect(ctx, maintenanceDB); lastErr != nil {
-			return false, nil
-		}
-		s.releaseConn(conn)
-		return true, nil
+		lastErr = s.administer(ctx, func(*pgx.Conn) error { return nil })
+		return lastErr == nil, nil
 	})
 	if errors.Is(err, clock.ErrDeadline) {
 		return fmt.Errorf("postgres accepts no connection: %w (%w); %s", err, lastErr, postmaster.lastLines())
@@ -170,6 +170,9 @@ func (s *Server) running() *child {
 	}
 	return s.postmaster
 }
+
+// IsUp reports whether the server runs.
+func (s *Server) IsUp() bool { return s.running() != nil }
 
 // ConnString is a URL for a database of this server, through its Unix socket.
 func (s *Server) ConnString(database string) string {

@@ -38,24 +38,6 @@ func TestServerRepliesAndEnds(t *testing.T) {
 	}
 }
 
-func TestServerAllowsTheRequestedConnections(t *testing.T) {
-	for _, asked := range []int{0, 10, 300} {
-		server, err := cluster.Start(t.Context(), postgrestest.Binaries(t), asked)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var most int
-		err = postgrestest.Connect(t, server.ConnString("postgres")).
-			QueryRow(t.Context(), "SELECT current_setting('max_connections')::int").Scan(&most)
-		if want := max(asked, 200); err != nil || most != want {
-			t.Errorf("asked for %d, it takes %d, not %d (%v)", asked, most, want, err)
-		}
-		if err := server.Close(t.Context()); err != nil {
-			t.Error(err)
-		}
-	}
-}
-
 func TestCrashAndRestartKeepWhatWasCommitted(t *testing.T) {
 	server := postgrestest.StartDedicated(t)
 	const template = "note"

@@ -27,9 +27,11 @@ max_locks_per_transaction = 32
 max_pred_locks_per_transaction = 10
 wal_buffers = 128kB
 autovacuum_max_workers = 1
-# Logical replication is not possible anyway, without wal_level = logical.
 max_logical_replication_workers = 0
 jit = off
+# Effects are read from the write-ahead log, through a replication slot for each database.
+wal_level = logical
+max_replication_slots = 32
 # Only lostreply connects to the server, by its socket. Workers connect through lostreply.
 listen_addresses = ''
 timezone = 'UTC'

@@ -17,7 +17,7 @@ import (
 // A killed server can't remove its shared memory, so Close must.
 func TestCloseAfterCrashLeavesNoSharedMemory(t *testing.T) {
 	ctx := context.Background()
-	server, err := cluster.Start(ctx, postgrestest.Binaries(t), 0)
+	server, err := cluster.Start(ctx, postgrestest.Binaries(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,11 +21,11 @@ type Standby struct {
 // AddStandby starts a standby of the server. It stops the server, copies its data and starts it again, so
 // nobody may use the server meanwhile. The caller must close both.
 func (s *Server) AddStandby(ctx context.Context) (*Standby, error) {
-	dir, err := newServerDir(ctx, filepath.Dir(s.dir.path))
+	server, err := s.copy(ctx)
 	if err != nil {
 		return nil, err
 	}
-	standby := &Standby{primary: s, Server: newServer(s.binaries, s.runAs, dir, s.connections)}
+	standby := &Standby{primary: s, Server: server}
 	if err := standby.start(ctx); err != nil {
 		return nil, fmt.Errorf("start a standby: %w", errors.Join(err, standby.Close(ctx)))
 	}
@@ -33,12 +33,6 @@ func (s *Server) AddStandby(ctx context.Context) (*Standby, error) {
 }
 
 func (s *Standby) start(ctx context.Context) error {
-	if err := s.primary.Stop(ctx); err != nil {
-		return err
-	}
-	if err := copyTree(s.primary.dir.data(), s.dir.data()); err != nil {
-		return err
-	}
 	if err := s.configure(); err != nil {
 		return err
 	}
@@ -73,7 +67,7 @@ func (s *Standby) CatchUp(ctx context.Context) error {
 		return nil
 	}
 	var written string
-	err := queryValue(ctx, s.primary, "SELECT pg_current_wal_flush_lsn()::text", &written)
+	err := s.primary.queryValue(ctx, "SELECT pg_current_wal_flush_lsn()::text", &written)
 	if err == nil {
 		err = s.waitUntil(ctx, "SELECT pg_last_wal_replay_lsn() >= $1::text::pg_lsn", written)
 	}
@@ -103,7 +97,7 @@ func (s *Standby) Detach(ctx context.Context) error {
 // Promote crashes the primary if it still runs, and returns when the standby accepts writes. Before the crash, it waits
 // for CatchUp. If the primary is down already, the standby has only the data that has reached it.
 func (s *Standby) Promote(ctx context.Context) error {
-	if s.primary.running() != nil {
+	if s.primary.IsUp() {
 		if err := s.CatchUp(ctx); err != nil {
 			return err
 		}
@@ -126,21 +120,11 @@ func (s *Standby) waitUntil(ctx context.Context, condition string, arguments ...
 	ctx, cancel := clock.WithDeadline(ctx, stopTimeout)
 	defer cancel()
 	err := clock.Until(ctx, func(ctx context.Context) (done bool, err error) {
-		err = queryValue(ctx, s.Server, condition, &done, arguments...)
+		err = s.queryValue(ctx, condition, &done, arguments...)
 		return done, err
 	})
 	if err != nil {
 		return fmt.Errorf("%s: %w", condition, err)
 	}
 	return nil
-}
-
-// queryValue reads one value from a server.
-func queryValue(ctx context.Context, server *Server, query string, dest any, arguments ...any) error {
-	conn, err := server.connect(ctx, maintenanceDB)
-	if err != nil {
-		return err
-	}
-	defer server.releaseConn(conn)
-	return conn.QueryRow(ctx, query, arguments...).Scan(dest)
 }

@@ -104,8 +104,11 @@ func (s *Server) Restart(ctx context.Context) error {
 }
 
 // Close ends the server and removes its directory with all data. It does so even if ctx has ended, so that an
-// interrupted run leaves nothing behind.
+// interrupted run leaves nothing behind. Further calls do nothing.
 func (s *Server) Close(ctx context.Context) error {
+	if s.closed.Swap(true) {
+		return nil
+	}
 	ctx = context.WithoutCancel(ctx)
 	_, err := s.signalAndWait(ctx, syscall.SIGQUIT) // the quickest orderly end: backends end too, without a checkpoint
 	s.closeIdle()

@@ -74,7 +74,8 @@ func Advance(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
 func Age(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
 	err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 		// age.sql is a DO block, which takes no parameters. So it reads the duration from a setting.
-		_, err := tx.Exec(ctx, `SELECT set_config('lostreply.by', $1, true),
+		// The message marks the transaction in the write-ahead log: its rows are no effects.
+		_, err := tx.Exec(ctx, `SELECT set_config('lostreply.by', $1, true), pg_logical_emit_message(true, 'lostreply', ''),
 			set_config('session_replication_role', 'replica', true)`, fmt.Sprintf("%d microseconds", by.Microseconds()))
 		if err == nil {
 			_, err = tx.Exec(ctx, ageSQL)

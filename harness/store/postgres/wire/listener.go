@@ -39,8 +39,12 @@ type Config struct {
 	Ignore []string
 	// Observe is called with each statement of a round trip, before the gate is asked. It may be nil.
 	Observe func(Statement)
-	// OnParams is called with the parameters of a round trip, after WatchParams. It may be nil.
-	OnParams func([]BoundParam)
+	// OnParams is called with the parameters of a round trip, if WantsParams returns true: decoding them takes time. Both
+	// may be nil.
+	OnParams    func([]BoundParam)
+	WantsParams func() bool
+	// Refuses is asked at each login. If it returns true, the client gets FATAL 57P03, "cannot connect now". It may be nil.
+	Refuses func() bool
 	// MaxWithheld is the most bytes of a reply that are withheld; 0 means 64 MiB. Of a larger one, the worker gets
 	// everything but the messages that say how it ended.
 	MaxWithheld int
@@ -76,7 +80,6 @@ type Listener struct {
 
 	mutex          sync.Mutex // guards the fields below
 	attempts       int        // see Connections
-	refusals       []*Refusal
 	wrongDatabases []string
 	closing        bool
 	connections    map[*connection]bool
@@ -96,6 +99,7 @@ func New(ctx context.Context, config Config) (*Listener, error) {
 	}
 	l := &Listener{config: config, connections: map[*connection]bool{},
 		analyzer: newAnalyzer(config.Events, config.Ignore)}
+	l.analyzer.wantsParams = config.WantsParams
 	l.ctx, l.stop = context.WithCancelCause(context.WithoutCancel(ctx))
 	return l, nil
 }
@@ -109,7 +113,7 @@ func (l *Listener) URL(address string) *url.URL {
 	}
 }
 
-// Connections counts the connections so far that logged in, that a Refusal turned away, or that asked for another
+// Connections counts the connections so far that logged in, that Config.Refuses turned away, or that asked for another
 // database. If it is 0, the worker has not tried to use its database. A wrong password or user does not count: anybody
 // on this machine may have tried it.
 func (l *Listener) Connections() int {

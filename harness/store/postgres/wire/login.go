@@ -19,9 +19,6 @@ import (
 	"lostreply/harness/sandbox/network/trust"
 )
 
-// Port is the port on which PostgreSQL listens by default.
-const Port = 5432
-
 // StartupHeaderSize is how many bytes IsStartup needs to decide.
 const StartupHeaderSize = 8
 
@@ -133,10 +130,11 @@ func fatalError(sqlState, reason string) *pgconn.PgError {
 // whatever user, password and database it asks for. A driver that insists on SCRAM can't log in: the proxy would have
 // to know its password.
 func (c *connection) admit(client *pgproto3.Backend, startup *pgproto3.StartupMessage) error {
-	if c.listener.refuses() {
+	config := &c.listener.config
+	if config.Refuses != nil && config.Refuses() {
+		c.listener.countLogin()
 		return fatalError("57P03", "connections are refused now, as the scenario says")
 	}
-	config := &c.listener.config
 	if config.Password == "" {
 		c.database = databaseOf(startup)
 		startup.Parameters["user"], startup.Parameters["database"] = config.Login.User, config.Login.Database

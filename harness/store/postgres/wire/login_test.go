@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,7 +15,6 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/store/postgres/wire"
 )
@@ -145,26 +145,18 @@ func TestCloseDoesNotWaitForALogin(t *testing.T) {
 	}
 }
 
-func TestNewConnectionsAreRefusedUntilTheEventComes(t *testing.T) {
-	b := open(t, nil)
+func TestOnlyNewConnectionsAreRefused(t *testing.T) {
+	var refuses atomic.Bool
+	b := open(t, nil, func(c *wire.Config) { c.Refuses = refuses.Load })
 	before := b.connect(t)
-	until := b.gate.Watch(func(e history.Event) bool { return e.Has(history.CommitName) })
-	refusal := wire.NewRefusal(until)
-	b.Refuse(refusal)
+	refuses.Store(true)
 	if _, err := pgx.Connect(b.ctx, b.url()); sqlState(err) != "57P03" {
 		t.Fatalf("expected 57P03, got %v", err)
 	}
-	if refusal.Count() != 1 || refusal.Ended() {
-		t.Errorf("met %d, over %t; expected 1 and false", refusal.Count(), refusal.Ended())
-	}
-	b.exec(t, before, "begin") // an open connection still works, and triggers the event
-	b.exec(t, before, "notify news")
-	b.exec(t, before, "commit")
-	if !refusal.Ended() {
-		t.Error("the event has come, and the refusal goes on")
-	}
+	b.exec(t, before, "select 1")
+	refuses.Store(false)
 	b.exec(t, b.connect(t), "select 1")
-	if refusal.Count() != 1 {
-		t.Errorf("met %d after its end, expected 1", refusal.Count())
+	if b.Connections() != 3 {
+		t.Errorf("%d attempts to connect, expected 3", b.Connections())
 	}
 }

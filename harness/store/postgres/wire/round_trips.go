@@ -227,7 +227,7 @@ func (t *roundTrips) bind(f frame) {
 	if p.batch.needsParams {
 		bound.names = t.namesWith(p.batch, params)
 	}
-	if t.analyzer.watchParams.Load() {
+	if wants := t.analyzer.wantsParams; wants != nil && wants() {
 		t.recordParams(p.batch, params)
 	}
 	t.portals[message.DestinationPortal] = bound

@@ -3,7 +3,6 @@ package wire
 import (
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"lostreply/harness/history"
 	"lostreply/harness/store/postgres/sqltext"
@@ -34,7 +33,7 @@ func (b *batch) isRoundTrip() bool {
 type analyzer struct {
 	events      []NamedEvent
 	ignore      map[string]bool
-	watchParams atomic.Bool // see WatchParams
+	wantsParams func() bool // see Config.WantsParams
 }
 
 func newAnalyzer(events []NamedEvent, ignore []string) *analyzer {

@@ -14,9 +14,6 @@ type BoundParam struct {
 	Text      string    // its value; empty if it is long, or neither text nor a number, boolean or UUID
 }
 
-// WatchParams makes the listener call Config.OnParams from now on. Until then, it skips decoding the parameters.
-func (l *Listener) WatchParams() { l.analyzer.watchParams.Store(true) }
-
 // recordParams keeps the parameters of a statement for Config.OnParams.
 func (t *roundTrips) recordParams(b *batch, params []value) {
 	if len(b.statements) != 1 {

@@ -2,6 +2,7 @@ package wire_test
 
 import (
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -11,14 +12,16 @@ import (
 	"lostreply/harness/store/postgres/wire"
 )
 
-// WatchParams must see parameters in any wire format.
+// OnParams must see parameters in any wire format.
 func TestBoundValuesAreSeen(t *testing.T) {
 	id := pgtype.UUID{Bytes: [16]byte{0xab, 15: 1}, Valid: true}
 	at := time.Date(2031, 2, 3, 4, 5, 6, 789_000_000, time.UTC)
 	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeExec} {
 		var mutex sync.Mutex
 		var seen []wire.BoundParam
+		var wanted atomic.Bool
 		b := open(t, nil, func(c *wire.Config) {
+			c.WantsParams = wanted.Load
 			c.OnParams = func(bound []wire.BoundParam) {
 				mutex.Lock()
 				defer mutex.Unlock()
@@ -34,7 +37,7 @@ func TestBoundValuesAreSeen(t *testing.T) {
 		if len(seen) != 0 {
 			t.Errorf("%s: seen unwatched: %v", mode, seen)
 		}
-		b.WatchParams()
+		wanted.Store(true)
 		write()
 		mutex.Lock()
 		if len(seen) != 4 || !seen[2].Time.Equal(at) || !seen[1].Time.IsZero() {

@@ -1,4 +1,4 @@
-package run
+package postgres
 
 import (
 	"context"
@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
 	"lostreply/harness/store/postgres/cluster"
 	"lostreply/harness/store/postgres/sqltext"
 )
@@ -25,39 +28,39 @@ type schemaFile struct {
 }
 
 // loadSchemaFile loads an SQL file into a new database.
-func (shared *Shared) loadSchemaFile(
-	ctx context.Context, conn *pgx.Conn, s *scenario.Scenario, path string, superuser bool,
-) error {
+func loadSchemaFile(ctx context.Context, conn *pgx.Conn, spec store.Spec, path string, log func(string)) error {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("read schema: %w", err)
 	}
 	file := &schemaFile{path: path, text: strings.TrimPrefix(string(content), "\ufeff"), conn: conn,
-		superuser: superuser, login: cluster.Role(superuser)}
+		superuser: spec.Superuser, login: cluster.Role(spec.Superuser)}
 	parts, err := file.parts()
 	if err != nil {
 		return err
 	}
-	if s.ClockMode() != scenario.ClockReal {
+	if spec.Scenario.ClockMode() != scenario.ClockReal {
 		for _, part := range parts {
 			for _, word := range sqltext.RealTimeUses(part.Text) {
-				shared.options.Log(fmt.Sprintf("warning: %s uses %s, which `advance` does not move: "+
-					"write now()", path, word))
+				log(fmt.Sprintf("warning: %s uses %s, which `advance` does not move: write now()", path, word))
 			}
 		}
 	}
-	err = cluster.AsRole(ctx, conn, file.login, func() error {
-		for _, part := range parts {
-			if err := file.run(ctx, part); err != nil {
-				return file.explain(part, err)
-			}
-		}
-		return nil
-	})
-	if err != nil {
+	if _, err := conn.Exec(ctx, "SET SESSION AUTHORIZATION "+file.login); err != nil {
 		return err
 	}
-	return resetSession(ctx, conn) // a dump changes the search_path
+	for _, part := range parts {
+		if err := file.run(ctx, part); err != nil {
+			return file.explain(part, err)
+		}
+	}
+	if conn.PgConn().TxStatus() != 'I' {
+		_, err = conn.Exec(ctx, "ROLLBACK")
+	}
+	if err == nil {
+		_, err = conn.Exec(ctx, "DISCARD ALL") // resets the role, and the search_path that a dump changes
+	}
+	return err
 }
 
 // parts returns the statements of the file. It handles the psql commands that pg_dump writes, such as \connect. For any
@@ -122,16 +125,11 @@ func (f *schemaFile) run(ctx context.Context, part sqltext.Part) error {
 	return err
 }
 
-// makeRole creates a role that the workers can switch to. The role may already exist: all databases of the server share
-// the roles, so another schema may have created it at the same time.
+// makeRole creates a role that the workers can switch to.
 func (f *schemaFile) makeRole(ctx context.Context, role string) error {
 	name := pgx.Identifier{role}.Sanitize()
 	_, err := f.conn.Exec(ctx, "CREATE ROLE "+name+" LOGIN; GRANT "+name+" TO "+f.login,
 		pgx.QueryExecModeSimpleProtocol)
-	var pgErr *pgconn.PgError
-	if errors.As(err, &pgErr) && (pgErr.Code == "42710" || pgErr.Code == "23505") { // the role exists
-		return nil
-	}
 	return err
 }
 
@@ -176,4 +174,86 @@ func isHarmless(part sqltext.Part, pgErr *pgconn.PgError) bool {
 		}
 	}
 	return false
+}
+
+// insufficientPrivilege is PostgreSQL's SQLSTATE for a missing privilege.
+const insufficientPrivilege = "42501"
+
+// superuserHint is the advice for a missing privilege.
+const superuserHint = "the schema belongs to a role that is not a superuser; if it needs one, set " +
+	"superuser: true on the database in system.yaml"
+
+// missingPrivilege matches PostgreSQL's errors about missing privileges in the output of a program.
+var missingPrivilege = regexp.MustCompile(`permission denied|must be (superuser|owner|able to)|42501`)
+
+// withSuperuserHint adds the advice to the error of a setup program, if that has printed such a message.
+func withSuperuserHint(err error) error {
+	if missingPrivilege.MatchString(err.Error()) {
+		return fmt.Errorf("%w\n%s", err, superuserHint)
+	}
+	return err
+}
+
+// These match messages of PostgreSQL 14 and later, and of its pg_dump.
+var (
+	missingRole      = regexp.MustCompile(`^role "(.*)" does not exist$`)
+	missingExtension = regexp.MustCompile(`^extension ".*" is not available$|\.control"`)
+	copiedLine       = regexp.MustCompile(`^COPY .*, line (\d+)`)
+	dumpedFrom       = regexp.MustCompile(`(?m)^-- Dumped from database version (\d+)`)
+)
+
+// explain adds the position in the file, and a hint, to a PostgreSQL error.
+func (f *schemaFile) explain(part sqltext.Part, err error) error {
+	var pgErr *pgconn.PgError
+	if !errors.As(err, &pgErr) {
+		return fmt.Errorf("load %s: %w", f.path, err)
+	}
+	at := f.position(part.At)
+	if pgErr.Position > 0 { // it counts characters, from 1
+		runes := []rune(part.Text)
+		at = f.position(part.At + len(string(runes[:min(int(pgErr.Position)-1, len(runes))])))
+	}
+	if line := copiedLine.FindStringSubmatch(pgErr.Where); line != nil && part.Copies {
+		number, _ := strconv.Atoi(line[1])
+		at = f.position(part.RowsAt)
+		at.Line += number - 1
+	}
+	err = fmt.Errorf("%s: %w", at, err)
+	if hint := f.hint(pgErr); hint != "" {
+		err = fmt.Errorf("%w\n%s", err, hint)
+	}
+	return err
+}
+
+// hint says what to do about an error of PostgreSQL; empty if lostreply does not know.
+func (f *schemaFile) hint(pgErr *pgconn.PgError) string {
+	if missingRole.MatchString(pgErr.Message) {
+		return "leave out BEGIN and COMMIT: lostreply can create the role only outside a transaction"
+	}
+	if missingExtension.MatchString(pgErr.Message) {
+		return "install it on this machine, and use the machine's PostgreSQL: see A missing extension in docs/ENVIRONMENT.md"
+	}
+	if pgErr.Code == insufficientPrivilege {
+		return superuserHint
+	}
+	dumped := dumpedFrom.FindStringSubmatch(f.text)
+	if dumped != nil && strings.HasPrefix(pgErr.Code, "42") { // syntax errors and unknown names
+		server, _, _ := strings.Cut(f.conn.PgConn().ParameterStatus("server_version"), ".")
+		dumpVersion, _ := strconv.Atoi(dumped[1])
+		serverVersion, _ := strconv.Atoi(server)
+		if dumpVersion > serverVersion && dumpVersion <= scenario.NewestPostgres {
+			return fmt.Sprintf("the dump is from PostgreSQL %d, but the server is %d: set postgres: %[1]d in system.yaml",
+				dumpVersion, serverVersion)
+		}
+	}
+	return ""
+}
+
+// position returns the position of a byte of the file.
+func (f *schemaFile) position(offset int) yaml.Position {
+	before := f.text[:offset]
+	lineStart := strings.LastIndexByte(before, '\n') + 1
+	return yaml.Position{
+		File: f.path, Line: strings.Count(before, "\n") + 1, Column: len([]rune(before[lineStart:])) + 1,
+	}
 }

@@ -1,90 +1,117 @@
-package run
+package postgres
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"database/sql/driver"
+	sqldriver "database/sql/driver"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"lostreply/harness/check"
+	"lostreply/harness/store"
 )
 
-// querier is a connection or a transaction.
-type querier interface {
-	Query(ctx context.Context, sql string, arguments ...any) (pgx.Rows, error)
+// freshSession reads the current state while the default session has a snapshot open.
+const freshSession = "(fresh)"
+
+// Query reads the current state. It sees what a step has written in an open transaction of the default session.
+func (d *Database) Query(ctx context.Context, query ...string) (check.Table, error) {
+	name := defaultSession
+	if d.inSnapshot {
+		name = freshSession
+	}
+	conn, err := d.session(ctx, name)
+	if err != nil {
+		return check.Table{}, err
+	}
+	return readTable(ctx, conn.PgConn(), query[0])
+}
+
+// beginSnapshotSQL has a query because BEGIN alone takes no snapshot: a transaction's first query does.
+const beginSnapshotSQL = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT; SAVEPOINT untouched"
+
+// Snapshot keeps the state of this moment: see store.Snapshots.
+func (d *Database) Snapshot(ctx context.Context) (store.Snapshot, error) {
+	conn, err := d.session(ctx, defaultSession)
+	if err != nil {
+		return nil, err
+	}
+	if err := conn.PgConn().Exec(ctx, beginSnapshotSQL).Close(); err != nil {
+		return nil, err
+	}
+	d.inSnapshot = true
+	return snapshot{d, conn.PgConn()}, nil
+}
+
+type snapshot struct {
+	database *Database
+	conn     *pgconn.PgConn
+}
+
+func (s snapshot) Query(ctx context.Context, query ...string) (check.Table, error) {
+	table, err := readTable(ctx, s.conn, query[0])
+	if err != nil {
+		_ = s.conn.Exec(ctx, "ROLLBACK TO untouched").Close() // if that fails, so does the next query
+	}
+	return table, err
+}
+
+func (s snapshot) Close(ctx context.Context) error {
+	s.database.inSnapshot = false
+	if s.conn.IsClosed() { // a query ran out of time, and has said so
+		return nil
+	}
+	return s.conn.Exec(ctx, "ROLLBACK").Close()
 }
 
 // readTable returns the rows of a query. Its error wraps PostgreSQL's, and has the beginning of the query.
-func readTable(ctx context.Context, reader querier, sql string) (check.Table, error) {
-	rows, err := reader.Query(ctx, sql, pgx.QueryExecModeExec)
-	if err != nil {
-		return check.Table{}, fmt.Errorf("read %q: %w", shortSQL(sql), err)
+//
+// A fact must not change the database, so the same round trip forbids writing. There is one exception: if a `sql` step
+// has left a transaction open, writing stays allowed. A read-only transaction can't be made writable again, so the
+// step's transaction could not go on writing.
+func readTable(ctx context.Context, conn *pgconn.PgConn, sql string) (check.Table, error) {
+	batch := &pgconn.Batch{}
+	if conn.TxStatus() == 'I' {
+		batch.ExecParams("SELECT set_config('transaction_read_only', 'on', true)", nil, nil, nil, nil)
 	}
-	defer rows.Close()
-	table := check.Table{}
-	for _, field := range rows.FieldDescriptions() {
-		table.Columns = append(table.Columns, field.Name)
+	batch.ExecParams(sql, nil, nil, nil, nil)
+	var table check.Table
+	var err error
+	results := conn.ExecBatch(ctx, batch)
+	for results.NextResult() { // the query's result is the last
+		table, err = tableOf(results.ResultReader())
 	}
-	types := exactTypes()
-	for rows.Next() {
-		row := make([]any, len(table.Columns))
-		for i, raw := range rows.RawValues() {
-			value, err := decode(types, rows.FieldDescriptions()[i], raw)
-			if err != nil {
-				return check.Table{}, fmt.Errorf("read column %s of %q: %w", table.Columns[i], shortSQL(sql), err)
-			}
-			row[i] = toCheckValue(value)
-		}
-		table.Rows = append(table.Rows, row)
-	}
-	if err := rows.Err(); err != nil {
+	if err = cmp.Or(results.Close(), err); err != nil {
 		return check.Table{}, fmt.Errorf("read %q: %w", shortSQL(sql), err)
 	}
 	return table, nil
 }
 
-// readOnly runs each query in a transaction that can't write: a fact must not change the database.
-type readOnly struct{ connection *pgx.Conn }
-
-// Query sends the query together with the statement that forbids writing, in one round trip. There is one exception: if
-// a `sql` step has left a transaction open, writing stays allowed. A read-only transaction can't be made writable
-// again, so the step's transaction could not go on writing.
-func (r readOnly) Query(ctx context.Context, sql string, arguments ...any) (pgx.Rows, error) {
-	connection := r.connection.PgConn()
-	if connection.TxStatus() != 'I' {
-		return r.connection.Query(ctx, sql, arguments...)
+func tableOf(result *pgconn.ResultReader) (table check.Table, err error) {
+	defer result.Close() // the batch has its error
+	fields, types := result.FieldDescriptions(), exactTypes()
+	for _, field := range fields {
+		table.Columns = append(table.Columns, field.Name)
 	}
-	batch := &pgconn.Batch{}
-	batch.ExecParams("SELECT set_config('transaction_read_only', 'on', true)", nil, nil, nil, nil)
-	batch.ExecParams(sql, nil, nil, nil, nil)
-	results := connection.ExecBatch(ctx, batch)
-	if results.NextResult() {
-		results.ResultReader().Read()
+	for result.NextRow() {
+		row := make([]any, len(fields))
+		for i, raw := range result.Values() {
+			value, err := decode(types, fields[i], raw)
+			if err != nil {
+				return check.Table{}, fmt.Errorf("column %s: %w", table.Columns[i], err)
+			}
+			row[i] = toCheckValue(value)
+		}
+		table.Rows = append(table.Rows, row)
 	}
-	if !results.NextResult() {
-		return nil, results.Close()
-	}
-	rows := pgx.RowsFromResultReader(r.connection.TypeMap(), results.ResultReader())
-	return batchRows{Rows: rows, results: results}, nil
-}
-
-// batchRows has the rows of a batch's last query. Closing them ends the batch.
-type batchRows struct {
-	pgx.Rows
-	results *pgconn.MultiResultReader
-}
-
-func (b batchRows) Close() {
-	b.Rows.Close()
-	_ = b.results.Close() // the rows have the same error
+	return table, nil
 }
 
 // shortSQL returns the beginning of a statement, in one line.
@@ -183,7 +210,7 @@ func toCheckValue(value any) any {
 			list[i] = toCheckValue(element)
 		}
 		return list
-	case driver.Valuer:
+	case sqldriver.Valuer:
 		return postgresText(v)
 	case fmt.Stringer:
 		return v.String()
@@ -205,7 +232,7 @@ func numeric(v pgtype.Numeric) any {
 }
 
 // postgresText returns a value as PostgreSQL writes it.
-func postgresText(value driver.Valuer) any {
+func postgresText(value sqldriver.Valuer) any {
 	text, err := value.Value()
 	if err != nil {
 		return fmt.Sprint(value)

@@ -1,0 +1,265 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"lostreply/harness/check"
+	"lostreply/harness/sandbox/process"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
+	"lostreply/harness/store/all"
+)
+
+// drivers has the driver of each kind of store, for all runs of a command.
+type drivers struct {
+	byKind map[*store.Kind]store.Driver
+
+	mutex sync.Mutex
+	slots []bool   // whether each is in use: see store.Spec.Slot
+	kept  []string // see KeptDatabases
+}
+
+func (shared *Shared) openDrivers() {
+	d := &shared.drivers
+	host := store.Host{CacheDir: shared.cache, Keeper: shared.keeper, Log: shared.options.Log}
+	if shared.options.KeepDatabases {
+		host.Keep = func(line string) {
+			d.mutex.Lock()
+			defer d.mutex.Unlock()
+			d.kept = append(d.kept, line)
+		}
+	}
+	d.byKind = map[*store.Kind]store.Driver{}
+	for _, kind := range all.Kinds {
+		d.byKind[kind] = kind.NewDriver(host)
+		shared.onClose(d.byKind[kind].Close)
+	}
+}
+
+// KeptDatabases returns a line for each database that Options.KeepDatabases has kept: how to connect to it.
+func (shared *Shared) KeptDatabases() []string {
+	shared.drivers.mutex.Lock()
+	defer shared.drivers.mutex.Unlock()
+	return slices.Clone(shared.drivers.kept)
+}
+
+// takeSlot returns the lowest slot that is free.
+func (d *drivers) takeSlot() (slot int, free func()) {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	if slot = slices.Index(d.slots, false); slot < 0 {
+		slot, d.slots = len(d.slots), append(d.slots, false)
+	}
+	d.slots[slot] = true
+	return slot, func() {
+		d.mutex.Lock()
+		defer d.mutex.Unlock()
+		d.slots[slot] = false
+	}
+}
+
+// kindOf returns the implementation of a store in system.yaml.
+func kindOf(definition scenario.Store) *store.Kind {
+	return all.Kinds[slices.IndexFunc(all.Kinds, func(kind *store.Kind) bool { return kind.Name == definition.Kind.Name })]
+}
+
+// storeSpec returns what a driver must know to prepare a store.
+func (shared *Shared) storeSpec(s *scenario.Scenario, definition scenario.Store) store.Spec {
+	return store.Spec{
+		Store: definition, Scenario: s, Variant: shared.VariantOf(s),
+		RunSetup: func(ctx context.Context, program string, target store.Store) error {
+			return shared.runSetupProgram(ctx, s, definition, program, target)
+		},
+	}
+}
+
+// prepareStores loads the schemas and runs the setup programs, unless that has been done.
+func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.Scenario) error {
+	for _, s := range scenarios {
+		for _, definition := range s.System.Stores() {
+			if err := shared.drivers.byKind[kindOf(definition)].Prepare(ctx, shared.storeSpec(s, definition)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Stores are the stores of one run.
+type Stores struct {
+	system   *scenario.System
+	byName   map[string]store.Store
+	freeSlot func()
+
+	moment      store.Moment           // nil outside of InSnapshot
+	momentFacts map[string]check.Table // the facts that were read from it
+}
+
+// start starts some of a system's stores in a free slot. Call close at the end, also after an error.
+func (st *Stores) start(
+	ctx context.Context, shared *Shared, s *scenario.Scenario, run string, effects bool, definitions []scenario.Store,
+) error {
+	slot, free := shared.drivers.takeSlot()
+	st.system, st.byName, st.freeSlot = s.System, map[string]store.Store{}, free
+	for _, definition := range definitions {
+		spec := shared.storeSpec(s, definition)
+		spec.Run, spec.Slot, spec.Effects = run, slot, effects
+		spec.Marker = process.Marker(shared.runID, run+":"+definition.Name, 1)
+		started, err := shared.drivers.byKind[kindOf(definition)].Start(ctx, spec)
+		if err != nil {
+			return err
+		}
+		st.byName[definition.Name] = started
+	}
+	return nil
+}
+
+func (st *Stores) close(ctx context.Context) error {
+	var failures []error
+	for _, name := range slices.Sorted(maps.Keys(st.byName)) {
+		failures = append(failures, st.byName[name].Close(ctx))
+	}
+	if st.freeSlot != nil {
+		st.freeSlot()
+	}
+	return errors.Join(failures...)
+}
+
+// Get returns the store that a step means: see scenario.System.StoreOf. It is nil if there is none.
+func (st *Stores) Get(name yaml.Text) store.Store {
+	definition, _ := st.system.StoreOf(name)
+	return st.byName[definition.Name]
+}
+
+// Fact reads the fact with this name.
+//
+// Inside InSnapshot, Fact reads from the snapshot, and repeats its first result. A second query could give another
+// result, because a snapshot does not cover everything, such as locks. If fresh is true, or if the store has no
+// snapshots, Fact reads the current state instead.
+func (st *Stores) Fact(ctx context.Context, name string, fresh bool) (check.Table, error) {
+	definition, _ := st.system.Facts.Get(name)
+	source, query := st.system.QueryOf(definition)
+	if fresh || st.moment[source] == nil {
+		return st.byName[source].Query(ctx, query...)
+	}
+	if table, found := st.momentFacts[name]; found {
+		return table, nil
+	}
+	table, err := st.moment[source].Query(ctx, query...)
+	if err == nil {
+		st.momentFacts[name] = table
+	}
+	return table, err
+}
+
+// Rows runs a query in the system's only database: in the snapshot if there is one. The query can't write.
+func (st *Stores) Rows(ctx context.Context, sql string) (check.Table, error) {
+	name := st.system.OnlyDatabase()
+	if snapshot := st.moment[name]; snapshot != nil {
+		return snapshot.Query(ctx, sql)
+	}
+	return st.byName[name].Query(ctx, sql)
+}
+
+// InSnapshot calls judge. Until judge returns, all facts are from the same moment, even if workers go on.
+func (st *Stores) InSnapshot(ctx context.Context, judge func() error) error {
+	moment, err := store.TakeMoment(ctx, st.byName)
+	if err == nil {
+		st.moment, st.momentFacts = moment, map[string]check.Table{}
+		err = judge()
+		st.moment, st.momentFacts = nil, nil
+	}
+	return errors.Join(err, moment.Close(context.WithoutCancel(ctx)))
+}
+
+// Advance lets time pass in the named store. If the name is empty, it does so in all stores that have a clock.
+func (st *Stores) Advance(ctx context.Context, name yaml.Text, step store.Advance) error {
+	for _, each := range slices.Sorted(maps.Keys(st.byName)) {
+		if clock, ok := st.byName[each].(store.Clock); ok && (name.Value == "" || name.Value == each) {
+			if err := clock.Advance(ctx, step); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// unnoticedAdvances returns a reason for each way in which a worker goes by a clock that `advance` has not moved.
+func (st *Stores) unnoticedAdvances() (reasons []Inconclusive) {
+	steps := map[string]store.Advance{}
+	for _, each := range st.byName {
+		if clock, ok := each.(store.Clock); ok {
+			maps.Copy(steps, clock.Unnoticed())
+		}
+	}
+	for _, reason := range slices.Sorted(maps.Keys(steps)) {
+		reasons = append(reasons, Inconclusive{At: steps[reason].At, Reason: reason})
+	}
+	return reasons
+}
+
+// catchUp waits until the servers have sent all replies that they can send now.
+func (st *Stores) catchUp(ctx context.Context) error {
+	var failures []error
+	for _, each := range st.byName {
+		if barrier, ok := each.(store.Barrier); ok {
+			failures = append(failures, barrier.CatchUp(ctx))
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// lockHolders returns the running workers that wait for a lock, each with the lock's holders: worker names, or "" for
+// any other session.
+func (st *Stores) lockHolders(
+	ctx context.Context, workers []*Worker, running map[string]bool,
+) (map[string][]string, error) {
+	holders := map[string][]string{}
+	for name, each := range st.byName {
+		owners := map[uint32]string{}
+		var sessions []uint32
+		for _, worker := range workers {
+			for _, session := range worker.listeners[name].Activity().Sessions {
+				if owners[session] = worker.Name; running[worker.Name] {
+					sessions = append(sessions, session)
+				}
+			}
+		}
+		locks, ok := each.(store.Locks)
+		if !ok || len(sessions) == 0 {
+			continue
+		}
+		blockers, err := locks.Blockers(ctx, sessions)
+		if err != nil {
+			return nil, err
+		}
+		for waiting, blocking := range blockers {
+			for _, holder := range blocking {
+				holders[owners[waiting]] = append(holders[owners[waiting]], owners[holder])
+			}
+		}
+	}
+	return holders, nil
+}
+
+// Fact reads a fact: see Stores.Fact. Its error is Inconclusive.
+func (fx *Fixture) Fact(ctx context.Context, name string, fresh bool) (check.Table, error) {
+	table, err := fx.Stores.Fact(ctx, name, fresh)
+	if err != nil && ctx.Err() != nil {
+		// Say why the context ended. For example, the query waited for a lock until the deadline.
+		err = context.Cause(ctx)
+	}
+	if err != nil {
+		err = Inconclusive{Reason: fmt.Sprintf("fact %s could not be read: %v", name, err)}
+	}
+	return table, err
+}
+
+// ShowsFacts reports whether a failed check should list all facts.
+func (fx *Fixture) ShowsFacts() bool { return !fx.shared.options.HideFacts }

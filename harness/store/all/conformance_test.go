@@ -1,0 +1,185 @@
+package all_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/redis/go-redis/v9"
+
+	"lostreply/harness/history"
+	"lostreply/harness/store"
+	"lostreply/harness/store/all"
+	"lostreply/harness/store/storetest"
+)
+
+// subject says how to keep a number in a kind of store. Each kind needs one.
+type subject struct {
+	keys, schema string // see storetest.New
+	name         string // of the store
+	// set connects with the server's ordinary client, and sets the number.
+	set func(ctx context.Context, url string, number int) error
+	// read is the query for the number, and write is one that would change it.
+	read, write []string
+	// effects are those of setting it to 1, then 2, then 3.
+	effects [3]string
+}
+
+var subjects = map[string]subject{
+	"PostgreSQL": {
+		keys: "databases: {main: {schema: schema.sql}}", schema: "create table kept (id int primary key, n int)",
+		name: "main",
+		set: func(ctx context.Context, url string, number int) error {
+			conn, err := pgx.Connect(ctx, url+"?sslmode=disable")
+			if err != nil {
+				return err
+			}
+			_, err = conn.Exec(ctx, "insert into kept values (7, $1) on conflict (id) do update set n = $1", number)
+			return errors.Join(err, conn.Close(ctx))
+		},
+		read: []string{"select n from kept"}, write: []string{"delete from kept returning n"},
+		effects: [3]string{
+			`1 kept(7) [null,{"id":7,"n":1}]`, `2 kept(7) [{"id":7,"n":1},{"id":7,"n":2}]`,
+			`3 kept(7) [{"id":7,"n":2},{"id":7,"n":3}]`,
+		},
+	},
+	"Redis": {
+		keys: "redis: {}", name: "redis",
+		set: func(ctx context.Context, url string, number int) error {
+			options, err := redis.ParseURL(url + "?max_retries=-1")
+			if err != nil {
+				return err
+			}
+			client := redis.NewClient(options)
+			return errors.Join(client.Set(ctx, "kept", number, 0).Err(), client.Close())
+		},
+		read: []string{"GET", "kept"}, write: []string{"GETDEL", "kept"},
+		effects: [3]string{`1 kept() [null,"1"]`, `2 kept() ["1","2"]`, `3 kept() ["2","3"]`},
+	},
+}
+
+// bench is a subject under test.
+type bench struct {
+	*storetest.Bench
+	subject
+}
+
+func (b bench) start(slot int, plan storetest.Plan) (started store.Store, end func()) {
+	stores, end := b.Start(slot, plan)
+	return stores[b.name], end
+}
+
+// save sets the number through a listener, as a worker does.
+func (b bench) save(in store.Store, number int) *storetest.Worker {
+	b.Helper()
+	worker := b.Listen(in)
+	b.Must(b.set(b.Context(), worker.URL, number))
+	b.Must(worker.Close(b.Context()))
+	return worker
+}
+
+func (b bench) has(in store.Store, rows string) {
+	b.Helper()
+	table, err := in.Query(b.Context(), b.read...)
+	b.Must(err)
+	b.Expect(fmt.Sprint(table.Rows), rows)
+}
+
+var promises = map[string]func(bench){
+	"a worker's write has events, and a query finds it": func(b bench) {
+		s, _ := b.start(0, storetest.Plan{})
+		worker := b.save(s, 1)
+		b.has(s, "[[1]]")
+		if events := worker.Gate.Recorded(); events != 2 {
+			b.Errorf("%d events, want a request and a reply", events)
+		}
+		if a := worker.Activity(); a.Connections != 1 || a.Bytes == 0 || len(a.Sessions) > 0 || a.Unfinished != "" {
+			b.Errorf("after its end, the worker's activity is %+v", a)
+		}
+		if problems := worker.Problems(); !reflect.DeepEqual(problems, store.Problems{}) {
+			b.Errorf("problems: %+v", problems)
+		}
+	},
+	"a query changes nothing": func(b bench) {
+		s, _ := b.start(0, storetest.Plan{})
+		b.save(s, 1)
+		if _, err := s.Query(b.Context(), b.write...); err == nil {
+			b.Errorf("%v did not fail", b.write)
+		}
+		b.has(s, "[[1]]")
+	},
+	"no run sees another's data": func(b bench) {
+		first, end := b.start(0, storetest.Plan{})
+		b.save(first, 1)
+		beside, _ := b.start(1, storetest.Plan{})
+		b.has(beside, "[]")
+		end()
+		next, _ := b.start(0, storetest.Plan{})
+		b.has(next, "[]")
+		b.Expect(b.Effects(next, 0), "")
+	},
+	"a refused worker can't connect": func(b bench) {
+		s, _ := b.start(0, storetest.Plan{})
+		worker := b.Listen(s)
+		worker.Refused.Store(true)
+		if err := b.set(b.Context(), worker.URL, 1); err == nil {
+			b.Error("it has connected")
+		}
+		b.Must(worker.Close(b.Context()))
+		b.has(s, "[]")
+	},
+	"effects are plain values, and can be read from any point, again and again": func(b bench) {
+		s, _ := b.start(0, storetest.Plan{})
+		b.save(s, 1)
+		b.Expect(b.Effects(s, 0), b.effects[0])
+		b.save(s, 2)
+		b.Expect(b.Effects(s, 1), b.effects[1])
+		b.Expect(b.Effects(s, 2), "")
+		effects, err := s.Effects(b.Context(), 0)
+		b.Must(err)
+		for _, e := range effects {
+			if plain, _ := history.Plain(e.After); e.Place != b.name || e.Kind == "" || !reflect.DeepEqual(plain, e.After) {
+				b.Errorf("the effect is %#v", e)
+			}
+		}
+	},
+	"data and effects survive a crash, and other runs don't notice it": func(b bench) {
+		beside, _ := b.start(1, storetest.Plan{})
+		s, _ := b.start(0, storetest.Plan{Crashes: b.name})
+		b.save(s, 1)
+		b.Expect(b.Effects(s, 0), b.effects[0])
+		b.save(s, 2)
+		b.Must(s.Crash(b.Context()))
+		b.Must(s.Crash(b.Context()))
+		if _, err := s.Query(b.Context(), b.read...); err == nil {
+			b.Error("it replies after its crash")
+		}
+		if effects, err := s.Effects(b.Context(), 0); err == nil && len(effects) != 2 {
+			b.Errorf("while it is down, it has %d effects, and does not say that some are missing", len(effects))
+		}
+		b.has(beside, "[]")
+		b.Must(s.Restart(b.Context()))
+		b.has(s, "[[2]]")
+		b.save(s, 3)
+		b.Must(s.Restart(b.Context()))
+		b.Expect(b.Effects(s, 0), b.effects[0]+"\n"+b.effects[1]+"\n"+b.effects[2])
+	},
+}
+
+func TestConformance(t *testing.T) {
+	for _, kind := range all.Kinds {
+		subject, found := subjects[kind.Name]
+		if !found {
+			t.Errorf("%s has no subject in this file", kind.Name)
+			continue
+		}
+		for name, promise := range promises {
+			t.Run(kind.Name+"/"+name, func(t *testing.T) {
+				promise(bench{storetest.New(t, kind, subject.keys, subject.schema), subject})
+			})
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"lostreply/harness/check"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Standby is a Store with a second server that can take over, if the scenario has planned that: see
+// scenario.Scenario.HasStandby.
+type Standby interface {
+	// Detach makes the standby miss all later changes.
+	Detach(ctx context.Context) error
+	// Promote crashes the server, if it still runs. New connections then lead to the standby.
+	Promote(ctx context.Context) error
+}
+
+// Clock is a Store in which time can pass at once.
+type Clock interface {
+	Advance(ctx context.Context, step Advance) error
+	// Unnoticed returns the steps that a worker can't have noticed, by the reason: it goes by another clock.
+	Unnoticed() map[string]Advance
+}
+
+// Advance is a step that lets time pass.
+type Advance struct {
+	At yaml.Position
+	By time.Duration
+	// Rows says to move the stored times back, and to leave the clock alone.
+	Rows bool
+	// After is the number of events before the step.
+	After int
+}
+
+// Sessions is a Store in which steps can run statements.
+type Sessions interface {
+	// Exec runs statements in the session with this name, which stays open with its transaction and its locks. It returns
+	// the last statement that inserts, updates or deletes, or nil. Its error is Rejected if the server refuses one.
+	Exec(ctx context.Context, session, statements string) (*Change, error)
+}
+
+// Change is the result of a statement that writes.
+type Change struct {
+	// Summary is the server's own, such as "UPDATE 2".
+	Summary string
+	Rows    int
+}
+
+// Rejected is a server's message about a statement that it has refused.
+type Rejected string
+
+// Error returns the message.
+func (r Rejected) Error() string { return string(r) }
+
+// Locks is a Store in which one session can wait for another.
+type Locks interface {
+	// Blockers returns those of the sessions that wait for a lock, each with the sessions that it waits for. Several
+	// goroutines call it at once.
+	Blockers(ctx context.Context, sessions []uint32) (map[uint32][]uint32, error)
+}
+
+// Barrier is a Store whose Listeners can't see whether a request is still under way, because the server may keep it
+// until there is work.
+type Barrier interface {
+	// CatchUp waits until the server has sent all replies that it can send now. Several goroutines call it at once.
+	CatchUp(ctx context.Context) error
+}
+
+// Patient is a Listener whose Close may wait forever, because a request may run forever.
+type Patient interface {
+	// GiveUp makes Close end such requests. Close may already be waiting.
+	GiveUp()
+}
+
+// Snapshots is a Store that can be read as it was at an earlier moment.
+type Snapshots interface {
+	// Pause keeps all that workers send from reaching the server, until resume is called.
+	Pause() (resume func())
+	// Snapshot keeps the state of this moment. A store has at most one at a time.
+	Snapshot(ctx context.Context) (Snapshot, error)
+}
+
+// Snapshot is the state of a store at one moment.
+type Snapshot interface {
+	// Query is like Store.Query. The snapshot can still be used after an error.
+	Query(ctx context.Context, query ...string) (check.Table, error)
+	Close(ctx context.Context) error
+}
+
+// Moment has snapshots of several stores, by their names.
+type Moment map[string]Snapshot
+
+// TakeMoment takes a snapshot of each store that has [Snapshots]. Close the result, even after an error.
+//
+// They can only be taken one after the other, so all stores are paused meanwhile. Requests that a server has already
+// received may still finish. But if a worker wrote to one store and then to another, the moment never has the second
+// write without the first.
+func TakeMoment(ctx context.Context, stores map[string]Store) (Moment, error) {
+	able := map[string]Snapshots{}
+	for name, each := range stores {
+		if snapshots, ok := each.(Snapshots); ok {
+			able[name] = snapshots
+			defer snapshots.Pause()()
+		}
+	}
+	moment := Moment{}
+	for name, each := range able {
+		snapshot, err := each.Snapshot(ctx)
+		if err != nil {
+			return moment, err
+		}
+		moment[name] = snapshot
+	}
+	return moment, nil
+}
+
+// Close ends the snapshots.
+func (m Moment) Close(ctx context.Context) error {
+	var failures []error
+	for name, snapshot := range m {
+		if err := snapshot.Close(ctx); err != nil {
+			failures = append(failures, fmt.Errorf("end the snapshot of %s: %w", name, err))
+		}
+	}
+	return errors.Join(failures...)
+}

@@ -1,0 +1,67 @@
+package store
+
+import (
+	"context"
+	"net"
+	"net/url"
+	"sync/atomic"
+
+	"lostreply/harness/proxy"
+	"lostreply/harness/sandbox/network"
+)
+
+// Upstream is a server to which [Forward] passes a worker's connections.
+type Upstream struct {
+	// Scheme begins its URL.
+	Scheme string
+	// Dial connects to the server. It fails at once if the server is down.
+	Dial func(ctx context.Context) (net.Conn, error)
+	// Protocol returns the reader for a new connection.
+	Protocol func() proxy.Protocol
+}
+
+// Forward makes the Listener of a store whose protocol package proxy can follow. That includes messages which the
+// server pushes, and requests without a reply, such as acknowledgements.
+func Forward(ctx context.Context, spec Spec, client Client, to Upstream) Listener {
+	return &forwarder{client: client, to: to, Listener: proxy.New(ctx, proxy.Config{
+		Worker: client.Worker, Incarnation: client.Incarnation, Gate: client.Gate, Named: spec.Scenario.Labels(),
+	})}
+}
+
+type forwarder struct {
+	*proxy.Listener
+	client      Client
+	to          Upstream
+	connections atomic.Int64
+}
+
+func (f *forwarder) Serve(conn net.Conn) {
+	f.connections.Add(1)
+	if !f.client.Refuses() {
+		if server, err := f.to.Dial(context.Background()); err == nil {
+			f.Listener.Serve(conn, server, f.to.Protocol())
+			return
+		}
+	}
+	network.Reset(conn)
+}
+
+func (f *forwarder) URL(address string) *url.URL { return &url.URL{Scheme: f.to.Scheme, Host: address} }
+
+func (f *forwarder) Activity() Activity {
+	activity := ActivityOf(f.Listener)
+	activity.Connections = int(f.connections.Load())
+	return activity
+}
+
+func (f *forwarder) Problems() Problems { return Problems{Unparsed: f.Errors()} }
+
+// ActivityOf says what a worker does with a proxy now.
+func ActivityOf(listener *proxy.Listener) Activity {
+	label, awaitsWork := listener.PendingRequest()
+	activity := Activity{Bytes: listener.Traffic(), AwaitsWork: awaitsWork}
+	if label != "" {
+		activity.Unfinished = "no reply yet to " + label
+	}
+	return activity
+}

@@ -1,0 +1,156 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+
+	"github.com/jackc/pgx/v5"
+
+	"lostreply/harness/check"
+	"lostreply/harness/sandbox/network"
+	"lostreply/harness/store"
+	"lostreply/harness/store/postgres/cluster"
+	"lostreply/harness/store/postgres/wire"
+)
+
+// Listen makes the proxy for a worker.
+func (d *Database) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
+	proxy, err := wire.New(ctx, wire.Config{
+		Worker: client.Worker, Incarnation: client.Incarnation, Database: d.spec.Name, Gate: client.Gate,
+		Password: client.Password, Authority: client.Authority, Refuses: client.Refuses,
+		Login:          wire.Login{Database: d.name, User: cluster.Role(d.spec.Superuser), AnyUser: d.spec.Superuser},
+		OnDatabaseName: func(name string) { d.checkName(name, client.Abort) },
+		Events:         d.namedEvents(), Ignore: d.spec.Ignore,
+		Observe: d.noteStatement, OnParams: d.noteBound,
+		WantsParams: func() bool { return d.spec.Scenario.DiscoveryOnly || d.advanced.Load() },
+		Dial:        d.dial, Terminate: d.terminate, Wrote: d.wrote,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return listener{proxy, d.spec.Scenario.Crashes(d.spec.Name)}, nil
+}
+
+// namedEvents returns the events that system.yaml names in this database, and the labels that the scenario uses as
+// names.
+func (d *Database) namedEvents() []wire.NamedEvent {
+	var events []wire.NamedEvent
+	system := d.spec.Scenario.System
+	for _, entry := range system.Events.Entries {
+		if system.DatabaseOf(entry.Value.Database) != d.spec.Name {
+			continue
+		}
+		params := map[int]string{}
+		for _, param := range entry.Value.Params.Entries {
+			number, _ := strconv.Atoi(param.Name) // the loader has checked it
+			params[number] = param.Value.Source
+		}
+		events = append(events,
+			wire.NamedEvent{Name: entry.Name, Contains: entry.Value.Contains, Label: entry.Value.Label, Params: params})
+	}
+	for _, label := range d.spec.Scenario.Labels() {
+		events = append(events, wire.NamedEvent{Name: label, Label: label})
+	}
+	return events
+}
+
+// checkName aborts the run if system.yaml has only one database, but the programs connect by two different names. They
+// then expect two databases. A name that system.yaml lists for the database is always allowed.
+func (d *Database) checkName(name string, abort func(error)) {
+	system := d.spec.Scenario.System
+	if system.OnlyDatabase() == "" || d.spec.Places.HasDatabase(name) {
+		return
+	}
+	if first, known := d.driver.names.LoadOrStore(system.File, name); known && first != name {
+		abort(fmt.Errorf("the programs use two databases, %s and %s: say where each is, in %s: "+
+			"databases: {%s: {at: /%s}, %s: {at: /%s}}", first, name, system.File, d.spec.Name, first, name, name))
+	}
+}
+
+// dial opens a connection to the server for a worker.
+func (d *Database) dial(ctx context.Context) (net.Conn, error) {
+	conn, err := d.currentServer().Dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return pausable{conn, &d.paused}, nil
+}
+
+// Pause holds back what workers send: see store.Snapshots.
+func (d *Database) Pause() (resume func()) {
+	d.paused.Lock()
+	return d.paused.Unlock
+}
+
+// pausable is a connection on which no write begins during a pause.
+type pausable struct {
+	net.Conn
+	paused *sync.RWMutex
+}
+
+func (p pausable) Write(data []byte) (int, error) {
+	p.paused.RLock()
+	conn := p.Conn
+	p.paused.RUnlock() // before the write, which may block for as long as the server is busy
+	return conn.Write(data)
+}
+
+func (p pausable) CloseWrite() error { return network.CloseWrite(p.Conn) }
+func (p pausable) NetConn() net.Conn { return p.Conn }
+
+// terminate is wire.Config.Terminate.
+func (d *Database) terminate(ctx context.Context, backend uint32, evenIfBusy bool) error {
+	return d.borrow(ctx, func(conn *pgx.Conn) error {
+		_, err := conn.Exec(ctx, wire.TerminateSQL, int32(backend), evenIfBusy)
+		return err
+	})
+}
+
+// wrote is wire.Config.Wrote.
+func (d *Database) wrote(ctx context.Context, backend uint32, found, emptyWrite bool) (wrote bool, err error) {
+	err = d.borrow(ctx, func(conn *pgx.Conn) error {
+		return conn.QueryRow(ctx, wire.WroteSQL, pgx.QueryExecModeSimpleProtocol, int32(backend), found, emptyWrite).
+			Scan(&wrote)
+	})
+	return wrote, err
+}
+
+// listener is a store.Listener, and a store.Patient.
+type listener struct {
+	*wire.Listener
+	crashes bool // the scenario crashes the server
+}
+
+func (l listener) Activity() store.Activity {
+	bytes, busy := l.Traffic()
+	activity := store.Activity{Connections: l.Connections(), Sessions: l.Backends(), Bytes: bytes}
+	if busy {
+		activity.Unfinished = "database traffic in flight"
+	}
+	return activity
+}
+
+// serverDown are the errors that mean that the server is down.
+var serverDown = []error{syscall.ECONNREFUSED, syscall.ENOENT, syscall.ECONNRESET, syscall.EPIPE}
+
+func (l listener) Problems() (problems store.Problems) {
+	for _, requested := range l.WrongDatabases() {
+		problems.Violations = append(problems.Violations,
+			fmt.Sprintf("asked for the database %s, which isn't the one it was given", check.Text(requested)))
+	}
+	for _, err := range l.Errors() {
+		if !l.crashes || !slices.ContainsFunc(serverDown, func(down error) bool { return errors.Is(err, down) }) {
+			problems.Doubts = append(problems.Doubts, store.Doubt{Reason: err.Error()})
+		}
+	}
+	for _, event := range l.InconclusiveEvents() {
+		problems.Doubts = append(problems.Doubts, store.Doubt{Event: event.Event, Reason: event.String()})
+	}
+	return problems
+}

@@ -1,0 +1,51 @@
+// Package postgres is the store for PostgreSQL. Each database in system.yaml is one store.
+//
+//	driver.go      the servers, and the templates from which each run gets its databases
+//	schema.go      loads SQL files into a template
+//	database.go    a database during a run: crashes, the standby, lostreply's own sessions
+//	query.go       reads facts
+//	effects.go     reads the committed rows from the write-ahead log
+//	clock.go       moves the clock, and finds workers that go by another
+//	listener.go    connects a worker, through package wire
+//
+// Package cluster finds PostgreSQL's programs and runs them. Package wire follows the protocol, and sqltext reads SQL.
+package postgres
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+
+	"lostreply/harness/scenario"
+	"lostreply/harness/store"
+	"lostreply/harness/store/postgres/wire"
+)
+
+// Kind is PostgreSQL.
+var Kind = &store.Kind{
+	Name:      scenario.PostgresKind.Name,
+	Ports:     []uint16{5432, 6432, 6543}, // the last two are those of poolers
+	Recognize: func(peek func(int) []byte) bool { return wire.IsStartup(peek(wire.StartupHeaderSize)) },
+	Requested: wire.RequestedDatabase,
+	Advice: func(place string) string {
+		return fmt.Sprintf("add it to databases in system.yaml, or give one `at: %s`", place)
+	},
+	Environment: environment,
+	NewDriver:   func(host store.Host) store.Driver { return &driver{host: host, versions: map[int]*version{}} },
+}
+
+func environment(only *url.URL, authorityFile string) map[string]string {
+	variables := map[string]string{"PGSSLMODE": "disable"} // a program that asks for TLS itself still gets it
+	if authorityFile != "" {
+		variables["PGSSLROOTCERT"] = authorityFile
+	}
+	if only == nil {
+		return variables
+	}
+	variables["DATABASE_URL"], variables["PGHOST"], variables["PGPORT"] = only.String(), only.Hostname(), only.Port()
+	variables["PGUSER"], variables["PGDATABASE"] = only.User.Username(), strings.TrimPrefix(only.Path, "/")
+	if password, _ := only.User.Password(); password != "" {
+		variables["PGPASSWORD"] = password
+	}
+	return variables
+}

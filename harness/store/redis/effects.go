@@ -1,0 +1,234 @@
+package redis
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/redis/go-redis/v9"
+
+	"lostreply/harness/history"
+)
+
+// replay finds the effects. Redis writes each change to its append-only file before it replies. The file has commands
+// that give the same result again: a script becomes its writes in a MULTI, and an expiry becomes a DEL. But it has no
+// values. So a second server runs these commands, and is asked for the keys after each transaction.
+type replay struct {
+	server  *Server        // nil until there is something to run
+	offset  int            // how much of the file has been run
+	other   bool           // a script has selected a database other than 0, which no check can see
+	values  map[string]any // by key
+	effects []history.Effect
+	err     error // why it can't go on
+}
+
+// Effects returns each key that has changed, with its whole value before and after. A new time to live alone is no
+// effect. It works while the server is down, too.
+func (s *Store) Effects(ctx context.Context, after int) ([]history.Effect, error) {
+	r := &s.replay
+	if r.err == nil {
+		r.err = r.catchUp(ctx, s)
+	}
+	return slices.DeleteFunc(slices.Clone(r.effects), func(e history.Effect) bool { return e.Transaction <= after }), r.err
+}
+
+// catchUp runs the transactions that have been added to the file.
+func (r *replay) catchUp(ctx context.Context, s *Store) error {
+	files, _ := filepath.Glob(filepath.Join(s.folder, "appendonlydir", "*.incr.aof")) // a rewrite begins the next one
+	if len(files) == 0 {
+		files = []string{filepath.Join(s.folder, "appendonly.aof")} // before Redis 7
+	}
+	data, err := os.ReadFile(files[len(files)-1])
+	if err != nil {
+		return err
+	}
+	if len(files) > 1 || strings.HasSuffix(files[0], ".incr.aof") && !strings.HasSuffix(files[0], ".1.incr.aof") ||
+		len(data) < r.offset || len(data) > 0 && data[0] != '*' {
+		return errors.New("a worker has made Redis rewrite its append-only file")
+	}
+	if r.server == nil && len(data) > 0 {
+		r.values = map[string]any{}
+		if r.server, err = Start(ctx, Options{Marker: s.options.Marker + "-replay", Keeper: s.options.Keeper}); err != nil {
+			return err
+		}
+	}
+	for {
+		commands, size, err := nextTransaction(data[r.offset:])
+		if size == 0 {
+			return err
+		}
+		r.offset += size
+		if err := r.run(ctx, s.spec.Name, commands); err != nil {
+			return fmt.Errorf("repeat the commands of its append-only file: %w", err)
+		}
+	}
+}
+
+// nextTransaction returns the first command in data, or those between MULTI and EXEC. The size is 0 if the server has
+// not written all of them yet.
+func nextTransaction(data []byte) (commands [][]string, size int, err error) {
+	for inMulti := false; ; {
+		length, err := new(respScanner).next(data[size:])
+		if length == 0 {
+			return nil, 0, err
+		}
+		_, rest, _ := bytes.Cut(data[size:size+length], crlf)
+		size += length
+		var command []string
+		words := wordReader{rest}
+		for word := words.next(); word != nil; word = words.next() {
+			command = append(command, string(word))
+		}
+		switch command[0] = strings.ToLower(command[0]); command[0] {
+		case "multi", "exec":
+			inMulti = command[0] == "multi"
+		default:
+			commands = append(commands, command)
+		}
+		if !inMulti {
+			return commands, size, nil
+		}
+	}
+}
+
+// run runs a transaction, and adds its effects.
+func (r *replay) run(ctx context.Context, place string, commands [][]string) error {
+	touched := map[string]bool{}
+	for _, command := range commands {
+		if command[0] == "select" {
+			r.other = command[1] != "0"
+		}
+		if r.other && command[0] != "flushall" || command[0] == "select" || strings.Contains(command[0], "expire") {
+			continue
+		}
+		words := withoutExpiry(command)
+		if _, err := r.server.Do(ctx, words...); err != nil {
+			return fmt.Errorf("%s: %w", command[0], err)
+		}
+		keys, err := r.server.client.CommandGetKeys(ctx, words...).Result()
+		if _, hasNoKeys := errors.AsType[redis.Error](err); hasNoKeys { // such as FLUSHALL
+			keys, err = slices.Collect(maps.Keys(r.values)), nil
+		}
+		if err != nil {
+			return err
+		}
+		for _, key := range keys {
+			touched[key] = true
+		}
+	}
+	transaction := 1
+	if len(r.effects) > 0 {
+		transaction = r.effects[len(r.effects)-1].Transaction + 1
+	}
+	for _, key := range slices.Sorted(maps.Keys(touched)) {
+		value, err := r.valueOf(ctx, key)
+		if err != nil {
+			return err
+		}
+		if !reflect.DeepEqual(value, r.values[key]) {
+			r.effects = append(r.effects, history.Effect{Place: place, Kind: history.KeyEffect, Object: printable(key),
+				Before: r.values[key], After: value, Transaction: transaction})
+			r.values[key] = value
+		}
+	}
+	return nil
+}
+
+// withoutExpiry returns a command without its time to live. That time may be over by now, and the second server would
+// drop the key too early.
+func withoutExpiry(command []string) (words []any) {
+	switch last := len(command) - 2; {
+	case command[0] == "set" && last >= 3 && strings.EqualFold(command[last], "pxat"):
+		command = command[:last]
+	case command[0] == "restore":
+		command[2] = "0"
+	}
+	for _, word := range command {
+		words = append(words, word)
+	}
+	return words
+}
+
+// valueOf returns a key's value, or nil if there is no such key. A list is a list, and so is a set, in sorted order. A
+// hash is a map, and so are a sorted set, from member to score, and a stream, from id to fields.
+func (r *replay) valueOf(ctx context.Context, key string) (any, error) {
+	client := r.server.client
+	kind, err := client.Type(ctx, key).Result()
+	if err != nil || kind == "none" {
+		return nil, err
+	}
+	var value any
+	fields := map[any]any{}
+	switch kind {
+	case "string":
+		value, err = r.server.Do(ctx, "GET", key)
+	case "list":
+		value, err = r.server.Do(ctx, "LRANGE", key, 0, -1)
+	case "set":
+		value, err = r.server.Do(ctx, "SORT", key, "ALPHA")
+	case "hash":
+		value, err = r.server.Do(ctx, "HGETALL", key)
+	case "zset":
+		members := client.ZRangeWithScores(ctx, key, 0, -1)
+		for _, each := range members.Val() {
+			fields[each.Member] = strconv.FormatFloat(each.Score, 'f', -1, 64)
+		}
+		value, err = fields, members.Err()
+	case "stream":
+		entries := client.XRange(ctx, key, "-", "+")
+		for _, each := range entries.Val() {
+			entry := map[any]any{}
+			for name, text := range each.Values {
+				entry[name] = text
+			}
+			fields[each.ID] = entry
+		}
+		value, err = fields, entries.Err()
+	default: // the type of a module
+		value, err = r.server.Do(ctx, "DUMP", key)
+	}
+	return plain(value), err
+}
+
+// plain converts texts, and lists and maps of them, to what history.Effect holds.
+func plain(value any) any {
+	switch v := value.(type) {
+	case []any:
+		for i := range v {
+			v[i] = plain(v[i])
+		}
+		return v
+	case map[any]any:
+		fields := map[string]any{}
+		for name, each := range v {
+			fields[printable(fmt.Sprint(name))] = plain(each)
+		}
+		return fields
+	}
+	return printable(fmt.Sprint(value))
+}
+
+// printable returns a text as it is, and other bytes in hexadecimal digits: JSON would lose them.
+func printable(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	return `\x` + hex.EncodeToString([]byte(text))
+}
+
+func (r *replay) close(ctx context.Context) error {
+	if r.server == nil {
+		return nil
+	}
+	return r.server.Close(ctx)
+}

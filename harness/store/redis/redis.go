@@ -1,0 +1,97 @@
+// Package redis is the store for Redis and Valkey. Each run gets a new, empty server.
+//
+//	server.go     starts and crashes it
+//	read.go       reads facts
+//	effects.go    reads the changed keys from the append-only file
+//	protocol.go   follows a worker's connection; resp.go, commands.go and scripts.go help it
+package redis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+
+	"lostreply/harness/scenario"
+	"lostreply/harness/store"
+)
+
+// Kind is Redis.
+var Kind = &store.Kind{
+	Name:  scenario.RedisKind.Name,
+	Ports: []uint16{6379, 6380}, // without TLS, and with it
+	Recognize: func(peek func(int) []byte) bool {
+		first := peek(2) // a command is an array of at least one word
+		return len(first) == 2 && first[0] == '*' && '1' <= first[1] && first[1] <= '9'
+	},
+	Advice: func(string) string { return "put `redis: {}` in system.yaml" },
+	Environment: func(only *url.URL, _ string) map[string]string {
+		if only == nil {
+			return nil
+		}
+		return map[string]string{"REDIS_URL": only.String()}
+	},
+	Missing: func() error {
+		_, err := Find()
+		return err
+	},
+	NewDriver: func(host store.Host) store.Driver { return driver{host} },
+}
+
+// driver keeps nothing between runs: a server starts in milliseconds.
+type driver struct{ host store.Host }
+
+func (driver) Prepare(context.Context, store.Spec) error { return nil }
+func (driver) Close(context.Context) error               { return nil }
+
+func (d driver) Start(ctx context.Context, spec store.Spec) (store.Store, error) {
+	server, err := Start(ctx, Options{
+		Marker: spec.Marker, Keeper: d.host.Keeper, Durable: spec.Effects || spec.Scenario.Crashes(spec.Name),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &Store{Server: server, spec: spec}, nil
+}
+
+// Store is the Redis of one run.
+type Store struct {
+	*Server
+	spec   store.Spec
+	wire   Wire
+	replay replay
+}
+
+var _ interface {
+	store.Store
+	store.Clock
+	store.Barrier
+} = (*Store)(nil)
+
+// Listen makes the proxy for a worker.
+func (s *Store) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
+	return store.Forward(ctx, s.spec, client, store.Upstream{Scheme: "redis", Dial: s.Dial, Protocol: s.wire.Connection}), nil
+}
+
+// advanceScript reduces the time to live of every key. A key with no time left is deleted at once.
+const advanceScript = `
+for _, key in ipairs(redis.call('KEYS', '*')) do
+	local left = redis.call('PTTL', key)
+	if left >= 0 then redis.call('PEXPIRE', key, left - tonumber(ARGV[1])) end
+end`
+
+// Advance shortens the time to live of each key that has one, as if the time had passed.
+func (s *Store) Advance(ctx context.Context, step store.Advance) error {
+	if _, err := s.Do(ctx, "EVAL", advanceScript, 0, step.By.Milliseconds()); err != nil {
+		return fmt.Errorf("expire Redis keys: %w", err)
+	}
+	return nil
+}
+
+// Unnoticed returns nothing: commands don't show which clock a worker goes by.
+func (*Store) Unnoticed() map[string]store.Advance { return nil }
+
+// Close kills the server, and deletes its data.
+func (s *Store) Close(ctx context.Context) error {
+	return errors.Join(s.replay.close(ctx), s.Server.Close(ctx))
+}
