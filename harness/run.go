@@ -60,6 +60,7 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 		}
 		recorded := fx.History()
 		r.History.Operations, r.History.Effects = recorded.Operations, recorded.Effects
+		r.History.Incomplete = fx.Stores.Incomplete
 		secrets = secrets.WithPasswords(fx.Passwords()...)
 	}
 	r.Conceal(secrets.Conceal)

@@ -55,7 +55,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	shared, err := run.Open(run.Options{Log: logToStderr})
+	shared, err := run.Open(run.Options{Effects: true, Log: logToStderr})
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,6 +27,8 @@ type History struct {
 	Operations []*Operation `json:"operations,omitzero"`
 	// Effects are in order for each place.
 	Effects []Effect `json:"effects,omitzero"`
+	// Incomplete says, by the name of a store, why Effects may lack some of its changes.
+	Incomplete map[string]string `json:"incomplete,omitempty"`
 	// Steps are the steps and checks of the scenario that ran, in order.
 	Steps []Step `json:"steps,omitzero"`
 }
@@ -184,6 +187,10 @@ func (h History) Final(hide func(string) string) History {
 		texts(&s.Text)
 		return s
 	})
+	h.Incomplete = maps.Clone(h.Incomplete)
+	for store, why := range h.Incomplete {
+		h.Incomplete[store] = text(why)
+	}
 	h.Effects = mapped(h.Effects, func(e Effect) Effect {
 		texts(&e.Object, &e.ID)
 		e.Before, e.After = mappedTexts(e.Before, text), mappedTexts(e.After, text)

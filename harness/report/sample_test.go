@@ -155,6 +155,7 @@ func pushed(workers ...history.Worker) history.History {
 			ID: 2, WorkerID: w1, Kind: history.Exit, Names: []string{"exit"}, Command: history.Command{Verb: "exit 0"},
 			Reply: history.Message{Sequence: 3, Numbers: []int{1}},
 		}},
+		Incomplete: map[string]string{"main": "its server is down"},
 		Effects: []history.Effect{{
 			Place: "push", Kind: history.CallEffect, Object: "send", After: map[string]any{"path": "/send"},
 			Transaction: 1, Operation: 1,

@@ -150,13 +150,14 @@ func (fx *Fixture) Recall(name string) (check.Table, error) {
 	return value, nil
 }
 
-// TearDown ends the workers and frees the run's resources. Call it once.
+// TearDown ends the workers, adds the stores' effects to the history, and frees the run's resources. Call it once.
 func (fx *Fixture) TearDown(ctx context.Context) error {
 	fx.gate.Close()
 	failures := []error{fx.endWorkers(ctx)}
 	for _, service := range fx.services {
 		service.Close()
 	}
+	fx.gate.AddEffects(fx.Stores.readEffects(ctx)...)
 	failures = append(failures, fx.Stores.close(ctx))
 	fx.cancel()
 	failures = append(failures, fx.closeFiles())

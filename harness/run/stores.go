@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"lostreply/harness/check"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -93,6 +94,10 @@ func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.
 
 // Stores are the stores of one run.
 type Stores struct {
+	// Incomplete is history.History.Incomplete. TearDown sets it.
+	Incomplete map[string]string
+
+	effects  bool // they are recorded
 	system   *scenario.System
 	byName   map[string]store.Store
 	freeSlot func()
@@ -106,7 +111,7 @@ func (st *Stores) start(
 	ctx context.Context, shared *Shared, s *scenario.Scenario, run string, effects bool, definitions []scenario.Store,
 ) error {
 	slot, free := shared.drivers.takeSlot()
-	st.system, st.byName, st.freeSlot = s.System, map[string]store.Store{}, free
+	st.system, st.byName, st.freeSlot, st.effects = s.System, map[string]store.Store{}, free, effects
 	for _, definition := range definitions {
 		spec := shared.storeSpec(s, definition)
 		spec.Run, spec.Slot, spec.Effects = run, slot, effects
@@ -118,6 +123,22 @@ func (st *Stores) start(
 		st.byName[definition.Name] = started
 	}
 	return nil
+}
+
+// readEffects returns the effects in all stores, and sets Incomplete.
+func (st *Stores) readEffects(ctx context.Context) (found []history.Effect) {
+	st.Incomplete = map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(st.byName)) {
+		if !st.effects {
+			st.Incomplete[name] = "its effects are recorded only for saved results and for try"
+			continue
+		}
+		effects, err := st.byName[name].Effects(ctx, 0)
+		if found = append(found, effects...); err != nil {
+			st.Incomplete[name] = err.Error()
+		}
+	}
+	return found
 }
 
 func (st *Stores) close(ctx context.Context) error {
