@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -122,21 +123,29 @@ func (r *saveLayer) Execute(attached []*os.File) ([]*os.File, error) {
 		if err := mirror(stored, to+path, info); err != nil || !info.IsDir() {
 			return err
 		}
-		// A folder that was deleted and made again hides all that was in it. The overlay notes that in an attribute,
-		// which a Layer can't have on every kernel. So each hidden file gets a whiteout.
-		for _, below := range append([]Layer{""}, r.View.Below...) {
-			entries, _ := os.ReadDir(string(below) + path)
-			for _, entry := range entries {
-				name := filepath.Join(path, entry.Name())
-				if _, err := os.Lstat(view + name); errors.Is(err, fs.ErrNotExist) && !exists(to+name) {
-					if err := unix.Mknod(to+name, unix.S_IFCHR, 0); err != nil {
-						return err
-					}
-				}
+		for _, deleted := range deletedIn(path, view, r.View.Below) {
+			if err := unix.Mknod(to+deleted, unix.S_IFCHR, 0); err != nil && !errors.Is(err, fs.ErrExist) {
+				return err
 			}
 		}
 		return nil
 	})
+}
+
+// deletedIn returns the paths of the entries that a folder has below a view, but not in it. A whiteout is not the only
+// cause: a folder that was deleted and made again hides all that was in it.
+func deletedIn(folder, view string, below []Layer) (paths []string) {
+	for _, layer := range append([]Layer{""}, below...) {
+		entries, _ := os.ReadDir(string(layer) + folder)
+		for _, entry := range entries {
+			path := filepath.Join(folder, entry.Name())
+			if _, err := os.Lstat(view + path); errors.Is(err, fs.ErrNotExist) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
 }
 
 // walkLayer calls visit for each entry of a sandbox's own layer, parents first. The entry has the given path in the

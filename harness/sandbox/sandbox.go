@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -33,7 +34,7 @@ func Main() {
 	process.KeeperMain()
 	containedMain()
 	spawner.Main(append(network.Requests(),
-		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &remove{})...)
+		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{})...)
 }
 
 // Config is what all sandboxes of a Maker have in common.
@@ -61,13 +62,15 @@ type Maker struct {
 	inits   []*spawner.Spawner // each is process 1 of a PID namespace that no sandbox uses now
 	adopted map[string]Layer   // by project folder: see Maker.adopt
 	caches  []Layer            // see Sandbox.keepCaches
-	disks   []string           // the folders that servers write to
 	saving  sync.Mutex         // held during Sandbox.keepCaches
+
+	serversMutex sync.Mutex
+	servers      map[string]*Sandbox // by folder: see Server
 }
 
 // NewMaker returns a Maker. If this machine allows no sandboxes, the error is a Forbidden. Call Close at the end.
 func NewMaker(config Config) (*Maker, error) {
-	m := &Maker{config: config, adopted: map[string]Layer{}}
+	m := &Maker{config: config, adopted: map[string]Layer{}, servers: map[string]*Sandbox{}}
 	if err := m.makeFolders(); err != nil {
 		return nil, errors.Join(err, m.Close())
 	}
@@ -140,6 +143,9 @@ func (m *Maker) startSpawner() (err error) {
 // Close ends the Maker. Call it after all its sandboxes are closed.
 func (m *Maker) Close() (err error) {
 	if m.spawner != nil {
+		for _, box := range m.servers {
+			err = errors.Join(err, box.Close())
+		}
 		m.networks.Close()
 		for _, each := range append(m.inits, m.spawner) {
 			err = errors.Join(err, each.Close())
@@ -157,9 +163,6 @@ type Options struct {
 	Projects []string
 	// Below are layers that lie between the machine's files and the sandbox's own layer. A later one hides earlier ones.
 	Below []Layer
-	// ServerFolder makes the sandbox one for a server, such as a database. That writes to this folder of the machine,
-	// and lostreply reaches its Unix socket there. Its network has only localhost.
-	ServerFolder string
 }
 
 // Sandbox has the files and processes of one run. Any goroutine may call its methods.
@@ -186,14 +189,36 @@ func (m *Maker) Open(options Options) (*Sandbox, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a sandbox: %w", err)
 	}
+	return m.open(below, "")
+}
+
+// Server returns the place for servers, such as databases, that keep their data in a folder of the machine. lostreply
+// reaches their Unix sockets there. For everything else they are in a sandbox, whose network has only localhost. It
+// lasts until the Maker is closed.
+func (m *Maker) Server(folder string) (_ Program, err error) {
+	if m == nil {
+		return Program{}, nil
+	}
+	if folder, err = realPath(folder); err != nil {
+		return Program{}, err
+	}
+	m.serversMutex.Lock()
+	defer m.serversMutex.Unlock()
+	if m.servers[folder] == nil {
+		box, err := m.open(nil, folder)
+		if err != nil {
+			return Program{}, err
+		}
+		m.servers[folder] = box
+	}
+	return Program{Sandbox: m.servers[folder]}, nil
+}
+
+func (m *Maker) open(below []Layer, serverFolder string) (_ *Sandbox, err error) {
 	number := m.opened.Add(1)
 	box := &Sandbox{maker: m, view: makeView{
-		Storage: m.storage, Name: fmt.Sprint(number), Below: below, Covers: m.config.Covers, LastPID: lastPID(number)}}
-	if options.ServerFolder != "" {
-		if box.view.ServerFolder, err = realPath(options.ServerFolder); err != nil {
-			return nil, fmt.Errorf("make a sandbox: %w", err)
-		}
-	}
+		Storage: m.storage, Name: fmt.Sprint(number), Below: below, Covers: m.config.Covers, LastPID: lastPID(number),
+		ServerFolder: serverFolder}}
 	if box.init, err = m.acquireInit(); err != nil {
 		return nil, fmt.Errorf("make a PID namespace: %w", err)
 	}
@@ -214,12 +239,6 @@ func (b *Sandbox) Networks() *network.Maker { return b.maker.networks }
 func (m *Maker) layersFor(options Options) (layers []Layer, err error) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	if options.ServerFolder != "" {
-		if disk := filepath.Dir(options.ServerFolder); !slices.Contains(m.disks, disk) {
-			m.disks = append(m.disks, disk)
-		}
-		return nil, nil
-	}
 	for _, project := range append([]string{"/"}, options.Projects...) {
 		if _, known := m.adopted[project]; !known {
 			if m.adopted[project], err = m.adopt(project); err != nil {
@@ -333,9 +352,9 @@ func (b *Sandbox) Full() error {
 		if isFull(pathOf(b.files[layerFile])) {
 			return b.LayerFull()
 		}
-		b.maker.mutex.Lock()
-		disks = append(disks, b.maker.disks...)
-		b.maker.mutex.Unlock()
+		b.maker.serversMutex.Lock()
+		disks = slices.AppendSeq(disks, maps.Keys(b.maker.servers))
+		b.maker.serversMutex.Unlock()
 	}
 	for _, disk := range disks {
 		if isFull(disk) {

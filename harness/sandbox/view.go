@@ -30,7 +30,7 @@ type makeView struct {
 	Name         string  // unique for the Maker
 	Below        []Layer // the lowest first
 	Covers       []Cover
-	ServerFolder string
+	ServerFolder string // see Maker.Server
 	LastPID      int
 
 	// The results.

@@ -1,0 +1,98 @@
+package sandbox
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// Change is a file that the programs of a sandbox have made, changed or deleted.
+type Change struct {
+	Path string
+	// Before and After are empty if there is no such file. Otherwise they have a key that says what it is, and a value:
+	// "text" with a short text, "sha256" with the digest of any other content, "link" with the target, or "folder".
+	Before, After map[string]string
+}
+
+// Changes returns the files that differ from what lies below the sandbox, sorted by path. It leaves out new folders,
+// and the caches of compilers. A nil sandbox has none.
+func (b *Sandbox) Changes() ([]Change, error) {
+	if b == nil {
+		return nil, nil
+	}
+	request := listChanges{View: b.view}
+	_, err := b.maker.spawner.Call(&request, b.files[rootFile], b.files[layerFile])
+	return request.Changes, err
+}
+
+// listChanges is the request for Changes. It brings the view's rootFile and layerFile.
+type listChanges struct {
+	View    makeView
+	Changes []Change // the result
+}
+
+func (r *listChanges) Execute(attached []*os.File) ([]*os.File, error) {
+	view := pathOf(attached[0])
+	var paths []string
+	err := walkLayer(pathOf(attached[1]), r.View.Overlays, func(path, _ string, info fs.FileInfo) error {
+		if info.IsDir() {
+			paths = append(paths, deletedIn(path, view, r.View.Below)...)
+		} else {
+			paths = append(paths, path)
+		}
+		return nil
+	})
+	slices.Sort(paths)
+	var caches cacheRule
+	for _, path := range slices.Compact(paths) {
+		below := path // the highest layer that has the file decides
+		for _, layer := range r.View.Below {
+			if exists(string(layer) + path) {
+				below = string(layer) + path
+			}
+		}
+		if caches.kindOf(view, filepath.Dir(path)) == compilerCache {
+			continue
+		}
+		if change := (Change{path, describe(below), describe(view + path)}); !maps.Equal(change.Before, change.After) {
+			r.Changes = append(r.Changes, change)
+		}
+	}
+	return nil, err
+}
+
+// maxTextBytes is the size of the largest file whose text a Change has.
+const maxTextBytes = 4096
+
+// describe returns the value of a file for a Change. Whiteouts, sockets and FIFOs have none.
+func describe(path string) map[string]string {
+	switch info, err := os.Lstat(path); {
+	case err != nil:
+	case info.IsDir():
+		return map[string]string{"folder": ""}
+	case info.Mode().Type() == fs.ModeSymlink:
+		target, _ := os.Readlink(path)
+		return map[string]string{"link": target}
+	case info.Mode().IsRegular():
+		file, err := os.Open(path)
+		if err != nil {
+			return nil
+		}
+		defer file.Close()
+		digest := sha256.New()
+		start, _ := io.ReadAll(io.LimitReader(io.TeeReader(file, digest), maxTextBytes+1))
+		if len(start) <= maxTextBytes && utf8.Valid(start) && !strings.Contains(string(start), "\x00") {
+			return map[string]string{"text": string(start)}
+		}
+		_, _ = io.Copy(digest, file)
+		return map[string]string{"sha256": fmt.Sprintf("%x", digest.Sum(nil))}
+	}
+	return nil
+}
