@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
 )
@@ -51,6 +52,31 @@ func (fx *Fixture) closeFiles() error {
 		return nil
 	}
 	return errors.Join(fx.sandbox.Close(), os.RemoveAll(fx.scratch), fx.shared.keeper.ForgetDirectory(fx.scratch))
+}
+
+// filesPlace is the history.Effect.Place of files. No store or service can have this name.
+const filesPlace = "/"
+
+// fileEffects returns how the files at the end of the run differ from those at its start.
+func (fx *Fixture) fileEffects() (effects []history.Effect) {
+	if !fx.shared.options.Effects {
+		return nil
+	}
+	changes, err := fx.sandbox.Changes()
+	if fx.sandbox == nil {
+		err = errors.New("without a sandbox, changes of files are not recorded")
+	}
+	if err != nil {
+		fx.Stores.Incomplete[filesPlace] = err.Error()
+	}
+	for _, change := range changes {
+		effect := history.Effect{Place: filesPlace, Kind: history.FileEffect, Transaction: 1,
+			Object: strings.Replace(change.Path, fx.scratch, "${scratch}", 1)}
+		effect.Before, _ = history.Plain(change.Before) // texts are always valid JSON
+		effect.After, _ = history.Plain(change.After)
+		effects = append(effects, effect)
+	}
+	return effects
 }
 
 // File reads a file as the run's programs see it. The table has one column, and a row for each line. A relative name is

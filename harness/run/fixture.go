@@ -150,7 +150,8 @@ func (fx *Fixture) Recall(name string) (check.Table, error) {
 	return value, nil
 }
 
-// TearDown ends the workers, adds the stores' effects to the history, and frees the run's resources. Call it once.
+// TearDown ends the workers, adds the effects in stores and files to the history, and frees the run's resources. Call
+// it once.
 func (fx *Fixture) TearDown(ctx context.Context) error {
 	fx.gate.Close()
 	failures := []error{fx.endWorkers(ctx)}
@@ -158,6 +159,7 @@ func (fx *Fixture) TearDown(ctx context.Context) error {
 		service.Close()
 	}
 	fx.gate.AddEffects(fx.Stores.readEffects(ctx)...)
+	fx.gate.AddEffects(fx.fileEffects()...)
 	failures = append(failures, fx.Stores.close(ctx))
 	fx.cancel()
 	failures = append(failures, fx.closeFiles())

@@ -29,26 +29,26 @@ type isolation struct {
 }
 
 // isolate finds out whether this machine allows sandboxes.
-func (shared *Shared) isolate(ctx context.Context) (*isolation, error) {
+func (shared *Shared) isolate(ctx context.Context) (isolation, error) {
 	if os.Getenv(networkVariable) == "shared" {
-		return &isolation{whyShared: fmt.Errorf("%s is shared", networkVariable)}, nil
+		return isolation{whyShared: fmt.Errorf("%s is shared", networkVariable)}, nil
 	}
 	authority, err := shared.authority.get(ctx)
 	if err != nil {
-		return nil, err
+		return isolation{}, err
 	}
 	maker, err := sandbox.NewMaker(sandbox.Config{
 		TLS:    &tls.Config{GetCertificate: authority.Certificate, NextProtos: alpnProtocols},
 		Covers: coversOf(authority.files.SystemBundles()), Keeper: shared.keeper, Log: shared.options.Log,
 	})
 	if forbidden, ok := errors.AsType[sandbox.Forbidden](err); ok {
-		return &isolation{whyShared: forbidden}, nil
+		return isolation{whyShared: forbidden}, nil
 	}
 	if err != nil {
-		return nil, err
+		return isolation{}, err
 	}
 	shared.sandboxes = maker
-	return &isolation{maker: maker}, nil
+	return isolation{maker: maker}, nil
 }
 
 // RequireSandbox returns an error if programs would get no sandbox. It says how to allow one.

@@ -49,7 +49,7 @@ type Shared struct {
 	installer *build.Installer
 
 	authority *once[savedAuthority]
-	isolation *once[*isolation]
+	isolation *once[isolation]
 	sandboxes *sandbox.Maker // that of isolation, for Close
 	bundles   sync.Map       // []sandbox.Cover by trust.Program.Key
 	drivers   drivers

@@ -10,6 +10,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -29,6 +30,10 @@ type drivers struct {
 func (shared *Shared) openDrivers() {
 	d := &shared.drivers
 	host := store.Host{CacheDir: shared.cache, Keeper: shared.keeper, Log: shared.options.Log}
+	host.Sandboxes = func(ctx context.Context) (*sandbox.Maker, error) {
+		isolation, err := shared.isolation.get(ctx)
+		return isolation.maker, err
+	}
 	if shared.options.KeepDatabases {
 		host.Keep = func(line string) {
 			d.mutex.Lock()

@@ -17,6 +17,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
+
+	"lostreply/harness/testinput"
 )
 
 func must[T any](value T, err error) T {
@@ -138,6 +140,46 @@ func TestNothingOutsideChanges(t *testing.T) {
 	_ = stdin.Close()
 	if err := server.Wait(); err != nil {
 		t.Errorf("the real process has not survived: %v", err)
+	}
+}
+
+// A worker can't have a server do what it can't do itself.
+func TestServersAreInside(t *testing.T) {
+	t.Parallel()
+	testinput.Need(t, "redis-server", "redis-cli")
+	project := realFolder(t, "")
+	if err := os.Chmod(project, 0o777); err != nil { // PostgreSQL may run as another user
+		t.Fatal(err)
+	}
+	tcp, socket := must(net.Listen("tcp", "127.0.0.1:0")), must(net.Listen("unix", project+"/.s.PGSQL.5432"))
+	for _, real := range []net.Listener{tcp, socket} {
+		defer real.Close()
+		go func() {
+			for conn, err := real.Accept(); err == nil; conn, err = real.Accept() {
+				t.Errorf("the real server at %s got a connection", real.Addr())
+				_ = conn.Close()
+			}
+		}()
+	}
+	port := tcp.Addr().(*net.TCPAddr).Port
+	write(t, project+"/schema.sql", fmt.Sprintf(`create extension postgres_fdw;
+		create server a foreign data wrapper postgres_fdw options (host '127.0.0.1', port '%d');
+		create server b foreign data wrapper postgres_fdw options (host '%s');
+		create user mapping for public server a; create foreign table by_tcp (x int) server a;
+		create user mapping for public server b; create foreign table by_socket (x int) server b;`, port, project))
+	write(t, project+"/work.sh", fmt.Sprintf(`
+		probe "--do=fails insert into by_tcp values (1) | fails insert into by_socket values (1)"
+		probe "--do=sql copy (select 1) to '$PWD/copied'"
+		probe "--do=sql copy (select 1) to program 'cat; test ! -e /proc/%d'"
+		redis-cli set key value; redis-cli migrate 127.0.0.1 %d key 0 1000; echo done > done`, os.Getpid(), port))
+	write(t, project+"/system.yaml", `{system: s, programs: {work: {command: [sh, -e, work.sh]}}, redis: {},
+  databases: {main: {schema: schema.sql, superuser: true}}}`)
+	write(t, project+"/a.yaml",
+		"{scenario: a, title: a, system: s, steps: [run: {program: work}, check: {file: done, count: 1}]}")
+	before := contentOf(t, project)
+	call(t, "run", project).expectStatus(t, 0)
+	if difference := cmp.Diff(before, contentOf(t, project)); difference != "" {
+		t.Errorf("real files have changed:\n%s", difference)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
@@ -52,6 +53,8 @@ type Host struct {
 	CacheDir string
 	// Keeper removes folders if lostreply is killed.
 	Keeper *process.Keeper
+	// Sandboxes returns what makes the sandboxes, in which every server must run: see sandbox.Maker.Server.
+	Sandboxes func(context.Context) (*sandbox.Maker, error)
 	// Log gets a line for each slow operation, and for warnings.
 	Log func(line string)
 	// Keep is set if the user wants to look at the data after the runs. A store that can stay until its Driver is closed

@@ -37,6 +37,17 @@ func readStat(path string) (info Info, found bool) {
 	return Info{Parent: parent, State: fields[0][0], started: fields[19]}, err == nil
 }
 
+// OwnPID returns the id that a process has in its own PID namespace: the last of NSpid in proc_pid_status(5).
+func OwnPID(pid int) int {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	_, ids, _ := strings.Cut(string(text), "\nNSpid:")
+	ids, _, _ = strings.Cut(ids, "\n")
+	for _, id := range strings.Fields(ids) {
+		pid, _ = strconv.Atoi(id)
+	}
+	return pid
+}
+
 // All lists the ids of all processes, ascending.
 func All() ([]int, error) {
 	pids, err := numbersIn("/proc")

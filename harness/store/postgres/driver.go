@@ -120,8 +120,13 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 
 // startOrigin finds PostgreSQL's programs, and starts the origin. It also ends servers that killed runs have left.
 func (v *version) startOrigin(ctx context.Context, host store.Host, major int) (err error) {
+	sandboxes, err := host.Sandboxes(ctx)
+	if err != nil {
+		return err
+	}
 	v.binaries, err = cluster.Provision(ctx, cluster.Options{
 		Major: major, Directory: os.Getenv(cluster.DirectoryVariable), CacheDir: host.CacheDir, Log: host.Log,
+		Sandboxes: sandboxes,
 	})
 	if err == nil {
 		err = cluster.SweepStale(ctx)

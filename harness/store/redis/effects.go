@@ -58,7 +58,9 @@ func (r *replay) catchUp(ctx context.Context, s *Store) error {
 	}
 	if r.server == nil && len(data) > 0 {
 		r.values = map[string]any{}
-		if r.server, err = Start(ctx, Options{Marker: s.options.Marker + "-replay", Keeper: s.options.Keeper}); err != nil {
+		options := s.options
+		options.Marker, options.Durable = options.Marker+"-replay", false
+		if r.server, err = Start(ctx, options); err != nil {
 			return err
 		}
 	}

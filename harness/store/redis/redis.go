@@ -11,6 +11,8 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
+	"sync"
 
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
@@ -35,24 +37,50 @@ var Kind = &store.Kind{
 		_, err := Find()
 		return err
 	},
-	NewDriver: func(host store.Host) store.Driver { return driver{host} },
+	NewDriver: func(host store.Host) store.Driver { return &driver{host: host} },
 }
 
-// driver keeps nothing between runs: a server starts in milliseconds.
-type driver struct{ host store.Host }
+// driver starts a new server for each run: that takes milliseconds. All are in one folder, and in one sandbox.
+type driver struct {
+	host store.Host
 
-func (driver) Prepare(context.Context, store.Spec) error { return nil }
-func (driver) Close(context.Context) error               { return nil }
+	mutex  sync.Mutex
+	folder string // empty until a server is needed
+}
 
-func (d driver) Start(ctx context.Context, spec store.Spec) (store.Store, error) {
-	server, err := Start(ctx, Options{
-		Marker: spec.Marker, Keeper: d.host.Keeper, Durable: spec.Effects || spec.Scenario.Crashes(spec.Name),
-	})
+func (*driver) Prepare(context.Context, store.Spec) error { return nil }
+
+func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error) {
+	options := Options{Marker: spec.Marker, Durable: spec.Effects || spec.Scenario.Crashes(spec.Name)}
+	sandboxes, err := d.host.Sandboxes(ctx)
+	if err == nil {
+		options.Folder, err = d.makeFolder()
+	}
+	if err == nil {
+		options.Host, err = sandboxes.Server(options.Folder)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("make a place for Redis: %w", err)
+	}
+	server, err := Start(ctx, options)
 	if err != nil {
 		return nil, err
 	}
 	return &Store{Server: server, spec: spec}, nil
 }
+
+func (d *driver) makeFolder() (_ string, err error) {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	if d.folder == "" {
+		if d.folder, err = os.MkdirTemp("", "lostreply-redis-"); err == nil {
+			err = d.host.Keeper.WatchDirectory(d.folder)
+		}
+	}
+	return d.folder, err
+}
+
+func (d *driver) Close(context.Context) error { return os.RemoveAll(d.folder) }
 
 // Store is the Redis of one run.
 type Store struct {

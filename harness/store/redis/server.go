@@ -36,8 +36,9 @@ func Find() (string, error) {
 type Options struct {
 	// Marker lets the keeper find the server's processes: see process.Marker.
 	Marker string
-	// Keeper removes the server's folder if lostreply itself is killed.
-	Keeper *process.Keeper
+	// Folder is where the server gets a folder of its own, and Host where it runs.
+	Folder string
+	Host   process.Host
 	// Durable says that a crash loses nothing that the server has acknowledged. Otherwise a crash loses everything.
 	// The server writes its file before it replies. It need not sync: a run kills processes, never the machine.
 	Durable bool
@@ -69,7 +70,7 @@ func Start(ctx context.Context, options Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	folder, err := os.MkdirTemp("", "lostreply-redis-")
+	folder, err := os.MkdirTemp(options.Folder, "")
 	if err != nil {
 		return nil, fmt.Errorf("make a folder for Redis: %w", err)
 	}
@@ -80,11 +81,7 @@ func Start(ctx context.Context, options Options) (*Server, error) {
 		Network: "unix", Addr: s.socket(), MaxRetries: -1, DialerRetries: 1, ContextTimeoutEnabled: true,
 		ReadTimeout: -1, WriteTimeout: -1,
 	})
-	err = options.Keeper.WatchDirectory(folder)
-	if err == nil {
-		err = s.launch(ctx)
-	}
-	if err != nil {
+	if err := s.launch(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start Redis: %w", err), s.Close(ctx))
 	}
 	return s, nil
@@ -102,7 +99,7 @@ func (s *Server) launch(ctx context.Context) error {
 		Args: []string{"--port", "0", "--unixsocket", s.socket(), "--unixsocketperm", "700", "--save", "",
 			"--appendonly", appendOnly, "--appendfsync", "no", "--auto-aof-rewrite-percentage", "0",
 			"--dir", s.folder},
-		Marker: s.options.Marker,
+		Marker: s.options.Marker, Host: s.options.Host,
 	})
 	if err != nil {
 		return err
@@ -178,5 +175,5 @@ func (s *Server) Close(ctx context.Context) error {
 	if s.group != nil {
 		err = s.Crash(ctx)
 	}
-	return errors.Join(err, s.client.Close(), os.RemoveAll(s.folder), s.options.Keeper.ForgetDirectory(s.folder))
+	return errors.Join(err, s.client.Close(), os.RemoveAll(s.folder))
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
@@ -48,7 +49,8 @@ func New(t *testing.T, kind *store.Kind, keys, schema string) *Bench {
 	var err error
 	b.system, err = scenario.LoadSystem(folder)
 	b.Must(err)
-	b.driver = kind.NewDriver(store.Host{Log: func(string) {}})
+	b.driver = kind.NewDriver(store.Host{Log: func(string) {},
+		Sandboxes: func(context.Context) (*sandbox.Maker, error) { return nil, nil }})
 	t.Cleanup(func() { b.Must(b.driver.Close(context.Background())) })
 	return b
 }

@@ -1,51 +1,62 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 	"os"
-	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"syscall"
+
+	"lostreply/harness/sandbox/process"
 )
 
 // child is a postmaster or initdb that this process has started.
 type child struct {
 	pid    int
+	ownPID int           // its id as it sees it itself, in its sandbox
 	exited chan struct{} // closed when the process has ended and was reaped
 	err    error         // how it ended; valid when exited is closed
 	log    string        // the path of its output
 }
 
-// spawn starts a program of PostgreSQL, which gets deathSignal when this process ends. In fact, the kernel sends the
-// signal as soon as the *thread* that started the program ends. So a goroutine starts the program, and stays on its
-// thread until the program has ended. The program gets its own Unix session, so that Ctrl-C does not reach it.
-func spawn(runAs identity, dir serverDir, deathSignal syscall.Signal, path string, args ...string) (*child, error) {
-	log, err := os.OpenFile(dir.log(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+// spawn starts a program of PostgreSQL, in a sandbox if the machine allows one. It gets its own Unix session, so that
+// Ctrl-C does not reach it.
+//
+// Without a sandbox, it gets deathSignal when this process ends. In fact, the kernel sends the signal as soon as the
+// *thread* that started the program ends. So a goroutine starts the program, and stays on its thread until its end.
+func (s *Server) spawn(deathSignal syscall.Signal, program string, args ...string) (*child, error) {
+	host, err := s.binaries.options.Sandboxes.Server(filepath.Dir(s.dir.path)) // a standby needs its primary's socket
+	if err != nil {
+		return nil, err
+	}
+	log, err := os.OpenFile(s.dir.log(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open the server's log: %w", err)
 	}
-	command := exec.Command(path, args...)
-	command.Dir, command.Env = dir.path, serverEnvironment()
-	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: deathSignal}
-	command.Stdout, command.Stderr = log, log
-	c := &child{exited: make(chan struct{}), log: dir.log()}
+	defer log.Close() // the program has a copy
+	path := filepath.Join(s.binaries.dir, program)
+	attributes := &syscall.ProcAttr{Dir: s.dir.path, Env: serverEnvironment(),
+		Files: []uintptr{log.Fd(), log.Fd(), log.Fd()}, Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: deathSignal}}
+	s.runAs.applyTo(attributes.Sys)
+	c := &child{exited: make(chan struct{}), log: s.dir.log()}
 	started := make(chan error)
 	go func() {
 		runtime.LockOSThread() // without an unlock: the thread ends with this goroutine
-		err := runAs.applyTo(command)
-		if err == nil {
-			err = command.Start()
+		var err error
+		if c.pid, err = host.ForkExec(path, append([]string{path}, args...), attributes); err != nil {
+			started <- err
+			return
 		}
-		_ = log.Close() // the program has a copy
-		if err == nil {
-			c.pid = command.Process.Pid
+		c.ownPID = process.OwnPID(c.pid)
+		started <- nil
+		own, _ := os.FindProcess(c.pid) // on Unix, it never fails
+		state, err := own.Wait()
+		if c.err = err; err == nil && !state.Success() {
+			c.err = errors.New(state.String())
 		}
-		started <- err
-		if err == nil {
-			c.err = command.Wait()
-			close(c.exited)
-		}
+		close(c.exited)
 	}()
 	if err := <-started; err != nil {
 		return nil, fmt.Errorf("start %s: %w", path, err)

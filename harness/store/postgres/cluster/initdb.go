@@ -72,7 +72,7 @@ func makeDataDir(ctx context.Context, binaries Binaries, runAs identity, base, t
 	}
 	server := newServer(binaries, runAs, dir)
 	defer func() { err = errors.Join(err, server.Close(ctx)) }()
-	if err := initdb(binaries, runAs, dir); err != nil {
+	if err := server.initdb(); err != nil {
 		return err
 	}
 	if err := server.launch(ctx); err != nil {
@@ -99,7 +99,8 @@ func initdbArguments(locale string) []string {
 
 // initdb makes a data directory in dir. Texts are sorted by code point, by the locale C.UTF-8, or by C on a machine
 // without C.UTF-8.
-func initdb(binaries Binaries, runAs identity, dir serverDir) error {
+func (s *Server) initdb() error {
+	runAs, dir := s.runAs, s.dir
 	var errs []error
 	for _, locale := range []string{"C.UTF-8", "C"} {
 		if err := os.Mkdir(dir.data(), 0o700); err != nil {
@@ -108,8 +109,7 @@ func initdb(binaries Binaries, runAs identity, dir serverDir) error {
 		if err := runAs.chown(dir.data()); err != nil {
 			return fmt.Errorf("change the owner of %s: %w", dir.data(), err)
 		}
-		initdb, err := spawn(runAs, dir, syscall.SIGKILL, filepath.Join(binaries.dir, "initdb"),
-			append(initdbArguments(locale), "--pgdata="+dir.data())...)
+		initdb, err := s.spawn(syscall.SIGKILL, "initdb", append(initdbArguments(locale), "--pgdata="+dir.data())...)
 		if err != nil {
 			return err
 		}

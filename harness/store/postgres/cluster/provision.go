@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"lostreply/harness/cache"
+	"lostreply/harness/sandbox"
 )
 
 // DirectoryVariable is the environment variable for Options.Directory. The caller reads it.
@@ -35,6 +36,8 @@ type Options struct {
 	CacheDir string
 	// Log gets a line when something takes time, and one that names the source of the binaries. It may be nil.
 	Log func(line string)
+	// Sandboxes keeps the servers from other servers and real files. It may be nil.
+	Sandboxes *sandbox.Maker
 
 	// sources replaces the usual sources in tests.
 	sources []source

@@ -3,7 +3,6 @@ package cluster
 import (
 	"errors"
 	"os"
-	"os/exec"
 	"os/user"
 	"path/filepath"
 	"strconv"
@@ -49,24 +48,17 @@ func isOnlyUser() bool {
 	return len(fields) == 3 && fields[2] == "1"
 }
 
-// applyTo makes a command run as this identity. It must be called on the thread that starts the command, and that
-// thread must not be used for anything else.
-func (id identity) applyTo(command *exec.Cmd) error {
-	if id.account == nil {
-		return nil
+// applyTo makes a program start as this identity.
+func (id identity) applyTo(attributes *syscall.SysProcAttr) {
+	switch {
+	case id.account == nil:
+	case id.mapped:
+		attributes.Unshareflags = unix.CLONE_NEWUSER
+		attributes.UidMappings = []syscall.SysProcIDMap{{ContainerID: int(id.account.Uid), HostID: os.Geteuid(), Size: 1}}
+		attributes.GidMappings = []syscall.SysProcIDMap{{ContainerID: int(id.account.Gid), HostID: os.Getegid(), Size: 1}}
+	default:
+		attributes.Credential, attributes.AmbientCaps = id.account, []uintptr{unix.CAP_DAC_OVERRIDE}
 	}
-	if id.mapped {
-		command.SysProcAttr.Cloneflags = unix.CLONE_NEWUSER
-		command.SysProcAttr.UidMappings = []syscall.SysProcIDMap{
-			{ContainerID: int(id.account.Uid), HostID: os.Geteuid(), Size: 1}}
-		command.SysProcAttr.GidMappings = []syscall.SysProcIDMap{
-			{ContainerID: int(id.account.Gid), HostID: os.Getegid(), Size: 1}}
-		return nil
-	}
-	command.SysProcAttr.Credential = id.account
-	command.SysProcAttr.AmbientCaps = []uintptr{unix.CAP_DAC_OVERRIDE}
-	const noSetuidFixup = 1 << 2 // capabilities(7): the capability also applies before exec, and for access(2)
-	return unix.Prctl(unix.PR_SET_SECUREBITS, noSetuidFixup, 0, 0, 0)
 }
 
 // chown makes the identity the owner of a path and everything below it, unless it is the current user.

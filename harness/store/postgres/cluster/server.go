@@ -115,7 +115,7 @@ func (s *Server) launch(ctx context.Context) error {
 	}
 	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
 		// If lostreply dies, SIGQUIT ends the postmaster at once, with all its backends.
-		postmaster, err := spawn(s.runAs, s.dir, syscall.SIGQUIT, filepath.Join(s.binaries.dir, "postgres"),
+		postmaster, err := s.spawn(syscall.SIGQUIT, "postgres",
 			"-D", s.dir.data(), "-c", "unix_socket_directories="+s.dir.sockets(),
 			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", maxConnections))
 		if err != nil {
@@ -139,7 +139,7 @@ func (s *Server) awaitReady(ctx context.Context, postmaster *child) error {
 		if postmaster.hasExited() {
 			return false, fmt.Errorf("postgres exited (%w); %s", postmaster.err, postmaster.lastLines())
 		}
-		if !isReady(s.dir.data(), postmaster.pid) {
+		if !isReady(s.dir.data(), postmaster.ownPID) {
 			return false, nil
 		}
 		lastErr = s.administer(ctx, func(*pgx.Conn) error { return nil })
