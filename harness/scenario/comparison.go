@@ -87,7 +87,7 @@ func comparisonsFor(worker bool) string {
 
 // ValidateComparison reports the mistakes of a subject and its comparison.
 func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
-	p.validateSubject(subject)
+	validateSubject(p, subject)
 	kinds := comparison.kinds()
 	isWorker := len(subject.Worker) > 0
 	countsForWorker := isWorker && len(kinds) == 2 && kinds[0] == "count" && (kinds[1] == "event" || kinds[1] == "line")
@@ -115,7 +115,7 @@ func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison
 		}
 	}
 	if comparison.Ended != nil {
-		p.validateEnded(comparison.Ended)
+		validateEnded(p, comparison.Ended)
 		for _, name := range subject.Worker {
 			if worker := p.Worker(name.Value); worker != nil {
 				worker.ExitChecked = true
@@ -126,17 +126,17 @@ func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison
 		p.Problemf(at, "count of %s is a number; only a journal has counts by name", subject.kind())
 	}
 	if comparison.Rows != nil {
-		p.validateRows(comparison.Rows)
+		validateRows(p, comparison.Rows)
 	}
 	p.ValidateEvent(comparison.Event)
 	for _, earlier := range []yaml.Text{comparison.UnchangedSince, comparison.ChangedSince} {
 		if earlier.Value != "" {
-			p.validateEarlierCheck(earlier)
+			validateEarlierCheck(p, earlier)
 		}
 	}
 }
 
-func (p *Plan) validateSubject(subject *Subject) {
+func validateSubject(p *Plan, subject *Subject) {
 	if subject.Fact.Value != "" {
 		p.ValidateFact(subject.Fact)
 	}
@@ -153,7 +153,7 @@ func (p *Plan) validateSubject(subject *Subject) {
 }
 
 // validateRows reports a value that is not a list of rows.
-func (p *Plan) validateRows(rows *yaml.Value) {
+func validateRows(p *Plan, rows *yaml.Value) {
 	list, isList := rows.Data.([]yaml.Value)
 	if !isList {
 		p.Problemf(rows.At, "rows: expected a list of rows, got %s", rows)
@@ -168,7 +168,7 @@ func (p *Plan) validateRows(rows *yaml.Value) {
 }
 
 // validateEarlierCheck reports a name that no earlier check has.
-func (p *Plan) validateEarlierCheck(name yaml.Text) {
+func validateEarlierCheck(p *Plan, name yaml.Text) {
 	if !p.namedChecks[name.Value] {
 		p.Problemf(name.At, "%s (given by as: in an earlier check)",
 			yaml.Unknown("check", name.Value, slices.Sorted(maps.Keys(p.namedChecks))))
@@ -176,7 +176,7 @@ func (p *Plan) validateEarlierCheck(name yaml.Text) {
 }
 
 // validateEnded reports an end that no process can have, such as a misspelt signal.
-func (p *Plan) validateEnded(ended *Ended) {
+func validateEnded(p *Plan, ended *Ended) {
 	_, err := strconv.Atoi(ended.Signal)
 	if ended.Signal != "" && err != nil {
 		p.validateSignalName(ended.At, ended.Signal)

@@ -22,7 +22,7 @@ func (s *System) validate(problems *problemList) {
 		problems.addf(s.At, "the system has no program")
 	}
 	for _, entry := range s.Databases.Entries {
-		s.validateDatabase(problems, entry)
+		validateDatabase(s, problems, entry)
 	}
 	for _, entry := range s.Services.Entries {
 		problems.add(ValidateService(entry.Value))
@@ -34,7 +34,7 @@ func (s *System) validate(problems *problemList) {
 		s.validateEvent(problems, entry)
 	}
 	for _, entry := range s.Facts.Entries {
-		s.validateFact(problems, entry)
+		validateFact(s, problems, entry)
 	}
 	s.validateStores(problems)
 	s.validateRequirements(problems)
@@ -43,7 +43,7 @@ func (s *System) validate(problems *problemList) {
 	}
 }
 
-func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Database]) {
+func validateDatabase(s *System, problems *problemList, entry yaml.Entry[Database]) {
 	database := entry.Value
 	for _, file := range database.Schema {
 		content, err := input.ReadFile(s.Path(file.Value))
@@ -59,14 +59,14 @@ func (s *System) validateDatabase(problems *problemList, entry yaml.Entry[Databa
 	for _, name := range database.Setup {
 		if program, known := s.findProgram(problems, name); known {
 			program.validateArgs(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
-			s.validateSetup(problems, entry.Name, name, program)
+			validateSetup(s, problems, entry.Name, name, program)
 		}
 	}
 }
 
 // validateSetup reports placeholders that have no value yet while a program sets up a database. There are no services
 // and no other databases then.
-func (s *System) validateSetup(problems *problemList, database string, name yaml.Text, program *Program) {
+func validateSetup(s *System, problems *problemList, database string, name yaml.Text, program *Program) {
 	for _, known := range s.programPlaceholders(program) {
 		source, _, dotted := strings.Cut(known, ".")
 		hasValue := source == database || source == "args" || !dotted && known != ScratchName
@@ -104,7 +104,7 @@ func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program
 		}
 	}
 	if program.Ready != nil {
-		s.validateReady(problems, program.Ready, known)
+		validateReady(s, problems, program.Ready, known)
 		if program.Sidecar && program.Ready.Event != "" {
 			problems.addf(program.Ready.At, "a sidecar has no events: give line or http")
 		}
@@ -127,7 +127,7 @@ func validateEnvironment(problems *problemList, env yaml.Map[yaml.Text], known [
 	}
 }
 
-func (s *System) validateReady(problems *problemList, ready *Ready, known []string) {
+func validateReady(s *System, problems *problemList, ready *Ready, known []string) {
 	if ready.Event != "" && !slices.Contains(s.eventNames(), ready.Event) {
 		problems.addf(ready.At, "%v", s.unknownEvent(ready.Event))
 	}
@@ -189,7 +189,7 @@ var quotedOrComment = regexp.MustCompile(
 	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
 
 // validateFact reports a fact that can't be read, or that does not have exactly one query.
-func (s *System) validateFact(problems *problemList, entry yaml.Entry[Fact]) {
+func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
 	fact := entry.Value
 	if len(fact.Redis) > 0 {
 		if fact.Database.Value != "" {
