@@ -7,8 +7,10 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/clock"
 	"lostreply/harness/history"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/process"
@@ -130,8 +132,13 @@ func (st *Stores) start(
 	return nil
 }
 
+// effectsTimeout is how long the stores may take to read their logs.
+const effectsTimeout = time.Minute
+
 // readEffects returns the effects in all stores, and sets Incomplete.
 func (st *Stores) readEffects(ctx context.Context) (found []history.Effect) {
+	ctx, cancel := clock.WithDeadline(ctx, effectsTimeout)
+	defer cancel()
 	st.Incomplete = map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(st.byName)) {
 		if !st.effects {
@@ -207,8 +214,8 @@ func (st *Stores) InSnapshot(ctx context.Context, judge func() error) error {
 // Advance lets time pass in the named store. If the name is empty, it does so in all stores that have a clock.
 func (st *Stores) Advance(ctx context.Context, name yaml.Text, step store.Advance) error {
 	for _, each := range slices.Sorted(maps.Keys(st.byName)) {
-		if clock, ok := st.byName[each].(store.Clock); ok && (name.Value == "" || name.Value == each) {
-			if err := clock.Advance(ctx, step); err != nil {
+		if timed, ok := st.byName[each].(store.Clock); ok && (name.Value == "" || name.Value == each) {
+			if err := timed.Advance(ctx, step); err != nil {
 				return err
 			}
 		}
@@ -220,8 +227,8 @@ func (st *Stores) Advance(ctx context.Context, name yaml.Text, step store.Advanc
 func (st *Stores) unnoticedAdvances() (reasons []Inconclusive) {
 	steps := map[string]store.Advance{}
 	for _, each := range st.byName {
-		if clock, ok := each.(store.Clock); ok {
-			maps.Copy(steps, clock.Unnoticed())
+		if timed, ok := each.(store.Clock); ok {
+			maps.Copy(steps, timed.Unnoticed())
 		}
 	}
 	for _, reason := range slices.Sorted(maps.Keys(steps)) {

@@ -119,6 +119,16 @@ func TestGeneratedColumnsDoNotBreakAWorker(t *testing.T) {
 		incomplete: a table has a virtual column, so the log has no UPDATE or DELETE`)
 }
 
+// A scenario may end while a step's session still holds a lock.
+func TestEffectsWaitForNoLock(t *testing.T) {
+	b := open(t, oneDatabase, "create table note (id int primary key)")
+	stores, _ := b.Start(0, storetest.Plan{})
+	_, err := stores["main"].(store.Sessions).Exec(t.Context(), "held",
+		"begin; insert into note values (1); commit; begin; lock table note")
+	b.Must(err)
+	b.Expect(b.Effects(stores["main"], 0), `1 note(1) [null,{"id":1}]`)
+}
+
 func TestPassingTimeIsNoEffect(t *testing.T) {
 	b := open(t, oneDatabase, "create table lease as select now() as until")
 	stores, _ := b.Start(0, storetest.Plan{})

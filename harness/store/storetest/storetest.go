@@ -12,7 +12,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
+	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network"
@@ -148,7 +150,9 @@ func (p peekedConn) Read(data []byte) (int, error) { return p.reader.Read(data) 
 // If they are incomplete, the last line says why.
 func (b *Bench) Effects(of store.Store, after int) string {
 	b.Helper()
-	effects, gap := of.Effects(b.Context(), after)
+	ctx, cancel := clock.WithDeadline(b.Context(), time.Minute)
+	defer cancel()
+	effects, gap := of.Effects(ctx, after)
 	var lines []string
 	for _, e := range effects {
 		values, err := json.Marshal([]any{e.Before, e.After})
