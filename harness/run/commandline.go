@@ -83,8 +83,8 @@ func freePort() (port string, err error) {
 // commandSpec returns what to execute: the program's command with its arguments, its folder and its environment
 // variables. The caller adds the other fields.
 //
-// The argument stores has the variables by which the program finds its stores. If private is true, the program runs in a
-// private network and can't reach real services. So it may safely inherit lostreply's environment variables.
+// The argument stores has the variables by which the program finds its stores. If private is true, the program runs in
+// a private network and can't reach real services. So it may safely inherit lostreply's environment variables.
 func commandSpec(
 	system *scenario.System, program *scenario.Program, arguments []string, values placeholders,
 	stores map[string]string, private bool,

@@ -21,8 +21,8 @@ import (
 var webPorts = []uint16{80, 443, 3000, 8000, 8080, 8443, 50051}
 
 // refuseUnknownPort refuses a connection if its address is not in system.yaml, and its port is not a usual one of the
-// web or of a store. Such a client may wait for the server to speak first. The later handlers would then wait forever for
-// its first bytes.
+// web or of a store. Such a client may wait for the server to speak first. The later handlers would then wait forever
+// for its first bytes.
 func (r *router) refuseUnknownPort(conn *network.Connection) bool {
 	known := slices.Contains(webPorts, conn.Port) || kindAt(conn.Port) != nil ||
 		storePlaces(r.system).Match(conn.Host, conn.Port)

@@ -57,7 +57,8 @@ func (r *router) storeEnvironment() map[string]string {
 	return variables
 }
 
-// storePlaces returns where programs look for a system's stores: the usual ports of any host, and what system.yaml says.
+// storePlaces returns where programs look for a system's stores: the usual ports of any host, and what system.yaml
+// says.
 func storePlaces(system *scenario.System) (places scenario.Places) {
 	for _, definition := range system.Stores() {
 		places = append(places, definition.Places...)

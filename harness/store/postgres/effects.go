@@ -38,7 +38,8 @@ const (
 	// flushSQL commits something, and so writes out the log. Otherwise it could lack the last commits of a worker that has
 	// turned synchronous_commit off.
 	flushSQL = `SELECT set_config('synchronous_commit', 'on', true), pg_logical_emit_message(true, 'lostreply', '')`
-	// changesSQL reads the log without consuming it. So a failed read, a crash or a failover can't lose or repeat anything.
+	// changesSQL reads the log without consuming it. So a failed read, a crash or a failover can't lose or repeat
+	// anything.
 	changesSQL = `SELECT data FROM pg_logical_slot_peek_binary_changes(current_database(), NULL, NULL,
 		'proto_version', '1', 'publication_names', 'lostreply', 'messages', 'true')`
 	// tablesSQL lists each table with the one of which it is a partition, and with its primary key.

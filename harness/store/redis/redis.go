@@ -98,7 +98,8 @@ var _ interface {
 
 // Listen makes the proxy for a worker.
 func (s *Store) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
-	return store.Forward(ctx, s.spec, client, store.Upstream{Scheme: "redis", Dial: s.Dial, Protocol: s.wire.Connection}), nil
+	server := store.Upstream{Scheme: "redis", Dial: s.Dial, Protocol: s.wire.Connection}
+	return store.Forward(ctx, s.spec, client, server), nil
 }
 
 // advanceScript reduces the time to live of every key. A key with no time left is deleted at once.

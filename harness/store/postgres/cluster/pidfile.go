@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 const pidFileName = "postmaster.pid"
@@ -56,6 +58,26 @@ func removeReusedPid(dataDir string) error {
 	}
 	if err := os.Remove(filepath.Join(dataDir, pidFileName)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("remove the pid file of a killed server: %w", err)
+	}
+	return nil
+}
+
+// removeSharedMemory removes the System V shared memory of a killed server. After a clean stop there is nothing to do:
+// the server has removed both its shared memory and its pid file.
+func removeSharedMemory(dataDir string) error {
+	server, err := readPidFile(dataDir)
+	if err != nil {
+		return nil
+	}
+	var segment unix.SysvShmDesc
+	if _, err := unix.SysvShmCtl(server.segment, unix.IPC_STAT, &segment); err != nil {
+		return nil // it is gone
+	}
+	if int(segment.Cpid) != server.pid || segment.Nattch != 0 {
+		return nil // another program has this id now, or a process still uses the memory
+	}
+	if _, err := unix.SysvShmCtl(server.segment, unix.IPC_RMID, nil); err != nil {
+		return fmt.Errorf("remove the shared memory segment %d of a killed server: %w", server.segment, err)
 	}
 	return nil
 }

@@ -1,14 +1,30 @@
+// Package wire is the proxy between a worker and PostgreSQL. It splits their traffic into round trips. The gate can
+// hold each one twice: before the server has seen it, and after the server has finished, while the worker still waits.
+// Until the gate has decided, the proxy withholds the messages. Read the files in this order:
+//
+//	listener.go, connection.go, login.go   the proxy of one worker, and how each of its connections begins
+//	messages.go                            bytes -> messages
+//	round_trips.go                         messages -> round trips, without any socket; group.go has their types
+//	forward.go                             reads both sides, and asks the gate about each round trip
+//	faults.go                              what each fault does
+//	statement.go, values.go                which named events a statement is; package sqltext reads its text
+//	transaction.go                         whether a COMMIT has anything to commit
+//
+// For the messages, see the chapter "Frontend/Backend Protocol" of PostgreSQL's documentation, version 3.
 package wire
 
 import (
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"net"
 	"net/url"
 	"slices"
 	"sync"
 	"sync/atomic"
 
+	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/sandbox/network/trust"
 )
@@ -43,7 +59,8 @@ type Config struct {
 	// may be nil.
 	OnParams    func([]BoundParam)
 	WantsParams func() bool
-	// Refuses is asked at each login. If it returns true, the client gets FATAL 57P03, "cannot connect now". It may be nil.
+	// Refuses is asked at each login. If it returns true, the client gets FATAL 57P03, "cannot connect now". It may be
+	// nil.
 	Refuses func() bool
 	// MaxWithheld is the most bytes of a reply that are withheld; 0 means 64 MiB. Of a larger one, the worker gets
 	// everything but the messages that say how it ended.
@@ -202,4 +219,88 @@ func (l *Listener) forget(c *connection) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	delete(l.connections, c)
+}
+
+// Close ends the listener. Call it after the worker has ended, and after the gate knows that. It returns when every
+// backend has ended, so that all locks are released. It terminates a backend that waits for a lock. It waits for a busy
+// one, unless GiveUp is called. If ctx ends first, Close closes the sockets, and its error names the backends left.
+func (l *Listener) Close(ctx context.Context) error {
+	l.mutex.Lock()
+	l.closing = true
+	open := slices.Collect(maps.Keys(l.connections))
+	l.mutex.Unlock()
+	l.stop(errClosed)
+	done := make(chan struct{})
+	go func() {
+		l.serving.Wait()
+		close(done)
+	}()
+	err := l.waitForEnd(ctx, open, done)
+	if err == nil {
+		return nil
+	}
+	remaining := l.Backends()
+	for _, c := range open {
+		c.forceClose()
+	}
+	<-done
+	return fmt.Errorf("close the connections of worker %s to database %s: backends %v remain "+
+		"(still busy, or the worker's sockets are still open in another process): %w",
+		l.config.Worker, l.config.Database, remaining, err)
+}
+
+// GiveUp makes Close terminate busy backends too, as a statement can take forever. Close may already be waiting.
+func (l *Listener) GiveUp() { l.givenUp.Store(true) }
+
+// waitForEnd waits until every connection has ended. Meanwhile it terminates backends that would not end.
+func (l *Listener) waitForEnd(ctx context.Context, open []*connection, done <-chan struct{}) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var terminating sync.WaitGroup
+	defer terminating.Wait()
+	defer cancel()
+	failed := make(chan error, 1)
+	terminating.Go(func() {
+		failed <- clock.Until(ctx, func(ctx context.Context) (bool, error) {
+			return false, l.terminateOrphans(ctx, open)
+		})
+	})
+	select {
+	case <-done:
+		return nil
+	case err := <-failed:
+		return err
+	}
+}
+
+func (l *Listener) terminateOrphans(ctx context.Context, open []*connection) error {
+	if l.config.Terminate == nil {
+		return nil
+	}
+	pids := make([]uint32, 0, len(open))
+	for _, c := range open {
+		if pid := c.backend.Load(); pid != 0 && c.isOrphaned() {
+			pids = append(pids, pid)
+		}
+	}
+	slices.Sort(pids)
+	for _, pid := range pids {
+		if err := l.config.Terminate(ctx, pid, l.givenUp.Load()); err != nil {
+			return fmt.Errorf("terminate backend %d, whose client has gone: %w", pid, err)
+		}
+	}
+	return nil
+}
+
+// isOrphaned reports whether the backend still runs although the worker has gone.
+func (c *connection) isOrphaned() bool {
+	return !isClosed(c.serverDone) && (isClosed(c.clientDone) || c.blackholed.Load())
+}
+
+func isClosed(channel <-chan struct{}) bool {
+	select {
+	case <-channel:
+		return true
+	default:
+		return false
+	}
 }
