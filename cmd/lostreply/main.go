@@ -1,7 +1,7 @@
 // Command lostreply loses replies and kills workers at exact points, and checks the result.
 //
-// Start at commands, below. Each command has a file command_NAME.go, and the larger ones have more files that begin
-// with NAME. Several commands share the flags in selection.go, run_flags.go and output_flags.go.
+// Start at commands, below. Each command has a file command_NAME.go. Several commands share the flags in
+// selection.go, run_flags.go and output_flags.go.
 package main
 
 import (

@@ -2,7 +2,11 @@ package check
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
+
+	"lostreply/harness/scenario/yaml"
 )
 
 // Expectation is what a scenario expects of a table.
@@ -115,4 +119,204 @@ func mergeLines(subject string, lines []Line, exposes string) Line {
 	merged.Actual = "{" + strings.Join(actual, ", ") + "}"
 	merged.Why = strings.Join(reasons, "; ")
 	return merged
+}
+
+// Amount is how many are expected: from Min to Max.
+type Amount struct {
+	Min int64
+	Max *int64 // nil for no limit
+}
+
+// String is "2", "2..3", ">= 2" or "<= 2".
+func (a Amount) String() string {
+	switch {
+	case a.Max == nil:
+		return fmt.Sprintf(">= %d", a.Min)
+	case a.Min == *a.Max:
+		return fmt.Sprint(a.Min)
+	case a.Min == 0:
+		return fmt.Sprintf("<= %d", *a.Max)
+	}
+	return fmt.Sprintf("%d..%d", a.Min, *a.Max)
+}
+
+// CompareAmount checks how many there were of something.
+func CompareAmount(title string, expected Amount, actual int64) Line {
+	passed := actual >= expected.Min && (expected.Max == nil || actual <= *expected.Max)
+	return newLine(title, passed, expected.String(), fmt.Sprint(actual))
+}
+
+// RowCount expects this many rows.
+type RowCount Amount
+
+// Keyword is the comparison's key in a scenario.
+func (RowCount) Keyword() string { return "count" }
+
+func (c RowCount) judge(subject string, table Table) []Line {
+	return []Line{table.compareCount(subject, Amount(c), int64(len(table.Rows)))}
+}
+
+// JournalCounts expects counts of a journal, such as {requests: 2, effects: 1}. Each count gives a line.
+type JournalCounts []ExpectedCount
+
+// ExpectedCount is what one of a journal's counts must be.
+type ExpectedCount struct {
+	Name   string
+	Number Amount
+}
+
+// Keyword is the comparison's key in a scenario.
+func (JournalCounts) Keyword() string { return "count" }
+
+func (c JournalCounts) judge(subject string, table Table) []Line {
+	var lines []Line
+	for _, expected := range c {
+		lines = append(lines, judgeCount(joinTitle(subject, expected.Name), expected, table))
+	}
+	return lines
+}
+
+func judgeCount(title string, expected ExpectedCount, table Table) Line {
+	var known []string
+	for _, actual := range table.Counts {
+		if actual.Name == expected.Name {
+			return table.compareCount(title, expected.Number, actual.Number)
+		}
+		known = append(known, actual.Name)
+	}
+	why := yaml.Unknown("count", expected.Name, known)
+	return inconclusiveLine(title, expected.Number.String(), "no such count", why)
+}
+
+// compareCount is the result for a count, with the rows if it is wrong.
+func (t Table) compareCount(title string, expected Amount, actual int64) Line {
+	line := CompareAmount(title, expected, actual)
+	if line.Verdict == Fail {
+		line.Difference = t.compactListing()
+	}
+	return line
+}
+
+// Matches expects every value of one column to match a regular expression. A match in the middle of a value is enough.
+// Null never matches. A number is matched as it is printed.
+type Matches struct {
+	// Field is the name of the column; empty if the table has only one.
+	Field   string
+	Pattern *regexp.Regexp
+}
+
+// Keyword is the comparison's key in a scenario.
+func (Matches) Keyword() string { return "matches" }
+
+func (m Matches) judge(subject string, table Table) []Line {
+	title := joinTitle(subject, m.Field)
+	expected := "/" + m.Pattern.String() + "/"
+	values, problem := table.values(m.Field)
+	if problem != "" {
+		return []Line{inconclusiveLine(title, expected, "no such column", problem)}
+	}
+	if len(values) == 0 {
+		return []Line{inconclusiveLine(title, expected, "no rows", "there was no value to check")}
+	}
+	var mismatches []string
+	for i, value := range values {
+		if !m.match(value) {
+			mismatches = append(mismatches,
+				fmt.Sprintf("at %d: %s does not match", i+1, Shorten(Text(value))))
+		}
+	}
+	actual := listText(values)
+	if len(values) == 1 {
+		actual = Text(values[0])
+	}
+	line := newLine(title, len(mismatches) == 0, expected, actual)
+	line.Difference = nil
+	if len(values) > 1 {
+		line.Difference = truncateLines(mismatches, "values")
+	}
+	return []Line{line}
+}
+
+func (m Matches) match(value any) bool {
+	switch v := normalise(value).(type) {
+	case nil:
+		return false
+	case string:
+		return m.Pattern.MatchString(v)
+	default:
+		return m.Pattern.MatchString(Text(v))
+	}
+}
+
+// Since expects the same rows as at an earlier step, in the same order.
+type Since struct {
+	// Field is the only column to compare; empty for all columns.
+	Field string
+	// Step is the name of the earlier step, and Before is the table at that time.
+	Step   string
+	Before Table
+	// Changed expects other rows instead. The same rows in another order are not a change.
+	Changed bool
+}
+
+// Keyword is the comparison's key in a scenario.
+func (s Since) Keyword() string {
+	if s.Changed {
+		return "changed_since"
+	}
+	return "unchanged_since"
+}
+
+func (s Since) judge(subject string, now Table) []Line {
+	title, expected := joinTitle(subject, s.Field), strings.Replace(s.Keyword(), "_", " ", 1)+" "+s.Step
+	before, problem := s.Before.selectField(s.Field)
+	if !slices.Equal(s.Before.Columns, now.Columns) {
+		problem = fmt.Sprintf("the columns were %s and are now %s",
+			strings.Join(s.Before.Columns, ", "), strings.Join(now.Columns, ", "))
+	}
+	if problem != "" {
+		return []Line{inconclusiveLine(title, expected, "not comparable", problem)}
+	}
+	now, _ = now.selectField(s.Field)
+	if !s.Changed && before.empty() && now.empty() {
+		return []Line{inconclusiveLine(title, expected, "no rows",
+			"there were no rows then and there are none now; to expect no rows, use `rows: []`")}
+	}
+	equal := func(a, b []any) bool { return slices.EqualFunc(a, b, Equal) }
+	patch, same := diffElements(briefTexts(before.namedRows()), briefTexts(now.namedRows()), func(i, j int) bool {
+		return equal(before.Rows[i], now.Rows[j])
+	})
+	if s.Changed {
+		// The changed values are not printed: tokens and times vary, and evidence must be the same in each run.
+		line := newLine(title, !same, expected, changeText(!same))
+		if same {
+			line.Difference = now.compactListing()
+		}
+		return []Line{line}
+	}
+	unchanged := slices.EqualFunc(before.Rows, now.Rows, equal)
+	line := newLine(title, unchanged, expected, changeText(!unchanged))
+	if !unchanged {
+		line.Difference = patch
+		if same {
+			line.Why = wrongOrderHint
+		}
+	}
+	return []Line{line}
+}
+
+func changeText(changed bool) string {
+	if changed {
+		return "changed"
+	}
+	return "unchanged"
+}
+
+// selectField is the table with just one column; with all, if no field is given.
+func (t Table) selectField(field string) (Table, string) {
+	if field == "" {
+		return t, ""
+	}
+	_, problem := t.column(field)
+	return t.selectColumns(field), problem
 }

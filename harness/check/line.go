@@ -1,9 +1,58 @@
+// Package check compares actual values with what a scenario expects, and gives the results as lines of text. It reads
+// nothing, waits for nothing and prints nothing. A check that had nothing to compare is inconclusive, never a pass.
+//
+// Read expectation.go first: Compare checks a Table, with one of the comparisons there or in rows.go. The checks of a
+// worker are in worker.go. All return a Line.
 package check
 
 import (
 	"fmt"
 	"strings"
 )
+
+// Verdict is the result of a check, a scenario or a whole run.
+type Verdict int
+
+// The three verdicts. Inconclusive is the zero value, so that a forgotten verdict is never a pass.
+const (
+	Inconclusive Verdict = iota // nothing was proved
+	Pass                        // the value is as expected
+	Fail                        // the value is not as expected
+)
+
+var verdictNames = [...]string{Inconclusive: "inconclusive", Pass: "pass", Fail: "fail"}
+
+// String is the verdict's word: pass, fail or inconclusive.
+func (v Verdict) String() string {
+	if v < 0 || int(v) >= len(verdictNames) {
+		return fmt.Sprintf("verdict %d", int(v))
+	}
+	return verdictNames[v]
+}
+
+// MarshalText writes the verdict's word, so that a saved result does not depend on numbers.
+func (v Verdict) MarshalText() ([]byte, error) { return []byte(v.String()), nil }
+
+// UnmarshalText reads a verdict's word. Any other word is an error.
+func (v *Verdict) UnmarshalText(text []byte) error {
+	for verdict, name := range verdictNames {
+		if name == string(text) {
+			*v = Verdict(verdict)
+			return nil
+		}
+	}
+	return fmt.Errorf("read verdict %q: expected pass, fail or inconclusive", text)
+}
+
+// Worst combines verdicts. It is Fail if any is Fail, and otherwise Inconclusive if any is Inconclusive or there are
+// none.
+func Worst(verdicts ...Verdict) Verdict {
+	var summary Summary
+	for _, verdict := range verdicts {
+		summary.Add(verdict)
+	}
+	return summary.Verdict()
+}
 
 // Line is the result of one check. It contains only text, so a saved result can be printed again.
 type Line struct {
@@ -91,4 +140,64 @@ func inconclusiveLine(title, expected, actual, why string) Line {
 // joinTitle joins the names of a subject and of a part of it: "task state".
 func joinTitle(subject, part string) string {
 	return strings.TrimSpace(subject + " " + part)
+}
+
+// Summary counts checks by their verdicts, and the scenarios that were skipped or never begun.
+type Summary struct {
+	Passed       int `json:"passed"`
+	Failed       int `json:"failed"`
+	Inconclusive int `json:"inconclusive"`
+	Skipped      int `json:"skipped"`
+	// NotRun counts the chosen scenarios without a result, because the run was interrupted or could not begin.
+	NotRun int `json:"not_run"`
+}
+
+// Add counts one more verdict.
+func (s *Summary) Add(verdict Verdict) {
+	switch verdict {
+	case Pass:
+		s.Passed++
+	case Fail:
+		s.Failed++
+	default:
+		s.Inconclusive++
+	}
+}
+
+// Plus is the sum of two summaries.
+func (s Summary) Plus(other Summary) Summary {
+	return Summary{
+		Passed:       s.Passed + other.Passed,
+		Failed:       s.Failed + other.Failed,
+		Inconclusive: s.Inconclusive + other.Inconclusive,
+		Skipped:      s.Skipped + other.Skipped,
+		NotRun:       s.NotRun + other.NotRun,
+	}
+}
+
+// Verdict is the verdict of the whole run. If nothing was checked, it is inconclusive.
+func (s Summary) Verdict() Verdict {
+	switch {
+	case s.Failed > 0:
+		return Fail
+	case s.Inconclusive > 0, s.NotRun > 0, s.Passed == 0:
+		return Inconclusive
+	}
+	return Pass
+}
+
+// String is the last line of a run, such as "SUMMARY passed=76 failed=0". It has the other counts only if they are not
+// 0.
+func (s Summary) String() string {
+	text := fmt.Sprintf("SUMMARY passed=%d failed=%d", s.Passed, s.Failed)
+	if s.Inconclusive > 0 {
+		text += fmt.Sprintf(" inconclusive=%d", s.Inconclusive)
+	}
+	if s.Skipped > 0 {
+		text += fmt.Sprintf(" skipped=%d", s.Skipped)
+	}
+	if s.NotRun > 0 {
+		text += fmt.Sprintf(" not_run=%d", s.NotRun)
+	}
+	return text
 }

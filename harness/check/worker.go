@@ -1,10 +1,50 @@
 package check
 
 import (
+	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 )
+
+// Ending is how a worker's process ended: with an exit status, or by a signal.
+type Ending struct {
+	// Signal is the signal's name, with or without SIG; empty if the process exited by itself.
+	Signal string
+	// Exit is the exit status, if Signal is empty.
+	Exit int
+}
+
+// String is the ending as written in reports: "signal KILL" or "exit 73".
+func (e Ending) String() string {
+	if signal := e.signal(); signal != "" {
+		return "signal " + signal
+	}
+	return fmt.Sprintf("exit %d", e.Exit)
+}
+
+// signal is the signal's name as scenarios write it: KILL for SIGKILL.
+func (e Ending) signal() string {
+	return strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(e.Signal)), "SIG")
+}
+
+// CompareEnding checks how a worker ended. Actual is nil if the worker still runs.
+func CompareEnding(worker string, expected Ending, actual *Ending) Line {
+	title := joinTitle(worker, "ended")
+	if actual == nil {
+		return newLine(title, false, expected.String(), "still running")
+	}
+	return newLine(title, expected.String() == actual.String(), expected.String(), actual.String())
+}
+
+// CompareAnyEnding checks whether a worker ended in any way. Actual is nil if the worker still runs.
+func CompareAnyEnding(worker string, actual *Ending) Line {
+	title := joinTitle(worker, "ended")
+	if actual == nil {
+		return newLine(title, false, "any end", "still running")
+	}
+	return newLine(title, true, "any end", actual.String())
+}
 
 // CompareOutput checks whether a worker printed a line that contains a text as whole words: "attempt=1" is not in
 // "attempt=12". Lines are the worker's whole output.
@@ -112,4 +152,33 @@ func lastLines(lines []string) []string {
 		last = append(last, "printed: "+Shorten(Text(line)))
 	}
 	return last
+}
+
+// CompareStatus checks the HTTP status with which a worker replied to a request, such as POST /webhooks. The expected
+// status 0 stands for any 2xx. The actual status 0 means that no reply came.
+func CompareStatus(worker, request string, expected, actual int, body string) Line {
+	expectedText, actualText := fmt.Sprint(expected), fmt.Sprint(actual)
+	if expected == 0 {
+		expectedText = "2xx"
+	}
+	if actual == 0 {
+		actualText = "no reply"
+	}
+	passed := actual != 0 && actual == expected || expected == 0 && actual/100 == 2
+	line := newLine(joinTitle(worker, request), passed, expectedText, actualText)
+	if !passed && actual != 0 {
+		line.Difference = []string{"replied: " + Shorten(Text(body))}
+	}
+	return line
+}
+
+// CompareReply checks whether the body of a worker's reply contains a text as whole words.
+func CompareReply(worker, text, body string) Line {
+	title := joinTitle(worker, "replies")
+	if strings.TrimSpace(text) == "" {
+		return inconclusiveLine(title, Text(text), "", "an empty string matches every reply")
+	}
+	line := newLine(title, containsWords(body, text), Text(text), Text(strings.TrimSpace(body)))
+	line.AboutOutput, line.Difference = true, nil
+	return line
 }
