@@ -75,7 +75,8 @@ func New(name string, definition scenario.Service, script Script, gate *fault.Ga
 	s := &Service{
 		name: name, displayName: definition.DisplayName(name), logPath: definition.Log,
 		procedures: definition.Proto.Methods, script: script, gate: gate,
-		arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{}, used: map[*scenario.ScriptEntry]bool{},
+		arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{},
+		used:    map[*scenario.ScriptEntry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
 		objects: map[string]map[string]any{}, servers: map[history.WorkerID]*Server{},
 	}

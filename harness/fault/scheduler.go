@@ -38,7 +38,9 @@ type heldEvent struct {
 // NewScheduler makes a scheduler without workers. A gate has only one Policy, so the scheduler passes the events of all
 // other workers on to fallback.
 func NewScheduler(fallback Policy) *Scheduler {
-	return &Scheduler{fallback: fallback, incarnations: map[history.WorkerID]*scheduledWorker{}, changed: make(chan struct{})}
+	return &Scheduler{
+		fallback: fallback, incarnations: map[history.WorkerID]*scheduledWorker{}, changed: make(chan struct{}),
+	}
 }
 
 // Schedule adds one incarnation of a worker. Call it before the worker starts.

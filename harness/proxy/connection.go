@@ -213,7 +213,8 @@ func (c *connection) handleReply(parsed *Reply, size int) error {
 	c.reply = heldReply{connection: c, size: size}
 	r := &c.reply
 	op := *req.op
-	op.Reply = history.Message{Idle: parsed.Idle, ErrorCode: parsed.Error, Detail: cmp.Or(parsed.Detail, op.Request.Detail)}
+	op.Reply = history.Message{Idle: parsed.Idle, ErrorCode: parsed.Error}
+	op.Reply.Detail = cmp.Or(parsed.Detail, op.Request.Detail)
 	var err error
 	if _, r.decision, r.held, err = c.arrive(&c.fromServer, op, history.Reply); err != nil {
 		return err

@@ -1,8 +1,8 @@
 // Package report writes results: in the formats of --format, as evidence that is compared byte for byte, and as
 // SUMMARY.md. It runs nothing, so it can also print a saved result.
 //
-// Start with Result, below. format.go lists the formats, and most have a file of their own. They share explain.go, which
-// words a failure, in one line and in detail.
+// Start with Result, below. format.go lists the formats, and most have a file of their own. They share
+// explain.go, which words a failure, in one line and in detail.
 package report
 
 import (

@@ -13,7 +13,8 @@ import (
 // eventNames returns the names of events that the system defines. A breakpoint can also name a label, such as "update
 // orders".
 func (s *System) eventNames() []string {
-	return slices.Concat([]string{history.CommitName, history.ExitName}, s.CallNames(), s.Events.Names(), s.Programs.Names())
+	return slices.Concat([]string{history.CommitName, history.ExitName},
+		s.CallNames(), s.Events.Names(), s.Programs.Names())
 }
 
 // PeerEventName returns the name of the events for calls from other programs to this one. That is the program's name.

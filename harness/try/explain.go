@@ -15,7 +15,8 @@ import (
 // isRepeatedAtOnce reports whether a call or a statement was done twice because it was repeated at once, after a lost
 // reply. That needs a different fix from a worker that records the failure and retries later.
 func (o *outcome) isRepeatedAtOnce() bool {
-	return o.kind == twice && o.steps != nil && !o.kills && !o.twoWorkers && o.isRepeatedNext(o.observation.beforeTimePasses())
+	return o.kind == twice && o.steps != nil && !o.kills && !o.twoWorkers &&
+		o.isRepeatedNext(o.observation.beforeTimePasses())
 }
 
 // beforeTimePasses returns the events before the scenario first moves the clock.

@@ -38,7 +38,8 @@ func (r *observation) points(heartbeats map[string]bool) []point {
 		}
 		p := point{
 			worker: e.Worker, event: nameOfEvent(e), label: e.Label(), verb: mainCommand(e.Operation).Verb,
-			isCall: e.Kind == history.ServiceCall, server: e.Server, transactional: e.Transactional, inTransaction: e.InTransaction,
+			isCall: e.Kind == history.ServiceCall, server: e.Server, transactional: e.Transactional,
+			inTransaction: e.InTransaction,
 		}
 		if len(e.Names) > 0 {
 			p.nth = e.Nth(p.event)

@@ -112,11 +112,12 @@ func (t *teller) addExit(id history.WorkerID) {
 		return
 	}
 	worker, line := t.workers[at], Line{WorkerID: id}
+	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID == id })
 	switch {
 	case worker.Crashed():
 		line.What, line.Main = "ends with "+worker.Ending, true
 		line.Fault = !slices.ContainsFunc(t.lines, func(l Line) bool { return l.Fault })
-	case worker.Succeeded() && t.refused[id] && !slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID == id }):
+	case worker.Succeeded() && t.refused[id] && !mentioned:
 		line.What = "ends, and has saved nothing"
 	default:
 		return
