@@ -7,19 +7,27 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
+// Faults has the breakpoints of a run, and applies faults to its workers' connections.
+type Faults struct {
+	fx             *Fixture
+	breakpoints    map[*scenario.Breakpoint]*fault.Breakpoint
+	repeatedFaults []repeatedFault
+}
+
 // AwaitBreakpoint waits until a breakpoint holds its event, and returns that event. In a race, the first worker to
 // arrive takes the name in breakpoint.Address. The error is Inconclusive if the workers or the context end first.
-func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Breakpoint) (history.Event, error) {
-	armed, wanted := fx.breakpoints[breakpoint], append([]fault.Address{breakpoint.Address}, breakpoint.Rivals...)
+func (f *Faults) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Breakpoint) (history.Event, error) {
+	armed, wanted := f.breakpoints[breakpoint], append([]fault.Address{breakpoint.Address}, breakpoint.Rivals...)
 	workers := make([]*Worker, len(wanted))
 	for i, address := range wanted {
 		var err error
-		if workers[i], err = fx.Worker(address.Worker); err != nil {
+		if workers[i], err = f.fx.Worker(address.Worker); err != nil {
 			return history.Event{}, err
 		}
 		ended := workers[i].ended
@@ -36,7 +44,7 @@ func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Bre
 	select {
 	case <-armed.Reached():
 		if len(breakpoint.Rivals) > 0 {
-			fx.swapNames(armed.Event(), breakpoint.Address)
+			f.swapNames(armed.Event(), breakpoint.Address)
 		}
 		return armed.Event(), nil
 	default:
@@ -46,8 +54,8 @@ func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Bre
 		reasons = slices.Concat(reasons,
 			workers[i].doubts(func(event string) bool { return event == address.Event }),
 			whyNotReached(ctx, address, armed, workers[i]))
-		hints = slices.Concat(hints, workers[i].bypassedProxy(), workers[i].describeUnparsedConnections(),
-			describeActualEvents(fx.History(), fx.system, address), workers[i].LastLines())
+		hints = slices.Concat(hints, bypassedProxy(workers[i]), describeUnparsedConnections(workers[i]),
+			describeActualEvents(f.fx.History(), f.fx.system, address), workers[i].LastLines())
 	}
 	return history.Event{}, Inconclusive{
 		Reason: fmt.Sprintf("breakpoint not reached: %s; %s", breakpoint.Address, strings.Join(reasons, "; ")),
@@ -57,7 +65,7 @@ func (fx *Fixture) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Bre
 
 // describeUnparsedConnections has a line for each reason why the proxy passed traffic on without events, such as
 // encryption.
-func (w *Worker) describeUnparsedConnections() (lines []string) {
+func describeUnparsedConnections(w *Worker) (lines []string) {
 	for _, why := range w.problems().Unparsed {
 		lines = append(lines, fmt.Sprintf("a connection of worker %s has no events: %v", w.Name, why))
 	}
@@ -66,18 +74,18 @@ func (w *Worker) describeUnparsedConnections() (lines []string) {
 
 // swapNames gives the winner of a race, e.Worker, the name address.Worker. The worker that had this name gets the
 // winner's old name. So later steps can refer to the winner, whichever worker it was.
-func (fx *Fixture) swapNames(e history.Event, address fault.Address) {
-	fx.mutex.Lock()
-	defer fx.mutex.Unlock()
-	winner, other := fx.current[e.Worker], fx.current[address.Worker]
+func (f *Faults) swapNames(e history.Event, address fault.Address) {
+	f.fx.mutex.Lock()
+	defer f.fx.mutex.Unlock()
+	winner, other := f.fx.current[e.Worker], f.fx.current[address.Worker]
 	if winner == other {
 		return
 	}
-	fx.gate.SwapNames(e.WorkerID, address.WorkerID)
+	f.fx.gate.SwapNames(e.WorkerID, address.WorkerID)
 	winner.Name, other.Name = other.Name, winner.Name
 	winner.Incarnation, other.Incarnation = other.Incarnation, winner.Incarnation
 	for _, worker := range []*Worker{winner, other} {
-		fx.current[worker.Name] = worker
+		f.fx.current[worker.Name] = worker
 		worker.group.Rename("worker " + worker.Name)
 	}
 }
@@ -171,24 +179,24 @@ func nearestTo(wanted fault.Address, actual []fault.Address) int {
 
 // Apply applies a fault to a held event, and returns when the fault has taken effect. If the worker has ended, it also
 // waits until the services have finished its calls, so that the next step finds them in the journal.
-func (fx *Fixture) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, injected fault.Action) error {
+func (f *Faults) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, injected fault.Action) error {
 	if injected.Times > 1 {
-		fx.repeatedFaults = append(fx.repeatedFaults, repeatedFault{breakpoint, injected})
+		f.repeatedFaults = append(f.repeatedFaults, repeatedFault{breakpoint, injected})
 	}
-	if err := fx.gate.Resolve(fx.breakpoints[breakpoint], injected); err != nil {
+	if err := f.fx.gate.Resolve(f.breakpoints[breakpoint], injected); err != nil {
 		return Inconclusive{Reason: fmt.Sprintf("%s %s: %v", injected.Name, breakpoint.Address, err)}
 	}
-	err := fx.awaitApplied(ctx, fx.breakpoints[breakpoint], injected.Name)
+	err := awaitApplied(ctx, f.fx.gate, f.breakpoints[breakpoint], injected.Name)
 	// A failed release is fine if the scenario crashes a server: the crash may have ended the held query.
-	if err != nil && !(injected.Name == fault.Release().Name && fx.scenario.CrashesAnyStore()) {
+	if err != nil && !(injected.Name == fault.Release().Name && f.fx.scenario.CrashesAnyStore()) {
 		return err
 	}
-	for _, worker := range fx.Workers() {
+	for _, worker := range f.fx.Workers() {
 		if worker.id() != breakpoint.Address.WorkerID {
 			continue
 		}
 		if injected.Name != fault.Release().Name {
-			worker.noteFault(fx.breakpoints[breakpoint].Event())
+			worker.noteFault(f.breakpoints[breakpoint].Event())
 		}
 		if worker.HasEnded() {
 			return worker.finishCalls(ctx)
@@ -215,10 +223,10 @@ type repeatedFault struct {
 }
 
 // unfinishedRepeats returns a reason for each fault that was applied to fewer events than its step says.
-func (fx *Fixture) unfinishedRepeats() []Inconclusive {
+func (f *Faults) unfinishedRepeats() []Inconclusive {
 	var reasons []Inconclusive
-	for _, each := range fx.repeatedFaults {
-		if next, pending := fx.gate.PendingRepeat(fx.breakpoints[each.breakpoint]); pending {
+	for _, each := range f.repeatedFaults {
+		if next, pending := f.fx.gate.PendingRepeat(f.breakpoints[each.breakpoint]); pending {
 			reasons = append(reasons, Inconclusive{At: each.breakpoint.At, Reason: fmt.Sprintf(
 				"%s was set for %d events in a row, but was not applied to %s: that event never "+
 					"followed, or another step held it", each.fault.Name, each.fault.Times, next)})
@@ -228,7 +236,7 @@ func (fx *Fixture) unfinishedRepeats() []Inconclusive {
 }
 
 // awaitApplied waits until a step's action on a held event has taken effect.
-func (fx *Fixture) awaitApplied(ctx context.Context, breakpoint *fault.Breakpoint, action string) error {
+func awaitApplied(ctx context.Context, gate *fault.Gate, breakpoint *fault.Breakpoint, action string) error {
 	var err error
 	select {
 	case <-breakpoint.Done():
@@ -238,7 +246,7 @@ func (fx *Fixture) awaitApplied(ctx context.Context, breakpoint *fault.Breakpoin
 	}
 	if err != nil {
 		return Inconclusive{Reason: fmt.Sprintf("%s was not applied to %s: %v",
-			action, fx.gate.WithCurrentName(breakpoint.Event()).Detailed(), err)}
+			action, gate.WithCurrentName(breakpoint.Event()).Detailed(), err)}
 	}
 	return nil
 }
@@ -259,4 +267,65 @@ func requestNames(h history.History) string {
 	}
 	slices.Sort(names)
 	return strings.Join(slices.Compact(names), ", ")
+}
+
+// Cut applies a fault to a connection that is not in use. It waits until the named worker has had the given event. Then
+// it waits until nothing is in flight on the connection of the last such event, and calls apply with that connection.
+// The argument action is the fault's name, for error messages.
+func (f *Faults) Cut(ctx context.Context, name, event, action string, apply func(fault.Connection)) error {
+	worker, err := f.fx.Worker(name)
+	if err != nil {
+		return err
+	}
+	var last history.Event
+	err = clock.Until(ctx, func(context.Context) (bool, error) {
+		matching := worker.History().Where(func(op *history.Operation) bool { return op.Has(event) }).Events()
+		if len(matching) == 0 {
+			return false, errIfEnded(worker, "before its "+event)
+		}
+		last = matching[len(matching)-1]
+		connection, unused := worker.connection(last, event)
+		if connection == nil {
+			return false, fmt.Errorf("the connection of its last %s is already closed", event)
+		}
+		if unused {
+			apply(connection)
+			return true, nil
+		}
+		return false, errIfEnded(worker, "with data in flight on the connection of its "+event)
+	})
+	if err != nil {
+		wanted := fault.Address{WorkerID: worker.id(), Event: event, Nth: 1, Phase: history.Reply}
+		return Inconclusive{
+			Reason:      fmt.Sprintf("%s was not applied to worker %s: %v", action, name, err),
+			Hints:       append(describeActualEvents(f.fx.History(), f.fx.system, wanted), worker.LastLines()...),
+			WorkerEnded: worker.HasEnded(),
+		}
+	}
+	worker.noteFault(last)
+	return nil
+}
+
+// errIfEnded returns an error if the worker has ended. The argument when ends the message, as in "before its commit".
+func errIfEnded(worker *Worker, when string) error {
+	if !worker.HasEnded() {
+		return nil
+	}
+	return fmt.Errorf("it ended by itself (%s) %s", worker.Ending(), when)
+}
+
+// connection returns the connection that carried an event, or nil if that connection is closed. A fake finds it by the
+// event's name, and a proxy by e.Session. The result unused is true if nothing is in flight on the connection.
+func (w *Worker) connection(e history.Event, name string) (conn fault.Connection, unused bool) {
+	for _, server := range w.services {
+		if conn, unused = server.Connection(name); conn != nil {
+			return conn, unused
+		}
+	}
+	for _, listener := range w.listeners {
+		if conn, unused = listener.Connection(e.Session); conn != nil {
+			return conn, unused
+		}
+	}
+	return w.proxy.Connection(e.Session)
 }

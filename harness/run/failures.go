@@ -56,7 +56,7 @@ func violationsOf(service string, calls []*history.Operation) []check.Line {
 func (fx *Fixture) LeftoverProcesses() []check.Line {
 	var failures []check.Line
 	for _, worker := range fx.Workers() {
-		if leftovers := worker.awaitLeftovers(fx.context); len(leftovers) > 0 {
+		if leftovers := awaitLeftovers(fx.context, worker); len(leftovers) > 0 {
 			failures = append(failures, check.Line{
 				Verdict: check.Fail, Title: worker.Name + " leftover processes",
 				Expected: "none", Actual: check.Text(strings.Join(leftovers, " | ")),
@@ -70,7 +70,7 @@ func (fx *Fixture) LeftoverProcesses() []check.Line {
 const exitGrace = time.Second
 
 // awaitLeftovers returns the command lines of the processes that lived on after the worker's first process.
-func (w *Worker) awaitLeftovers(ctx context.Context) []string {
+func awaitLeftovers(ctx context.Context, w *Worker) []string {
 	if !w.HasEnded() && !w.terminated && len(w.Leftovers()) > 0 {
 		ctx, cancel := clock.WithDeadline(ctx, exitGrace)
 		defer cancel()

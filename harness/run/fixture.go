@@ -28,6 +28,9 @@ import (
 
 // Fixture holds the resources of one run of a scenario. Steps use it one at a time, but workers can exit at any time.
 type Fixture struct {
+	Faults   Faults
+	Schedule Schedule
+
 	scenario *scenario.Scenario
 	system   *scenario.System
 	shared   *Shared
@@ -36,10 +39,6 @@ type Fixture struct {
 	scratch  string           // the folder for ${scratch}
 
 	gate *fault.Gate
-	// scheduler tells the gate which events to hold: all events of scheduled workers, and the breakpoints of the
-	// others.
-	scheduler   *fault.Scheduler
-	breakpoints map[*scenario.Breakpoint]*fault.Breakpoint
 
 	// Stores are the run's databases and other servers that keep state.
 	Stores   Stores
@@ -52,8 +51,7 @@ type Fixture struct {
 	current  map[string]*Worker // the last incarnation of each worker, by name
 	sidecars []*Worker
 
-	unchangedFiles []string // those that checks have read as they are on the machine
-	repeatedFaults []repeatedFault
+	unchangedFiles []string                // those that checks have read as they are on the machine
 	remembered     map[string]check.Table  // see Remember
 	sentRequests   map[string]*SentRequest // see RememberRequest
 
@@ -68,8 +66,7 @@ type Fixture struct {
 func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, error) {
 	fx := &Fixture{
 		scenario: s, system: s.System, shared: shared, name: shared.nameRun(s),
-		breakpoints: map[*scenario.Breakpoint]*fault.Breakpoint{},
-		services:    map[string]*fakes.Service{}, current: map[string]*Worker{},
+		services: map[string]*fakes.Service{}, current: map[string]*Worker{},
 		remembered: map[string]check.Table{}, sentRequests: map[string]*SentRequest{},
 	}
 	for _, program := range s.System.Programs.Entries {
@@ -77,16 +74,17 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	}
 	fx.context, fx.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	fx.aborted, fx.abort = context.WithCancelCause(fx.context)
+	fx.Faults = Faults{fx: fx, breakpoints: map[*scenario.Breakpoint]*fault.Breakpoint{}}
 	breakpoints := fault.NewBreakpointSet()
 	for _, breakpoint := range s.Breakpoints() {
 		armed, err := breakpoints.Set(breakpoint.Address, breakpoint.Rivals...)
 		if err != nil {
 			return nil, fmt.Errorf("arm %s: %w", breakpoint.At, err)
 		}
-		fx.breakpoints[breakpoint] = armed
+		fx.Faults.breakpoints[breakpoint] = armed
 	}
-	fx.scheduler = fault.NewScheduler(breakpoints)
-	fx.gate = fault.New(fx.scheduler)
+	fx.Schedule = Schedule{fx, fault.NewScheduler(breakpoints)}
+	fx.gate = fault.New(fx.Schedule.scheduler)
 	for _, service := range s.System.Services.Entries {
 		script := fakes.Script{}
 		for _, call := range service.Value.Calls.Names() {

@@ -47,10 +47,10 @@ func (fx *Fixture) WhyInconclusive() []Inconclusive {
 	reasons := fx.unusedScriptEntries()
 	for _, w := range fx.Workers() {
 		reasons = slices.Concat(reasons,
-			because(w.bypassedProxy()), w.unexpectedExit(), because(w.proxyProblems()), w.unexplainedExit())
+			because(bypassedProxy(w)), unexpectedExit(w), because(proxyProblems(w)), unexplainedExit(w))
 	}
 	return slices.Concat(reasons,
-		fx.peers.unreachable(), fx.unfinishedRepeats(), fx.Stores.unnoticedAdvances(), fx.refusals.ineffective())
+		fx.peers.unreachable(), fx.Faults.unfinishedRepeats(), fx.Stores.unnoticedAdvances(), fx.refusals.ineffective())
 }
 
 func because(texts []string) (reasons []Inconclusive) {
@@ -61,10 +61,10 @@ func because(texts []string) (reasons []Inconclusive) {
 }
 
 // bypassedProxy returns a reason if the worker must have used a database, but never connected through lostreply.
-func (w *Worker) bypassedProxy() []string {
+func bypassedProxy(w *Worker) []string {
 	healthy := !w.HasEnded() || w.Ending().String() == "exit 0"
 	if w.isPrivate() || !healthy || w.hasConnected() || w.system.Databases.Len() == 0 ||
-		!w.fixture.usesDatabases(w.Program) {
+		!usesDatabases(w) {
 		return nil
 	}
 	return []string{fmt.Sprintf("worker %s never connected through the database proxy: it bypasses "+
@@ -73,8 +73,8 @@ func (w *Worker) bypassedProxy() []string {
 
 // unexpectedExit returns a reason if the worker ended with an error that no step expects. The checks may pass only
 // because the worker did not get further.
-func (w *Worker) unexpectedExit() []Inconclusive {
-	if !w.HasEnded() || w.ExitReported || w.Ending().String() == "exit 0" || w.fixture.MayFail(w) {
+func unexpectedExit(w *Worker) []Inconclusive {
+	if !w.HasEnded() || w.ExitReported || w.Ending().String() == "exit 0" || w.MayFail() {
 		return nil
 	}
 	lastOutput := ""
@@ -87,7 +87,7 @@ func (w *Worker) unexpectedExit() []Inconclusive {
 }
 
 // proxyProblems returns the reasons why the worker's events may be incomplete.
-func (w *Worker) proxyProblems() []string {
+func proxyProblems(w *Worker) []string {
 	var reasons []string
 	add := func(problem any) { reasons = append(reasons, fmt.Sprintf("worker %s: %v", w.Name, problem)) }
 	for _, reason := range w.doubts(func(event string) bool { return event == "" || w.fixture.scenario.Uses(event) }) {
@@ -109,14 +109,14 @@ func (w *Worker) doubts(wanted func(event string) bool) (reasons []string) {
 	return reasons
 }
 
-func (fx *Fixture) usesDatabases(program string) bool {
-	definition, _ := fx.system.Programs.Get(program)
+func usesDatabases(w *Worker) bool {
+	definition, _ := w.fixture.system.Programs.Get(w.Program)
 	return definition.Databases == nil || len(*definition.Databases) > 0
 }
 
 // unexplainedExit returns a reason if the worker failed as expected but no step checks its output. It may have failed
 // for another reason. For example, it could not even start.
-func (w *Worker) unexplainedExit() []Inconclusive {
+func unexplainedExit(w *Worker) []Inconclusive {
 	expected, found := w.fixture.scenario.UnexplainedExit(w.id())
 	if !found || !w.HasEnded() || w.Ending().Exit != expected.Status {
 		return nil

@@ -29,7 +29,7 @@ func (fx *Fixture) Launch(ctx context.Context, program, name string, arguments y
 	} else {
 		worker.Command = append([]string{spec.Path}, spec.Args...)
 		if fx.scenario.IsScheduled(worker.id()) {
-			fx.scheduler.Schedule(worker.id())
+			fx.Schedule.scheduler.Schedule(worker.id())
 		}
 		worker.group, err = process.Start(ctx, spec)
 	}
@@ -40,7 +40,7 @@ func (fx *Fixture) Launch(ctx context.Context, program, name string, arguments y
 	}
 	fx.addWorker(worker)
 	go worker.watch(fx.context)
-	return worker, fx.awaitReady(ctx, worker, &definition)
+	return worker, awaitReady(ctx, worker, &definition)
 }
 
 // prepare opens the worker's stores and services, and returns what to execute.

@@ -15,9 +15,9 @@ var stateTexts = map[fault.State]string{
 }
 
 // workerStates says what each scheduled worker does now. The argument locks is a result of lockHolders, or nil.
-func (fx *Fixture) workerStates(locks map[string][]string) []string {
+func (s Schedule) workerStates(locks map[string][]string) []string {
 	lines := []string{"state of each worker:"}
-	for _, status := range fx.scheduler.Statuses() {
+	for _, status := range s.scheduler.Statuses() {
 		state := stateTexts[status.State]
 		if holders := locks[status.Worker]; len(holders) > 0 && status.State == fault.Running {
 			state = "waits for a lock held by " + holderNames(holders)

@@ -14,7 +14,7 @@ import (
 
 // awaitReady waits until a started worker is ready, as `ready` of its program says. A sidecar without `ready` is ready
 // when it listens on a port.
-func (fx *Fixture) awaitReady(ctx context.Context, worker *Worker, program *scenario.Program) error {
+func awaitReady(ctx context.Context, worker *Worker, program *scenario.Program) error {
 	ready := program.Ready
 	if ready == nil && program.Sidecar {
 		ready = &scenario.Ready{Listens: true}

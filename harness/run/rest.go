@@ -22,16 +22,19 @@ import (
 //   - It waits for calls, and has sent nothing for a while (rest_server.go).
 //   - It waits for a lock of another worker, whose event a step holds.
 
+// watched is a worker that is watched to see whether it is at rest.
+type watched struct{ *Worker }
+
 // AwaitAllAtRest waits until the workers are at rest. The expectations are judged only then, because a worker may react
 // to a lost reply a second later. It skips workers that use no database: lostreply can't see them poll.
 func (fx *Fixture) AwaitAllAtRest(ctx context.Context) error {
 	var workers []*Worker
 	for _, worker := range fx.Workers() {
-		if !worker.HasEnded() && fx.scenario.MustRest(worker.id()) && fx.usesDatabases(worker.Program) {
+		if !worker.HasEnded() && fx.scenario.MustRest(worker.id()) && usesDatabases(worker) {
 			workers = append(workers, worker)
 		}
 	}
-	fx.awaitRetries(ctx)
+	awaitRetries(ctx, fx.Workers())
 	return fx.AwaitRest(ctx, workers)
 }
 
@@ -45,13 +48,14 @@ func (fx *Fixture) AwaitRest(ctx context.Context, workers []*Worker) error {
 	for range maxRounds {
 		group, groupCtx := errgroup.WithContext(ctx)
 		for _, worker := range busy {
-			group.Go(func() error { return fx.awaitRestOf(groupCtx, worker) })
+			group.Go(func() error { return watched{worker}.awaitRest(groupCtx) })
 		}
 		if err := group.Wait(); err != nil {
 			return err
 		}
 		roundEnd := fx.Recorded()
-		work := slices.DeleteFunc(fx.workEvents(), func(e history.Event) bool { return e.Sequence <= roundStart })
+		work := workEvents(fx.History(), fx.Worker)
+		work = slices.DeleteFunc(work, func(e history.Event) bool { return e.Sequence <= roundStart })
 		busy = slices.DeleteFunc(slices.Clone(workers), func(worker *Worker) bool {
 			return !slices.ContainsFunc(work, func(e history.Event) bool { return !worker.owns(e) })
 		})
@@ -69,11 +73,11 @@ func (fx *Fixture) AwaitRest(ctx context.Context, workers []*Worker) error {
 const retryTime = 3 * time.Second
 
 // awaitRetries waits until no worker may still retry, but no longer than retryTime.
-func (fx *Fixture) awaitRetries(ctx context.Context) {
+func awaitRetries(ctx context.Context, workers []*Worker) {
 	ctx, cancel := clock.WithDeadline(ctx, retryTime)
 	defer cancel()
 	_ = clock.Until(ctx, func(context.Context) (bool, error) {
-		return !slices.ContainsFunc(fx.Workers(), (*Worker).mayRetry), nil
+		return !slices.ContainsFunc(workers, func(w *Worker) bool { return watched{w}.mayRetry() }), nil
 	})
 }
 
@@ -83,7 +87,7 @@ func (fx *Fixture) awaitRetries(ctx context.Context) {
 // mayRetry stays true if it is not known which requests a fault hit. It also stays true if the steps end by waiting for
 // a fact, or if a fault hit a worker that need not come to rest. The wait in awaitRetries is then all the time that the
 // worker gets.
-func (w *Worker) mayRetry() bool {
+func (w watched) mayRetry() bool {
 	s := w.fixture.scenario
 	switch {
 	case w.HasEnded() || !s.KeepsRunning(w.id()):
@@ -98,12 +102,12 @@ func (w *Worker) mayRetry() bool {
 	})
 }
 
-// awaitRestOf waits until one worker is at rest. Its error is Inconclusive if the scenario's deadline passes. The
+// awaitRest waits until one worker is at rest. Its error is Inconclusive if the scenario's deadline passes. The
 // deadline restarts whenever the worker gets closer to rest, so that slow pollers don't time out.
-func (fx *Fixture) awaitRestOf(ctx context.Context, worker *Worker) error {
-	if worker.terminated { // it may poll until its grace period is over
+func (w watched) awaitRest(ctx context.Context) error {
+	if w.terminated { // it may poll until its grace period is over
 		select {
-		case <-worker.ended:
+		case <-w.ended:
 			return nil
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -114,22 +118,22 @@ func (fx *Fixture) awaitRestOf(ctx context.Context, worker *Worker) error {
 	defer watchers.Wait()
 	defer stop()
 	results := make(chan error, 2)
-	for _, await := range []func(context.Context, *Worker) error{fx.awaitServerAtRest, fx.awaitLock} {
-		watchers.Go(func() { results <- await(ctx, worker) })
+	for _, await := range []func(context.Context) error{w.awaitServerAtRest, w.awaitLock} {
+		watchers.Go(func() { results <- await(ctx) })
 	}
-	progress, emptyPoll := fx.watchPolls(ctx, worker)
+	progress, emptyPoll := w.watchPolls(ctx)
 
-	deadline, cancel := clock.WithDeadline(ctx, fx.scenario.StepTimeout())
+	deadline, cancel := clock.WithDeadline(ctx, w.fixture.scenario.StepTimeout())
 	defer func() { cancel() }()
 	resetDeadline := func() {
 		cancel()
-		deadline, cancel = clock.WithDeadline(ctx, fx.scenario.StepTimeout())
+		deadline, cancel = clock.WithDeadline(ctx, w.fixture.scenario.StepTimeout())
 	}
 	var problem error // why awaitServerAtRest or awaitLock has given up
 	lastWork := ""    // the unfinished work at the last empty poll
 	for {
 		select {
-		case <-worker.ended:
+		case <-w.ended:
 			return nil
 		case problem = <-results:
 			if problem == nil {
@@ -138,14 +142,14 @@ func (fx *Fixture) awaitRestOf(ctx context.Context, worker *Worker) error {
 		case <-progress:
 			resetDeadline()
 		case <-emptyPoll:
-			if fx.wasCalled(worker) && !worker.pollsByItself() {
+			if w.wasCalled() && !w.pollsByItself() {
 				continue // the calls may have caused these queries
 			}
 			const ignoreQueries = true
-			work := fx.unfinishedWork(worker, ignoreQueries)
+			work := w.unfinishedWork(ignoreQueries)
 			if work == "" { // one thread of the worker may still compute while another one polls
-				problem = fx.catchUp(deadline, worker)
-				work = fx.unfinishedWork(worker, ignoreQueries)
+				problem = w.catchUp(deadline)
+				work = w.unfinishedWork(ignoreQueries)
 			}
 			if work == "" && problem == nil {
 				return nil
@@ -155,28 +159,28 @@ func (fx *Fixture) awaitRestOf(ctx context.Context, worker *Worker) error {
 				resetDeadline()
 			}
 		case <-deadline.Done():
-			return fx.notAtRest(worker, cmp.Or(problem, context.Cause(deadline)))
+			return w.notAtRest(cmp.Or(problem, context.Cause(deadline)))
 		}
 	}
 }
 
 // notAtRest is the error for a worker that did not come to rest in time.
-func (fx *Fixture) notAtRest(worker *Worker, why error) error {
-	work := fx.unfinishedWork(worker, !fx.wasCalled(worker))
+func (w watched) notAtRest(why error) error {
+	work := w.unfinishedWork(!w.wasCalled())
 	if work != "" {
 		work = " It has " + work + "."
 	}
-	return Inconclusive{Hints: worker.LastActivity(), Reason: fmt.Sprintf("worker %[1]s did not come to rest: "+
+	return Inconclusive{Hints: w.LastActivity(), Reason: fmt.Sprintf("worker %[1]s did not come to rest: "+
 		"%[2]v.%[3]s The checks would miss its later work: end the steps with one that waits for it, such as "+
 		"`wait: {worker: %[1]s, line: …}`, or set `ends: now`. If it only sends a heartbeat, "+
-		"add that statement to the database's `ignore`", worker.Name, why, work)}
+		"add that statement to the database's `ignore`", w.Name, why, work)}
 }
 
 // awaitLock waits until a worker waits, directly or through others, for a lock of a worker whose event is held. If no
 // event is held, it waits until the context ends.
-func (fx *Fixture) awaitLock(ctx context.Context, worker *Worker) error {
+func (w watched) awaitLock(ctx context.Context) error {
 	running, anyHeld := map[string]bool{}, false
-	for _, each := range fx.Workers() {
+	for _, each := range w.fixture.Workers() {
 		if !each.HasEnded() {
 			running[each.Name] = !each.isHeld()
 			anyHeld = anyHeld || !running[each.Name]
@@ -188,8 +192,8 @@ func (fx *Fixture) awaitLock(ctx context.Context, worker *Worker) error {
 	}
 	const otherSession = ""
 	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		holders, err := fx.Stores.lockHolders(ctx, fx.Workers(), running)
+		holders, err := w.fixture.Stores.lockHolders(ctx, w.fixture.Workers(), running)
 		stuck := blockedWorkers(holders, func(name string) bool { return running[name] || name == otherSession })
-		return stuck[worker.Name], err
+		return stuck[w.Name], err
 	})
 }

@@ -18,8 +18,8 @@ type Restless struct {
 	GiveUp func(repeated string, polled bool) bool
 }
 
-// UntilRestless returns a context that also ends if GiveUp returns true. GiveUp is called once at most.
-func (fx *Fixture) UntilRestless(ctx context.Context, restless Restless) (context.Context, context.CancelFunc) {
+// Until returns a context that also ends if GiveUp returns true. GiveUp is called once at most.
+func (restless Restless) Until(ctx context.Context, fx *Fixture) (context.Context, context.CancelFunc) {
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
 		newest, since := 0, clock.Now()

@@ -18,14 +18,14 @@ const pollsAtRest = 3
 // over. Before that, the channel progress gets a signal whenever the worker has more empty polls in a row than ever
 // before. Only such a record counts. Otherwise a worker that keeps finding work between empty polls could extend its
 // deadline forever.
-func (fx *Fixture) watchPolls(ctx context.Context, worker *Worker) (progress, atRest <-chan struct{}) {
+func (w watched) watchPolls(ctx context.Context) (progress, atRest <-chan struct{}) {
 	progressed, rested := make(chan struct{}, 1), make(chan struct{}, 1)
 	polls, longest := newEmptyPolls(), 0
-	fx.gate.Watch(func(e history.Event) (done bool) {
+	w.fixture.gate.Watch(func(e history.Event) (done bool) {
 		if ctx.Err() != nil {
 			return true
 		}
-		if !worker.owns(e) || e.Access == history.Begins || worker.isHeartbeat(e) {
+		if !w.owns(e) || e.Access == history.Begins || w.isHeartbeat(e) {
 			return false
 		}
 		count := polls.count(e)
@@ -99,13 +99,13 @@ func (p *emptyPolls) count(e history.Event) int {
 }
 
 // isHeartbeat reports whether e is the reply to a known heartbeat of the worker's program.
-func (w *Worker) isHeartbeat(e history.Event) bool {
+func (w watched) isHeartbeat(e history.Event) bool {
 	return e.Phase == history.Reply && !e.Idle && w.fixture.scenario.Heartbeats[w.Program+" "+e.Label()]
 }
 
 // pollsByItself reports whether a worker polls without being called. Each call to the worker may cause one empty query,
 // and one more is allowed. If the same query came back empty more often than that, the worker polls by itself.
-func (w *Worker) pollsByItself() bool {
+func (w watched) pollsByItself() bool {
 	empties, calls := map[string]int{}, int(w.requestsSent.Load())
 	for _, e := range w.fixture.History().Events() {
 		switch {
@@ -126,12 +126,12 @@ func (w *Worker) pollsByItself() bool {
 }
 
 // hadEmptyPoll reports whether a worker has ever polled and found nothing.
-func (w *Worker) hadEmptyPoll() bool {
+func (w watched) hadEmptyPoll() bool {
 	return w.History().Any(func(op *history.Operation) bool { return op.Reply.Idle && !op.Has(history.CommitName) })
 }
 
 // isCalledBy reports whether an event is a call of another worker to this one's program.
-func (w *Worker) isCalledBy(e history.Event) bool {
+func (w watched) isCalledBy(e history.Event) bool {
 	return e.Kind == history.PeerCall && e.Has(w.Program)
 }
 

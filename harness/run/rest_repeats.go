@@ -113,14 +113,14 @@ func (r *repeatDetector) isAlike(e history.Event, requestText string, current pa
 }
 
 // workEvents returns the events that may have given other workers more to do. Reads and heartbeats are left out.
-func (fx *Fixture) workEvents() []history.Event {
+func workEvents(h history.History, workerNamed func(string) (*Worker, error)) []history.Event {
 	detector := newRepeatDetector()
 	var work []history.Event
-	for _, e := range fx.History().Replies() {
+	for _, e := range h.Replies() {
 		if repeat := detector.observe(e); e.Idle || repeat != isNew || e.Access >= history.Reads {
 			continue
 		}
-		if worker, err := fx.Worker(e.Worker); err != nil || !worker.isHeartbeat(e) {
+		if worker, err := workerNamed(e.Worker); err != nil || !(watched{worker}).isHeartbeat(e) {
 			work = append(work, e)
 		}
 	}

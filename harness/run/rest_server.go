@@ -23,40 +23,44 @@ const pollDelay = 5 * time.Second
 // awaitServerAtRest waits until a worker that serves calls is at rest: it has no unfinished work, all its threads
 // sleep, and it then sends nothing for a while. The delay is needed because a server may reply first and work
 // afterwards. This rule never applies to a worker that polls on its own.
-func (fx *Fixture) awaitServerAtRest(ctx context.Context, worker *Worker) error {
+func (w watched) awaitServerAtRest(ctx context.Context) error {
 	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		if !fx.canBeCalled(worker) || worker.pollsByItself() {
+		if !w.canBeCalled() || w.pollsByItself() {
 			return false, nil
 		}
-		before := worker.traffic()
+		before := w.traffic()
 		const ignoreQueries = false
-		if fx.unfinishedWork(worker, ignoreQueries) != "" {
+		if w.unfinishedWork(ignoreQueries) != "" {
 			return false, nil
 		}
-		if err := fx.catchUp(ctx, worker); err != nil || fx.unfinishedWork(worker, ignoreQueries) != "" {
+		if err := w.catchUp(ctx); err != nil || w.unfinishedWork(ignoreQueries) != "" {
 			return false, err
 		}
 		delay := batchDelay
-		if worker.hadEmptyPoll() {
+		if w.hadEmptyPoll() {
 			delay = pollDelay
 		}
 		waiting, cancel := clock.WithDeadline(ctx, delay)
 		defer cancel()
-		hasSent := func(context.Context) (bool, error) { return worker.traffic() != before, nil }
+		hasSent := func(context.Context) (bool, error) { return w.traffic() != before, nil }
 		active := clock.Until(waiting, hasSent) == nil
-		return !active && ctx.Err() == nil && fx.canBeCalled(worker), nil // a connection that was cut is gone by now
+		return !active && ctx.Err() == nil && w.canBeCalled(), nil // a connection that was cut is gone by now
 	})
 }
 
 // catchUp waits until all threads of a worker sleep, and what it has sent has arrived. On a busy machine, a worker that
 // is in the middle of its work may wait a long time for a CPU.
-func (fx *Fixture) catchUp(ctx context.Context, worker *Worker) error {
-	return errors.Join(worker.awaitSleep(ctx), fx.awaitSidecars(ctx), worker.network.CatchUp(), fx.Stores.catchUp(ctx))
+func (w watched) catchUp(ctx context.Context) error {
+	failures := []error{w.awaitSleep(ctx)}
+	for _, sidecar := range w.fixture.sidecars { // a running one may still reply to the worker
+		failures = append(failures, sidecar.awaitSleep(ctx))
+	}
+	return errors.Join(errors.Join(failures...), w.network.CatchUp(), w.fixture.Stores.catchUp(ctx))
 }
 
 // traffic counts a worker's traffic so far: its events, and bytes outside of events. Traffic between others does not
 // count.
-func (w *Worker) traffic() uint64 {
+func (w watched) traffic() uint64 {
 	var total uint64
 	for _, e := range w.fixture.History().Events() {
 		if w.owns(e) || w.isCalledBy(e) {
@@ -67,19 +71,19 @@ func (w *Worker) traffic() uint64 {
 }
 
 // wasCalled reports whether steps or other workers have called a worker.
-func (fx *Fixture) wasCalled(worker *Worker) bool {
-	return fx.scenario.Serves(worker.id()) || slices.ContainsFunc(fx.History().Events(), worker.isCalledBy)
+func (w watched) wasCalled() bool {
+	return w.fixture.scenario.Serves(w.id()) || slices.ContainsFunc(w.fixture.History().Events(), w.isCalledBy)
 }
 
 // canBeCalled reports whether something can still give a worker work: a request, a store, or a session that listens.
-func (fx *Fixture) canBeCalled(worker *Worker) bool {
-	return worker.activity().AwaitsWork || fx.wasCalled(worker) ||
-		worker.isPrivate() && len(worker.Ports()) > 0 || worker.isListening()
+func (w watched) canBeCalled() bool {
+	return w.activity().AwaitsWork || w.wasCalled() ||
+		w.isPrivate() && len(w.Ports()) > 0 || w.isListening()
 }
 
 // isListening reports whether the worker has run LISTEN in a session that is still open, and has had another reply
 // since. Right after LISTEN, it does not wait yet: it usually polls once, for jobs that came earlier.
-func (w *Worker) isListening() bool {
+func (w watched) isListening() bool {
 	sessions, listening := w.activity().Sessions, false
 	for _, e := range w.History().Replies() {
 		switch {
@@ -96,24 +100,24 @@ func (w *Worker) isListening() bool {
 
 // unfinishedWork describes a worker's unfinished work: a call, or a transaction. It is empty if there is nothing. With
 // ignoreQueries, a query that has no reply yet is not work: a polling worker nearly always waits for one.
-func (fx *Fixture) unfinishedWork(worker *Worker, ignoreQueries bool) string {
-	h := fx.History()
+func (w watched) unfinishedWork(ignoreQueries bool) string {
+	h := w.fixture.History()
 	for _, op := range h.Operations {
-		if op.Worker == worker.Name && op.Call != nil && op.Call.Outcome == history.Pending {
+		if op.Worker == w.Name && op.Call != nil && op.Call.Outcome == history.Pending {
 			return fmt.Sprintf("a call in flight (%s)", op.Label())
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(fx.sentRequests)) {
-		if sent := fx.sentRequests[name]; sent.Worker == worker && !isClosed(sent.replied) {
+	for _, name := range slices.Sorted(maps.Keys(w.fixture.sentRequests)) {
+		if sent := w.fixture.sentRequests[name]; sent.Worker == w.Worker && !isClosed(sent.replied) {
 			return "not replied to " + sent.label
 		}
 	}
-	activity := worker.activity()
+	activity := w.activity()
 	if activity.Unfinished != "" && !ignoreQueries {
 		return activity.Unfinished
 	}
 	replied, sent := map[uint32]*history.Operation{}, map[uint32]*history.Operation{} // the last of each session
-	for _, op := range h.Of(worker.id()).Operations {
+	for _, op := range h.Of(w.id()).Operations {
 		if sent[op.Session] = op; op.Replied() {
 			replied[op.Session] = op
 		}

@@ -10,6 +10,13 @@ import (
 	"lostreply/harness/history"
 )
 
+// Schedule lets the workers of a `schedule` step take turns.
+type Schedule struct {
+	fx *Fixture
+	// scheduler tells the gate which events to hold: all events of scheduled workers, and the breakpoints of the others.
+	scheduler *fault.Scheduler
+}
+
 // Goal is how far a scheduled worker may go: until it is about to send the event Before, or until it has the reply to
 // the event After. If both are empty, it takes one turn: one query or call.
 type Goal struct {
@@ -30,26 +37,26 @@ func (g Goal) String() string {
 
 // Proceed lets one scheduled worker go on until its goal, while all others wait. Its error is Inconclusive if the
 // worker can't reach the goal: it waits for a lock, or ends before.
-func (fx *Fixture) Proceed(ctx context.Context, worker string, goal Goal) error {
-	locks, err := fx.settle(ctx)
+func (s Schedule) Proceed(ctx context.Context, worker string, goal Goal) error {
+	locks, err := s.settle(ctx)
 	for err == nil {
-		status := fx.statusOf(worker)
+		status := s.statusOf(worker)
 		name := fmt.Sprintf("worker %s, %s", worker, goal)
 		switch {
 		case status.State == fault.Ended && goal.After == history.ExitName:
 			return nil
 		case status.State == fault.Ended:
-			return fx.scheduleStuck(locks, "%s: it has ended (%s)", name, status.Event.Label())
+			return s.stuck(locks, "%s: it has ended (%s)", name, status.Event.Label())
 		case status.State == fault.Running:
-			return fx.scheduleStuck(locks, "%s: it waits for a lock", name)
+			return s.stuck(locks, "%s: it waits for a lock", name)
 		case goal.Before != "" && status.Event.Has(goal.Before):
 			return nil
 		}
 		sent := status.Event
-		if err = fx.releaseScheduled(ctx, status); err == nil {
-			locks, err = fx.settle(ctx)
+		if err = s.release(ctx, status); err == nil {
+			locks, err = s.settle(ctx)
 		}
-		blocked := fx.statusOf(worker).State == fault.Running
+		blocked := s.statusOf(worker).State == fault.Running
 		if err == nil && (goal == Goal{} || sent.Has(goal.After) && !blocked) {
 			return nil
 		}
@@ -59,19 +66,19 @@ func (fx *Fixture) Proceed(ctx context.Context, worker string, goal Goal) error 
 
 // ProceedToEnds lets scheduled workers go on until all have ended. For each turn, it chooses the first worker that
 // waits for no lock. Its error is Inconclusive if all wait for locks.
-func (fx *Fixture) ProceedToEnds(ctx context.Context, workers []string) error {
-	locks, err := fx.settle(ctx)
+func (s Schedule) ProceedToEnds(ctx context.Context, workers []string) error {
+	locks, err := s.settle(ctx)
 	for err == nil {
-		first, blocked := fx.firstRunnable(workers)
+		first, blocked := s.firstRunnable(workers)
 		switch {
 		case first != nil:
-			if err = fx.releaseScheduled(ctx, *first); err == nil {
-				locks, err = fx.settle(ctx)
+			if err = s.release(ctx, *first); err == nil {
+				locks, err = s.settle(ctx)
 			}
 		case blocked == "":
 			return nil
 		default:
-			return fx.scheduleStuck(locks, "finish: worker %s waits for a lock, and so do "+
+			return s.stuck(locks, "finish: worker %s waits for a lock, and so do "+
 				"all other running workers under finish", blocked)
 		}
 	}
@@ -80,9 +87,9 @@ func (fx *Fixture) ProceedToEnds(ctx context.Context, workers []string) error {
 
 // firstRunnable returns the first of the workers that waits for its turn. If there is none, first is nil. The result
 // blocked then names a worker that has not ended, or is "" if all have ended.
-func (fx *Fixture) firstRunnable(workers []string) (first *fault.WorkerStatus, blocked string) {
+func (s Schedule) firstRunnable(workers []string) (first *fault.WorkerStatus, blocked string) {
 	for _, worker := range workers {
-		status := fx.statusOf(worker)
+		status := s.statusOf(worker)
 		if status.State == fault.RequestHeld {
 			return &status, worker
 		}
@@ -93,17 +100,17 @@ func (fx *Fixture) firstRunnable(workers []string) (first *fault.WorkerStatus, b
 	return nil, blocked
 }
 
-// ScheduledWorkerEnded reports whether the last incarnation of a scheduled worker has ended.
-func (fx *Fixture) ScheduledWorkerEnded(worker string) bool {
-	return fx.statusOf(worker).State == fault.Ended
+// HasEnded reports whether the last incarnation of a scheduled worker has ended.
+func (s Schedule) HasEnded(worker string) bool {
+	return s.statusOf(worker).State == fault.Ended
 }
 
 // WorkerStates returns a line for each scheduled worker that says what the worker does now.
-func (fx *Fixture) WorkerStates() []string { return fx.workerStates(nil) }
+func (s Schedule) WorkerStates() []string { return s.workerStates(nil) }
 
 // statusOf returns what the last incarnation of a scheduled worker does now.
-func (fx *Fixture) statusOf(worker string) (status fault.WorkerStatus) {
-	for _, each := range fx.scheduler.Statuses() {
+func (s Schedule) statusOf(worker string) (status fault.WorkerStatus) {
+	for _, each := range s.scheduler.Statuses() {
 		if each.Worker == worker {
 			status = each // the latest incarnation comes last
 		}
@@ -111,27 +118,27 @@ func (fx *Fixture) statusOf(worker string) (status fault.WorkerStatus) {
 	return status
 }
 
-// releaseScheduled releases the event at which a scheduled worker waits, and returns when that has taken effect.
-func (fx *Fixture) releaseScheduled(ctx context.Context, status fault.WorkerStatus) error {
-	fx.scheduler.MarkReleased(status)
-	err := fx.gate.Resolve(status.Breakpoint, fault.Release())
+// release releases the event at which a scheduled worker waits, and returns when that has taken effect.
+func (s Schedule) release(ctx context.Context, status fault.WorkerStatus) error {
+	s.scheduler.MarkReleased(status)
+	err := s.fx.gate.Resolve(status.Breakpoint, fault.Release())
 	if errors.Is(err, fault.ErrResolved) {
 		return nil // its worker was killed
 	}
 	if err != nil {
 		return fmt.Errorf("resume worker %s: %w", status.Worker, err)
 	}
-	return fx.awaitApplied(ctx, status.Breakpoint, "release")
+	return awaitApplied(ctx, s.fx.gate, status.Breakpoint, "release")
 }
 
 // settle waits until each scheduled worker is about to send a request, has ended, or waits for a lock. Meanwhile it
 // releases the replies to workers, one at a time and in a fixed order, so that each run is the same. It returns who
 // holds the locks.
-func (fx *Fixture) settle(ctx context.Context) (locks map[string][]string, err error) {
+func (s Schedule) settle(ctx context.Context) (locks map[string][]string, err error) {
 	justChanged := true
 	for {
-		changed := fx.scheduler.Changed()
-		statuses := fx.scheduler.Statuses()
+		changed := s.scheduler.Changed()
+		statuses := s.scheduler.Statuses()
 		running := map[string]bool{}
 		var heldReply *fault.WorkerStatus
 		for i, each := range statuses {
@@ -142,20 +149,20 @@ func (fx *Fixture) settle(ctx context.Context) (locks map[string][]string, err e
 		}
 		settled := false
 		if !justChanged || !anyTrue(running) {
-			if locks, err = fx.Stores.lockHolders(ctx, fx.Workers(), running); err != nil {
-				return nil, fx.scheduleTimeout(ctx, err)
+			if locks, err = s.fx.Stores.lockHolders(ctx, s.fx.Workers(), running); err != nil {
+				return nil, s.timeout(ctx, err)
 			}
 			settled = allStuck(running, locks)
 		}
 		switch {
 		case !settled:
 			if justChanged, err = clock.AwaitChange(ctx, changed); err != nil {
-				return nil, fx.scheduleTimeout(ctx, err)
+				return nil, s.timeout(ctx, err)
 			}
 		case heldReply == nil:
 			return locks, nil
 		default:
-			if err := fx.releaseScheduled(ctx, *heldReply); err != nil {
+			if err := s.release(ctx, *heldReply); err != nil {
 				return nil, err
 			}
 			justChanged = true
@@ -183,19 +190,19 @@ func allStuck(running map[string]bool, locks map[string][]string) bool {
 	return true
 }
 
-// scheduleTimeout returns an Inconclusive if the context has ended while settle waited. Otherwise it returns err.
-func (fx *Fixture) scheduleTimeout(ctx context.Context, err error) error {
+// timeout returns an Inconclusive if the context has ended while settle waited. Otherwise it returns err.
+func (s Schedule) timeout(ctx context.Context, err error) error {
 	if ctx.Err() == nil {
 		return err
 	}
 	return Inconclusive{
 		Reason: fmt.Sprintf("the scheduled workers do not reach their next event: %v; only programs that end "+
 			"by themselves, and don't sleep on a timer, can be scheduled", context.Cause(ctx)),
-		Hints: fx.workerStates(nil),
+		Hints: s.workerStates(nil),
 	}
 }
 
-// scheduleStuck returns an Inconclusive for a schedule that can't go on.
-func (fx *Fixture) scheduleStuck(locks map[string][]string, format string, arguments ...any) error {
-	return Inconclusive{Reason: fmt.Sprintf(format, arguments...), Hints: fx.workerStates(locks)}
+// stuck returns an Inconclusive for a schedule that can't go on.
+func (s Schedule) stuck(locks map[string][]string, format string, arguments ...any) error {
+	return Inconclusive{Reason: fmt.Sprintf(format, arguments...), Hints: s.workerStates(locks)}
 }

@@ -40,7 +40,7 @@ type Reply struct {
 
 // Send waits until a worker listens, sends it a request, and returns when the request is written. If the request's
 // URL has no host, Send finds the worker's port. Its error is Inconclusive.
-func (fx *Fixture) Send(ctx context.Context, worker *Worker, request *http.Request) (*SentRequest, error) {
+func Send(ctx context.Context, worker *Worker, request *http.Request) (*SentRequest, error) {
 	sent := &SentRequest{Worker: worker, label: request.Method + " " + request.URL.Path, replied: make(chan struct{})}
 	conn, err := worker.dialWhenListening(ctx, request.URL)
 	if err != nil {
@@ -48,7 +48,7 @@ func (fx *Fixture) Send(ctx context.Context, worker *Worker, request *http.Reque
 	}
 	worker.requestsSent.Add(1)
 	written := make(chan struct{})
-	traced := httptrace.WithClientTrace(fx.context, &httptrace.ClientTrace{
+	traced := httptrace.WithClientTrace(worker.fixture.context, &httptrace.ClientTrace{
 		WroteRequest: func(httptrace.WroteRequestInfo) { close(written) },
 	})
 	go func() {

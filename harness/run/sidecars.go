@@ -2,7 +2,6 @@ package run
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"golang.org/x/sync/errgroup"
@@ -48,13 +47,4 @@ func (fx *Fixture) SidecarError() error {
 		}
 	}
 	return nil
-}
-
-// awaitSidecars waits until all threads of the sidecars sleep: a running one may still reply to a worker.
-func (fx *Fixture) awaitSidecars(ctx context.Context) error {
-	var failures []error
-	for _, sidecar := range fx.sidecars {
-		failures = append(failures, sidecar.awaitSleep(ctx))
-	}
-	return errors.Join(failures...)
 }

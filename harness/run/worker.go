@@ -223,7 +223,7 @@ func (w *Worker) ReleaseAll(ctx context.Context) error {
 		if breakpoint.Event().Phase == history.Reply {
 			continue // a stopped worker takes the reply only after Continue
 		}
-		if err := w.fixture.awaitApplied(ctx, breakpoint, "stop"); err != nil {
+		if err := awaitApplied(ctx, w.fixture.gate, breakpoint, "stop"); err != nil {
 			return err
 		}
 	}
@@ -326,7 +326,5 @@ func (w *Worker) lastRequest() (history.Event, bool) {
 	return history.Event{}, false
 }
 
-// MayFail reports whether a worker may end with an error: see scenario.Scenario.MayFail.
-func (fx *Fixture) MayFail(worker *Worker) bool {
-	return fx.scenario.MayFail(worker.id())
-}
+// MayFail reports whether the worker may end with an error: see scenario.Scenario.MayFail.
+func (w *Worker) MayFail() bool { return w.fixture.scenario.MayFail(w.id()) }

@@ -96,7 +96,7 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 
 // Do waits until the event is held. Its entry names the event, so a reader sees where the fault came.
 func (s *Breakpoint) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	held, err := fx.AwaitBreakpoint(ctx, s.breakpoint)
+	held, err := fx.Faults.AwaitBreakpoint(ctx, s.breakpoint)
 	if err != nil {
 		return nil, err
 	}

@@ -39,7 +39,7 @@ type Fault struct {
 
 // apply applies the fault to the held event, and returns when that is done.
 func (f *Fault) apply(ctx context.Context, fx *run.Fixture, do func(fault.Target)) ([]report.Entry, error) {
-	return nil, fx.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
+	return nil, fx.Faults.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
 }
 
 // Cut is embedded by Sever and Blackhole, which break a connection. If no breakpoint holds the step's event, they take
@@ -75,7 +75,7 @@ func (c *Cut) Plan(p *scenario.Plan) {
 // cut applies the fault to the connection, and returns when that is done.
 func (c *Cut) cut(ctx context.Context, fx *run.Fixture, do func(fault.Connection)) ([]report.Entry, error) {
 	if c.unused {
-		return nil, fx.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, do)
+		return nil, fx.Faults.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, do)
 	}
 	return c.apply(ctx, fx, func(held fault.Target) { do(held) })
 }

@@ -26,5 +26,5 @@ func (s *Release) Plan(p *scenario.Plan) {
 
 // Do releases the event.
 func (s *Release) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	return nil, fx.Apply(ctx, s.breakpoint, fault.Release())
+	return nil, fx.Faults.Apply(ctx, s.breakpoint, fault.Release())
 }

@@ -133,7 +133,7 @@ func (s *Schedule) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, err
 	for i, entry := range s.Order {
 		goal := run.Goal{Before: entry.Before.Value, After: entry.After.Value}
 		for _, worker := range entry.Worker {
-			err := fx.Proceed(ctx, worker.Value, goal)
+			err := fx.Schedule.Proceed(ctx, worker.Value, goal)
 			if inconclusive, ok := errors.AsType[run.Inconclusive](err); ok {
 				inconclusive.Reason = fmt.Sprintf("entry %d of the order: %s", i+1, inconclusive.Reason)
 				return nil, inconclusive
@@ -143,7 +143,7 @@ func (s *Schedule) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, err
 			}
 		}
 	}
-	if err := fx.ProceedToEnds(ctx, s.Finish.Values()); err != nil {
+	if err := fx.Schedule.ProceedToEnds(ctx, s.Finish.Values()); err != nil {
 		return nil, err
 	}
 	return s.awaitExits(ctx, fx)
@@ -154,10 +154,10 @@ func (s *Schedule) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, err
 func (s *Schedule) awaitExits(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	var entries []report.Entry
 	for _, name := range s.mustEnd {
-		if !fx.ScheduledWorkerEnded(name) {
+		if !fx.Schedule.HasEnded(name) {
 			return entries, run.Inconclusive{
 				Reason: fmt.Sprintf("the order never lets worker %s finish", name),
-				Hints:  fx.WorkerStates(),
+				Hints:  fx.Schedule.WorkerStates(),
 			}
 		}
 		worker, err := fx.Worker(name)

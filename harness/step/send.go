@@ -180,7 +180,7 @@ func (s *Send) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) 
 		if err != nil {
 			return entries, err
 		}
-		sent, err := fx.Send(ctx, worker, request)
+		sent, err := run.Send(ctx, worker, request)
 		if err != nil {
 			return entries, err
 		}

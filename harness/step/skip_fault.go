@@ -23,7 +23,7 @@ func skipFault(ctx context.Context, fx *run.Fixture, action scenario.Action) err
 		return worker.ReleaseAll(ctx)
 	case WithHeldEvent:
 		if breakpoint := step.Held(); breakpoint != nil {
-			return fx.Apply(ctx, breakpoint, fault.Release())
+			return fx.Faults.Apply(ctx, breakpoint, fault.Release())
 		}
 	}
 	return nil

@@ -57,7 +57,7 @@ func (s *Terminate) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, er
 	// Send the signal as part of the fault. If it were sent before, the worker could die first. That would end the
 	// breakpoint, and the held request would be dropped.
 	var signalErr error
-	err = fx.Apply(ctx, s.breakpoint, fault.Action{Name: s.kind, Do: func(held fault.Target) {
+	err = fx.Faults.Apply(ctx, s.breakpoint, fault.Action{Name: s.kind, Do: func(held fault.Target) {
 		if signalErr = worker.Terminate(ctx, s.Grace); signalErr == nil {
 			signalErr = worker.AwaitSignal(ctx)
 		}

@@ -124,7 +124,7 @@ func (s *Wait) rest(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	}
 	if s.Restless != nil {
 		var stop context.CancelFunc
-		ctx, stop = fx.UntilRestless(ctx, *s.Restless)
+		ctx, stop = s.Restless.Until(ctx, fx)
 		defer stop()
 	}
 	if s.Until != nil {
@@ -137,7 +137,7 @@ func (s *Wait) rest(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	}
 	var entries []report.Entry
 	for _, worker := range workers {
-		if worker.HasEnded() && !fx.MayFail(worker) {
+		if worker.HasEnded() && !worker.MayFail() {
 			if line := compareEnding(worker, check.Ending{}); line.Verdict != check.Pass {
 				entries = append(entries, checkEntry(line, s.At, worker.LastLines()))
 				worker.ExitReported = true
