@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"lostreply/fakes"
+	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
@@ -57,8 +58,8 @@ func (r *router) decrypt(conn *network.Connection) bool {
 func (r *router) refuseUnknown(conn *network.Connection) bool {
 	refused := RefusedConnection{Host: conn.Host, Port: conn.Port}
 	if request := fakes.ReadFirstCall(conn); request != nil {
-		refused.Request, refused.GRPC = request.Method+" "+request.URL.Path, fakes.IsGRPC(request)
-		refused.Key = fakes.KeyHeader(request)
+		refused.Request = history.Command{Verb: request.Method, Object: request.URL.Path}
+		refused.Key, refused.GRPC = fakes.KeyHeader(request), fakes.IsGRPC(request)
 	}
 	r.refuse(refused)
 	conn.Reset()

@@ -23,8 +23,8 @@ import (
 type RefusedConnection struct {
 	Host    string
 	Port    uint16
-	Request string // what the worker asked for, such as "POST /services"; empty if unknown
-	Key     string // the name of the header with an idempotency key; empty if there was none
+	Request history.Command // the method and the path of its first call; empty unless the worker spoke HTTP
+	Key     string          // the name of the header with an idempotency key; empty if there was none
 	GRPC    bool
 	Near    string // a host in system.yaml that is spelled almost like this one; empty if there is none
 	// Store is the kind of store that the worker wanted, or nil. Database is the name that it asked for, if that mattered.
@@ -38,8 +38,8 @@ type RefusedConnection struct {
 func (c RefusedConnection) String() string {
 	text := net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
 	switch {
-	case c.Request != "":
-		text += " (" + c.Request + ")"
+	case c.Request.Verb != "":
+		text += " (" + c.Request.Label() + ")"
 	case c.Database != "":
 		text += " (database " + c.Database + ")"
 	case c.Store != nil:
@@ -82,7 +82,7 @@ func (c RefusedConnection) Installs() string {
 
 // remedy says what the user can do about the refused connection.
 func (c RefusedConnection) remedy() string {
-	method, path, speaksHTTP := strings.Cut(c.Request, " ")
+	method, path := c.Request.Verb, c.Request.Object
 	switch {
 	case c.Distrust != "":
 		return "it has its own CA bundle, or pins a certificate: have it trust the file that SSL_CERT_FILE names"
@@ -95,7 +95,7 @@ func (c RefusedConnection) remedy() string {
 	case c.GRPC:
 		return fmt.Sprintf("add to services `NAME: {host: %s, proto: FILE}`, with the .proto file of that service, or put "+
 			"`ignore: [%s]` in system.yaml", c.Host, c.yamlAddress())
-	case speaksHTTP:
+	case method != "":
 		if service := scenario.ReadyMadeAt(c.Host, c.Port); service != "" {
 			return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made service", service)
 		}

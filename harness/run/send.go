@@ -109,7 +109,7 @@ func (w *Worker) heldAt() string {
 		if breakpoint.Address.Worker != w.Name || breakpoint.Address.Incarnation != w.Incarnation {
 			continue
 		}
-		armed := w.fixture.breakpoints[breakpoint]
+		armed := w.fixture.Faults.breakpoints[breakpoint]
 		if !isClosed(armed.Done()) && isClosed(armed.Reached()) {
 			return breakpoint.Address.String()
 		}

@@ -26,7 +26,6 @@ func (t *trial) addNewServices(r *observation) error {
 	old := t.system.text()
 	for _, call := range r.refusedCalls {
 		address := net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
-		method, path, speaksHTTP := strings.Cut(call.Request, " ")
 		t.warnUnsupported(call, address)
 		readyMade := scenario.ReadyMadeAt(call.Host, call.Port)
 		switch {
@@ -40,13 +39,13 @@ func (t *trial) addNewServices(r *observation) error {
 		case call.Installs() != "":
 			return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
 				"Run `%s` first, and try again", call.Host, call.Installs())
-		case !speaksHTTP:
+		case call.Request.Verb == "": // it does not speak HTTP
 			if !slices.Contains(t.system.ignored, address) { // it was refused, and will be again
 				t.system.ignored = append(t.system.ignored, address)
 			}
 		default:
 			s := t.serviceNamed(nameFrom(t.secrets.Conceal(serviceNameOf(call)), "_"), hostOf(call))
-			s.add(method, path, call.Key, t.Answers, t.secrets)
+			s.add(call.Request.Verb, call.Request.Object, call.Key, t.Answers, t.secrets)
 		}
 	}
 	for i := range t.system.services {
