@@ -40,9 +40,12 @@ func filled(text string) history.History {
 				fill(v.Field(i))
 			}
 		default:
-			if v.Type() == reflect.TypeFor[fmt.Stringer]() {
+			switch v.Type() {
+			case reflect.TypeFor[fmt.Stringer]():
 				v.Set(reflect.ValueOf(history.RawText(text)))
-			} else {
+			case reflect.TypeFor[map[string]string](): // by a name from system.yaml
+				v.Set(reflect.ValueOf(map[string]string{"main": text}))
+			default:
 				v.Set(reflect.ValueOf(plain))
 			}
 		}
