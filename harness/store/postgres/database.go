@@ -183,10 +183,10 @@ func (d *Database) Exec(ctx context.Context, session, statements string) (*store
 	return nil, err
 }
 
-// blockingSQL takes a list of process ids as $1. It returns a row for each process that waits for a lock: its id, and
-// the ids of the processes that it waits for.
-const blockingSQL = `select pid, pg_blocking_pids(pid) from unnest($1::int[]) pid
-	where cardinality(pg_blocking_pids(pid)) > 0`
+// blockingSQL takes a list of sessions as $1, and their base as $2. It returns a row for each one that waits for a lock,
+// with the sessions that it waits for.
+const blockingSQL = `select session, array_agg(holder + $2)
+	from unnest($1::int[]) session, unnest(pg_blocking_pids(session - $2)) holder group by session`
 
 // Blockers says who waits for whom: see store.Locks.
 func (d *Database) Blockers(ctx context.Context, sessions []uint32) (map[uint32][]uint32, error) {
@@ -194,7 +194,7 @@ func (d *Database) Blockers(ctx context.Context, sessions []uint32) (map[uint32]
 	return blockers, d.borrow(ctx, func(conn *pgx.Conn) error {
 		var waiting uint32
 		var holders []uint32
-		rows, _ := conn.Query(ctx, blockingSQL, sessions) // the rows have the error
+		rows, _ := conn.Query(ctx, blockingSQL, sessions, d.sessionBase()) // the rows have the error
 		_, err := pgx.ForEachRow(rows, []any{&waiting, &holders}, func() error {
 			blockers[waiting] = slices.Clone(holders)
 			return nil

@@ -23,7 +23,7 @@ import (
 func (d *Database) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
 	proxy, err := wire.New(ctx, wire.Config{
 		Worker: client.Worker, Incarnation: client.Incarnation, Database: d.spec.Name, Gate: client.Gate,
-		Password: client.Password, Authority: client.Authority, Refuses: client.Refuses,
+		SessionBase: d.sessionBase(), Password: client.Password, Authority: client.Authority, Refuses: client.Refuses,
 		Login:          wire.Login{Database: d.name, User: cluster.Role(d.spec.Superuser), AnyUser: d.spec.Superuser},
 		OnDatabaseName: func(name string) { d.checkName(name, client.Abort) },
 		Events:         d.namedEvents(), Ignore: d.spec.Ignore,
@@ -34,7 +34,14 @@ func (d *Database) Listen(ctx context.Context, client store.Client) (store.Liste
 	if err != nil {
 		return nil, err
 	}
-	return listener{proxy, d.spec.Scenario.Crashes(d.spec.Name)}, nil
+	return listener{proxy, d}, nil
+}
+
+// sessionBase is added to a backend's process id to give its session. The databases of a run may be on several servers,
+// each in a sandbox with process ids of its own. A worker's sessions must still differ.
+func (d *Database) sessionBase() uint32 {
+	const pidLimit = 1 << 22 // proc(5), pid_max
+	return pidLimit * uint32(slices.Index(d.spec.Scenario.System.Databases.Names(), d.spec.Name))
 }
 
 // namedEvents returns the events that system.yaml names in this database, and the labels that the scenario uses as
@@ -124,12 +131,15 @@ func (d *Database) wrote(ctx context.Context, backend uint32, found, emptyWrite 
 // listener is a store.Listener, and a store.Patient.
 type listener struct {
 	*wire.Listener
-	crashes bool // the scenario crashes the server
+	database *Database
 }
 
 func (l listener) Activity() store.Activity {
 	bytes, busy := l.Traffic()
-	activity := store.Activity{Connections: l.Connections(), Sessions: l.Backends(), Bytes: bytes}
+	activity := store.Activity{Connections: l.Connections(), Bytes: bytes}
+	for _, pid := range l.Backends() {
+		activity.Sessions = append(activity.Sessions, l.database.sessionBase()+pid)
+	}
 	if busy {
 		activity.Unfinished = "database traffic in flight"
 	}
@@ -144,8 +154,9 @@ func (l listener) Problems() (problems store.Problems) {
 		problems.Violations = append(problems.Violations,
 			fmt.Sprintf("asked for the database %s, which isn't the one it was given", check.Text(requested)))
 	}
+	crashes := l.database.spec.Scenario.Crashes(l.database.spec.Name)
 	for _, err := range l.Errors() {
-		if !l.crashes || !slices.ContainsFunc(serverDown, func(down error) bool { return errors.Is(err, down) }) {
+		if !crashes || !slices.ContainsFunc(serverDown, func(down error) bool { return errors.Is(err, down) }) {
 			problems.Doubts = append(problems.Doubts, store.Doubt{Reason: err.Error()})
 		}
 	}

@@ -2,6 +2,7 @@ package postgres_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"lostreply/harness/clock"
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres"
 	"lostreply/harness/store/storetest"
@@ -185,6 +187,39 @@ func TestEachSlotHasAServerThatIsUsedAgain(t *testing.T) {
 	if setups != 1 {
 		t.Errorf("the setup program ran %d times", setups)
 	}
+}
+
+// Two servers may give their backends the same process ids.
+func TestSessionsDifferBetweenDatabases(t *testing.T) {
+	b := open(t, "databases: {first: {}, second: {}}", "")
+	stores, _ := b.Start(0, storetest.Plan{Crashes: "second"})
+	worker := b.Listen(stores["second"])
+	defer worker.Close(t.Context())
+	var conns [2]*pgx.Conn
+	for i := range conns {
+		conn, err := pgx.Connect(t.Context(), worker.URL)
+		b.Must(err)
+		defer conn.Close(t.Context())
+		conns[i] = conn
+	}
+	const lock = "select pg_advisory_lock(1)"
+	_, err := conns[0].Exec(t.Context(), lock)
+	b.Must(err)
+	waiting := conns[1].PgConn().Exec(t.Context(), lock)
+	var blockers map[uint32][]uint32
+	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
+	defer cancel()
+	b.Must(clock.Until(ctx, func(ctx context.Context) (_ bool, err error) {
+		blockers, err = stores["second"].(store.Locks).Blockers(ctx, worker.Activity().Sessions)
+		return len(blockers) > 0, err
+	}))
+	operations := worker.Gate.History().Operations
+	holder, waiter := operations[0].Session, operations[1].Session
+	b.Expect(fmt.Sprint(blockers), fmt.Sprintf("map[%d:[%d]]", waiter, holder))
+	if conn, _ := worker.Connection(holder); conn == nil || holder == conns[0].PgConn().PID() {
+		t.Errorf("session %d has no connection, or is only a process id", holder)
+	}
+	b.Must(errors.Join(conns[0].Close(t.Context()), waiting.Close()))
 }
 
 // A worker counts up in one database, and then in the other. At no moment is the second ahead, or two behind.

@@ -168,13 +168,13 @@ func (c *connection) dropPendingFails() {
 	c.pendingFails = nil
 }
 
-// Connection returns the connection of a backend, so that a fault can hit it between two round trips. It is nil if that
+// Connection returns the connection of a session, so that a fault can hit it between two round trips. It is nil if that
 // connection has ended or was cut. Unused is false while something is in flight on it.
-func (l *Listener) Connection(backend uint32) (conn fault.Connection, unused bool) {
+func (l *Listener) Connection(session uint32) (conn fault.Connection, unused bool) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	for c := range l.connections {
-		if c.backend.Load() == backend && !c.blackholed.Load() {
+		if l.config.SessionBase+c.backend.Load() == session && !c.blackholed.Load() {
 			return unusedConnection{c}, c.allHandled() && c.drained()
 		}
 	}

@@ -210,7 +210,8 @@ func (c *connection) gateReply(replies *messageStream) error {
 // arrive asks the gate about a round trip, and waits while it is held. It returns the operation as it is recorded.
 func (c *connection) arrive(op history.Operation, phase history.Phase) (*history.Operation, fault.Decision, error) {
 	config := &c.listener.config
-	op.Worker, op.Incarnation, op.To, op.Session = config.Worker, config.Incarnation, config.Database, c.backend.Load()
+	op.Worker, op.Incarnation, op.To = config.Worker, config.Incarnation, config.Database
+	op.Session = config.SessionBase + c.backend.Load()
 	message := op.At(phase).Message
 	message.Detail = strings.TrimSpace(config.Database + " " + message.Detail)
 	return config.Gate.Arrive(c.ctx, op, phase)

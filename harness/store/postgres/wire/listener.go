@@ -37,6 +37,8 @@ type Config struct {
 	Incarnation int
 	// Database is the system's name of the database, for the history. It may be empty.
 	Database string
+	// SessionBase is added to the process id of a backend, to give the Session of its operations.
+	SessionBase uint32
 	// Password is what clients must send. If it is empty, every client may log in, with any user, password and
 	// database. So leave it empty only if nobody but the worker can reach the listener.
 	Password string
