@@ -1,17 +1,21 @@
 // Package network routes the connections of workers to lostreply's proxies and fakes.
 //
 // A worker gets one of two kinds of Network:
-//   - Private (private.go) is the usual one: a network namespace of its own. Read private.go first, and then router.go,
-//     which decides who serves each connection. net_namespace.go and nftables.go set the namespace up.
+//   - Private (private.go) is the usual one: a network namespace of its own, which net_namespace.go sets up.
 //   - Shared (below) is the machine's own network, if namespaces are not allowed.
 //
-// stream.go, counting_conn.go and peer_connection.go have helpers for proxies.
+// connection.go and relay.go have helpers for proxies.
 package network
 
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
+	"os"
+	"sync"
+
+	"golang.org/x/sys/unix"
 )
 
 // Network is the network of one incarnation of a worker.
@@ -62,4 +66,101 @@ func (s *Shared) Close() {
 func (s *Shared) Dial(ctx context.Context, address string) (net.Conn, error) {
 	var dialer net.Dialer
 	return dialer.DialContext(ctx, "tcp", address)
+}
+
+// acceptor accepts the connections to a socket. catchUp makes sure that it has accepted all that were opened before.
+type acceptor struct {
+	socket *os.File // in non-blocking mode
+	handle func(net.Conn)
+
+	mutex  sync.Mutex // locked from an accept until handle has returned
+	closed bool
+	// err is why a connection could not be accepted. The next catchUp returns it.
+	err  error
+	done chan struct{} // closed when serve has ended
+}
+
+// newAcceptor passes each connection to a socket on to the function handle, in order. That function must not block.
+// Closing the acceptor closes the socket.
+func newAcceptor(socket *os.File, handle func(net.Conn)) *acceptor {
+	a := &acceptor{socket: socket, handle: handle, done: make(chan struct{})}
+	go a.serve()
+	return a
+}
+
+func (a *acceptor) serve() {
+	defer close(a.done)
+	raw, err := a.socket.SyscallConn()
+	if err != nil {
+		return
+	}
+	_ = raw.Read(func(fd uintptr) bool {
+		return !a.acceptAll(int(fd))
+	})
+}
+
+// catchUp waits until handle has received every connection that was opened before. It fails if one could not be
+// accepted.
+func (a *acceptor) catchUp() error {
+	raw, err := a.socket.SyscallConn()
+	if err != nil {
+		return err
+	}
+	_ = raw.Control(func(fd uintptr) { a.acceptAll(int(fd)) })
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	acceptErr := a.err
+	a.err = nil
+	return acceptErr
+}
+
+// acceptAll accepts the connections that wait. It returns false if the acceptor is closed.
+func (a *acceptor) acceptAll(fd int) bool {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	for !a.closed {
+		connection, err := accept(fd)
+		switch {
+		case err == nil:
+			a.handle(connection)
+		case errors.Is(err, unix.EINTR), errors.Is(err, unix.ECONNABORTED):
+		case errors.Is(err, unix.EAGAIN):
+			return true
+		default: // such as running out of descriptors: the next accept may work
+			a.err = fmt.Errorf("accept a connection: %w", err)
+			return true
+		}
+	}
+	return false
+}
+
+// accept accepts the next connection. If none waits, it fails with EAGAIN.
+func accept(fd int) (net.Conn, error) {
+	accepted, _, err := unix.Accept4(fd, unix.SOCK_CLOEXEC)
+	if err != nil {
+		return nil, err
+	}
+	file := os.NewFile(uintptr(accepted), "connection")
+	defer file.Close()
+	return net.FileConn(file)
+}
+
+// close closes the socket. The kernel refuses the connections that have not been accepted.
+func (a *acceptor) close() {
+	a.mutex.Lock()
+	a.closed = true
+	a.mutex.Unlock()
+	_ = a.socket.Close()
+	<-a.done
+}
+
+// listenLocally listens on a free port of 127.0.0.1.
+func listenLocally() (socket *os.File, address string, err error) {
+	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		return nil, "", fmt.Errorf("open a port of 127.0.0.1: %w", err)
+	}
+	defer listener.Close()
+	socket, err = listener.File()
+	return socket, listener.Addr().String(), err
 }
