@@ -22,11 +22,10 @@ jobs:
           path: ~/.cache/lostreply
           key: lostreply-${{ runner.os }}-${{ hashFiles('go.sum') }}
           restore-keys: lostreply-${{ runner.os }}-
-      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows private networks
-      - run: sudo apt-get update && sudo apt-get install -y redis-server
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows sandboxes
       - run: .ci/run
         timeout-minutes: 30
-      - run: sudo apt-get install -y python3-psycopg python3-stripe python3-rq python3-django mariadb-server rabbitmq-server && .ci/long
+      - run: .ci/long
         if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
       - uses: actions/upload-artifact@v4
         if: always()
