@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"net/url"
 	"os"
@@ -16,6 +17,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
 )
 
 // Variable is a value that a program may get. Its placeholder is ${SOURCE.NAME}.
@@ -67,18 +70,35 @@ func (v Variable) parts() []Variable {
 	return parts
 }
 
-// encodings returns the ways to write a value: as it is, in quotes, in a URL, and as bytes in PostgreSQL.
+// encodings returns the ways to write a value: as it is, in quotes, in JSON, in a URL, and as bytes in PostgreSQL.
 func (v Variable) encodings() []Variable {
 	quoted := strconv.Quote(v.Value)
+	inJSON, _ := json.Marshal(v.Value)      // Go escapes <, > and &
 	decoded, _ := url.PathUnescape(v.Value) // empty if it has no valid escapes
 	return []Variable{
 		v,
 		{v.Source, v.Name + ".quoted", quoted[1 : len(quoted)-1]},
+		{v.Source, v.Name + ".in_json", string(inJSON[1 : len(inJSON)-1])},
+		{v.Source, v.Name + ".in_ascii", asciiJSON(quoted[1 : len(quoted)-1])},
+		{v.Source, v.Name + ".in_php", strings.ReplaceAll(asciiJSON(quoted[1:len(quoted)-1]), "/", `\/`)},
 		{v.Source, v.Name + ".in_query", url.QueryEscape(v.Value)},
 		{v.Source, v.Name + ".in_path", url.PathEscape(v.Value)},
 		{v.Source, v.Name + ".decoded", decoded},
 		{v.Source, v.Name + ".hex", hex.EncodeToString([]byte(v.Value))},
 	}
+}
+
+// asciiJSON escapes all that is not ASCII, as the JSON of Python and PHP does (RFC 8259, section 7).
+func asciiJSON(text string) string {
+	var escaped strings.Builder
+	for _, unit := range utf16.Encode([]rune(text)) {
+		if unit < utf8.RuneSelf {
+			escaped.WriteByte(byte(unit))
+		} else {
+			fmt.Fprintf(&escaped, `\u%04x`, unit)
+		}
+	}
+	return escaped.String()
 }
 
 // Lookup returns the value of a placeholder, such as env.DATABASE_URL.password.

@@ -19,6 +19,7 @@ func variables() (all []secret.Variable) {
 		"ConnectionStrings__Shop=Host=db;Username=app;Password=dotnet-99;Pooling=true",
 		"SENTRY_DSN=https://8d1f0c@sentry.example/7", "GREETING=opensesame", "ACCOUNT=31536000",
 		"HOOK=https://hooks.example/services/T0/xY12abcd34?auth=swordfish", "QUEUE_DSN=amqp://app:rabbit-55x@mq",
+		"ODD=ab<c/é&defg",
 		"POSTGRES_USER=postgres", "API_KEY=test", "SORT_KEY=customer_id", "NODE_ENV=production",
 		"PATH=/nowhere/bin:/usr/bin", "LOG=/usr/shop-12.log", "SOURCE=secret_test.go",
 	} {
@@ -36,6 +37,7 @@ func TestSecretsAreShownByTheirNames(t *testing.T) {
 		{"/charges?key=" + url.QueryEscape("sk_live_51H/x+Zq"), "/charges?key=$STRIPE_SECRET_KEY"},
 		{"Authorization: Basic " + login, "Authorization: Basic app:$STRIPE_SECRET_KEY"},
 		{"Authorization: Basic " + login[:22] + "…", "Authorization: Basic app:$STRIPE_SECRET_KEY…"},
+		{`ab\u003cc/é\u0026defg ab<c/\u00e9&defg ab<c\/\u00e9&defg`, "$ODD $ODD $ODD"},
 		{"MIIEvQIBADANBgkqhkiG9w0", "$SIGNING_KEY.3"},
 		{"opensesame 31536000", "$GREETING $ACCOUNT"},
 		{`"a\nopensesame"`, `"a\n$GREETING"`},
