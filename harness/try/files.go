@@ -83,6 +83,7 @@ func (t *trial) removeStaleScenarios() error {
 		if err := os.Remove(file); err != nil {
 			return fmt.Errorf("remove a scenario of an earlier try: %w", err)
 		}
+		t.say("removed %s, which names what your worker no longer has", file)
 	}
 	return nil
 }
