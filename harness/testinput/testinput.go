@@ -59,24 +59,30 @@ func Rounds(usual, long int) int {
 	return usual
 }
 
-// Need skips a test unless these are installed. Each is a command, or a module for the system's Python by its name in
-// Debian, such as python3-psycopg. With LOSTREPLY_NO_SKIPS set, as in .ci/run, the test fails instead.
-func Need(t interface {
+// Test is a Go test, or a script's.
+type Test interface {
 	Skip(...any)
 	Fatal(...any)
-}, names ...string,
-) {
+}
+
+// Skip skips a test because the machine lacks something. With LOSTREPLY_NO_SKIPS set, as in .ci/run, the test fails.
+func Skip(t Test, why string) {
+	if os.Getenv("LOSTREPLY_NO_SKIPS") != "" {
+		t.Fatal(why)
+	}
+	t.Skip(why)
+}
+
+// Need calls Skip unless these are installed. Each is a command, or a module for the system's Python by its name in
+// Debian, such as python3-psycopg.
+func Need(t Test, names ...string) {
 	for _, name := range names {
 		_, err := exec.LookPath(name)
 		if module, isPython := strings.CutPrefix(name, "python3-"); isPython {
 			err = exec.Command("/usr/bin/python3", "-c", "import "+module).Run()
 		}
-		switch {
-		case err == nil:
-		case os.Getenv("LOSTREPLY_NO_SKIPS") != "":
-			t.Fatal(name + " is not installed")
-		default:
-			t.Skip(name + " is not installed")
+		if err != nil {
+			Skip(t, name+" is not installed")
 		}
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
+	"lostreply/harness/testinput"
 )
 
 // Bench has a driver, and a system with stores of its kind. Everything that it starts ends with the test.
@@ -41,7 +42,7 @@ var runs atomic.Int64
 func New(t *testing.T, kind *store.Kind, keys, schema string) *Bench {
 	t.Helper()
 	if kind.Missing != nil && kind.Missing() != nil {
-		t.Skip(kind.Missing())
+		testinput.Skip(t, kind.Missing().Error())
 	}
 	b, folder := &Bench{T: t, kind: kind}, t.TempDir()
 	b.Must(process.BecomeSubreaper())
