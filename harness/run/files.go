@@ -80,14 +80,15 @@ func (fx *Fixture) fileEffects() (effects []history.Effect) {
 }
 
 // File reads a file as the run's programs see it. The table has one column, and a row for each line. A relative name is
-// looked up in ${scratch}, and then in the system's folder. If there is no such file, the error wraps fs.ErrNotExist.
+// looked up in ${scratch}, in the system's folder, and in those of its programs. If there is no such file, the error
+// wraps fs.ErrNotExist.
 //
 // Without a sandbox, a file outside of ${scratch} is Inconclusive: an earlier run may have left it.
 func (fx *Fixture) File(name string) (check.Table, error) {
 	table := check.Table{Columns: []string{"line"}}
 	path := filepath.Join(fx.scratch, name)
 	if _, err := fx.sandbox.Stat(path); err != nil || !filepath.IsLocal(name) {
-		if path, err = filepath.Abs(fx.system.Path(name)); err != nil {
+		if path, err = findFile(fx, name); err != nil {
 			return table, err
 		}
 		if fx.sandbox == nil && (!filepath.IsLocal(name) || exists(path)) {
@@ -115,6 +116,21 @@ func (fx *Fixture) File(name string) (check.Table, error) {
 		table.Rows = append(table.Rows, []any{strings.TrimSuffix(line, "\n")})
 	}
 	return table, err
+}
+
+// findFile returns the first path at which a file is: in the system's folder, or in that of a program.
+func findFile(fx *Fixture, name string) (string, error) {
+	first, err := filepath.Abs(fx.system.Path(name))
+	if _, statErr := fx.sandbox.Stat(first); err != nil || statErr == nil || filepath.IsAbs(name) {
+		return first, err
+	}
+	for _, program := range fx.system.Programs.Entries {
+		path, err := filepath.Abs(filepath.Join(fx.system.Path(program.Value.Folder.Value), name))
+		if _, statErr := fx.sandbox.Stat(path); err == nil && statErr == nil {
+			return path, nil
+		}
+	}
+	return first, nil
 }
 
 func exists(path string) bool {

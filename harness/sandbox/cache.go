@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"syscall"
 )
 
@@ -59,7 +60,7 @@ func (b *Sandbox) keepCaches() {
 	if len(m.caches) == maxCacheLayers {
 		return
 	}
-	rule := &cacheRule{Kept: m.caches}
+	rule := &cacheRule{Kept: m.caches, Projects: b.projects}
 	if folder, err := os.UserCacheDir(); err == nil {
 		rule.UserCache = folder
 	}
@@ -78,10 +79,11 @@ func (b *Sandbox) keepCaches() {
 // it lets one run's job spoil another run. So a file is kept only if it is in:
 //
 //   - a compiler's cache, whose entries depend only on source code, or
-//   - a general folder for caches, and was written before the run's first connection.
+//   - a general folder for caches, and was written before the run's first connection, and is no lock.
 type cacheRule struct {
 	UserCache    string             // as the XDG Base Directory Specification defines it
 	StartUpFiles map[string]version // the files at the first connection; none if a program had ended before
+	Projects     []string           // no folder around one of these is a cache
 	Kept         []Layer            // what earlier runs have left
 
 	kinds map[string]cacheKind // by folder
@@ -98,12 +100,26 @@ const (
 // compilerCaches matches the folders of Python, Go, Node.js, tsx and Ruby's Bootsnap.
 var compilerCaches = regexp.MustCompile(`^(__pycache__|go-build|(node|v8)-compile-cache.*|tsx-\d+|bootsnap)$`)
 
+// cargoFolders matches what Rust's cargo keeps beside a program, as in target/debug/deps.
+var cargoFolders = regexp.MustCompile(`^(deps|build|incremental|\.fingerprint)$`)
+
 func (c *cacheRule) keeps(view, path string, info fs.FileInfo) bool {
 	if !info.Mode().IsRegular() || slices.ContainsFunc(c.Kept, func(l Layer) bool { return exists(string(l) + path) }) {
 		return false
 	}
 	kind := c.kindOf(view, filepath.Dir(path))
-	return kind == compilerCache || kind == generalCache && c.StartUpFiles[path] == versionOf(info)
+	return kind == compilerCache ||
+		kind == generalCache && c.StartUpFiles[path] == versionOf(info) && !mayBeLock(view+path, info)
+}
+
+// mayBeLock reports whether a file is empty or has only a number, as locks and pid files do.
+func mayBeLock(path string, info fs.FileInfo) bool {
+	const longestNumber = 32
+	if info.Size() > longestNumber {
+		return false
+	}
+	text, _ := os.ReadFile(path)
+	return strings.Trim(string(text), "0123456789 \n") == ""
 }
 
 // kindOf says what kind of cache a folder is, or is in.
@@ -115,7 +131,10 @@ func (c *cacheRule) kindOf(view, folder string) cacheKind {
 	kind := c.kindOf(view, parent)
 	switch {
 	case kind == noCache && !exists(parent): // later runs must not find a folder that only this one has made
-	case compilerCaches.MatchString(name), exists(view + folder + "/.rustc_info.json"): // the latter is cargo's
+	case slices.ContainsFunc(c.Projects, func(project string) bool { return isWithin(project, folder) }):
+		kind = noCache
+	case compilerCaches.MatchString(name),
+		cargoFolders.MatchString(name) && exists(view+filepath.Dir(parent)+"/.rustc_info.json"):
 		kind = compilerCache
 	case name == ".cache", folder == c.UserCache, exists(view + folder + "/CACHEDIR.TAG"):
 		kind = max(kind, generalCache)

@@ -27,15 +27,16 @@ func (b *Sandbox) Changes() ([]Change, error) {
 	if b == nil {
 		return nil, nil
 	}
-	request := listChanges{View: b.view}
+	request := listChanges{View: b.view, Projects: b.projects}
 	_, err := b.maker.spawner.Call(&request, b.files[rootFile], b.files[layerFile])
 	return request.Changes, err
 }
 
 // listChanges is the request for Changes. It brings the view's rootFile and layerFile.
 type listChanges struct {
-	View    makeView
-	Changes []Change // the result
+	View     makeView
+	Projects []string
+	Changes  []Change // the result
 }
 
 func (r *listChanges) Execute(attached []*os.File) ([]*os.File, error) {
@@ -50,7 +51,7 @@ func (r *listChanges) Execute(attached []*os.File) ([]*os.File, error) {
 		return nil
 	})
 	slices.Sort(paths)
-	var caches cacheRule
+	caches := cacheRule{Projects: r.Projects}
 	for _, path := range slices.Compact(paths) {
 		below := path // the highest layer that has the file decides
 		for _, layer := range r.View.Below {

@@ -172,6 +172,7 @@ type Sandbox struct {
 	maker      *Maker
 	init       *spawner.Spawner
 	view       makeView
+	projects   []string   // as in Options, without links
 	files      []*os.File // as makeView returns them
 	namespaces []*os.File // those of files that programs enter
 
@@ -189,7 +190,16 @@ func (m *Maker) Open(options Options) (*Sandbox, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a sandbox: %w", err)
 	}
-	return m.open(below, "")
+	box, err := m.open(below, "")
+	if err != nil {
+		return nil, err
+	}
+	for _, project := range options.Projects {
+		if path, err := realPath(project); err == nil {
+			box.projects = append(box.projects, path)
+		}
+	}
+	return box, nil
 }
 
 // Server returns the place for servers, such as databases, that keep their data in a folder of the machine. lostreply

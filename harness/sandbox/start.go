@@ -103,6 +103,14 @@ func (r *start) Execute(attached []*os.File) (files []*os.File, err error) {
 	for _, stream := range attached[r.Namespaces:] {
 		attributes.Files = append(attributes.Files, stream.Fd())
 	}
+	if r.InterceptListen { // a worker: through the machine's /dev/null, root could change that device's mode
+		null, err := os.Open(os.DevNull)
+		if err != nil {
+			return files, err
+		}
+		defer null.Close()
+		attributes.Files[0] = null.Fd()
+	}
 	if r.Contained {
 		r.PID, err = startContained(r.Path, r.Args, attributes)
 	} else if err = errors.Join(keepRootsAccess(&sys), dropCapabilities()); err == nil {

@@ -15,7 +15,7 @@ type Subject struct {
 	Fact    yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
 	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
 	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
-	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, and then in the system's folder."`
+	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, beside system.yaml, and then in the folders of the programs."`
 	Field   string    `key:"field" doc:"The column to compare. Default: the only one."`
 }
 
