@@ -8,7 +8,7 @@
 //   - router.go decides where a worker's connections lead.
 //   - breakpoint.go waits for a held event, and applies a fault to it.
 //   - rest.go decides when a worker has nothing more to do.
-//   - failures.go and inconclusive.go find the problems that no check of the scenario asks about.
+//   - inconclusive.go finds the problems that no check of the scenario asks about.
 package run
 
 import (

@@ -3,11 +3,23 @@ package run
 import (
 	"context"
 	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
 	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
+	"syscall"
+
+	"github.com/agnivade/levenshtein"
 
 	"lostreply/fakes"
+	"lostreply/harness/clock"
+	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network"
@@ -16,6 +28,8 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
+	"lostreply/harness/store/all"
+	"lostreply/harness/store/postgres/sqltext"
 )
 
 // router has the network of one incarnation of a worker, and decides where its connections lead: to stores, fakes
@@ -158,3 +172,430 @@ func (r *router) localPorts() []uint16 {
 
 // isPrivate reports whether every host name and address leads to lostreply.
 func (r *router) isPrivate() bool { return r.sandbox != nil }
+
+// webPorts are the usual ports of HTTP and gRPC.
+var webPorts = []uint16{80, 443, 3000, 8000, 8080, 8443, 50051}
+
+// refuseUnknownPort refuses a connection if its address is not in system.yaml, and its port is not a usual one of the
+// web or of a store. Such a client may wait for the server to speak first. The later handlers would then wait forever
+// for its first bytes.
+func (r *router) refuseUnknownPort(conn *network.Connection) bool {
+	known := slices.Contains(webPorts, conn.Port) || kindAt(conn.Port) != nil ||
+		storePlaces(r.system).Match(conn.Host, conn.Port)
+	for _, service := range r.system.Services.Entries {
+		known = known || service.Value.Host.Match(conn.Host, conn.Port)
+	}
+	if !known {
+		r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port})
+		conn.Reset()
+	}
+	return !known
+}
+
+// decrypt removes TLS, so that the next handlers can read the connection. It refuses the connection if that fails.
+func (r *router) decrypt(conn *network.Connection) bool {
+	err := conn.Decrypt()
+	if err == nil {
+		return false
+	}
+	var errno syscall.Errno
+	hungUp := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) ||
+		errors.As(err, &errno) // for example, the worker was killed
+	if !hungUp {
+		why := strings.TrimPrefix(err.Error(), "remote error: ")
+		r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port, Distrust: why})
+	}
+	_ = conn.Close()
+	return true
+}
+
+// refuseUnknown refuses every connection. It first reads one request, to tell the user what the worker wanted.
+func (r *router) refuseUnknown(conn *network.Connection) bool {
+	refused := RefusedConnection{Host: conn.Host, Port: conn.Port}
+	if request := fakes.ReadFirstCall(conn); request != nil {
+		refused.Request = history.Command{Verb: request.Method, Object: request.URL.Path}
+		refused.Key, refused.GRPC = fakes.KeyHeader(request), fakes.IsGRPC(request)
+	}
+	r.refuse(refused)
+	conn.Reset()
+	return true
+}
+
+// toProgram handles connections to another program of the system: to its host name, or to the localhost port on which
+// it listens. Each request over HTTP is an event. In other protocols, everything sent before a reply is one request.
+func (r *router) toProgram(conn *network.Connection) bool {
+	callees, inSystem := r.peers.listeningAt(conn.Host, conn.Port)
+	for _, callee := range callees {
+		server, err := r.dial(callee, conn.Host, conn.Port)
+		if err != nil {
+			continue // this program doesn't listen there
+		}
+		callerSide, calleeSide, callerFirst := network.AwaitFirst(conn, server)
+		httpProxy := r.services[otherPrograms] // nil for a setup program
+		switch name := r.system.PeerEventName(callee.program); {
+		case httpProxy != nil && callerFirst && fakes.IsHTTP(callerSide.Peek):
+			httpProxy.ServePeer(callerSide, calleeSide, name)
+		case httpProxy == nil || name == "":
+			network.Join(callerSide, calleeSide)
+		default:
+			first := calleeSide
+			if callerFirst {
+				first = callerSide
+			}
+			r.proxy.Serve(callerSide, calleeSide, proxy.ProtocolOf(name, first.First(), sqltext.CommandOf))
+		}
+		return true
+	}
+	if inSystem {
+		conn.Reset()
+	}
+	return inSystem
+}
+
+// dial connects to another program. As with a Kubernetes Service, port 80 leads to the program's only port, if it
+// listens on just one.
+func (r *router) dial(callee *router, host string, port uint16) (net.Conn, error) {
+	const httpPort = 80
+	server, err := callee.network.Dial(context.Background(), net.JoinHostPort(host, strconv.Itoa(int(port))))
+	if ports := r.peers.listeningPorts(callee); err != nil && port == httpPort && len(ports) == 1 {
+		return callee.network.Dial(context.Background(), net.JoinHostPort("localhost", strconv.Itoa(int(ports[0]))))
+	}
+	return server, err
+}
+
+// toService handles connections to the host of a service.
+func (r *router) toService(conn *network.Connection) bool {
+	for _, service := range r.system.Services.Entries {
+		if fake := r.services[service.Name]; fake != nil && service.Value.Host.Match(conn.Host, conn.Port) {
+			fake.Serve(conn)
+			return true
+		}
+	}
+	return false
+}
+
+// smtpsPort is the port for mail with TLS from the first byte (RFC 8314, section 3.3).
+const smtpsPort = 465
+
+// toMail handles connections to mail servers. Only the address identifies them: in SMTP, the server speaks first.
+func (r *router) toMail(conn *network.Connection) bool {
+	service, _ := r.system.Services.Get(scenario.MailName)
+	fake := r.services[scenario.MailName]
+	if fake == nil || !service.Host.Match(conn.Host, conn.Port) {
+		return false
+	}
+	if conn.Port != smtpsPort || !r.decrypt(conn) {
+		fake.Serve(conn)
+	}
+	return true
+}
+
+// listen opens a listener for each of the stores, and adds its address to values. The function refuses gets the name of
+// a store, and is its store.Client.Refuses.
+func (r *router) listen(
+	ctx context.Context, stores map[string]store.Store, client store.Client, refuses func(store string) bool,
+	values placeholders,
+) error {
+	client.Password, client.Authority, client.Abort = r.password, r.authority.Authority, r.abort
+	for _, definition := range r.system.Stores() {
+		name, kind := definition.Name, kindOf(definition)
+		if stores[name] == nil {
+			continue
+		}
+		client.Refuses = func() bool { return refuses(name) }
+		listener, err := stores[name].Listen(ctx, client)
+		if err != nil {
+			return err
+		}
+		r.listeners[name] = listener
+		address, err := r.network.Serve(name, kind.Ports[0], listener.Serve)
+		if err != nil {
+			return err
+		}
+		values.addStore(name, listener.URL(address))
+		r.storeURLs[kind] = append(r.storeURLs[kind], listener.URL(address))
+	}
+	return nil
+}
+
+// storeEnvironment returns the variables by which programs find their stores, such as DATABASE_URL.
+func (r *router) storeEnvironment() map[string]string {
+	variables, authorityFile := map[string]string{}, r.authority.files.PEM
+	if r.isPrivate() {
+		authorityFile = ""
+	}
+	for _, kind := range all.Kinds {
+		var only *url.URL
+		if len(r.storeURLs[kind]) == 1 {
+			only = r.storeURLs[kind][0]
+		}
+		maps.Copy(variables, kind.Environment(only, authorityFile))
+	}
+	return variables
+}
+
+// storePlaces returns where programs look for a system's stores: the usual ports of any host, and what system.yaml
+// says.
+func storePlaces(system *scenario.System) (places scenario.Places) {
+	for _, definition := range system.Stores() {
+		places = append(places, definition.Places...)
+		for _, port := range kindOf(definition).Ports {
+			places = append(places, scenario.Place{Port: port})
+		}
+	}
+	return places
+}
+
+// kindAt returns the kind of store that usually listens on a port, or nil.
+func kindAt(port uint16) *store.Kind {
+	for _, kind := range all.Kinds {
+		if slices.Contains(kind.Ports, port) {
+			return kind
+		}
+	}
+	return nil
+}
+
+// toStore handles connections that speak the protocol of a store, whatever their address.
+func (r *router) toStore(conn *network.Connection) bool {
+	if len(conn.Peek(1)) == 0 && len(r.storeURLs[kindAt(conn.Port)]) > 0 {
+		_ = conn.Close() // the worker exited before it sent anything, such as a cancel request
+		return true
+	}
+	for _, kind := range all.Kinds {
+		if kind.Recognize(conn.Peek) {
+			r.toStoreOf(kind, conn)
+			return true
+		}
+	}
+	return false
+}
+
+// toStoreOf leads a connection to the store of its kind. If the system has several, the address and the name that the
+// client asks for decide which one is meant.
+func (r *router) toStoreOf(kind *store.Kind, conn *network.Connection) {
+	candidates := slices.DeleteFunc(r.system.Stores(), func(each scenario.Store) bool { return kindOf(each) != kind })
+	refused := RefusedConnection{Host: conn.Host, Port: conn.Port, Store: kind}
+	switch {
+	case len(candidates) == 1 && r.listeners[candidates[0].Name] != nil:
+		r.listeners[candidates[0].Name].Serve(conn)
+		return
+	case len(candidates) > 1:
+		client, requested, err := kind.Requested(context.Background(), conn, r.authority.Authority)
+		if err != nil {
+			_ = conn.Close()
+			return
+		}
+		for _, each := range candidates {
+			if listener := r.listeners[each.Name]; listener != nil &&
+				each.Places.MatchDatabase(conn.Host, conn.Port, requested) {
+				listener.Serve(client)
+				return
+			}
+		}
+		refused.Database = requested
+	}
+	r.refuse(refused)
+	conn.Reset()
+}
+
+// activity returns what the worker does with its stores and, without HTTP, with other programs.
+func (r *router) activity() store.Activity {
+	total := store.ActivityOf(r.proxy)
+	for _, name := range slices.Sorted(maps.Keys(r.listeners)) {
+		each := r.listeners[name].Activity()
+		total.Sessions, total.Bytes = append(total.Sessions, each.Sessions...), total.Bytes+each.Bytes
+		total.AwaitsWork = total.AwaitsWork || each.AwaitsWork
+		if total.Unfinished == "" {
+			total.Unfinished = each.Unfinished
+		}
+	}
+	return total
+}
+
+// problems returns what has gone wrong on those connections.
+func (r *router) problems() store.Problems {
+	total := store.Problems{Unparsed: r.proxy.Errors()}
+	for _, name := range slices.Sorted(maps.Keys(r.listeners)) {
+		each := r.listeners[name].Problems()
+		total.Violations = append(total.Violations, each.Violations...)
+		total.Doubts = append(total.Doubts, each.Doubts...)
+		total.Unparsed = append(total.Unparsed, each.Unparsed...)
+	}
+	return total
+}
+
+// giveUp makes closeListeners end requests that still run.
+func (r *router) giveUp() {
+	for _, listener := range r.listeners {
+		if patient, ok := listener.(store.Patient); ok {
+			patient.GiveUp()
+		}
+	}
+}
+
+// closeListeners waits until the servers have finished the requests of a worker that has ended.
+func (r *router) closeListeners(ctx context.Context) error {
+	var failures []error
+	for _, name := range slices.Sorted(maps.Keys(r.listeners)) {
+		failures = append(failures, r.listeners[name].Close(ctx))
+	}
+	return errors.Join(append(failures, r.proxy.Close(ctx))...)
+}
+
+// RefusedConnection is a connection that lostreply has refused: system.yaml has nothing for its address, or the worker
+// does not trust the fake there.
+type RefusedConnection struct {
+	Host    string
+	Port    uint16
+	Request history.Command // the method and the path of its first call; empty unless the worker spoke HTTP
+	Key     string          // the name of the header with an idempotency key; empty if there was none
+	GRPC    bool
+	Near    string // a host in system.yaml that is spelled almost like this one; empty if there is none
+	// Store is the kind of store that the worker wanted, or nil. Database is the name that it asked for, if that mattered.
+	Store    *store.Kind
+	Database string
+	// Distrust is why the worker refused the fake's certificate; empty if it did not.
+	Distrust string
+}
+
+// String formats the connection for messages: hooks.slack.com:443 (POST /services/T1).
+func (c RefusedConnection) String() string {
+	text := net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
+	switch {
+	case c.Request.Verb != "":
+		text += " (" + c.Request.Label() + ")"
+	case c.Database != "":
+		text += " (database " + c.Database + ")"
+	case c.Store != nil:
+		text += " (" + c.Store.Name + ")"
+	}
+	return text
+}
+
+// yamlAddress formats the address as system.yaml does.
+func (c RefusedConnection) yamlAddress() string {
+	if strings.Contains(c.Host, ":") {
+		return c.Host // system.yaml writes an IPv6 address without a port
+	}
+	return net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
+}
+
+// problem says what went wrong. The text follows the worker's name.
+func (c RefusedConnection) problem() string {
+	if c.Distrust != "" {
+		return fmt.Sprintf("did not trust %s (%s)", c, c.Distrust)
+	}
+	return fmt.Sprintf("called %s, which has no fake", c)
+}
+
+// installCommands has the command that downloads packages from each domain.
+var installCommands = map[string]string{
+	"npmjs.org": "npm install", "yarnpkg.com": "yarn install", "golang.org": "go build", "pypi.org": "pip install",
+	"rubygems.org": "bundle install", "crates.io": "cargo build", "maven.apache.org": "mvn package",
+}
+
+// Installs returns a command such as "npm install" if the connection was to a package registry; otherwise "".
+func (c RefusedConnection) Installs() string {
+	for domain, command := range installCommands {
+		if strings.HasSuffix(c.Host, "."+domain) || c.Host == domain {
+			return command
+		}
+	}
+	return ""
+}
+
+// remedy says what the user can do about the refused connection.
+func (c RefusedConnection) remedy() string {
+	method, path := c.Request.Verb, c.Request.Object
+	switch {
+	case c.Distrust != "":
+		return "it has its own CA bundle, or pins a certificate: have it trust the file that SSL_CERT_FILE names"
+	case c.Near != "":
+		return fmt.Sprintf("system.yaml has `host: %s`: did you mean %s?", c.Near, c.Host)
+	case c.Installs() != "":
+		return fmt.Sprintf("it wants to download a package: run `%s` first, and start what that installs", c.Installs())
+	case c.Store != nil:
+		return c.Store.Advice(strings.TrimSuffix(c.yamlAddress()+"/"+c.Database, "/"))
+	case c.GRPC:
+		return fmt.Sprintf("add to services `NAME: {host: %s, proto: FILE}`, with the .proto file of that service, or put "+
+			"`ignore: [%s]` in system.yaml", c.Host, c.yamlAddress())
+	case method != "":
+		if service := scenario.ReadyMadeAt(c.Host, c.Port); service != "" {
+			return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made service", service)
+		}
+		key := ""
+		if c.Key != "" {
+			key = ", key: " + c.Key
+		}
+		return fmt.Sprintf("add to services `NAME: {host: %s, calls: {%s: {%s: %s%s}}}`, or put `ignore: [%s]` in "+
+			"system.yaml", c.Host, fakes.CallNameFor(path), strings.ToLower(method), path, key, c.yamlAddress())
+	case scenario.ReadyMadeAt(c.Host, c.Port) == scenario.MailName:
+		return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made mail server", scenario.MailName)
+	}
+	if c.Host == "localhost" {
+		return fmt.Sprintf("put `ignore: [%s]` in system.yaml, or add the program that listens there, with "+
+			"`sidecar: true`", c.yamlAddress())
+	}
+	return fmt.Sprintf("put `ignore: [%s]` in system.yaml, or, if it speaks HTTP, add a service with "+
+		"`host: %s`", c.yamlAddress(), c.yamlAddress())
+}
+
+// refuse records a refused connection, unless system.yaml ignores its address.
+func (r *router) refuse(refused RefusedConnection) {
+	for _, service := range r.system.Services.Entries {
+		for _, place := range service.Value.Host {
+			if edits := levenshtein.ComputeDistance(refused.Host, place.Host); edits == 1 || edits == 2 {
+				refused.Near = place.Host
+			}
+		}
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if !r.system.Ignore.Match(refused.Host, refused.Port) && !slices.Contains(r.refused, refused) {
+		r.refused = append(r.refused, refused)
+	}
+}
+
+// refusedConnections returns the worker's refused connections. These include connections to localhost ports on which
+// nobody listened.
+func (r *router) refusedConnections() []RefusedConnection {
+	if private, ok := r.network.(*network.Private); ok {
+		for _, port := range private.Refused() {
+			if _, inSystem := r.peers.listeningAt("localhost", port); !inSystem {
+				// No bytes were sent, so go by the port.
+				r.refuse(RefusedConnection{Host: "localhost", Port: port, Store: kindAt(port)})
+			}
+		}
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return slices.Clone(r.refused)
+}
+
+// RefusedConnections returns the connections of all workers that lostreply has refused, each once.
+func (fx *Fixture) RefusedConnections() []RefusedConnection {
+	var all []RefusedConnection
+	for _, worker := range fx.Workers() {
+		for _, refused := range worker.refusedConnections() {
+			if !slices.Contains(all, refused) {
+				all = append(all, refused)
+			}
+		}
+	}
+	return all
+}
+
+// UntilUnknownCall returns a context that also ends when a worker makes a call for which there is no fake, or which the
+// fake does not know.
+func (fx *Fixture) UntilUnknownCall(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, stop := context.WithCancel(ctx)
+	go func() {
+		defer stop()
+		_ = clock.Until(ctx, func(context.Context) (bool, error) {
+			isStray := func(op *history.Operation) bool { return op.Call != nil && op.Call.Kind == history.StrayCall }
+			return fx.History().Any(isStray) || len(fx.RefusedConnections()) > 0, nil
+		})
+	}()
+	return ctx, stop
+}

@@ -1,10 +1,13 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -256,4 +259,204 @@ func (l *loader) loadSystem(file string) *System {
 	l.systems[file] = system
 	l.suite.Systems = append(l.suite.Systems, system)
 	return system
+}
+
+// scenarioFiles returns the scenario files below a folder, in natural order.
+func scenarioFiles(folder string) ([]string, error) {
+	var files []string
+	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		name := entry.Name()
+		if entry.IsDir() {
+			if path != folder && isIgnoredFolder(name) {
+				return filepath.SkipDir
+			}
+			return nil
+		}
+		if isYAML(name) && name != SystemFile {
+			files = append(files, path)
+		}
+		return nil
+	})
+	slices.SortStableFunc(files, naturalOrder)
+	return files, err
+}
+
+// isIgnoredFolder returns true for folders that are never searched for scenarios.
+func isIgnoredFolder(folder string) bool {
+	switch folder {
+	case "node_modules", mutationsFolder, evidenceFolder:
+		return true
+	default:
+		return strings.HasPrefix(folder, ".")
+	}
+}
+
+func isYAML(name string) bool {
+	extension := filepath.Ext(name)
+	return extension == ".yaml" || extension == ".yml"
+}
+
+// similarFileHint returns the end of the message for a missing file. It names a file with a similar name, if there is
+// one.
+func similarFileHint(path string) string {
+	entries, err := os.ReadDir(filepath.Dir(path))
+	if err != nil {
+		return ""
+	}
+	var names []string
+	for _, entry := range entries {
+		names = append(names, entry.Name())
+	}
+	if near, ok := yaml.Nearest(filepath.Base(path), names); ok {
+		return fmt.Sprintf("; did you mean %s?", filepath.Join(filepath.Dir(path), near))
+	}
+	return ""
+}
+
+// absolute returns the absolute path, or the path itself if that can't be found out.
+func absolute(path string) string {
+	if abs, err := filepath.Abs(path); err == nil {
+		return abs
+	}
+	return path
+}
+
+// relative returns a path relative to the working directory, if it is below that.
+func relative(path string) string {
+	workDir, err := os.Getwd()
+	if err != nil {
+		return path
+	}
+	rel, err := filepath.Rel(workDir, path)
+	if err != nil || strings.HasPrefix(rel, "..") {
+		return path
+	}
+	return rel
+}
+
+// resolveLink returns the target of a link, or the file itself if it is no link. The paths in a linked system file are
+// relative to the target's folder, not to the link's.
+func resolveLink(file string) string {
+	if target, err := os.Readlink(file); err == nil {
+		if !filepath.IsAbs(target) {
+			target = filepath.Join(filepath.Dir(file), target)
+		}
+		return target
+	}
+	return file
+}
+
+// numberOrText matches a number, or the text before the next number.
+var numberOrText = regexp.MustCompile(`\d+|\D+`)
+
+// naturalOrder compares names like a reader: T2 comes before T10. The result is as for cmp.Compare.
+func naturalOrder(a, b string) int {
+	partsA, partsB := numberOrText.FindAllString(a, -1), numberOrText.FindAllString(b, -1)
+	for i := range min(len(partsA), len(partsB)) {
+		if order := comparePart(partsA[i], partsB[i]); order != 0 {
+			return order
+		}
+	}
+	return cmp.Compare(len(partsA), len(partsB))
+}
+
+// comparePart compares two numbers by their value, and anything else as text.
+func comparePart(a, b string) int {
+	if isDigit(a[0]) && isDigit(b[0]) {
+		digitsA, digitsB := strings.TrimLeft(a, "0"), strings.TrimLeft(b, "0")
+		return cmp.Or(cmp.Compare(len(digitsA), len(digitsB)), cmp.Compare(digitsA, digitsB), cmp.Compare(a, b))
+	}
+	return cmp.Compare(a, b)
+}
+
+func isDigit(b byte) bool { return b >= '0' && b <= '9' }
+
+// problemList collects mistakes, so that a user sees all of them at once.
+type problemList struct {
+	list yaml.Problems
+}
+
+// addf adds a problem. A problem without a position is left out if there are others: it follows from a missing key,
+// which the decoder has reported.
+func (p *problemList) addf(at yaml.Position, format string, arguments ...any) {
+	p.add(yaml.Problems{{At: at, Message: fmt.Sprintf(format, arguments...)}})
+}
+
+// add adds problems that were found elsewhere. Like addf, it leaves out a problem without a position if there are
+// others.
+func (p *problemList) add(others yaml.Problems) {
+	for _, problem := range others {
+		if problem.At != (yaml.Position{}) || len(p.list) == 0 {
+			p.list = append(p.list, problem)
+		}
+	}
+}
+
+// mustBeOneOf reports a name that is not among the valid ones. The argument what is the kind of name, such as "fact".
+func (p *problemList) mustBeOneOf(what string, name yaml.Text, valid []string) {
+	if !slices.Contains(valid, name.Value) {
+		p.addf(name.At, "%s", yaml.Unknown(what, name.Value, valid))
+	}
+}
+
+// err returns all problems as one error, or nil if there are none.
+func (p *problemList) err() error { return p.list.Err() }
+
+// Lint returns warnings about what is valid, but probably not meant.
+func Lint(s *Scenario) yaml.Problems {
+	if len(s.MustFail) > 0 {
+		return nil // the scenario that it copies has the same warnings
+	}
+	warnings := problemList{list: s.warnings}
+	warnTruncatedText(&warnings, s.File, s.document)
+	return warnings.list.Sorted()
+}
+
+// probablyText matches a value and its comment if the comment was probably meant as part of the value. The # must have
+// no space after it. After a single word, a digit must follow the #. So "see #12" and "see the #notes" match, but "see
+// # a remark" and "frozen #real" don't.
+var probablyText = regexp.MustCompile(`^\S+ #\d|^.* .* #[^\s#]`)
+
+// warnTruncatedText warns of unquoted texts that end at a #.
+func warnTruncatedText(warnings *problemList, file string, node *yaml.Node) {
+	if node.Kind == yaml.ScalarNode && node.Style == 0 && probablyText.MatchString(node.Value+" "+node.LineComment) {
+		warnings.addf(yaml.Position{File: file, Line: node.Line, Column: node.Column},
+			"the text ends before %q, because a # after a space starts a comment: quote the text to keep the "+
+				"rest", node.LineComment)
+	}
+	for _, inner := range node.Content {
+		warnTruncatedText(warnings, file, inner)
+	}
+}
+
+// shellOperators are words that only a shell understands.
+var shellOperators = []string{"&&", "||", "|", ">", ">>", "<"}
+
+// Lint returns warnings about what is valid, but probably not meant, or will fail on this machine.
+func (s *System) Lint() yaml.Problems {
+	var warnings problemList
+	for _, entry := range s.Programs.Entries {
+		command := entry.Value.Command[0]
+		switch needed := s.RequirementsOf(&entry.Value, "").Commands; {
+		case s.commandMayExist(&entry.Value) || slices.Contains(needed, command.Value):
+		case strings.Contains(command.Value, "/"):
+			warnings.addf(command.At, "program %s: no program %s, relative to its working folder %s",
+				entry.Name, command.Value, filepath.Clean(s.Path(entry.Value.Folder.Value)))
+		default:
+			warnings.addf(command.At, "program %s: no command %s in PATH: install it; with "+
+				"needs: {commands: [%s]}, scenarios are skipped where it is missing",
+				entry.Name, command.Value, command.Value)
+		}
+		for _, word := range entry.Value.Command {
+			if slices.Contains(shellOperators, word.Value) {
+				warnings.addf(word.At, "program %s: %s needs a shell, but the command runs without one: "+
+					"write [sh, -c, \"… %s …\"]", entry.Name, word.Value, word.Value)
+			}
+		}
+	}
+	warnTruncatedText(&warnings, s.File, s.document)
+	return warnings.list.Sorted()
 }

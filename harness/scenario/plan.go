@@ -1,12 +1,15 @@
 package scenario
 
 import (
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -254,4 +257,492 @@ func (p *Plan) validateSignalName(at yaml.Position, name string) {
 	if unix.SignalNum("SIG"+name) == 0 {
 		p.Problemf(at, "unknown signal %q: write it without SIG, such as TERM", name)
 	}
+}
+
+// Breakpoint is an event that a step holds. All breakpoints are set before the first worker starts.
+type Breakpoint struct {
+	At      yaml.Position
+	Address fault.Address
+	// Rivals are the addresses of the same event for the other workers in a race. The event that comes first is held.
+	// If it is a rival's, that worker swaps names with the worker in Address.
+	Rivals []fault.Address
+}
+
+// AddBreakpoint adds a breakpoint for an event of a started worker. With several names, the workers race for it. The
+// address needs no worker: AddBreakpoint fills that in. After a mistake, such as a second breakpoint for the same
+// event, it reports the mistake and returns nil.
+func (p *Plan) AddBreakpoint(at yaml.Position, names Names, address fault.Address) *Breakpoint {
+	if len(names) > 1 && !p.markRace(names) {
+		return nil
+	}
+	breakpoint := &Breakpoint{At: at}
+	for _, name := range names {
+		worker := p.startedWorker(name)
+		if worker == nil {
+			return nil
+		}
+		address.Worker, address.Incarnation = name.Value, worker.Incarnation
+		breakpoint.Rivals = append(breakpoint.Rivals, address)
+	}
+	breakpoint.Address, breakpoint.Rivals = breakpoint.Rivals[0], breakpoint.Rivals[1:]
+	worker := p.workers[names[0].Value]
+	if p.held[breakpoint.Address] {
+		remedy := "give nth"
+		if address.Empty {
+			remedy = "one breakpoint is enough"
+		}
+		p.Problemf(at, "%s is held twice: %s", breakpoint.Address, remedy)
+		return nil
+	}
+	p.held[breakpoint.Address] = true
+	p.result.breakpoints = append(p.result.breakpoints, breakpoint)
+	worker.Held = append(worker.Held, breakpoint)
+	worker.breakpoints++
+	if address.Event != history.ExitName {
+		worker.explained = true
+	}
+	return breakpoint
+}
+
+// markRace lets workers race for a breakpoint. It reports workers that can't swap names, and then returns false.
+func (p *Plan) markRace(names Names) bool {
+	first := p.workers[names[0].Value]
+	for i, name := range names {
+		worker := p.workers[name.Value]
+		switch {
+		case worker == nil:
+			p.startedWorker(name) // reports it
+			return false
+		case slices.Contains(names[:i].Values(), name.Value):
+			p.Problemf(name.At, "worker %s is named twice", name.Value)
+			return false
+		case worker.at != first.at:
+			p.Problemf(name.At, "workers %s and %s may differ, so they can't swap names: start them in one "+
+				"step, with as: [%[1]s, %[2]s]", names[0].Value, name.Value)
+			return false
+		case worker.actedOn:
+			p.Problemf(name.At, "this breakpoint decides which worker is %[1]s, but an earlier step names "+
+				"%[1]s already: put this breakpoint first, or hold one worker by its name", name.Value)
+			return false
+		}
+		worker.raced = true
+	}
+	return true
+}
+
+// IsHeld returns true if an event of a worker is held, and no step has released or dropped it yet.
+func (p *Plan) IsHeld(name, event yaml.Text) bool {
+	worker := p.workers[name.Value]
+	return worker != nil && slices.ContainsFunc(worker.Held, func(breakpoint *Breakpoint) bool {
+		return breakpoint.Address.Event == event.Value
+	})
+}
+
+// TakeBreakpoint returns the breakpoint that a step applies to, and removes it from the worker's Held: only one step
+// can apply to a breakpoint. If event is empty, the worker must have exactly one. If no breakpoint fits, or several do,
+// TakeBreakpoint reports that and returns nil.
+func (p *Plan) TakeBreakpoint(at yaml.Position, name, event yaml.Text) *Breakpoint {
+	worker := p.startedWorker(name)
+	if worker == nil {
+		return nil
+	}
+	var matching []int
+	for i, breakpoint := range worker.Held {
+		if event.Value == "" || event.Value == breakpoint.Address.Event {
+			matching = append(matching, i)
+		}
+	}
+	switch {
+	case len(matching) == 0 && event.Value != "":
+		p.Problemf(at, "worker %s is not held at %s: put a breakpoint before this fault", name.Value, event.Value)
+		return nil
+	case len(matching) == 0:
+		p.Problemf(at, "worker %s is not held: put a breakpoint before this fault", name.Value)
+		return nil
+	case len(matching) > 1:
+		p.Problemf(at, "worker %s is held %d times: choose one with event", name.Value, len(matching))
+		return nil
+	}
+	breakpoint := worker.Held[matching[0]]
+	worker.Held = slices.Delete(worker.Held, matching[0], matching[0]+1)
+	return breakpoint
+}
+
+// Worker is what the steps say about one incarnation of a worker.
+type Worker struct {
+	history.WorkerID
+	Program string
+	// Alive is true while it may still run.
+	Alive bool
+	// Stopped is true after SIGSTOP.
+	Stopped bool
+	// ExitReleased is true if its exit was held and released. It has ended, but a step can still wait for it.
+	ExitReleased bool
+	// Scheduled is true if schedule steps say when it goes on.
+	Scheduled bool
+	// ExitChecked is true if a step checks how it ends.
+	ExitChecked bool
+	// Serves is true if steps send requests to the worker. lostreply then assumes that it works only when it gets one.
+	Serves bool
+	// Awaited is true if a wait step named the worker, and all steps since then are passiveSteps.
+	Awaited bool
+	// Held are its breakpoints whose events no step has released or dropped yet.
+	Held []*Breakpoint
+	// Printed are parts of lines for which steps have waited.
+	Printed []string
+	// Grace is the grace period after SIGTERM. It is 0 if the worker got none.
+	Grace time.Duration
+
+	at           yaml.Position // of the step that starts it
+	actedOn      bool          // a step has done something to it
+	raced        bool          // it races with others for a breakpoint
+	restarted    bool          // it has a later incarnation
+	concurrent   bool          // it ran freely beside another worker
+	breakpoints  int           // the number of all its breakpoints
+	expectedExit *ExpectedExit // nil if it must end with 0
+	explained    bool          // a step expects its output or holds a query or call; see UnexplainedExit
+	inContainer  bool          // it must be the first process of a container; see MarkSignalled
+	lastSchedule yaml.Position // of the last schedule step that names it, unless it is killed later
+}
+
+// RunsFreely returns true if the worker runs, and is not held, stopped or scheduled.
+func (w *Worker) RunsFreely() bool {
+	return w.Alive && !w.Stopped && !w.ExitReleased && !w.Scheduled && len(w.Held) == 0
+}
+
+// start adds the next incarnation of a worker.
+func (p *Plan) start(at yaml.Position, name yaml.Text, program string, keepsRunning bool) {
+	id := history.WorkerID{Worker: name.Value, Incarnation: 1}
+	if earlier := p.workers[name.Value]; earlier != nil {
+		if earlier.Alive && !earlier.ExitReleased && !earlier.ExitChecked {
+			p.Problemf(name.At, "worker %s may still be running: wait for it or kill it before it "+
+				"starts again", name.Value)
+		}
+		earlier.restarted = true
+		id.Incarnation = earlier.Incarnation + 1
+	}
+	worker := &Worker{
+		WorkerID: id, Program: program, Alive: keepsRunning, Scheduled: p.firstPass.worker(id).Scheduled, at: at,
+	}
+	p.workers[name.Value] = worker
+	p.result.incarnations = append(p.result.incarnations, worker)
+}
+
+// markConcurrent marks the workers that run freely at the same time, because the order of their events can differ from
+// run to run. It includes startedTogether, the workers that one step has just started.
+func (p *Plan) markConcurrent(startedTogether []string) {
+	var free []*Worker
+	for _, worker := range p.result.incarnations {
+		runs := worker.Alive && !worker.Stopped && len(worker.Held) == 0
+		runs = runs || slices.Contains(startedTogether, worker.Worker)
+		if !worker.restarted && !worker.Scheduled && runs {
+			free = append(free, worker)
+		}
+	}
+	if len(free) < 2 {
+		return
+	}
+	for _, worker := range free {
+		worker.concurrent = true
+	}
+}
+
+// MarkOverlapping notes that a worker serves several requests at once. Unless it is held, the order of its events
+// can then differ from run to run.
+func (p *Plan) MarkOverlapping(worker *Worker) { worker.concurrent = true }
+
+// WorkerNames returns the sorted names of the workers that earlier steps have started.
+func (p *Plan) WorkerNames() []string { return slices.Sorted(maps.Keys(p.workers)) }
+
+// Worker returns the latest incarnation of a worker, or nil if no earlier step has started it.
+func (p *Plan) Worker(name string) *Worker { return p.workers[name] }
+
+// startedWorker is like Worker, but reports a worker that no earlier step has started.
+func (p *Plan) startedWorker(name yaml.Text) *Worker {
+	worker := p.workers[name.Value]
+	if worker == nil && !p.undecodedStart {
+		p.Problemf(name.At, "%s (started before this step)", yaml.Unknown("worker", name.Value, p.WorkerNames()))
+	}
+	if worker != nil {
+		worker.actedOn = worker.actedOn || !passiveSteps[p.Kind]
+	}
+	return worker
+}
+
+// LiveWorker returns a worker that may still run. If there is none, it reports that and returns nil.
+func (p *Plan) LiveWorker(name yaml.Text) *Worker {
+	worker := p.startedWorker(name)
+	if worker != nil && !worker.Alive {
+		p.Problemf(name.At, "worker %s has already ended", name.Value)
+		return nil
+	}
+	return worker
+}
+
+// RunnableWorker reports a worker that has ended or is stopped. It returns nil if the worker has ended.
+func (p *Plan) RunnableWorker(name yaml.Text) *Worker {
+	worker := p.LiveWorker(name)
+	if worker != nil && worker.Stopped {
+		p.Problemf(name.At, "worker %s is stopped: continue it first", name.Value)
+	}
+	return worker
+}
+
+// MarkEndsByFact notes that a step waits for a fact that shows the work is done.
+func (p *Plan) MarkEndsByFact() { p.result.endsByFact = true }
+
+// MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the current step can't.
+func (p *Plan) MustNotBeScheduled(name yaml.Text) {
+	if worker := p.workers[name.Value]; worker != nil && worker.Scheduled && worker.Alive {
+		p.Problemf(name.At, "worker %s is scheduled, so %s can't act on it: use the schedule's "+
+			"order, or kill", name.Value, p.Kind)
+	}
+}
+
+// MarkSignalled notes that a worker gets a signal that it can handle. A signal has other effects on the first process
+// of a container. So lostreply runs the worker as such a process, unless its program has `container: false`.
+func (p *Plan) MarkSignalled(name yaml.Text) {
+	worker := p.workers[name.Value]
+	if worker == nil {
+		return
+	}
+	if program, _ := p.System.Programs.Get(worker.Program); program.Container == nil || *program.Container {
+		for _, other := range p.result.incarnations { // after a race, any of the racing workers may have this name
+			other.inContainer = other.inContainer || other == worker || worker.raced && other.at == worker.at
+		}
+	}
+}
+
+// MarkScheduled notes that the schedule step at this position names a worker.
+func (p *Plan) MarkScheduled(name string, at yaml.Position) {
+	if worker := p.workers[name]; worker != nil {
+		worker.Scheduled, worker.lastSchedule = true, at
+	}
+}
+
+// EndsAt returns true if a worker must end in the schedule step at this position: no later one names it, and no
+// step kills it.
+func (p *Plan) EndsAt(name string, at yaml.Position) bool {
+	worker := p.workers[name]
+	return worker != nil && p.firstPass.worker(worker.WorkerID).lastSchedule == at
+}
+
+// MarkKilled notes that a worker was killed, so no schedule step has to let it end.
+func (p *Plan) MarkKilled(name string) {
+	if worker := p.workers[name]; worker != nil {
+		worker.Held, worker.Alive, worker.Stopped = nil, false, false
+		worker.lastSchedule = yaml.Position{}
+	}
+}
+
+// Databases returns the names of the databases that a started worker uses.
+func (p *Plan) Databases(worker yaml.Text) []string {
+	planned := p.workers[worker.Value]
+	if planned == nil {
+		return nil
+	}
+	if program, _ := p.System.Programs.Get(planned.Program); program.Databases != nil {
+		return Names(*program.Databases).Values()
+	}
+	return p.System.Databases.Names()
+}
+
+// ValidateReachable reports an event in a database that the worker's program does not use. Such an event never comes.
+func (p *Plan) ValidateReachable(worker, event yaml.Text) {
+	planned := p.workers[worker.Value]
+	if planned == nil {
+		return
+	}
+	uses := p.Databases(worker)
+	named, isNamed := p.System.Events.Get(event.Value)
+	database := p.System.DatabaseOf(named.Database)
+	switch {
+	case event.Value == history.CommitName && len(uses) == 0:
+		p.Problemf(event.At, "worker %s has no commit: its program %s uses no database",
+			worker.Value, planned.Program)
+	case isNamed && database != "" && !slices.Contains(uses, database):
+		p.Problemf(event.At, "event %s belongs to database %s, which the program %s of worker "+
+			"%s does not use", event.Value, database, planned.Program, worker.Value)
+	}
+}
+
+// ExpectedExit is an error status that a step expects a worker to end with.
+type ExpectedExit struct {
+	At     yaml.Position // of the step
+	Status int           // not 0
+}
+
+// ExpectExit notes the exit status that workers must end with. If it is not 0, it proves that the scenario's
+// variant was in effect, because the normal program ends with 0.
+func (p *Plan) ExpectExit(at yaml.Position, status int, workers Names) {
+	if status == 0 {
+		return
+	}
+	p.result.expectsError = true
+	for _, name := range workers {
+		if worker := p.workers[name.Value]; worker != nil && worker.expectedExit == nil {
+			worker.expectedExit = &ExpectedExit{At: at, Status: status}
+		}
+	}
+}
+
+// ExpectOutput notes that a step expects workers to print a text. If one ends with an error, the text shows why.
+func (p *Plan) ExpectOutput(workers Names) {
+	for _, name := range workers {
+		if worker := p.workers[name.Value]; worker != nil {
+			worker.explained = true
+		}
+	}
+}
+
+// UnexplainedExit returns the error status that steps expect of this incarnation of a worker, if nothing shows why it
+// fails. It might fail only because it can't start. The result found is false if no error status is expected. It is
+// also false if a step expects the worker to print a text, or holds one of its queries or calls.
+func (s *Scenario) UnexplainedExit(id history.WorkerID) (expected ExpectedExit, found bool) {
+	worker := s.planned.worker(id)
+	if worker.expectedExit == nil || worker.explained {
+		return ExpectedExit{}, false
+	}
+	return *worker.expectedExit, true
+}
+
+// planResult is what a Plan has learnt from all steps. The scenario keeps it for the run.
+type planResult struct {
+	incarnations []*Worker // every incarnation of every worker, in the order of the steps that start them
+	breakpoints  []*Breakpoint
+	programs     map[string]bool
+	events       map[string]bool // that a step names
+	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
+	endsByFact   bool            // see Scenario.EndsByFact
+
+	// A negative control needs one of these two, to show that its variant was in effect.
+	exposes      bool // a check has the key exposes
+	expectsError bool // a step expects an exit status other than 0
+}
+
+func newPlanResult() *planResult {
+	return &planResult{programs: map[string]bool{}, events: map[string]bool{}, servers: map[string]bool{}}
+}
+
+// worker returns an incarnation of a worker, or an empty Worker if no step starts it.
+func (r *planResult) worker(id history.WorkerID) Worker {
+	for _, worker := range r.incarnations {
+		if worker.WorkerID == id {
+			return *worker
+		}
+	}
+	return Worker{}
+}
+
+// WorkerIDs returns every incarnation of every worker, in the order of the steps that start them.
+func (s *Scenario) WorkerIDs() []history.WorkerID {
+	incarnations := make([]history.WorkerID, len(s.planned.incarnations))
+	for i, worker := range s.planned.incarnations {
+		incarnations[i] = worker.WorkerID
+	}
+	return incarnations
+}
+
+// Breakpoints returns all breakpoints of the scenario, in the order of its steps.
+func (s *Scenario) Breakpoints() []*Breakpoint { return s.planned.breakpoints }
+
+// Uses returns true if a step names the event.
+func (s *Scenario) Uses(event string) bool { return s.planned.events[event] }
+
+// Labels returns the events that steps name by their label, such as "update orders".
+func (s *Scenario) Labels() []string {
+	var labels []string
+	for _, event := range slices.Sorted(maps.Keys(s.planned.events)) {
+		if s.System.isLabel(event) {
+			labels = append(labels, event)
+		}
+	}
+	return labels
+}
+
+// IsScheduled returns true if schedule steps say when this incarnation of a worker goes on.
+func (s *Scenario) IsScheduled(id history.WorkerID) bool { return s.planned.worker(id).Scheduled }
+
+// RunsInContainer returns true if this incarnation of a worker must be the first process of a container, because it
+// gets a signal.
+func (s *Scenario) RunsInContainer(id history.WorkerID) bool { return s.planned.worker(id).inContainer }
+
+// NeedsContainer returns true if any worker must be the first process of a container.
+func (s *Scenario) NeedsContainer() bool {
+	return slices.ContainsFunc(s.planned.incarnations, func(worker *Worker) bool { return worker.inContainer })
+}
+
+// Competes returns true if this incarnation of a worker runs beside others without a breakpoint, or races with them for
+// one. The order of its events can then differ from run to run.
+func (s *Scenario) Competes(id history.WorkerID) bool {
+	worker := s.planned.worker(id)
+	return worker.concurrent && worker.breakpoints == 0 || worker.raced
+}
+
+// MustRest returns true if the checks under expect must wait until this incarnation of a worker is at rest. That
+// applies to a worker that keeps running after the last step, with two exceptions. One is EndsByFact. The other is a
+// worker that is Awaited and gets no requests from steps.
+func (s *Scenario) MustRest(id history.WorkerID) bool {
+	worker := s.planned.worker(id)
+	return s.KeepsRunning(id) && !s.planned.endsByFact && (!worker.Awaited || worker.Serves)
+}
+
+// EndsByFact returns true if an await step with `within` shows that the work is done, and only passiveSteps follow it.
+// The workers then need not come to rest.
+func (s *Scenario) EndsByFact() bool { return s.planned.endsByFact }
+
+// KeepsRunning returns true if this incarnation of a worker can do more after the last step.
+func (s *Scenario) KeepsRunning(id history.WorkerID) bool {
+	worker := s.planned.worker(id)
+	return s.Ends == "" && worker.RunsFreely()
+}
+
+// AffectsAllWorkers returns true if a fault may hit any running worker, not only one at a breakpoint.
+func (s *Scenario) AffectsAllWorkers() bool {
+	globalFaults := []string{"continue", "database", "refuse"}
+	return len(s.Services.Entries) > 0 ||
+		slices.ContainsFunc(s.Steps, func(step Step) bool { return slices.Contains(globalFaults, step.Kind) })
+}
+
+// Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests.
+// lostreply then assumes that it works only when it gets one.
+func (s *Scenario) Serves(id history.WorkerID) bool {
+	worker := s.planned.worker(id)
+	return worker.Serves && worker.RunsFreely()
+}
+
+// MayFail returns true if this incarnation of a worker may end with an error: a step checks or causes its end, or the
+// worker is started again.
+func (s *Scenario) MayFail(id history.WorkerID) bool {
+	worker := s.planned.worker(id)
+	return !worker.Alive || worker.ExitReleased || worker.ExitChecked || worker.Grace > 0 || worker.restarted
+}
+
+// Crashes returns true if a step crashes or restarts the server of this store.
+func (s *Scenario) Crashes(store string) bool {
+	_, crashes := s.planned.servers[store]
+	return crashes
+}
+
+// CrashesAnyStore returns true if a step crashes or restarts any server.
+func (s *Scenario) CrashesAnyStore() bool { return len(s.planned.servers) > 0 }
+
+// HasStandby returns true if a step lets the standby of this database take over.
+func (s *Scenario) HasStandby(database string) bool { return s.planned.servers[database] }
+
+// ProgramsUsed returns the sorted names of the programs that the scenario starts, including sidecars and those that
+// set up databases.
+func (s *Scenario) ProgramsUsed() []string {
+	used := maps.Clone(s.planned.programs)
+	for _, program := range s.System.Programs.Entries {
+		if program.Value.Sidecar {
+			used[program.Name] = true
+		}
+	}
+	for _, database := range s.System.Databases.Entries {
+		for _, program := range database.Value.Setup {
+			used[program.Value] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(used))
 }

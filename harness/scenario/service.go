@@ -1,6 +1,25 @@
 package scenario
 
 import (
+	"cmp"
+	"context"
+	"embed"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/bufbuild/protocompile"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"lostreply/harness/input"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -69,4 +88,613 @@ type ScriptEntry struct {
 	Ref     string        `key:"ref" doc:"Only calls with this ref."`
 	Accept  *bool         `key:"accept" doc:"Whether the service carries out the call. You must set it if the status is not 2xx. Otherwise the default is true."`
 	Answer  *Answer       `key:"answer" doc:"What the caller gets. Default: the call's usual answer."`
+}
+
+// CallName returns the full name of a service's call, such as stripe.pay.
+func CallName(service, call string) string { return service + "." + call }
+
+// Call finds a call by its full name, such as stripe.pay.
+func (s *System) Call(name string) (Call, bool) {
+	service, call, _ := strings.Cut(name, ".")
+	found, _ := s.Services.Get(service)
+	return found.Calls.Get(call)
+}
+
+// ServiceName returns what people call a service: Stripe, or its host, or else its name in system.yaml.
+func (s *System) ServiceName(service string) string {
+	found, _ := s.Services.Get(service)
+	return found.DisplayName(service)
+}
+
+// DisplayName is System.ServiceName for the service that system.yaml lists under this name.
+func (s Service) DisplayName(service string) string {
+	switch {
+	case service == MailName:
+		return "the mail server"
+	case slices.Contains(ReadyMadeNames(), service):
+		return strings.ToUpper(service[:1]) + service[1:]
+	case len(s.Host) > 0 && strings.Contains(s.Host[0].Host, "."):
+		return s.Host[0].Host
+	}
+	return service
+}
+
+// CallNames returns the full names of all calls, in the order of the file.
+func (s *System) CallNames() []string {
+	var names []string
+	for _, service := range s.Services.Entries {
+		for _, call := range service.Value.Calls.Names() {
+			names = append(names, CallName(service.Name, call))
+		}
+	}
+	return names
+}
+
+// Method returns the call's HTTP method and its paths.
+func (c *Call) Method() (method string, paths []string) {
+	for _, endpoint := range []struct {
+		method string
+		paths  Strings
+	}{
+		{http.MethodGet, c.Get}, {http.MethodPost, c.Post}, {http.MethodPut, c.Put},
+		{http.MethodPatch, c.Patch}, {http.MethodDelete, c.Delete},
+	} {
+		if len(endpoint.paths) > 0 {
+			return endpoint.method, endpoint.paths
+		}
+	}
+	return "", nil
+}
+
+// IsRead returns true if the call changes nothing, because it is a GET (RFC 9110, section 9.2.1).
+func (c *Call) IsRead() bool { return len(c.Get) > 0 }
+
+// quotedPathWildcard matches {NAME} and * in a path, after regexp.QuoteMeta.
+var quotedPathWildcard = regexp.MustCompile(`\\\{([A-Za-z][A-Za-z0-9_]*)\\\}|\\\*`)
+
+// Patterns returns a regular expression for each path of the call. Its groups are named as the path's {NAME} parts.
+func (c *Call) Patterns() []*regexp.Regexp {
+	_, paths := c.Method()
+	patterns := make([]*regexp.Regexp, len(paths))
+	for i, path := range paths {
+		pattern := quotedPathWildcard.ReplaceAllStringFunc(regexp.QuoteMeta(path), func(part string) string {
+			if part == `\*` {
+				return ".*"
+			}
+			return "(?P<" + part[2:len(part)-2] + ">[^/]+)"
+		})
+		patterns[i] = regexp.MustCompile("^" + pattern + "$")
+	}
+	return patterns
+}
+
+// The answers that send no reply.
+const (
+	Hang  = "hang"  // no reply, until the caller hangs up
+	Reset = "reset" // the connection is reset
+)
+
+// answerMapping is an Answer without its methods, so the decoder reads it as a mapping.
+type answerMapping Answer
+
+// DecodeStrict reads an answer: hang, reset, or a mapping that describes it.
+func (a *Answer) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if node.Kind != yaml.ScalarNode {
+		dec.Decode(node, (*answerMapping)(a))
+		return
+	}
+	a.At = dec.PositionOf(node)
+	words := []string{Hang, Reset}
+	if !slices.Contains(words, node.Value) {
+		dec.Problem(node, "%s; or a mapping such as {status: 200}",
+			yaml.Unknown("answer", node.Value, words))
+		return
+	}
+	a.NoReply = node.Value
+}
+
+// StrictSchema describes an answer.
+func (Answer) StrictSchema(g *yaml.Generator) map[string]any {
+	return map[string]any{"oneOf": []any{
+		map[string]any{"type": "string", "enum": []string{Hang, Reset}}, g.SchemaOf(answerMapping{}),
+	}}
+}
+
+// keyMapping is a Key without its methods, so the decoder reads it as a mapping.
+type keyMapping Key
+
+// DecodeStrict reads a key: the name of its header, or a mapping.
+func (k *Key) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if node.Kind != yaml.ScalarNode {
+		dec.Decode(node, (*keyMapping)(k))
+		return
+	}
+	k.At = dec.PositionOf(node)
+	dec.Decode(node, &k.Header)
+}
+
+// StrictSchema describes a key.
+func (Key) StrictSchema(g *yaml.Generator) map[string]any {
+	return map[string]any{"oneOf": []any{map[string]any{"type": "string"}, g.SchemaOf(keyMapping{})}}
+}
+
+// ReplaysAnswer returns true if a repeated key gets the first reply again. It is false without a key.
+func (k *Key) ReplaysAnswer() bool { return k != nil && (k.Replays == nil || *k.Replays) }
+
+// IsSuccess returns true for the HTTP statuses of success, 2xx (RFC 9110, section 15.3).
+func IsSuccess(status int) bool { return status >= 200 && status <= 299 }
+
+// HasNoBody returns true for the HTTP statuses whose replies never have a body (RFC 9110, section 6.4.1).
+func HasNoBody(status int) bool {
+	return status == http.StatusNoContent || status == http.StatusNotModified
+}
+
+// Status is the status of an answer: an HTTP status, or the number of a gRPC status. Files give a gRPC status by name.
+// Its number is below 100, so it can't be mistaken for an HTTP status.
+type Status int
+
+// grpcStatuses are the names of the gRPC statuses by number (https://grpc.io/docs/guides/status-codes).
+var grpcStatuses = []string{
+	"OK", "CANCELLED", "UNKNOWN", "INVALID_ARGUMENT", "DEADLINE_EXCEEDED", "NOT_FOUND", "ALREADY_EXISTS",
+	"PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "ABORTED", "OUT_OF_RANGE", "UNIMPLEMENTED",
+	"INTERNAL", "UNAVAILABLE", "DATA_LOSS", "UNAUTHENTICATED",
+}
+
+// grpcErrors returns the gRPC statuses that a file can give: all but OK, which is the default.
+func grpcErrors() []string { return grpcStatuses[1:] }
+
+// DecodeStrict reads an HTTP status, or the name of a gRPC status.
+func (s *Status) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if number := slices.Index(grpcErrors(), node.Value); number >= 0 {
+		*s = Status(number + 1)
+		return
+	}
+	var number int
+	if _, err := strconv.Atoi(node.Value); err != nil && node.Kind == yaml.ScalarNode {
+		dec.Problem(node, "%s; or an HTTP status, such as 503", yaml.Unknown("status", node.Value, grpcErrors()))
+	} else if dec.Decode(node, &number) {
+		*s = Status(number)
+	}
+}
+
+// StrictSchema describes a number or a name.
+func (Status) StrictSchema(*yaml.Generator) map[string]any {
+	return map[string]any{"oneOf": []any{
+		map[string]any{"type": "integer"},
+		map[string]any{"type": "string", "enum": grpcErrors()},
+	}}
+}
+
+// IsGRPC returns true for a gRPC status, and false for an HTTP status.
+func (s Status) IsGRPC() bool { return s > 0 && int(s) < len(grpcStatuses) }
+
+// Value returns the status as users write it: a name for gRPC, a number for HTTP.
+func (s Status) Value() any {
+	if s.IsGRPC() {
+		return grpcStatuses[s]
+	}
+	return int(s)
+}
+
+// Refusal returns the status as users write it, or an empty string if the status does not refuse the call.
+func (s Status) Refusal() string {
+	if s.IsGRPC() || s >= http.StatusBadRequest {
+		return fmt.Sprint(s.Value())
+	}
+	return ""
+}
+
+// ValidateScript returns the mistakes of a call's script that the decoder can't find, such as entries that no request
+// can reach, and impossible answers.
+func ValidateScript(call Call, script []ScriptEntry) yaml.Problems {
+	var problems problemList
+	for i := range script {
+		entry := &script[i]
+		if entry.Key != "" && call.Key == nil {
+			problems.addf(entry.At, "the call has no key: give it one in system.yaml, such as key: Idempotency-Key")
+		}
+		if first := slices.IndexFunc(script[:i], entry.coveredBy); first >= 0 {
+			problems.addf(entry.At, "no call can reach this entry: the entry at line %d matches them all",
+				script[first].At.Line)
+		}
+		if !call.IsRead() {
+			problems.validateAcceptance(entry)
+		} else if entry.Accept != nil {
+			problems.addf(entry.At, "this call only reads: leave accept out")
+		}
+		if entry.Answer != nil && entry.Answer.NoReply == "" {
+			names := answerPlaceholders()
+			if entry.Accept != nil && !*entry.Accept {
+				names = slices.DeleteFunc(names, func(name string) bool { return name == "id" || name == "replayed" })
+			}
+			problems.validateAnswer(entry.Answer, names)
+		}
+	}
+	return problems.list
+}
+
+// validateAcceptance reports an entry that does not say whether the service did what it was asked for. An error status
+// alone does not say that: a service can fail before or after it does the work.
+func (p *problemList) validateAcceptance(entry *ScriptEntry) {
+	replies := entry.Answer == nil || entry.Answer.NoReply == ""
+	status, hasBody := 0, false
+	if entry.Answer != nil {
+		status, hasBody = int(entry.Answer.Status), entry.Answer.Body.Given()
+	}
+	refuses := status != 0 && !IsSuccess(status)
+	switch {
+	case entry.Accept == nil && replies && refuses:
+		p.addf(entry.At, "set accept: true or accept: false: status %v does not tell whether the "+
+			"service carried out the call", entry.Answer.Status.Value())
+	case entry.Accept != nil && !*entry.Accept && replies && !refuses && !hasBody:
+		p.addf(entry.At, "accept: false needs an answer: an error status, a body, "+
+			"hang or reset")
+	}
+}
+
+// coveredBy returns true if an earlier entry takes all requests that this one is for.
+func (e *ScriptEntry) coveredBy(earlier ScriptEntry) bool {
+	if earlier.Request != 0 {
+		// The number counts only calls that match key and ref. So with another key or ref, it means another call.
+		return earlier.Request == e.Request && earlier.Key == e.Key && earlier.Ref == e.Ref
+	}
+	return (earlier.Key == "" || earlier.Key == e.Key) && (earlier.Ref == "" || earlier.Ref == e.Ref)
+}
+
+// Proto is a .proto file, which describes gRPC services.
+type Proto struct {
+	At   yaml.Position
+	File string
+	// Methods are the methods of its services, in the order of the file.
+	Methods []protoreflect.MethodDescriptor
+}
+
+// DecodeStrict reads the file's name.
+func (p *Proto) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	p.At = dec.PositionOf(node)
+	dec.Decode(node, &p.File)
+}
+
+// StrictSchema describes the file's name.
+func (Proto) StrictSchema(*yaml.Generator) map[string]any { return map[string]any{"type": "string"} }
+
+// read reads the methods from the file. Imported files are searched for in the file's folder and in all folders
+// above, so users need not set an import path.
+func (p *Proto) read(base string) error {
+	path, err := filepath.Abs(filepath.Join(base, p.File))
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(path); err != nil {
+		return fmt.Errorf("no file %s (relative to %s)", p.File, base)
+	}
+	var folders []string
+	for folder := filepath.Dir(path); ; folder = filepath.Dir(folder) {
+		folders = append(folders, folder)
+		if folder == filepath.Dir(folder) {
+			break
+		}
+	}
+	open := func(path string) (io.ReadCloser, error) {
+		if err := input.Check(path); err != nil {
+			return nil, err
+		}
+		return os.Open(path)
+	}
+	sources := protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: folders, Accessor: open})
+	files, err := (&protocompile.Compiler{Resolver: sources}).Compile(context.Background(), filepath.Base(path))
+	if err != nil {
+		return err
+	}
+	services := files[0].Services()
+	for i := range services.Len() {
+		methods := services.Get(i).Methods()
+		for j := range methods.Len() {
+			p.Methods = append(p.Methods, methods.Get(j))
+		}
+	}
+	return nil
+}
+
+// MethodPath returns the HTTP path of a gRPC method (gRPC over HTTP/2, "Requests").
+func MethodPath(method protoreflect.MethodDescriptor) string {
+	return "/" + string(method.Parent().FullName()) + "/" + string(method.Name())
+}
+
+// addMethods adds a call for each method whose path no call of the service has. Methods of the same name share one
+// call.
+func (s *Service) addMethods() {
+	var calls yaml.Map[Call]
+	for _, method := range s.Proto.Methods {
+		path, name := MethodPath(method), string(method.Name())
+		if slices.ContainsFunc(s.Calls.Entries, func(call yaml.Entry[Call]) bool {
+			return slices.Contains(call.Value.Post, path)
+		}) {
+			continue
+		}
+		index := slices.Index(calls.Names(), name)
+		if index < 0 {
+			index = calls.Len()
+			calls.Entries = append(calls.Entries, yaml.Entry[Call]{At: s.Proto.At, Name: name, Value: Call{At: s.Proto.At}})
+		}
+		call := &calls.Entries[index].Value
+		call.Post = append(call.Post, path)
+	}
+	for _, call := range calls.Entries {
+		s.addCall(call)
+	}
+}
+
+// readyMade has a file for each ready-made service, in the same form as in system.yaml.
+//
+//go:embed services/*.yaml
+var readyMade embed.FS
+
+// MailName is the service of the mail server, which speaks SMTP. All others speak HTTP.
+const MailName = "smtp"
+
+// ReadyMadeNames returns the names of the ready-made services.
+func ReadyMadeNames() []string {
+	files, err := readyMade.ReadDir("services")
+	if err != nil {
+		panic(err) // can't happen: the files are embedded
+	}
+	names := make([]string, len(files))
+	for i, file := range files {
+		names[i] = strings.TrimSuffix(file.Name(), ".yaml")
+	}
+	return names
+}
+
+// ReadyMade returns a ready-made service. It panics if there is none of this name.
+func ReadyMade(name string) Service {
+	var service Service
+	file := path.Join("services", name+".yaml")
+	source, err := readyMade.ReadFile(file)
+	if err != nil {
+		panic(err)
+	}
+	if problems := yaml.Load(file, source, &service); len(problems) > 0 {
+		panic(problems)
+	}
+	return service
+}
+
+// ReadyMadeAt returns the name of the ready-made service at a host and port, or an empty string.
+func ReadyMadeAt(host string, port uint16) string {
+	for _, name := range ReadyMadeNames() {
+		if ReadyMade(name).Host.Match(host, port) {
+			return name
+		}
+	}
+	return ""
+}
+
+// completeServices adds what system.yaml may leave out. A service that is named like a ready-made one gets the
+// ready-made calls. A gRPC service gets a call for each method. Each call without a key, except a GET, gets the
+// service's key.
+func (s *System) completeServices(problems *problemList) {
+	for i := range s.Services.Entries {
+		service := &s.Services.Entries[i]
+		if slices.Contains(ReadyMadeNames(), service.Name) {
+			service.Value.inherit(ReadyMade(service.Name))
+		}
+		if proto := &service.Value.Proto; proto.File != "" {
+			if err := proto.read(s.Folder); err != nil {
+				problems.addf(proto.At, "proto of service %s: %v", service.Name, err)
+			}
+			service.Value.addMethods()
+		}
+		service.Value.shareKey()
+	}
+}
+
+// inherit completes the service from a ready-made service. The service's own calls come first.
+func (s *Service) inherit(base Service) {
+	if len(s.Host) == 0 {
+		s.Host = base.Host
+	}
+	base.shareKey()
+	for _, call := range base.Calls.Entries {
+		s.addCall(call)
+	}
+	if s.Key == nil {
+		s.Key = base.Key
+	}
+}
+
+// addCall adds a ready-made call. If the service has a call of the same name without a path, the two are merged,
+// and the service's values win. If the service's call has a path, it replaces the ready-made one.
+func (s *Service) addCall(base yaml.Entry[Call]) {
+	index := slices.IndexFunc(s.Calls.Entries, func(call yaml.Entry[Call]) bool { return call.Name == base.Name })
+	if index < 0 {
+		s.Calls.Entries = append(s.Calls.Entries, base)
+		return
+	}
+	custom := &s.Calls.Entries[index].Value
+	if method, _ := custom.Method(); method != "" {
+		return
+	}
+	merged := base.Value
+	merged.At, merged.Key, merged.Answer = custom.At, cmp.Or(custom.Key, merged.Key), cmp.Or(custom.Answer, merged.Answer)
+	merged.Ref, merged.ID = cmp.Or(custom.Ref, merged.Ref), cmp.Or(custom.ID, merged.ID)
+	if len(custom.Headers) > 0 {
+		merged.Headers = custom.Headers
+	}
+	if len(custom.Says) > 0 {
+		merged.Says = custom.Says
+	}
+	if custom.With.Len() > 0 {
+		merged.With = custom.With
+	}
+	*custom = merged
+}
+
+// shareKey gives the service's key to each call that has none. Reads need no key.
+func (s *Service) shareKey() {
+	for i := range s.Calls.Entries {
+		if call := &s.Calls.Entries[i].Value; call.Key == nil && !call.IsRead() {
+			call.Key = s.Key
+		}
+	}
+}
+
+// ValidateService returns the mistakes of a service that the decoder can't find.
+func ValidateService(service Service) yaml.Problems {
+	var problems problemList
+	if service.Log != "" {
+		problems.validatePath(service.At, service.Log)
+	}
+	if service.Key != nil {
+		problems.validateHeader(service.Key.At, service.Key.Header)
+	}
+	taken := map[string]string{} // by method and path: the call that takes all such requests
+	for _, entry := range service.Calls.Entries {
+		call := entry.Value
+		method, paths := call.Method()
+		if method == "" {
+			problems.addf(entry.At, "call %s has no path: give it one, such as post: /%s", entry.Name, entry.Name)
+		}
+		for _, path := range paths {
+			problems.validatePath(call.At, path)
+			endpoint := method + " " + path
+			if first, ok := taken[endpoint]; ok {
+				problems.addf(entry.At, "%s is unreachable: %s matches every %s", entry.Name, first, endpoint)
+			}
+			if call.With.Len() == 0 {
+				taken[endpoint] = entry.Name
+			}
+		}
+		problems.validateCall(&call)
+	}
+	return problems.list
+}
+
+func (p *problemList) validateCall(call *Call) {
+	for _, header := range call.Headers {
+		p.validateHeader(call.At, header)
+	}
+	if call.Key != nil {
+		p.validateHeader(call.Key.At, call.Key.Header)
+	}
+	if call.Answer != nil && call.Answer.NoReply == "" {
+		p.validateAnswer(call.Answer, answerPlaceholders())
+	}
+}
+
+func (p *problemList) validateHeader(at yaml.Position, name string) {
+	if !isToken(name) {
+		p.addf(at, "%q is not a valid header name", name)
+	}
+}
+
+// pathWildcard matches the parts of a path that can vary: {NAME} and *.
+var pathWildcard = regexp.MustCompile(`\{[^}/]*\}|\*`)
+
+func (p *problemList) validatePath(at yaml.Position, path string) {
+	plain := pathWildcard.ReplaceAllString(path, "x")
+	parsed, err := url.ParseRequestURI(plain)
+	if !strings.HasPrefix(path, "/") || err != nil || parsed.Path != plain {
+		p.addf(at, "path %q must begin with / and be a plain path, without ?, # or %%", path)
+		return
+	}
+	seen := map[string]bool{}
+	for _, part := range pathWildcard.FindAllString(path, -1) {
+		if name := strings.Trim(part, "{}"); part != "*" && (!wildcardName.MatchString(name) || seen[name]) {
+			p.addf(at, "path %q: %s must be a unique name, such as {id}", path, part)
+		} else {
+			seen[name] = true
+		}
+	}
+}
+
+var wildcardName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
+
+// FieldPrefix begins the placeholders for fields of the call, such as ${call.amount}.
+const FieldPrefix = "call."
+
+// answerPlaceholders returns the placeholders of an answer, except those that begin with FieldPrefix. See Answer.
+func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
+
+// validateAnswer reports the mistakes of an answer that is not Hang or Reset. The argument names lists the placeholders
+// that the answer may use.
+func (p *problemList) validateAnswer(answer *Answer, names []string) {
+	at := answer.At
+	status := int(answer.Status)
+	if status != 0 && !answer.Status.IsGRPC() && (status < 200 || status > 599) { // 1xx is not a final reply
+		p.addf(at, "answer: status %d is not between 200 and 599", status)
+	}
+	p.validateHeaders(answer, names)
+	body, isString := answer.Body.Data.(string)
+	if HasNoBody(status) && answer.Body.Given() && (!isString || body != "") {
+		p.addf(at, "answer: status %d never has a body", status)
+	}
+	p.validateBodyPlaceholders(answer.Body, names)
+	for _, part := range []struct {
+		name  string
+		bytes *int
+	}{{"truncate", answer.Truncate}, {"stall", answer.Stall}} {
+		switch {
+		case part.bytes == nil:
+		case HasNoBody(status):
+			p.addf(at, "answer: status %d never has a body, so %s has nothing to cut", status, part.name)
+		case isString && len(Placeholders(body)) == 0 && *part.bytes > len(body):
+			p.addf(at, "answer: %s %d is beyond the body, which has %d bytes", part.name, *part.bytes, len(body))
+		}
+	}
+}
+
+func (p *problemList) validateHeaders(answer *Answer, names []string) {
+	for _, header := range answer.Headers.Entries {
+		switch canonical := http.CanonicalHeaderKey(header.Name); {
+		case !isToken(header.Name):
+			p.addf(header.At, "answer: %q is not a valid header name", header.Name)
+		case canonical == "Content-Length" || canonical == "Transfer-Encoding":
+			p.addf(header.At, "answer: header %s is set by the fake; to cut the body short, use truncate or stall", canonical)
+		case strings.ContainsAny(header.Value, "\r\n\x00"):
+			p.addf(header.At, "answer: header %s contains a line break", header.Name)
+		}
+		p.validateBodyPlaceholders(yaml.Value{At: header.At, Data: header.Value}, names)
+	}
+}
+
+// validateBodyPlaceholders reports unknown placeholders in a body.
+func (p *problemList) validateBodyPlaceholders(body yaml.Value, names []string) {
+	switch data := body.Data.(type) {
+	case string:
+		for _, name := range Placeholders(data) {
+			if !slices.Contains(names, name) && !strings.HasPrefix(name, FieldPrefix) {
+				p.addf(body.At, "%s", yaml.Unknown("name", "${"+name+"}", placeholdersOf(names)))
+			}
+		}
+	case []yaml.Value:
+		for _, item := range data {
+			p.validateBodyPlaceholders(item, names)
+		}
+	case yaml.Map[yaml.Value]:
+		for _, field := range data.Entries {
+			p.validateBodyPlaceholders(field.Value, names)
+		}
+	}
+}
+
+// placeholdersOf writes each name as ${NAME}.
+func placeholdersOf(names []string) []string {
+	all := make([]string, len(names))
+	for i, name := range names {
+		all[i] = "${" + name + "}"
+	}
+	return all
+}
+
+// isToken returns true if a text can be the name of a header: a token (RFC 9110, section 5.6.2).
+func isToken(text string) bool {
+	for _, character := range text {
+		alphanumeric := character >= '0' && character <= '9' ||
+			character >= 'A' && character <= 'Z' || character >= 'a' && character <= 'z'
+		if !alphanumeric && !strings.ContainsRune("!#$%&'*+-.^_`|~", character) {
+			return false
+		}
+	}
+	return text != ""
 }

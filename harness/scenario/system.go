@@ -1,8 +1,19 @@
 package scenario
 
 import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
 	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
 
+	"lostreply/harness/history"
+	"lostreply/harness/input"
 	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario/yaml"
 )
@@ -160,4 +171,337 @@ func (s *System) EvidenceFolder() string {
 		return s.Path(s.Evidence)
 	}
 	return s.Path(evidenceFolder)
+}
+
+// validate reports the mistakes of a system file that the decoder can't find.
+func (s *System) validate(problems *problemList) {
+	if s.Programs.Len() == 0 && s.decoded {
+		problems.addf(s.At, "the system has no program")
+	}
+	for _, entry := range s.Databases.Entries {
+		validateDatabase(s, problems, entry)
+	}
+	for _, entry := range s.Services.Entries {
+		problems.add(ValidateService(entry.Value))
+	}
+	for _, entry := range s.Programs.Entries {
+		s.validateProgram(problems, entry)
+	}
+	for _, entry := range s.Events.Entries {
+		s.validateEvent(problems, entry)
+	}
+	for _, entry := range s.Facts.Entries {
+		validateFact(s, problems, entry)
+	}
+	s.validateStores(problems)
+	s.validateRequirements(problems)
+	for _, entry := range s.PreFix.Entries {
+		problems.mustBeOneOf("variant", entry.Value, s.VariantNames())
+	}
+}
+
+func validateDatabase(s *System, problems *problemList, entry yaml.Entry[Database]) {
+	database := entry.Value
+	for _, file := range database.Schema {
+		content, err := input.ReadFile(s.Path(file.Value))
+		if errors.Is(err, fs.ErrNotExist) {
+			err = fmt.Errorf("no file %s (relative to %s)", file.Value, s.Folder)
+		} else if err == nil {
+			err = validateSQLFile(content)
+		}
+		if err != nil {
+			problems.addf(file.At, "schema of database %s: %v", entry.Name, err)
+		}
+	}
+	for _, name := range database.Setup {
+		if program, known := s.findProgram(problems, name); known {
+			program.validateArgs(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
+			validateSetup(s, problems, entry.Name, name, program)
+		}
+	}
+}
+
+// validateSetup reports placeholders that have no value yet while a program sets up a database. There are no services
+// and no other databases then.
+func validateSetup(s *System, problems *problemList, database string, name yaml.Text, program *Program) {
+	for _, known := range s.programPlaceholders(program) {
+		source, _, dotted := strings.Cut(known, ".")
+		hasValue := source == database || source == "args" || !dotted && known != ScratchName
+		if !hasValue && program.UsesPlaceholder(known) {
+			problems.addf(name.At, "program %s refers to ${%s}, which is not available while it sets up database %s: "+
+				"give the setup a program of its own", name.Value, known, database)
+		}
+	}
+}
+
+func (s *System) validateProgram(problems *problemList, entry yaml.Entry[Program]) {
+	program := entry.Value
+	s.validateCommand(problems, entry.Name, &program)
+	if program.Build != nil && len(program.Command) > 0 {
+		if built := path.Base(program.Build.Go.Value); program.Command[0].Value != built {
+			problems.addf(program.Command[0].At, "the command must begin with the built program: "+
+				"expected %s, got %s", built, program.Command[0].Value)
+		}
+	}
+	known := s.programPlaceholders(&program)
+	for _, word := range program.Command {
+		validatePlaceholders(problems, word.At, word.Value, known)
+	}
+	validateEnvironment(problems, program.Env, known)
+	for _, argument := range program.Args.Entries {
+		if value := argument.Value.Default; value != nil {
+			if _, err := argument.Value.text(*value); err != nil {
+				problems.addf(argument.At, "default of argument %s: %v", argument.Name, err)
+			}
+		}
+	}
+	if program.Databases != nil {
+		for _, database := range *program.Databases {
+			s.validateDatabaseName(problems, database.At, database)
+		}
+	}
+	if program.Ready != nil {
+		validateReady(s, problems, program.Ready, known)
+		if program.Sidecar && program.Ready.Event != "" {
+			problems.addf(program.Ready.At, "a sidecar has no events: give line or http")
+		}
+	}
+	if len(program.Host) > 0 && s.PeerEventName(entry.Name) == "" {
+		problems.addf(entry.At, "program %s is called by others, but an event already has its name: "+
+			"rename one of them", entry.Name)
+	}
+}
+
+func validateEnvironment(problems *problemList, env yaml.Map[yaml.Text], known []string) {
+	for _, variable := range env.Entries {
+		validatePlaceholders(problems, variable.Value.At, variable.Value.Value, known)
+		if variable.Name == "" || strings.Contains(variable.Name, "=") {
+			problems.addf(variable.At, "%q is not a valid variable name", variable.Name)
+		}
+		if strings.HasPrefix(variable.Name, "LOSTREPLY_") {
+			problems.addf(variable.At, "names that begin with LOSTREPLY_ are reserved")
+		}
+	}
+}
+
+func validateReady(s *System, problems *problemList, ready *Ready, known []string) {
+	if ready.Event != "" && !slices.Contains(s.eventNames(), ready.Event) {
+		problems.addf(ready.At, "%v", s.unknownEvent(ready.Event))
+	}
+	validatePlaceholders(problems, ready.HTTP.At, ready.HTTP.Value, known)
+	if url := ready.HTTP.Value; url != "" && !strings.HasPrefix(url, "${") && !strings.HasPrefix(url, "http") {
+		problems.addf(ready.HTTP.At, "%q is not a URL: write http://%s", url, url)
+	}
+}
+
+func (s *System) validateEvent(problems *problemList, entry yaml.Entry[NamedEvent]) {
+	event := entry.Value
+	s.validateDatabaseName(problems, event.At, event.Database)
+	if event.Contains == "" && event.Label == "" && event.Params.Len() == 0 {
+		problems.addf(event.At, "event %s matches everything: give contains, label or params", entry.Name)
+	}
+	if err := ValidateLabel(event.Label); event.Label != "" && err != nil {
+		problems.addf(event.At, "event %s can never happen: %v", entry.Name, err)
+	}
+	for _, parameter := range event.Params.Entries {
+		number, err := strconv.Atoi(parameter.Name)
+		if err != nil || number < 1 {
+			problems.addf(parameter.At, "a parameter is given by its number, from 1; got %q", parameter.Name)
+		}
+		switch parameter.Value.Data.(type) {
+		case string, int64:
+		default:
+			problems.addf(parameter.Value.At, "a parameter is matched as text, integer or uuid; got %s",
+				parameter.Value)
+		}
+	}
+	if entry.Name == history.CommitName || entry.Name == history.ExitName {
+		problems.addf(entry.At, "%s is built in; choose another name", entry.Name)
+	}
+}
+
+// findProgram returns a program, and reports an unknown one.
+func (s *System) findProgram(problems *problemList, name yaml.Text) (*Program, bool) {
+	program, known := s.Programs.Get(name.Value)
+	problems.mustBeOneOf("program", name, s.Programs.Names())
+	return &program, known
+}
+
+// validateDatabaseName reports an unknown database, and a missing name if the system does not have exactly one.
+func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, name yaml.Text) {
+	names := s.Databases.Names()
+	switch {
+	case name.Value == "" && len(names) == 0:
+		problems.addf(at, "system %s has no database", s.Name.Value)
+	case name.Value == "" && len(names) > 1:
+		problems.addf(at, "which database? name one of: %s", strings.Join(names, ", "))
+	case name.Value != "":
+		problems.mustBeOneOf("database", name, names)
+	}
+}
+
+// quotedOrComment matches the parts of a query in which a semicolon does not end a statement: strings, quoted names and
+// comments.
+var quotedOrComment = regexp.MustCompile(
+	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
+
+// validateFact reports a fact that can't be read, or that does not have exactly one query.
+func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
+	fact := entry.Value
+	if len(fact.Redis) > 0 {
+		if fact.Database.Value != "" {
+			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
+		}
+		if s.Redis == nil {
+			problems.addf(fact.At, "fact %s is read from Redis, but the system has none: add redis: {} to it", entry.Name)
+		}
+		return
+	}
+	s.validateDatabaseName(problems, fact.At, fact.Database)
+	if fact.SQL == "" {
+		return // the decoder has reported it
+	}
+	code := quotedOrComment.ReplaceAllStringFunc(fact.SQL, func(part string) string {
+		if strings.HasPrefix(part, "--") || strings.HasPrefix(part, "/*") {
+			return " "
+		}
+		return "text"
+	})
+	statements := 0
+	for _, statement := range strings.Split(code, ";") {
+		if strings.TrimSpace(statement) != "" {
+			statements++
+		}
+	}
+	switch {
+	case statements == 0:
+		problems.addf(fact.At, "fact %s has no query: add one, such as select …", entry.Name)
+	case statements > 1:
+		problems.addf(fact.At, "fact %s has %d statements: write one fact for each", entry.Name, statements)
+	}
+}
+
+// nonSQLFormats lists file formats that users mistake for SQL text.
+var nonSQLFormats = []struct{ magic, name, remedy string }{
+	{"PGDMP", "a dump in PostgreSQL's own format",
+		"write it as text: pg_restore --file=schema.sql FILE, or pg_dump --schema-only > schema.sql"},
+	{"\x1f\x8b", "compressed", "unpack it with gunzip, or write it as text: pg_dump --schema-only > schema.sql"},
+	{"\xff\xfe", "UTF-16, as PowerShell writes it", "write it again: pg_dump --file=schema.sql"},
+}
+
+// validateSQLFile returns an error if a file is not SQL text.
+func validateSQLFile(content []byte) error {
+	for _, format := range nonSQLFormats {
+		if bytes.HasPrefix(content, []byte(format.magic)) {
+			return fmt.Errorf("it is %s: %s", format.name, format.remedy)
+		}
+	}
+	return nil
+}
+
+// Store is a real server that keeps a system's state, whichever key of system.yaml asks for it. Only this file knows
+// these keys. Steps call every store a database.
+type Store struct {
+	Name string
+	Kind *StoreKind
+	// Database has the settings. Those that a kind has no keys for are empty.
+	Database
+}
+
+// StoreKind is what must be known about a kind of store to find mistakes in files.
+type StoreKind struct {
+	Name string
+	// Noun is how a story calls it.
+	Noun string
+	// Fields are its placeholders: url stands for ${NAME.url}.
+	Fields []string
+	// SQL is true if its requests are SQL statements. Standby is true if a second server can take over.
+	SQL, Standby bool
+}
+
+// The kinds of stores.
+var (
+	PostgresKind = &StoreKind{Name: "PostgreSQL", Noun: "the database", SQL: true, Standby: true,
+		Fields: []string{"host", "name", "password", "port", "url", "user"}}
+	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Fields: []string{"host", "port", "url"}}
+)
+
+// redisName is the name of the system's Redis.
+const redisName = "redis"
+
+// Stores returns the system's stores.
+func (s *System) Stores() []Store {
+	var stores []Store
+	for _, database := range s.Databases.Entries {
+		stores = append(stores, Store{database.Name, PostgresKind, database.Value})
+	}
+	if s.Redis != nil {
+		stores = append(stores, Store{redisName, RedisKind, Database{At: s.Redis.At, Places: s.Redis.Places}})
+	}
+	return stores
+}
+
+// StoreOf returns the store that a step means: the named one, or else the only database, or else the only store.
+func (s *System) StoreOf(name yaml.Text) (store Store, found bool) {
+	wanted, stores := s.DatabaseOf(name), s.Stores()
+	for _, each := range stores {
+		if each.Name == wanted || wanted == "" && len(stores) == 1 {
+			return each, true
+		}
+	}
+	return Store{}, false
+}
+
+// Store returns the store that a step means. It reports an unknown name, and a missing one if there is a choice.
+func (p *Plan) Store(at yaml.Position, name yaml.Text) (store Store, found bool) {
+	if store, found = p.System.StoreOf(name); !found {
+		p.System.validateDatabaseName(p.problems, at, name)
+	}
+	return store, found
+}
+
+// HasStoreWithoutSQL reports whether the system has a store whose requests are not SQL statements.
+func (s *System) HasStoreWithoutSQL() bool {
+	return slices.ContainsFunc(s.Stores(), func(store Store) bool { return !store.Kind.SQL })
+}
+
+// QueryOf returns the store that a fact reads, and its query.
+func (s *System) QueryOf(fact Fact) (store string, query []string) {
+	if len(fact.Redis) > 0 {
+		return redisName, fact.Redis
+	}
+	return s.DatabaseOf(fact.Database), []string{fact.SQL}
+}
+
+// Redis is the Redis server of a system.
+type Redis struct {
+	At     yaml.Position `key:"-"`
+	Places Places        `key:"at" doc:"Its address. Needed unless its port is 6379 or 6380."`
+}
+
+// Command is a Redis command. A file gives one text, or a list of words if one of them has a space.
+type Command []string
+
+// DecodeStrict reads a text or a list of texts.
+func (c *Command) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	words := decodeOneOrMany[string](dec, node)
+	if len(words) == 1 {
+		words = strings.Fields(words[0])
+	}
+	if len(words) == 0 {
+		dec.Problem(node, "expected a Redis command, such as LLEN jobs")
+	}
+	*c = words
+}
+
+// StrictSchema describes a text or a list of texts.
+func (Command) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
+
+// validateStores reports a database with the name of another store.
+func (s *System) validateStores(problems *problemList) {
+	for _, store := range s.Stores()[s.Databases.Len():] {
+		if _, taken := s.Databases.Get(store.Name); taken {
+			problems.addf(store.At, "a database is called %s, too: give it another name", store.Name)
+		}
+	}
 }

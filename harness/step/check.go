@@ -1,9 +1,12 @@
 package step
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -11,8 +14,10 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
+	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -170,4 +175,287 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 		}
 		return table, err
 	}
+}
+
+// comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an
+// earlier check is missing.
+func comparisonOf(fx *run.Fixture, field string, comparison *scenario.Comparison) (check.Comparison, error) {
+	switch {
+	case comparison.Rows != nil:
+		rows, _ := comparison.Rows.Data.([]yaml.Value)
+		return check.Rows(list(rows)), nil
+	case comparison.Row != nil:
+		return check.Row(pairs(*comparison.Row)), nil
+	case comparison.Column != nil:
+		return check.Column{Field: field, Values: list(*comparison.Column)}, nil
+	case comparison.Set != nil:
+		return check.Column{Field: field, Values: list(*comparison.Set), AnyOrder: true}, nil
+	case comparison.Count != nil:
+		return count(comparison.Count), nil
+	case comparison.Matches != nil:
+		return check.Matches{Field: field, Pattern: regexp.MustCompile(*comparison.Matches)}, nil
+	}
+	earlier := cmp.Or(comparison.UnchangedSince.Value, comparison.ChangedSince.Value)
+	before, err := fx.Recall(earlier)
+	return check.Since{
+		Field: field, Step: earlier, Before: before, Changed: comparison.ChangedSince.Value != "",
+	}, err
+}
+
+// count converts the key `count`: either a number of rows, or a journal's counts by name, such as {effects: 1}.
+func count(expected *scenario.Count) check.Comparison {
+	if expected.ByName == nil {
+		return check.RowCount(expected.Amount)
+	}
+	var totals check.JournalCounts
+	for _, entry := range expected.ByName.Entries {
+		totals = append(totals, check.ExpectedCount{Name: entry.Name, Number: check.Amount(entry.Value)})
+	}
+	return totals
+}
+
+// literal converts an expected value. Mappings keep the order of their keys.
+func literal(value yaml.Value) any {
+	switch data := value.Data.(type) {
+	case []yaml.Value:
+		return list(data)
+	case yaml.Map[yaml.Value]:
+		return pairs(data)
+	default:
+		return data
+	}
+}
+
+func list(values []yaml.Value) []any {
+	literals := make([]any, 0, len(values))
+	for _, value := range values {
+		literals = append(literals, literal(value))
+	}
+	return literals
+}
+
+func pairs(values yaml.Map[yaml.Value]) check.Map {
+	literals := make(check.Map, 0, values.Len())
+	for _, entry := range values.Entries {
+		literals = append(literals, check.Pair{Key: entry.Name, Value: literal(entry.Value)})
+	}
+	return literals
+}
+
+// maxRows is how many rows of each fact are shown.
+const maxRows = 5
+
+// allFacts reads all facts, to help explain a failed check. It reads them from the same place as the check: the
+// snapshot, or the database as it is now (fresh). If a fact can't be read, its line says why.
+func allFacts(ctx context.Context, fx *run.Fixture, fresh bool) []string {
+	var lines, empty []string
+	for _, entry := range fx.System().Facts.Entries {
+		table, err := fx.Stores.Fact(ctx, entry.Name, fresh)
+		if err != nil {
+			lines = append(lines, entry.Name+": "+check.Shorten(err.Error()))
+			if ctx.Err() != nil { // a locked table used up the time for all facts
+				break
+			}
+			continue
+		}
+		rows := table.Listing(maxRows)
+		switch len(rows) {
+		case 0:
+			empty = append(empty, entry.Name)
+		case 1:
+			lines = append(lines, entry.Name+": "+rows[0])
+		default:
+			lines = append(lines, entry.Name+":")
+			for _, row := range rows {
+				lines = append(lines, "  "+row)
+			}
+		}
+	}
+	if len(empty) > 0 {
+		lines = append(lines, "no rows: "+strings.Join(empty, ", "))
+	}
+	if len(lines) > 0 {
+		lines = append(lines, defaultReplies(fx)...)
+	}
+	return lines
+}
+
+// defaultReplies lists the last reply of each fake if system.yaml sets no answer for that call. The check may have
+// failed because the worker needs more than the default.
+func defaultReplies(fx *run.Fixture) []string {
+	var lines []string
+	for _, service := range fx.System().Services.Entries {
+		journal := fx.History().Calls(service.Name)
+		if len(journal) == 0 {
+			continue
+		}
+		last := journal[len(journal)-1].Call
+		if call, _ := service.Value.Calls.Get(last.Name); call.Answer == nil && last.Reply != "" {
+			lines = append(lines, fmt.Sprintf("%s replied %s; if a worker needs more, give the call an "+
+				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Reply)))
+		}
+	}
+	return lines
+}
+
+// lint warns of three mistakes: a check that also passes on an empty database, one with a placeholder that is never
+// filled in, and one for a line that the worker may not have printed yet.
+func (s *Check) lint(p *scenario.Plan) {
+	if expectsNothing(&s.Comparison) && s.Of.Value == "" && s.Fact.Value != "" {
+		p.Warnf(s.At, "no row is expected of fact %s: use of: to name rows that must "+
+			"exist, or the check passes on an empty database too", s.Fact.Value)
+	}
+	for _, name := range scenario.Placeholders(fmt.Sprint(expected(&s.Comparison)...)) {
+		p.Warnf(s.At, "${%s} is not replaced in an expected value: only ${matrix.NAME} is", name)
+	}
+	if s.Line == nil || s.Within > 0 {
+		return
+	}
+	for _, name := range s.Worker {
+		worker := p.Worker(name.Value)
+		if worker == nil || !worker.RunsFreely() {
+			continue
+		}
+		program, _ := p.System.Programs.Get(worker.Program)
+		hasText := func(line string) bool { return strings.Contains(line, *s.Line) }
+		if s.Count == nil && (slices.ContainsFunc(worker.Printed, hasText) ||
+			program.Ready != nil && hasText(program.Ready.Line)) {
+			continue
+		}
+		p.Warnf(s.At, "worker %s is still running, so only its output so far is checked: wait for the "+
+			"line first (wait: {worker: %s, line: …}) or give within", name.Value, name.Value)
+	}
+}
+
+// expected returns the values of a comparison's column, set, rows and row, which lint searches for placeholders.
+func expected(comparison *scenario.Comparison) []any {
+	var values []any
+	for _, list := range []*[]yaml.Value{comparison.Column, comparison.Set} {
+		if list != nil {
+			values = append(values, yaml.Value{Data: *list})
+		}
+	}
+	if comparison.Rows != nil {
+		values = append(values, *comparison.Rows)
+	}
+	if comparison.Row != nil {
+		values = append(values, yaml.Value{Data: *comparison.Row})
+	}
+	return values
+}
+
+// expectsNothing returns true if the comparison passes without any rows.
+func expectsNothing(comparison *scenario.Comparison) bool {
+	switch {
+	case comparison.Count != nil:
+		return comparison.AllowsZero()
+	case comparison.Rows != nil:
+		list, _ := comparison.Rows.Data.([]yaml.Value)
+		return len(list) == 0
+	case comparison.Column != nil:
+		return len(*comparison.Column) == 0
+	case comparison.Set != nil:
+		return len(*comparison.Set) == 0
+	default:
+		return false
+	}
+}
+
+// evaluateWorkers checks how workers ended, how many events they had, or what they printed.
+func evaluateWorkers(fx *run.Fixture, step *Check) ([]check.Line, error) {
+	workers, err := workersNamed(fx, step.Worker)
+	if err != nil {
+		return nil, err
+	}
+	var lines []check.Line
+	switch {
+	case step.Ended != nil:
+		for _, worker := range workers {
+			if step.Ended.Any {
+				lines = append(lines, check.CompareAnyEnding(worker.Name, ending(worker)))
+			} else {
+				lines = append(lines, compareEnding(worker, wantedEnding(step.Ended)))
+			}
+		}
+	case step.Event.Value != "":
+		for _, worker := range workers {
+			lines = append(lines, countEvents(worker, step))
+		}
+	case step.Count != nil:
+		printed := linesOf(workers)
+		lines = append(lines, inconclusiveIfTruncated(printed, check.CompareOutputCount(
+			subjectName(&step.Subject), *step.Line, texts(printed), check.Amount(step.Count.Amount))))
+	default:
+		for _, worker := range workers {
+			lines = append(lines, checkPrinted(worker, *step.Line))
+		}
+	}
+	if step.Title != "" && len(lines) == 1 {
+		lines[0].Title = step.Title
+	}
+	for i := range lines {
+		lines[i].Exposes = strings.TrimSpace(step.Exposes)
+	}
+	return lines, nil
+}
+
+// countEvents compares the number of a worker's events of one name. Each is counted at its request.
+func countEvents(worker *run.Worker, step *Check) check.Line {
+	event, requests := step.Event.Value, int64(0)
+	for _, e := range worker.History().Events() {
+		if e.Phase == history.Request && e.Has(event) {
+			requests++
+		}
+	}
+	return check.CompareAmount(worker.Name+" "+event, check.Amount(step.Count.Amount), requests)
+}
+
+func wantedEnding(ended *scenario.Ended) check.Ending {
+	if ended.Exit != nil {
+		return check.Ending{Exit: *ended.Exit}
+	}
+	return check.Ending{Signal: ended.Signal}
+}
+
+func linesOf(workers []*run.Worker) []process.Line {
+	var lines []process.Line
+	for _, worker := range workers {
+		lines = append(lines, worker.Lines()...)
+	}
+	return lines
+}
+
+// checkPrinted checks that a worker has printed a text.
+func checkPrinted(worker *run.Worker, text string) check.Line {
+	printed := worker.Lines()
+	line := check.CompareOutput(worker.Name, text, texts(printed))
+	if line.Verdict == check.Pass {
+		worker.MarkActive()
+		return line
+	}
+	return inconclusiveIfTruncated(printed, line)
+}
+
+// inconclusiveIfTruncated makes the line inconclusive if lostreply did not keep everything that the worker printed.
+func inconclusiveIfTruncated(printed []process.Line, line check.Line) check.Line {
+	if slices.ContainsFunc(printed, func(each process.Line) bool { return each.Stream == process.Note }) {
+		line.Verdict = check.Inconclusive
+		line.Why = "the output was truncated, and the text may be in the dropped part: print less, " +
+			"or wait for the line (wait: {worker: …, line: …})"
+	}
+	return line
+}
+
+// texts returns the lines' texts, those of standard output first. The order in which the two streams are read
+// varies, and a check must give the same result in every run.
+func texts(lines []process.Line) []string {
+	var texts []string
+	for _, stream := range []process.Stream{process.Stdout, process.Stderr} {
+		for _, line := range lines {
+			if line.Stream == stream {
+				texts = append(texts, line.Text)
+			}
+		}
+	}
+	return texts
 }

@@ -79,3 +79,60 @@ func (c *Cut) cut(ctx context.Context, fx *run.Fixture, do func(fault.Connection
 	}
 	return c.apply(ctx, fx, func(held fault.Target) { do(held) })
 }
+
+// Target is the worker that a step does something to.
+type Target struct {
+	At     yaml.Position `key:"-"`
+	Worker yaml.Text     `key:"worker,required" doc:"The worker."`
+}
+
+// TargetWorker returns the worker's name.
+func (t *Target) TargetWorker() string { return t.Worker.Value }
+
+// Early is the key `early` of kill, stop, signal and terminate. These steps need no breakpoint, so they could hit a
+// worker that has done nothing yet.
+type Early struct {
+	Early bool `key:"early" doc:"Allow this before the worker has done anything."`
+}
+
+// activeWorker returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would
+// prove nothing.
+func (e Early) activeWorker(fx *run.Fixture, name yaml.Text) (*run.Worker, error) {
+	worker, err := fx.Worker(name.Value)
+	if err == nil && !e.Early {
+		err = worker.RequireActivity()
+	}
+	return worker, err
+}
+
+func workersNamed(fx *run.Fixture, names scenario.Names) ([]*run.Worker, error) {
+	workers := make([]*run.Worker, len(names))
+	for i, name := range names {
+		var err error
+		if workers[i], err = fx.Worker(name.Value); err != nil {
+			return nil, err
+		}
+	}
+	return workers, nil
+}
+
+// skippedFault names a kind of step that does nothing in this build. It is empty except in the build that
+// TestEveryScenarioSeesItsFault makes, to find scenarios that pass even without their fault.
+var skippedFault string
+
+// skipFault releases the events that the fault would have hit.
+func skipFault(ctx context.Context, fx *run.Fixture, action scenario.Action) error {
+	switch step := action.(type) {
+	case *Kill, *Stop:
+		worker, err := fx.Worker(step.(WithWorker).TargetWorker())
+		if err != nil {
+			return err
+		}
+		return worker.ReleaseAll(ctx)
+	case WithHeldEvent:
+		if breakpoint := step.Held(); breakpoint != nil {
+			return fx.Faults.Apply(ctx, breakpoint, fault.Release())
+		}
+	}
+	return nil
+}

@@ -1,7 +1,7 @@
 // Package step has the steps of a scenario. Each step has a file with its name, such as kill.go. The file has the
 // step's keys, its rules, what it does, and its line in the reference.
 //
-// Read step.go first, and then continue.go, a short step. target.go and fault.go have the keys that several steps
+// Read step.go first, and then continue.go, a short step. fault.go has the keys that several steps
 // share. To add a step, write its file and add a line to All.
 package step
 
