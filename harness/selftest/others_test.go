@@ -62,11 +62,14 @@ func listenersOf(t *testing.T, process int) (ports []int, sockets []string) {
 		}
 	}
 	read := func(table string, inode int, each func(fields []string)) {
-		text, err := os.ReadFile("/proc/net/" + table)
-		if err != nil {
-			t.Fatal(err)
+		text := readFile(t, "/proc/net/"+table)
+		for _, pid := range descendants(t, process) {
+			if table == "unix" { // a path leads to a socket in any network, such as that of a server's sandbox
+				own, _ := os.ReadFile(fmt.Sprintf("/proc/%d/net/unix", pid))
+				text += string(own)
+			}
 		}
-		for line := range strings.Lines(string(text)) {
+		for line := range strings.Lines(text) {
 			if fields := strings.Fields(line); len(fields) > inode && held[fields[inode]] {
 				each(fields)
 			}
