@@ -1,0 +1,237 @@
+package virtual
+
+import (
+	"bytes"
+	"cmp"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// look is a move that waits for an idle moment.
+type look struct {
+	command
+	repeats int           // how many more times it may wake a thread: see Move.NoWork
+	yields  int           // how many more it may end: see longestYield
+	pause   time.Duration // before the next look, in real time
+	woke    bool          // a thread was just woken, so a look would be in vain
+	// woken is that thread, until it begins its next wait. Then sleepsAgain is true: that is a good moment to look.
+	woken       *thread
+	sleepsAgain bool
+}
+
+const (
+	shortestPause = 100 * time.Microsecond
+	longestPause  = 2 * time.Millisecond
+	// A wait of at most longestYield is a yield. After each wake, Go's runtime sleeps for 20 microseconds.
+	longestYield = int64(50 * time.Microsecond)
+	maxYields    = 8
+	maxRepeats   = 200 // then lostreply sees that the clock moves
+)
+
+// Each deadline that comes costs CPU time, and some programs wake every few milliseconds although nothing happens. So
+// after a number of wakes without news, the short waits of a process become longer: a twentieth of the time since the
+// news, and a second at most. The number is high for a worker, since it may count its sleeps.
+var exactWakes = [...]int{Worker: 2000, Server: 20}
+
+const slackDivisor, maxSlack = 20, int64(time.Second)
+
+// slack returns the length that the waits of a process have at least.
+func (p *process) slack(exact bool) int64 {
+	if p.wakes < exactWakes[p.role] || exact && p.role == Worker {
+		return 0
+	}
+	now, limit := p.page.monotonic.Load(), maxSlack
+	if p.role == Server { // while nobody talks to it, it may be late by a hundredth of that time
+		limit = max(limit, (now-p.trafficAt)/100)
+	}
+	return min((now-p.newsAt)/slackDivisor, limit)
+}
+
+// move begins a Move.
+func (tr *tracer) move(c command) {
+	tr.looking = &look{command: c, pause: shortestPause}
+	if c.Move.News || c.Move.Traffic {
+		tr.trafficAt = tr.page.monotonic.Load()
+	}
+	if c.Move.News {
+		tr.newsAt = tr.page.monotonic.Load()
+		for _, p := range tr.processes {
+			p.wakes = 0
+		}
+	}
+	if c.Move.NoWork {
+		tr.looking.yields = maxYields
+	}
+	if c.Move.Wake && c.Move.NoWork {
+		tr.looking.repeats = maxRepeats
+	}
+	if c.Move.Wake {
+		tr.wakeNext(tr.looking)
+	}
+}
+
+// wakeNext moves the clock, and wakes one thread at most. The next has to wait until all are blocked again, so that each
+// sees what the earlier ones have done.
+func (tr *tracer) wakeNext(l *look) {
+	first, target := tr.firstTimer(), l.Value
+	for ti := range tr.armedTimers {
+		if !l.Move.Pause {
+			target = min(target, max(ti.deadline, ti.set+ti.owner.slack(l.Move.Exact)))
+		}
+	}
+	if first == nil || first.deadline > tr.page.monotonic.Load() || l.Move.Pause {
+		tr.page.raise(target)
+	}
+	if now := tr.page.monotonic.Load(); first != nil && first.deadline <= now {
+		first.expire(now)
+		l.woke, l.woken, l.pause = true, first.setBy, shortestPause
+	}
+}
+
+// hasWork reports whether lostreply may have had work since it began a move: see clock.Work.Events.
+func (tr *tracer) hasWork(l *look) (found bool) {
+	var events [32]unix.EpollEvent
+	for count := uintptr(len(events)); count == uintptr(len(events)); found = found || count != 0 {
+		count, _, _ = unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(tr.workEvents), uintptr(unsafe.Pointer(&events)),
+			uintptr(len(events)), 0, 0, 0)
+	}
+	return found || tr.page.changes.Load() != l.Move.Stamp
+}
+
+// armedTimers is an iterator.
+func (tr *tracer) armedTimers(yield func(*timer) bool) {
+	counts := func(ti *timer) bool { return ti.armed && ti.deadline-ti.set < never }
+	for _, t := range tr.threads {
+		if t.wait != nil && counts(&t.wait.timer) && !yield(&t.wait.timer) {
+			return
+		}
+	}
+	for _, p := range tr.processes {
+		for _, ti := range p.timers {
+			if counts(ti) && !yield(ti) {
+				return
+			}
+		}
+	}
+}
+
+// firstTimer returns the timer that expires first, or nil.
+func (tr *tracer) firstTimer() (first *timer) {
+	for ti := range tr.armedTimers {
+		if first == nil || cmp.Or(cmp.Compare(ti.deadline, first.deadline), cmp.Compare(ti.order, first.order)) < 0 {
+			first = ti
+		}
+	}
+	return first
+}
+
+// lookOnce answers the move that waits, if all threads are blocked. It returns when to look again, or 0.
+func (tr *tracer) lookOnce() time.Duration {
+	l := tr.looking
+	if l == nil {
+		return 0
+	}
+	l.sleepsAgain = false
+	first := tr.firstTimer()
+	isYield := first != nil && l.yields > 0 && first.deadline-first.set <= longestYield
+	switch {
+	case l.woke:
+		l.woke = false
+		return l.pause
+	case tr.lastBusy.isBusy(), isYield && first.owner.isBusy(), !isYield && !tr.allBlocked():
+		l.pause = min(l.pause*3/2, longestPause)
+		return l.pause
+	case isYield:
+		tr.page.raise(first.deadline)
+		first.expire(tr.page.monotonic.Load())
+		l.yields, l.pause, l.woken = l.yields-1, shortestPause, first.setBy
+		return l.pause
+	}
+	first = tr.firstTimer() // allBlocked may have found a socket's
+	idle := Idle{Due: first != nil && first.deadline <= tr.page.monotonic.Load()}
+	for ti := range tr.armedTimers {
+		idle.Pending = idle.Pending || ti.owner.role == Worker
+	}
+	// A worker's last timer ends the repeats too: the run may be at rest then.
+	if !tr.hasWork(l) && l.repeats > 0 && (idle.Due || tr.page.monotonic.Load() < l.Value) && idle.Pending {
+		l.repeats, l.yields = l.repeats-1, maxYields
+		tr.wakeNext(l)
+		return tr.lookOnce()
+	}
+	tr.looking = nil
+	tr.send(answer{ID: l.ID, Idle: idle}, "")
+	return 0
+}
+
+// allBlocked reports whether all threads were blocked at one moment. They can only be asked one after the other, and
+// meanwhile a late one may wake an early one and block. But then it has used CPU time.
+func (tr *tracer) allBlocked() bool {
+	for _, p := range tr.processes {
+		p.cpu = cpuTime(p.pid)
+	}
+	for _, t := range tr.threads {
+		if state := t.state(); !isBlocked(state) || state == 'S' && t.isInKernel() {
+			tr.lastBusy = t.process
+			return false
+		}
+	}
+	for _, p := range tr.processes {
+		if p.cpu != cpuTime(p.pid) {
+			return false
+		}
+	}
+	if handled, _ := tr.handleEvent(unix.WNOHANG); handled || len(tr.starters) > 0 {
+		return false
+	}
+	for _, t := range tr.threads {
+		if tr.socketTimeouts && t.cpu != t.idleCPU {
+			t.findSocketWait()
+		}
+	}
+	for _, p := range tr.processes {
+		p.idleCPU = p.cpu
+	}
+	return true
+}
+
+// state is the thread's letter in proc_pid_stat(5). A thread that is gone counts as a zombie.
+func (t *thread) state() byte {
+	var text [64]byte
+	if readStart(t.stat, text[:]) == 0 {
+		return 'Z'
+	}
+	return text[bytes.LastIndexByte(text[:], ')')+2]
+}
+
+// isBlocked reports whether a thread in a state neither runs, nor could run, nor waits for the disk. If a stop or an end
+// is news, wait4 has it.
+func isBlocked(state byte) bool { return state == 'S' || state == 't' || state == 'Z' }
+
+// isInKernel reports whether a thread in state S still works, as in wait4 before it really sleeps. Read the state first:
+// this file says "blocked" for a thread whose wake-up is on its way.
+func (t *thread) isInKernel() bool {
+	var first [1]byte
+	return readStart(t.syscall, first[:]) == 0 || first[0] == 'r' // "running"
+}
+
+// isBusy is a quick look at one process, which may be nil. It can miss a thread.
+func (p *process) isBusy() bool {
+	if p == nil {
+		return false
+	}
+	for _, t := range p.threads {
+		if t.process == p && !isBlocked(t.state()) {
+			return true
+		}
+	}
+	return false
+}
+
+// cpuTime is what a process has used so far, in nanoseconds.
+func cpuTime(pid int) int64 {
+	var used unix.Timespec
+	_ = unix.ClockGettime(int32(^pid<<3|2), &used) // as clock_getcpuclockid(3) makes it
+	return used.Nano()
+}

@@ -1,0 +1,186 @@
+package virtual
+
+import (
+	"bytes"
+	"debug/elf"
+	"encoding/binary"
+	"errors"
+	"os"
+	"strings"
+	"sync/atomic"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// page is the clock as programs read it. Its times are nanoseconds.
+//
+// Programs read the time without a system call, through functions that the kernel maps into them: see vdso(7). So the
+// clock's file has a copy of the vDSO, then this page, and then functions that read this page. The copy's symbols lead
+// to those. Each new program is made to map the file, and is told that the copy is its vDSO.
+type page struct {
+	monotonic atomic.Int64
+	tick      int64         // each reading adds this
+	epoch     atomic.Int64  // the date, counted from 1970, at which monotonic was 0
+	changes   atomic.Uint64 // of the clock.Work: see Reset
+}
+
+// tick ends loops that wait by reading the clock. It also gives all events different timestamps.
+const tick = time.Microsecond
+
+// The layout of the clock's file. It suits pages of up to 64 KiB, except for the machine code in registers_amd64.go.
+const (
+	pageAt   = 64 << 10
+	codeAt   = pageAt + 4<<10
+	fileSize = codeAt + 4<<10
+)
+
+// The clocks of clock_gettime(2) that are virtual, and those of them that count from boot, as sets of bits. The clocks
+// for CPU time stay real.
+const virtualClocks, monotonicClocks = 0xbf3, 0x2d2
+
+func isVirtual(clockID uint64) bool { return virtualClocks>>uint32(clockID)&1 == 1 }
+
+// origin is what a clock shows when the monotonic time is 0.
+func (p *page) origin(clockID uint64) int64 {
+	if monotonicClocks>>uint32(clockID)&1 == 1 {
+		return 0
+	}
+	return p.epoch.Load()
+}
+
+// read is what the machine code does, for a program that makes a system call instead.
+func (p *page) read(clockID uint64) int64 {
+	return p.monotonic.Add(p.tick) - p.tick + p.origin(clockID)
+}
+
+// raise moves the clock to a monotonic time, unless it is beyond that.
+func (p *page) raise(to int64) { p.monotonic.Add(max(0, to-p.monotonic.Load())) }
+
+func mapPage(fd int) (*page, []byte, error) {
+	memory, err := unix.Mmap(fd, 0, fileSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	if err != nil {
+		return nil, nil, os.NewSyscallError("mmap", err)
+	}
+	return (*page)(unsafe.Pointer(&memory[pageAt])), memory, nil
+}
+
+// createPage fills the clock's file. The clock begins with the machine's time.
+func createPage(file *os.File) (*page, error) {
+	if err := file.Truncate(fileSize); err != nil {
+		return nil, err
+	}
+	p, memory, err := mapPage(int(file.Fd()))
+	if err != nil {
+		return nil, err
+	}
+	var now unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &now)
+	p.tick = int64(tick)
+	p.monotonic.Store(now.Nano())
+	p.epoch.Store(time.Now().UnixNano() - now.Nano())
+	copy(memory[codeAt:], machineCode)
+	if copyVDSO(memory[:pageAt]) != nil {
+		clear(memory[:pageAt]) // programs then make a system call for each reading
+	}
+	return p, nil
+}
+
+// Entries of the auxiliary vector: see getauxval(3).
+const atIgnore, atVDSO = 1, 33
+
+// copyVDSO copies the kernel's vDSO, and points its symbols at machineCode.
+func copyVDSO(image []byte) error {
+	entries, err := unix.Auxv()
+	if err != nil || machineCode == "" {
+		return errors.ErrUnsupported
+	}
+	memory, err := os.Open("/proc/self/mem")
+	if err != nil {
+		return err
+	}
+	defer memory.Close()
+	for _, entry := range entries {
+		if entry[0] != atVDSO {
+			continue
+		}
+		var header elf.Header64 // the table of sections is its last part
+		_, _ = memory.ReadAt(image[:unsafe.Sizeof(header)], int64(entry[1]))
+		_, _ = binary.Decode(image, binary.NativeEndian, &header)
+		size := min(int(header.Shoff)+int(header.Shnum)*int(header.Shentsize), len(image))
+		_, _ = memory.ReadAt(image[:size], int64(entry[1]))
+	}
+	file, err := elf.NewFile(bytes.NewReader(image))
+	if err != nil {
+		return err
+	}
+	symbols, err := file.DynamicSymbols() // without symbol 0
+	if err != nil {
+		return err
+	}
+	table := unsafe.Slice((*elf.Sym64)(unsafe.Pointer(&image[file.Section(".dynsym").Offset])), len(symbols)+1)[1:]
+	for i, symbol := range symbols {
+		if offset, ok := functions[strings.TrimPrefix(symbol.Name, "__vdso_")]; ok {
+			table[i].Value = codeAt + offset
+		} else if elf.ST_TYPE(symbol.Info) == elf.STT_FUNC { // hide it: the program then makes a system call
+			table[i].Value, table[i].Shndx = 0, 0
+		}
+	}
+	return nil
+}
+
+// findSyscall returns where the vDSO has an instruction for a system call, or 0 if there is no copy of it.
+func findSyscall(image []byte) uint64 {
+	file, err := elf.NewFile(bytes.NewReader(image))
+	if err != nil || file.Section(".text") == nil {
+		return 0
+	}
+	text := file.Section(".text")
+	at := bytes.Index(image[text.Offset:text.Offset+text.Size], []byte(syscallInstruction))
+	if at < 0 {
+		return 0
+	}
+	return text.Offset + uint64(at)
+}
+
+// replaceVDSO is called when a thread is about to return from execve(2). If it can't map the clock's file, as in a
+// chroot, the program gets no vDSO at all. It is slower then, but on the same clock.
+func (t *thread) replaceVDSO(r *registers) {
+	if !r.isNative() {
+		t.lose("is a 32-bit program")
+		return
+	}
+	at := r.stack() + 8*(t.word(r.stack())+2) // behind argc and argv
+	for t.word(at) != 0 {                     // the environment
+		at += 8
+	}
+	for at += 8; t.word(at) != atVDSO; at += 16 {
+		if t.word(at) == 0 {
+			return
+		}
+	}
+	if t.syscallAt == 0 {
+		t.writeWords(at, atIgnore)
+		return
+	}
+	original, instruction := *r, t.word(at+8)+t.syscallAt
+	call := func(r *registers, then func(*registers), number uint64, arguments ...uint64) {
+		r.prepareCall(instruction, number, arguments)
+		t.atExit = func(*registers) { t.atExit = then } // the first stop is the entry into the call
+	}
+	const here, noOffset = unix.AT_FDCWD & 0xffffffff, 0
+	path := r.stack() - 1<<10
+	t.write(path, append([]byte(t.path), 0))
+	call(r, func(r *registers) {
+		fd := uint64(r.result()) // if this is an error, the next two calls just fail
+		call(r, func(r *registers) {
+			if r.result() < 0 {
+				t.writeWords(at, atIgnore)
+			} else {
+				t.writeWords(at+8, uint64(r.result()))
+			}
+			call(r, func(r *registers) { *r = original }, unix.SYS_CLOSE, fd)
+		}, unix.SYS_MMAP, 0, fileSize, unix.PROT_READ|unix.PROT_WRITE|unix.PROT_EXEC, unix.MAP_SHARED, fd, noOffset)
+	}, unix.SYS_OPENAT, here, path, unix.O_RDWR)
+}

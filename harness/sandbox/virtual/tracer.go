@@ -1,0 +1,427 @@
+package virtual
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"runtime"
+	"strings"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// tracer is the state of the clock's process. One thread does all its work, as ptrace(2) demands.
+//
+// It ignores errors of ptrace and of /proc: they mean that a thread has been killed, and its end is the next event.
+type tracer struct {
+	page      *page
+	path      string // where programs find the clock's file
+	syscallAt uint64 // see findSyscall
+	commands  chan received
+	alarm     uintptr // a timer that interrupts wait4
+
+	processes  map[int]*process
+	threads    map[int]*thread
+	starters   map[int]Role // the threads that have called Join, and have not started their program yet
+	workEvents int          // see clock.Work.Events
+	timersSet  uint64       // see timer.order
+	lost       map[string]bool
+
+	looking           *look    // the move that waits for an idle moment; nil if there is none
+	newsAt, trafficAt int64    // the monotonic times of the last Move.News and Move.Traffic
+	lastBusy          *process // it often still is, which saves a look at all others
+	socketTimeouts    bool     // a program has set one since the last reset
+}
+
+type process struct {
+	*tracer
+	pid    int
+	role   Role
+	timers map[timerID]*timer
+	wakes  int // how many of its deadlines have come since the last Move.News
+	// cpu is its CPU time at the last look, and idleCPU that at the last idle moment.
+	cpu, idleCPU int64
+}
+
+type thread struct {
+	*process
+	tid           int
+	stat, syscall int  // its open files in /proc
+	stopped       bool // by a signal
+	wait          *wait
+	interrupted   *wait            // what restart_syscall(2) would resume
+	atExit        func(*registers) // what to do when its system call returns
+	atInterrupt   func(*registers) // what to do when PTRACE_INTERRUPT has stopped it
+}
+
+// received is a command, with the descriptor that came with it.
+type received struct {
+	command
+	fd int
+}
+
+// Main must be called at the start of the program. In a process that New has started, it never returns.
+func Main() {
+	path := os.Getenv(variable)
+	if path == "" {
+		return
+	}
+	runtime.LockOSThread()
+	runtime.GOMAXPROCS(2)                                 // for run and receive
+	signal.Ignore(unix.SIGINT, unix.SIGTERM, unix.SIGHUP) // it ends with lostreply, which needs it to clean up
+	shared, memory, err := mapPage(pageFD)
+	tr := &tracer{
+		page: shared, path: path, commands: make(chan received, 64), lost: map[string]bool{}, workEvents: -1,
+		processes: map[int]*process{}, threads: map[int]*thread{}, starters: map[int]Role{},
+	}
+	if err = errors.Join(err, tr.makeAlarm()); err != nil {
+		fmt.Fprintln(os.Stderr, "lostreply: the clock:", err)
+		os.Exit(1)
+	}
+	tr.syscallAt = findSyscall(memory[:pageAt])
+	go tr.receive()
+	tr.run()
+}
+
+// makeAlarm makes the timer whose signal interrupts wait4. It also turns off the SIGCHLD for each stop of a thread.
+// With SIGURG, Go's runtime asks for a thread back: see wait4.
+func (tr *tracer) makeAlarm() error {
+	const restart, noChildStop = 0x10000000, 1 // see sigaction(2)
+	for number, change := range map[unix.Signal]struct{ clear, set uint64 }{
+		unix.SIGALRM: {clear: restart}, unix.SIGURG: {clear: restart}, unix.SIGCHLD: {set: noChildStop},
+	} {
+		var action struct{ handler, flags, restorer, mask uint64 }
+		_, _, _ = unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(number), 0, uintptr(unsafe.Pointer(&action)), 8, 0, 0)
+		action.flags = action.flags&^change.clear | change.set
+		_, _, _ = unix.RawSyscall6(unix.SYS_RT_SIGACTION, uintptr(number), uintptr(unsafe.Pointer(&action)), 0, 8, 0, 0)
+	}
+	var alarm unix.Sigset_t
+	alarm.Val[0] = 1 << (unix.SIGALRM - 1)
+	_ = unix.PthreadSigmask(unix.SIG_UNBLOCK, &alarm, nil)
+	event := signalEvent{Signal: int32(unix.SIGALRM), Notify: notifyThread, Thread: int32(unix.Gettid())}
+	var id int32
+	_, _, errno := unix.RawSyscall(unix.SYS_TIMER_CREATE, unix.CLOCK_MONOTONIC,
+		uintptr(unsafe.Pointer(&event)), uintptr(unsafe.Pointer(&id)))
+	if tr.alarm = uintptr(id); errno != 0 {
+		return os.NewSyscallError("timer_create", errno)
+	}
+	return nil
+}
+
+// setAlarm interrupts wait4 after a delay, or never if that is 0. The alarm repeats: it may ring before wait4 has begun.
+func (tr *tracer) setAlarm(delay time.Duration) {
+	const repeat = 2 * time.Millisecond
+	setting := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(delay)), Interval: unix.NsecToTimespec(int64(repeat))}
+	_, _, _ = unix.RawSyscall6(unix.SYS_TIMER_SETTIME, tr.alarm, 0, uintptr(unsafe.Pointer(&setting)), 0, 0, 0)
+}
+
+// receive passes commands on to the tracer's thread. It ends the process when lostreply has ended.
+func (tr *tracer) receive() {
+	message, rights := make([]byte, maxMessage), make([]byte, unix.CmsgSpace(4))
+	for {
+		length, rightsLength, _, _, err := unix.Recvmsg(controlFD, message, rights, unix.MSG_CMSG_CLOEXEC)
+		if errors.Is(err, unix.EINTR) {
+			continue
+		}
+		var next received
+		if _, err := binary.Decode(message[:max(length, 0)], binary.NativeEndian, &next.command); err != nil {
+			os.Exit(0)
+		}
+		if rightsLength > 0 {
+			next.fd = int(binary.NativeEndian.Uint32(rights[unix.CmsgLen(0):]))
+		}
+		tr.commands <- next
+		tr.setAlarm(time.Nanosecond)
+	}
+}
+
+func (tr *tracer) send(a answer, text string) {
+	message := append(encode(a), text...)
+	for errno := unix.EINTR; errno == unix.EINTR; { // lostreply always reads, so this does not block for long
+		_, _, errno = unix.RawSyscall6(unix.SYS_SENDTO, controlFD, uintptr(unsafe.Pointer(&message[0])),
+			uintptr(len(message)), unix.MSG_NOSIGNAL, 0, 0)
+	}
+}
+
+// run handles events of threads until the alarm rings. Then it executes commands, and looks whether all are blocked.
+func (tr *tracer) run() {
+	for {
+		for len(tr.commands) > 0 {
+			tr.execute(<-tr.commands)
+		}
+		pause := tr.lookOnce()
+		tr.setAlarm(pause)
+		var err error
+		// The alarm interrupts only a wait4 that has nothing to report, so look at the time too.
+		for began := time.Now(); err == nil && len(tr.commands) == 0 && (pause == 0 || time.Since(began) < pause); {
+			if _, err = tr.handleEvent(0); tr.looking != nil && tr.looking.sleepsAgain {
+				break
+			}
+		}
+		if errors.Is(err, unix.ECHILD) && tr.looking == nil {
+			tr.setAlarm(0)
+			tr.execute(<-tr.commands)
+		}
+	}
+}
+
+func (tr *tracer) execute(c received) {
+	switch c.Kind {
+	case join:
+		const options = unix.PTRACE_O_TRACESECCOMP | unix.PTRACE_O_TRACESYSGOOD | unix.PTRACE_O_EXITKILL |
+			unix.PTRACE_O_TRACEEXEC | unix.PTRACE_O_TRACECLONE | unix.PTRACE_O_TRACEFORK | unix.PTRACE_O_TRACEVFORK
+		errno := resume(unix.PTRACE_SEIZE, int(c.Value), options)
+		if errno == 0 {
+			tr.starters[int(c.Value)] = c.Role
+		}
+		_, _ = unix.Write(c.fd, encode(uint32(errno)))
+		_ = unix.Close(c.fd)
+	case move:
+		tr.move(c.command)
+	case askStopped:
+		a := answer{ID: c.ID, All: true}
+		for _, t := range tr.threads {
+			if t.pid == int(c.Value) && t.state() != 'Z' {
+				a.Some, a.All = a.Some || t.stopped, a.All && t.stopped
+			}
+		}
+		tr.send(a, "")
+	case reset:
+		_ = unix.Close(tr.workEvents)
+		tr.looking, tr.socketTimeouts, tr.workEvents = nil, false, c.fd
+		clear(tr.lost)
+		tr.send(answer{ID: c.ID}, "")
+	}
+}
+
+// lose reports a timer that the clock can't follow. The text follows the program's name.
+func (t *thread) lose(text string) {
+	text = strings.TrimSpace(readProc("%d/comm", t.pid)) + " " + text
+	if !t.lost[text] {
+		t.lost[text] = true
+		t.send(answer{}, text)
+	}
+}
+
+// handleEvent handles the next stop or end of a thread, and reports whether there was one.
+func (tr *tracer) handleEvent(options int) (bool, error) {
+	tid, status, err := tr.wait4(options)
+	if tid <= 0 {
+		return false, err
+	}
+	if !status.Stopped() {
+		if tr.looking != nil && tr.processes[tid] != nil {
+			tr.looking.repeats = 0 // lostreply may wait for this
+		}
+		tr.forget(tid)
+		return true, nil
+	}
+	event, deliver := int(status>>16), 0
+	if event == 0 && status.StopSignal() != syscallStop {
+		deliver = int(status.StopSignal())
+	}
+	isFork := event == unix.PTRACE_EVENT_FORK || event == unix.PTRACE_EVENT_VFORK
+	if role, starts := tr.starters[tid]; !starts {
+		tr.threadOf(tid).handleStop(event, status.StopSignal(), deliver)
+	} else if isFork {
+		tr.addChild(tid, role)
+		delete(tr.starters, tid)
+		resume(unix.PTRACE_DETACH, tid, 0)
+	} else {
+		resume(unix.PTRACE_CONT, tid, deliver)
+	}
+	return true, nil
+}
+
+// wait4 waits for the next event of any thread. During a move, that is soon. It then does not tell Go's runtime, which
+// would wake two other threads each time.
+func (tr *tracer) wait4(options int) (tid int, status unix.WaitStatus, err error) {
+	if tr.looking == nil {
+		tid, err = unix.Wait4(-1, &status, unix.WALL|options, nil)
+		return tid, status, err
+	}
+	const anyThread = ^uintptr(0)
+	id, _, errno := unix.RawSyscall6(unix.SYS_WAIT4, anyThread, uintptr(unsafe.Pointer(&status)),
+		uintptr(unix.WALL|options), 0, 0, 0)
+	if errno != 0 {
+		return 0, 0, errno
+	}
+	return int(id), status, nil
+}
+
+// syscallStop is the signal of a stop at a system call: see PTRACE_O_TRACESYSGOOD.
+const syscallStop = unix.SIGTRAP | 0x80
+
+func (t *thread) handleStop(event int, signal unix.Signal, deliver int) {
+	t.stopped = event == unix.PTRACE_EVENT_STOP && signal != unix.SIGTRAP
+	switch {
+	case t.stopped:
+		resume(unix.PTRACE_LISTEN, t.tid, 0) // until SIGCONT
+		return
+	case event == unix.PTRACE_EVENT_SECCOMP:
+		t.withRegisters(t.enter)
+		if l := t.looking; l != nil && t.wait != nil && l.woken == t {
+			l.woken, l.sleepsAgain = nil, true
+		}
+	case signal == syscallStop:
+		t.runOnce(&t.atExit)
+	case event == unix.PTRACE_EVENT_STOP:
+		t.runOnce(&t.atInterrupt)
+	case event == unix.PTRACE_EVENT_EXEC:
+		if former, err := unix.PtraceGetEventMsg(t.tid); err == nil && int(former) != t.tid {
+			t.forget(int(former))
+		}
+		t.dropTimersAtExec()
+		t.wait, t.interrupted, t.atInterrupt, t.atExit = nil, nil, nil, t.replaceVDSO
+	case event != 0:
+		t.addChild(t.tid, t.role)
+	}
+	if t.atExit != nil {
+		resume(unix.PTRACE_SYSCALL, t.tid, deliver)
+	} else {
+		resume(unix.PTRACE_CONT, t.tid, deliver)
+	}
+}
+
+// addChild adds the thread or process that a thread has just made, unless that has ended already.
+func (tr *tracer) addChild(parent int, role Role) {
+	child, err := unix.PtraceGetEventMsg(parent)
+	if err == nil && (tr.threads[int(child)] != nil || field(readProc("%d/status", child), "TracerPid") != 0) {
+		tr.threadOf(int(child)).role = role
+	}
+}
+
+// threadOf knows a thread from its parent's event or from its own first stop, whichever comes first.
+func (tr *tracer) threadOf(tid int) *thread {
+	if t := tr.threads[tid]; t != nil {
+		return t
+	}
+	status := readProc("%d/status", tid)
+	pid := field(status, "Tgid")
+	if tr.processes[pid] == nil {
+		tr.processes[pid] = &process{tracer: tr, pid: pid, timers: map[timerID]*timer{}, idleCPU: -1}
+		if parent := tr.processes[field(status, "PPid")]; parent != nil {
+			tr.processes[pid].role = parent.role
+		}
+	}
+	open := func(name string) int {
+		fd, _ := unix.Open(fmt.Sprintf("/proc/%d/task/%d/%s", pid, tid, name), unix.O_RDONLY|unix.O_CLOEXEC, 0)
+		return fd
+	}
+	t := &thread{process: tr.processes[pid], tid: tid, stat: open("stat"), syscall: open("syscall")}
+	tr.threads[tid] = t
+	return t
+}
+
+func (tr *tracer) forget(tid int) {
+	if t := tr.threads[tid]; t != nil {
+		_, _ = unix.Close(t.stat), unix.Close(t.syscall)
+	}
+	delete(tr.starters, tid)
+	delete(tr.threads, tid)
+	delete(tr.processes, tid) // the kernel reports a process's first thread last
+}
+
+func (t *thread) runOnce(action *func(*registers)) {
+	if once := *action; once != nil {
+		*action = nil
+		t.withRegisters(once)
+	}
+}
+
+func (t *thread) withRegisters(action func(*registers)) {
+	var r registers
+	if r.load(t.tid) != nil {
+		return
+	}
+	before := r
+	if action(&r); r != before {
+		r.store(t.tid)
+	}
+}
+
+// read reads from the thread's memory. It returns false if the address is invalid.
+func (t *thread) read(address uint64, data []byte) bool {
+	count, _ := unix.ProcessVMReadv(t.tid, []unix.Iovec{{Base: &data[0], Len: uint64(len(data))}},
+		[]unix.RemoteIovec{{Base: uintptr(address), Len: len(data)}}, 0)
+	return count == len(data)
+}
+
+func (t *thread) word(address uint64) uint64 {
+	var data [8]byte
+	t.read(address, data[:])
+	return binary.NativeEndian.Uint64(data[:])
+}
+
+// write writes to the thread's memory, unless the address is 0.
+func (t *thread) write(address uint64, data []byte) {
+	if address != 0 && len(data) > 0 {
+		_, _ = unix.ProcessVMWritev(t.tid, []unix.Iovec{{Base: &data[0], Len: uint64(len(data))}},
+			[]unix.RemoteIovec{{Base: uintptr(address), Len: len(data)}}, 0)
+	}
+}
+
+func (t *thread) writeWords(address uint64, words ...uint64) { t.write(address, encode(words)) }
+
+// borrow returns a copy of one of the process's descriptors, or -1. Close it afterwards.
+func (t *thread) borrow(fd uint64) int {
+	pidfd, err := unix.PidfdOpen(t.pid, 0)
+	if err != nil {
+		return -1
+	}
+	defer unix.Close(pidfd)
+	copied, err := unix.PidfdGetfd(pidfd, int(int32(fd)), 0)
+	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
+		t.lose("has a timeout on a descriptor, and pidfd_getfd is not allowed here")
+	}
+	if err != nil {
+		return -1
+	}
+	return copied
+}
+
+// readStart fills a buffer from the start of an open file of /proc. That never blocks, so Go's runtime need not know.
+func readStart(fd int, buffer []byte) (length int) {
+	count, _, errno := unix.RawSyscall6(unix.SYS_PREAD64, uintptr(fd), uintptr(unsafe.Pointer(&buffer[0])),
+		uintptr(len(buffer)), 0, 0, 0)
+	if errno != 0 {
+		return 0
+	}
+	return int(count)
+}
+
+// readProc returns a file of /proc. It is empty if the thread has ended.
+func readProc(format string, arguments ...any) string {
+	text, _ := os.ReadFile("/proc/" + fmt.Sprintf(format, arguments...))
+	return string(text)
+}
+
+// field returns the last number in the line of a file of /proc that begins with "name:".
+func field(text, name string) (number int) {
+	_, line, _ := strings.Cut(text, "\n"+name+":")
+	line, _, _ = strings.Cut(line, "\n")
+	for _, word := range strings.Fields(line) {
+		_, _ = fmt.Sscan(word, &number)
+	}
+	return number
+}
+
+// resume makes a request of ptrace(2) whose data is a number.
+func resume(request, tid, data int) unix.Errno {
+	_, _, errno := unix.RawSyscall6(unix.SYS_PTRACE, uintptr(request), uintptr(tid), 0, uintptr(data), 0, 0)
+	return errno
+}
+
+// ptrace makes a request whose data is a pointer.
+func ptrace[T any](request, tid int, address uintptr, data *T) error {
+	_, _, errno := unix.RawSyscall6(unix.SYS_PTRACE, uintptr(request), uintptr(tid), address,
+		uintptr(unsafe.Pointer(data)), 0, 0)
+	if errno != 0 {
+		return errno
+	}
+	return nil
+}

@@ -1,0 +1,285 @@
+package virtual
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// The units of a timeout, in nanoseconds: an int, or the second field of a timeval or of a timespec.
+const millis, micros, nanos = 1e6, 1e3, 1
+
+// never is a length from which on a timeout means "none".
+const never = int64(100 * 365 * 24 * time.Hour)
+
+// waitCall describes a system call that waits with a timeout.
+type waitCall struct {
+	timeout int // which argument that is
+	unit    int64
+	left    int        // which argument gets the time that is left, or -1
+	result  unix.Errno // what a timeout returns
+}
+
+var waitCalls = map[uint64]waitCall{
+	sysEpollWait:             {3, millis, -1, 0},
+	unix.SYS_EPOLL_PWAIT:     {3, millis, -1, 0},
+	unix.SYS_EPOLL_PWAIT2:    {3, nanos, -1, 0},
+	sysPoll:                  {2, millis, -1, 0},
+	unix.SYS_PPOLL:           {2, nanos, 2, 0},
+	sysSelect:                {4, micros, 4, 0},
+	unix.SYS_PSELECT6:        {4, nanos, 4, 0},
+	unix.SYS_NANOSLEEP:       {0, nanos, 1, 0},
+	unix.SYS_CLOCK_NANOSLEEP: {2, nanos, 3, 0},
+	unix.SYS_FUTEX:           {3, nanos, -1, unix.ETIMEDOUT},
+	unix.SYS_RT_SIGTIMEDWAIT: {2, nanos, -1, unix.EAGAIN},
+	unix.SYS_SEMTIMEDOP:      {3, nanos, -1, unix.EAGAIN},
+	unix.SYS_MQ_TIMEDSEND:    {4, nanos, -1, unix.ETIMEDOUT},
+	unix.SYS_MQ_TIMEDRECEIVE: {4, nanos, -1, unix.ETIMEDOUT},
+	unix.SYS_IO_GETEVENTS:    {4, nanos, -1, 0},
+	unix.SYS_IO_PGETEVENTS:   {4, nanos, -1, 0},
+}
+
+// wait is a thread's wait in a system call.
+type wait struct {
+	timer
+	call     registers // as the program has set them
+	absolute bool      // the program gave a deadline, and not a length
+	switches int       // of a wait for a socket: see findSocketWait
+}
+
+// enter is called before a system call at which the filter has stopped the thread.
+func (t *thread) enter(r *registers) {
+	t.wait, t.atInterrupt = nil, nil
+	first, second := *r.argument(0), *r.argument(1)
+	switch number := r.number(); number {
+	case unix.SYS_CLOCK_GETTIME:
+		t.writeTimes(second, nanos, t.page.read(first))
+		r.answer(0)
+	case unix.SYS_GETTIMEOFDAY:
+		t.writeTimes(first, micros, t.page.read(unix.CLOCK_REALTIME))
+		r.answer(0)
+	case sysTime:
+		seconds := t.page.read(unix.CLOCK_REALTIME) / 1e9
+		t.writeWords(first, uint64(seconds))
+		r.answer(seconds)
+	case unix.SYS_SETSOCKOPT:
+		t.setSocketTimeout(r)
+	case unix.SYS_GETSOCKOPT:
+		t.getSocketTimeout(r)
+	case unix.SYS_RECVMMSG:
+		t.lose("gives recvmmsg a timeout")
+	case unix.SYS_RESTART_SYSCALL:
+		if w := t.interrupted; w != nil && w.isResumedBy(r) {
+			r.setNumber(w.call.number())
+			t.beginWait(r, w)
+		}
+	default:
+		if _, waits := waitCalls[number]; waits {
+			t.enterWait(r)
+		} else {
+			t.enterTimerCall(r)
+		}
+	}
+}
+
+// isResumedBy reports whether restart_syscall(2) means this wait. It may be older, if a signal handler has ended it.
+func (w *wait) isResumedBy(r *registers) bool {
+	for n := range 6 {
+		if *r.argument(n) != *w.call.argument(n) {
+			return false
+		}
+	}
+	return r.instruction() == w.call.instruction()
+}
+
+func (t *thread) enterWait(r *registers) {
+	call, second := waitCalls[r.number()], *r.argument(1)
+	timeout := *r.argument(call.timeout)
+	value, valid := int64(int32(timeout))*millis, true
+	if call.unit != millis {
+		value, valid = t.readTime(timeout, call.unit)
+	}
+	w, clockID := &wait{call: *r}, uint64(unix.CLOCK_MONOTONIC)
+	switch r.number() {
+	case unix.SYS_CLOCK_NANOSLEEP:
+		clockID, w.absolute = *r.argument(0), second&unix.TIMER_ABSTIME != 0
+	case unix.SYS_MQ_TIMEDSEND, unix.SYS_MQ_TIMEDRECEIVE:
+		clockID, w.absolute = unix.CLOCK_REALTIME, true
+	case unix.SYS_FUTEX:
+		operation := second & futexOperation
+		if operation != futexWait && operation != futexWaitBitset {
+			t.lose("waits for a lock with priority inheritance and a timeout")
+			return
+		}
+		if w.absolute = operation == futexWaitBitset; second&futexRealtime != 0 {
+			clockID = unix.CLOCK_REALTIME
+		}
+	}
+	if !valid || !isVirtual(clockID) { // the kernel says what is wrong, or waits for CPU time
+		return
+	}
+	now := t.page.monotonic.Load()
+	if w.deadline = now + value; w.absolute {
+		w.deadline = value - t.page.origin(clockID)
+	}
+	if w.deadline > now || w.absolute { // the kernel would compare a deadline with the real time
+		t.start(&w.timer, t, func(int64) { resume(unix.PTRACE_INTERRUPT, t.tid, 0) })
+		t.beginWait(r, w)
+	}
+}
+
+// A wait of at most longestSpin also ends in real time. Go's scheduler sleeps that long between two attempts to take a
+// goroutine, which nobody else runs meanwhile. The program must go on even if nobody moves the clock.
+const longestSpin = int64(5 * time.Microsecond)
+
+// beginWait lets the kernel do the call, but without a timeout. At the deadline, the tracer interrupts it.
+func (t *thread) beginWait(r *registers, w *wait) {
+	t.wait, t.interrupted, t.atExit, w.armed = w, nil, t.endWait, true
+	switch call := waitCalls[r.number()]; {
+	case !w.absolute && (t.role == Server || w.deadline-w.set <= longestSpin): // it keeps its real timeout
+	case r.number() == unix.SYS_NANOSLEEP || r.number() == unix.SYS_CLOCK_NANOSLEEP:
+		r.setNumber(unix.SYS_PPOLL) // for no descriptor
+		for n := range 4 {
+			*r.argument(n) = 0
+		}
+	case call.unit == millis:
+		*r.argument(call.timeout) = math.MaxUint64
+	default:
+		*r.argument(call.timeout) = 0
+	}
+}
+
+// The kernel's own errors for a call that a signal has interrupted: see its include/linux/errno.h.
+const firstRestart, restartBlock = 512, 516
+
+func wasInterrupted(result int64) bool {
+	return -result == int64(unix.EINTR) || -result >= firstRestart && -result <= restartBlock
+}
+
+// endWait gives the program its registers back. It turns an interruption after the deadline into a timeout.
+func (t *thread) endWait(r *registers) {
+	w, result, now := t.wait, r.result(), t.page.monotonic.Load()
+	call := waitCalls[w.call.number()]
+	*r, t.wait = w.call, nil
+	switch {
+	case !wasInterrupted(result):
+	case now < w.deadline:
+		// A signal: under ptrace, even one that is ignored. With a handler, the kernel makes this EINTR. Without one, it
+		// calls restart_syscall.
+		result, t.interrupted = -restartBlock, w
+	default:
+		result = -int64(call.result)
+		if r.number() == sysSelect || r.number() == unix.SYS_PSELECT6 { // no descriptor is ready
+			for set := 1; set <= 3; set++ {
+				t.write(*r.argument(set), make([]byte, (uint32(*r.argument(0))+63)/64*8))
+			}
+		}
+	}
+	if call.left == call.timeout || call.left >= 0 && t.interrupted != nil && !w.absolute {
+		t.writeTimes(*r.argument(call.left), call.unit, max(0, w.deadline-now))
+	}
+	r.setResult(result)
+}
+
+// readTime reads a timeval or a timespec, as nanoseconds.
+func (t *thread) readTime(address uint64, unit int64) (value int64, valid bool) {
+	var data [16]byte
+	valid = t.read(address, data[:])
+	seconds, parts := binary.NativeEndian.Uint64(data[:]), binary.NativeEndian.Uint64(data[8:])
+	const maxSeconds = 250 * 365 * 24 * 3600 // as a length or as a date, this is beyond never, and can't overflow
+	valid = valid && int64(seconds) >= 0 && parts < uint64(1e9/unit)
+	return int64(min(seconds, maxSeconds))*1e9 + int64(parts)*unit, valid
+}
+
+// writeTimes writes timevals or timespecs, one after the other.
+func (t *thread) writeTimes(address uint64, unit int64, values ...int64) {
+	var words []uint64
+	for _, value := range values {
+		words = append(words, uint64(value/1e9), uint64(value%1e9/unit))
+	}
+	t.writeWords(address, words...)
+}
+
+// A socket can have timeouts for all its calls: SO_RCVTIMEO and SO_SNDTIMEO in socket(7). To stop threads at each read
+// and write would be slow. So the tracer makes such a timeout longer by socketOffset, and the kernel never reaches it.
+// At an idle moment, the tracer looks which threads are blocked on such a socket.
+const socketOffset = int64(10 * 365 * 24 * time.Hour)
+
+func (t *thread) setSocketTimeout(r *registers) {
+	const size = 16
+	value, valid := t.readTime(*r.argument(3), micros)
+	if !valid || value == 0 || value > socketOffset || uint32(*r.argument(4)) < size {
+		return
+	}
+	socket, longer := t.borrow(*r.argument(0)), unix.NsecToTimeval(value+socketOffset)
+	defer unix.Close(socket)
+	if unix.SetsockoptTimeval(socket, unix.SOL_SOCKET, int(int32(*r.argument(2))), &longer) == nil {
+		t.socketTimeouts = true
+		r.answer(0)
+	}
+}
+
+func (t *thread) getSocketTimeout(r *registers) {
+	address := *r.argument(3)
+	t.atExit = func(r *registers) {
+		if value, valid := t.readTime(address, micros); valid && r.result() == 0 && value > socketOffset {
+			t.writeTimes(address, micros, value-socketOffset)
+		}
+	}
+}
+
+var (
+	receiveCalls = []uint64{unix.SYS_READ, unix.SYS_READV, unix.SYS_RECVFROM, unix.SYS_RECVMSG, unix.SYS_RECVMMSG,
+		unix.SYS_ACCEPT, unix.SYS_ACCEPT4}
+	sendCalls = []uint64{unix.SYS_WRITE, unix.SYS_WRITEV, unix.SYS_SENDTO, unix.SYS_SENDMSG, unix.SYS_SENDMMSG,
+		unix.SYS_SENDFILE, unix.SYS_CONNECT}
+)
+
+// findSocketWait sets t.wait if the thread is blocked on a socket with a timeout. The clock has not moved since the
+// last idle moment. So a call that has begun since then has begun now.
+func (t *thread) findSocketWait() {
+	if t.atExit != nil { // another kind of wait
+		return
+	}
+	earlier := t.wait
+	t.wait = nil
+	var text [64]byte
+	var number, fd uint64
+	length := readStart(t.syscall, text[:]) // see proc_pid_syscall(5)
+	if _, err := fmt.Sscan(string(text[:length]), &number, &fd); err != nil || t.stopped {
+		return
+	}
+	option, result := unix.SO_RCVTIMEO, unix.EAGAIN
+	if slices.Contains(sendCalls, number) {
+		option = unix.SO_SNDTIMEO
+	} else if !slices.Contains(receiveCalls, number) {
+		return
+	}
+	if number == unix.SYS_CONNECT {
+		result = unix.EINPROGRESS
+	}
+	socket := t.borrow(fd)
+	defer unix.Close(socket)
+	timeout, err := unix.GetsockoptTimeval(socket, unix.SOL_SOCKET, option)
+	if err != nil || timeout.Nano() <= socketOffset {
+		return
+	}
+	switches := field(readProc("%d/status", t.tid), "voluntary_ctxt_switches")
+	if t.wait = earlier; earlier != nil && earlier.switches == switches { // it has not run since
+		return
+	}
+	t.wait = &wait{switches: switches}
+	t.wait.deadline = t.page.monotonic.Load() + timeout.Nano() - socketOffset
+	t.start(&t.wait.timer, t, func(int64) {
+		t.atInterrupt = func(r *registers) {
+			if wasInterrupted(r.result()) {
+				r.answer(-int64(result))
+			}
+		}
+		resume(unix.PTRACE_INTERRUPT, t.tid, 0)
+	})
+}
