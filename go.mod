@@ -17,6 +17,7 @@ require (
 	github.com/google/nftables v0.3.0 // the rules of private networks
 	github.com/jackc/pgx/v5 v5.13.0 // PostgreSQL's driver and protocol
 	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
+	github.com/mdlayher/netlink v1.9.0 // an option of these routes that rtnetlink lacks
 	github.com/jstemmer/go-junit-report/v2 v2.1.0 // JUnit XML
 	github.com/moby/sys/mountinfo v0.8.0 // lists the mounts that a sandbox must show
 	github.com/nats-io/nats-server/v2 v2.15.3 // a real broker, for scenarios of the outbox
@@ -55,7 +56,6 @@ require (
 	github.com/mattn/go-isatty v0.0.20 // indirect
 	github.com/mattn/go-runewidth v0.0.21 // indirect
 	github.com/mattn/go-shellwords v1.0.12 // indirect
-	github.com/mdlayher/netlink v1.9.0 // indirect
 	github.com/mdlayher/socket v0.5.1 // indirect
 	github.com/minio/highwayhash v1.0.4 // indirect
 	github.com/nats-io/jwt/v2 v2.8.3 // indirect

@@ -39,6 +39,7 @@ func wordsOf(t reflect.Type) string {
 
 // worded names the types that decode themselves or are described in another section.
 var worded = map[reflect.Type]string{
+	reflect.TypeFor[time.Time]():         "date",
 	reflect.TypeFor[time.Duration]():     "duration",
 	reflect.TypeFor[yaml.Text]():         "text",
 	reflect.TypeFor[yaml.Value]():        "any",

@@ -59,7 +59,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (g *gatedCall) askGate(phase history.Phase) (forward bool) {
 	g.forwarded, g.action = false, hangUp
 	g.server.recordConnection(g.conn, g.op.Names)
-	recorded, decision, _ := g.server.gate.Arrive(g.server.ctx, g.op, phase)
+	recorded, breakpoint, decision := g.server.gate.Admit(g.op, phase)
+	if breakpoint != nil {
+		back := g.conn.away()
+		recorded, decision, _ = g.server.gate.Await(g.server.ctx, breakpoint)
+		back()
+	}
 	g.op, g.decision = *recorded, decision
 	g.decision.ApplyTo(g)
 	return g.forwarded
@@ -103,7 +108,13 @@ func (g *gatedCall) Blackhole() {
 	} else {
 		g.noteOutcome(history.Blackholed, 0)
 	}
+	g.hang()
+}
+
+// hang sends nothing more, and waits until the worker goes away or the server is closed.
+func (g *gatedCall) hang() {
 	g.decision.ReportApplied()
+	defer g.conn.away()()
 	select {
 	case <-g.callerCtx.Done():
 	case <-g.server.ctx.Done():
@@ -127,8 +138,7 @@ func (g *gatedCall) sendReply(r reply) connAction {
 	switch {
 	case r.noReply == scenario.Hang:
 		g.noteOutcome(history.Hung, 0)
-		g.decision.ReportApplied()
-		<-g.callerCtx.Done()
+		g.hang()
 	case r.noReply == scenario.Reset:
 		g.noteOutcome(history.Reset, 0)
 		network.Reset(g.conn.Conn)
@@ -138,8 +148,7 @@ func (g *gatedCall) sendReply(r reply) connAction {
 	case r.stall != nil:
 		g.noteOutcome(history.Stalled, r.status)
 		g.sendPart(r, *r.stall)
-		g.decision.ReportApplied()
-		<-g.callerCtx.Done()
+		g.hang()
 	default:
 		g.noteOutcome(history.Replied, r.status)
 		if r.isGRPC() {

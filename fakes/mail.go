@@ -158,6 +158,7 @@ func newMailConnection(conn net.Conn) *mailConnection {
 	ctx, cancel := context.WithCancel(context.Background())
 	c := &mailConnection{Conn: conn, ctx: ctx, writes: make(chan struct{})}
 	c.readable = sync.NewCond(&c.mutex)
+	network.SocketOf(conn).Pin(true) // unless the mail server waits in Read
 	go func() {
 		defer cancel()
 		buffer := make([]byte, 4<<10)
@@ -166,6 +167,7 @@ func newMailConnection(conn net.Conn) *mailConnection {
 			c.mutex.Lock()
 			c.unread.Write(buffer[:n])
 			c.readErr = err
+			network.SocketOf(conn).Pin(true)
 			c.readable.Broadcast()
 			c.mutex.Unlock()
 			if err != nil {
@@ -181,6 +183,7 @@ func (c *mailConnection) Read(p []byte) (int, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for c.unread.Len() == 0 && c.readErr == nil {
+		network.SocketOf(c.Conn).Pin(false)
 		c.readable.Wait()
 	}
 	if c.unread.Len() == 0 {

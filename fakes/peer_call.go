@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"lostreply/harness/fault"
@@ -30,6 +31,31 @@ type peer struct {
 	caller *connection    // the worker's own
 	client http.Transport // uses this connection only
 	closed atomic.Bool
+
+	// While the program has a call, the caller's socket is no work. net/http reads the reply in another goroutine, so
+	// the program's socket is work from its first byte until the connection is free or closed. Then the caller's is again.
+	mutex    sync.Mutex
+	back     func() // ends network.Socket.Away; nil if the caller's socket counts
+	finished bool   // net/http has read the whole reply to the current call
+}
+
+// lend is called when the program has the request.
+func (p *peer) lend() {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if !p.finished {
+		p.back = p.caller.socket.Away()
+	}
+}
+
+// reclaim undoes lend. If the call has finished, a lend that is late does nothing.
+func (p *peer) reclaim(finished bool) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.back != nil {
+		p.back()
+	}
+	p.back, p.finished = nil, finished
 }
 
 // ServePeer passes a worker's HTTP calls on to another program, and returns at once. The calls arrive on client, the
@@ -58,6 +84,7 @@ func (s *Server) ServePeer(client, upstream net.Conn, name string) {
 // connection is closed too, but only after the worker has its reply: see connState.
 func (p *peer) Close() error {
 	p.closed.Store(true)
+	p.reclaim(true)
 	if !p.caller.replying.Load() && !p.caller.blackholed.Load() {
 		_ = p.caller.Conn.Close()
 	}
@@ -86,10 +113,13 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 	ctx, cancel := context.WithCancel(gated.server.ctx)
 	defer cancel()
 	requestDecision := gated.decision
+	p.reclaim(false)
+	defer p.reclaim(true)
 	reply, err := p.forward(ctx, r, func() {
 		requestDecision.ReportApplied()
 		// Only from now on does a worker that hangs up cancel the call. The program must get the whole request first.
 		context.AfterFunc(gated.callerCtx, cancel)
+		p.lend()
 	})
 	requestDecision.ReportApplied()
 	if err != nil {
@@ -116,6 +146,7 @@ func (p *peer) forward(ctx context.Context, r *http.Request, onSent func()) (*ht
 	}
 	return p.client.RoundTrip(r.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		WroteRequest: func(httptrace.WroteRequestInfo) { onSent() },
+		PutIdleConn:  func(error) { p.reclaim(true) },
 	})))
 }
 
@@ -179,6 +210,7 @@ func (g *gatedCall) switchProtocol(reply *http.Response, program io.ReadWriteClo
 	}
 	defer g.server.remove(g.conn)
 	defer worker.Close()
+	g.conn.peer.reclaim(true)
 	reply.Body = nil
 	_ = reply.Write(worker)
 	g.decision.ReportApplied()

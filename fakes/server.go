@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -16,8 +15,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-
-	"golang.org/x/net/http2"
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
@@ -148,8 +145,9 @@ type connection struct {
 	// bytes were left there when net/http closes the connection, the kernel would reset it. The worker would then lose
 	// the reply.
 	reader  *bufio.Reader
-	started bool           // a read has begun
-	streams *streamCounter // nil for HTTP/1.1
+	socket  *network.Socket
+	started bool     // a read has begun
+	streams *streams // nil for HTTP/1.1
 	server  *Server
 	peer    *peer // nil unless the connection carries peer calls
 	// replying is true from the beginning of a call until net/http has flushed its reply.
@@ -172,7 +170,7 @@ func (s *Server) Serve(raw net.Conn) {
 }
 
 func (s *Server) newConnection(raw net.Conn) *connection {
-	return &connection{Conn: raw, reader: bufio.NewReader(raw), server: s}
+	return &connection{Conn: raw, reader: bufio.NewReader(raw), socket: network.SocketOf(raw), server: s}
 }
 
 // add notes an open connection. If the server is closed, it closes the connection instead, and returns false.
@@ -262,9 +260,14 @@ func (s *Server) connState(conn net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateIdle:
 		c.replying.Store(false)
+		if c.streams == nil {
+			c.socket.Pin(false)
+		}
 		if c.peer != nil && c.peer.closed.Load() {
 			_ = c.Close()
 		}
+	case http.StateHijacked:
+		c.socket.Pin(false)
 	case http.StateClosed:
 		s.remove(c)
 	}
@@ -275,8 +278,12 @@ func (c *connection) Read(data []byte) (int, error) {
 	if !c.started {
 		c.started = true
 		if first, _ := c.reader.Peek(3); string(first) == "PRI" { // the HTTP/2 preface
-			c.streams = newStreamCounter()
+			c.streams = newStreams()
 		}
+	}
+	// With a read of one byte, net/http notices a client that hangs up during a call. The call is work until StateIdle.
+	if len(data) == 1 && c.streams == nil {
+		c.socket.Pin(true)
 	}
 	n, err := c.reader.Read(data)
 	for err == nil && c.blackholed.Load() {
@@ -289,6 +296,22 @@ func (c *connection) Read(data []byte) (int, error) {
 		c.ended.Store(true)
 	}
 	return n, err
+}
+
+// away says that a call waits for a step or for the worker, until back is called: see network.Socket.
+func (c *connection) away() (back func()) {
+	if c.streams != nil { // other calls may go on
+		c.updateStreams(func(s *streams) { s.waiting++ })
+		return func() { c.updateStreams(func(s *streams) { s.waiting-- }) }
+	}
+	if c.peer == nil {
+		return c.socket.Away()
+	}
+	callerBack, peerBack := c.socket.Away(), network.SocketOf(c.peer.Conn).Away()
+	return func() {
+		callerBack()
+		peerBack()
+	}
 }
 
 // RemoteAddr returns an empty address, never nil. A connection that was reset early has no address, but the HTTP/2
@@ -305,6 +328,7 @@ func (c *connection) Write(data []byte) (int, error) {
 	}
 	n, err := c.Conn.Write(data)
 	if c.streams != nil {
+		c.updateStreams(func(s *streams) { s.sent.read(data, s.noteSent) })
 		// Hide write errors. The HTTP/2 server would end at once, and forget calls that it has already read.
 		return len(data), nil
 	}
@@ -339,69 +363,5 @@ func (s *Server) recordConnection(conn *connection, names []string) {
 	defer s.mutex.Unlock()
 	for _, name := range names {
 		s.lastConnection[name] = conn
-	}
-}
-
-// streamCounter counts the calls on an HTTP/2 connection, by the headers of its frames (RFC 9113, section 4.1).
-// net/http does not wait for its handlers when the connection ends. Without the count, a call that was sent just before
-// the end could be missing in the journal.
-type streamCounter struct {
-	header     []byte // of the current frame, or the part that has been read
-	remaining  int    // bytes of the current frame's payload that are still to be read
-	lastStream uint32 // the stream of the latest call
-
-	received, served int // calls that were read, and that have a handler; the server's mutex guards them
-}
-
-const frameHeaderBytes = 9
-
-// newStreamCounter makes a counter for a new connection. The client first sends a fixed preface. To skip it, the
-// counter starts as if it had read a frame's header, and the preface were that frame's payload.
-func newStreamCounter() *streamCounter {
-	return &streamCounter{header: make([]byte, frameHeaderBytes), remaining: len(http2.ClientPreface)}
-}
-
-// read takes the next bytes of the connection. It returns the number of calls whose headers end in these bytes.
-func (s *streamCounter) read(data []byte) (calls int) {
-	for len(data) > 0 {
-		if missing := frameHeaderBytes - len(s.header); missing > 0 {
-			part := min(missing, len(data))
-			s.header, data = append(s.header, data[:part]...), data[part:]
-			if len(s.header) < frameHeaderBytes {
-				return calls
-			}
-			s.remaining = int(binary.BigEndian.Uint32(s.header) >> 8)
-		}
-		part := min(s.remaining, len(data))
-		s.remaining, data = s.remaining-part, data[part:]
-		if s.remaining > 0 {
-			return calls
-		}
-		kind, flags, stream := http2.FrameType(s.header[3]), http2.Flags(s.header[4]), binary.BigEndian.Uint32(s.header[5:])
-		hasHeaders := kind == http2.FrameHeaders || kind == http2.FrameContinuation
-		if hasHeaders && flags.Has(http2.FlagHeadersEndHeaders) && stream > s.lastStream {
-			s.lastStream = stream
-			calls++
-		}
-		s.header = s.header[:0]
-	}
-	return calls
-}
-
-// countCalls counts the calls in what was read. If the connection has ended, it returns only when each call has a
-// handler, or the server is closed.
-func (c *connection) countCalls(data []byte, err error) {
-	calls := c.streams.read(data)
-	c.server.mutex.Lock()
-	defer c.server.mutex.Unlock()
-	c.streams.received += calls
-	for err != nil && c.streams.served < c.streams.received && c.server.ctx.Err() == nil {
-		changed := c.server.changed
-		c.server.mutex.Unlock()
-		select {
-		case <-changed:
-		case <-c.server.ctx.Done():
-		}
-		c.server.mutex.Lock()
 	}
 }

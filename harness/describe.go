@@ -12,7 +12,7 @@ import (
 
 // describeStep describes a step for the history.
 func describeStep(fx *run.Fixture, s scenario.Step, r *report.Result) history.Step {
-	described := history.Step{Kind: s.Kind, After: fx.Recorded()}
+	described := history.Step{Kind: s.Kind, After: fx.Recorded(), Time: fx.Time.Elapsed()}
 	if action, ok := s.Action.(step.WithStoryText); ok {
 		described.Text = action.StoryText()
 	}

@@ -60,6 +60,7 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 		}
 		recorded := fx.History()
 		r.History.Operations, r.History.Effects = recorded.Operations, recorded.Effects
+		r.History.Start, r.History.RealTime = fx.Time.Start.UTC(), shared.WhyRealClock(ctx) != ""
 		r.History.Incomplete = fx.Stores.Incomplete
 		secrets = secrets.WithPasswords(fx.Passwords()...)
 	}
@@ -94,8 +95,10 @@ func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks
 	if !runSteps(stepsCtx, fx, s.Steps[:checksStart], r) {
 		return
 	}
-	if err := fx.AwaitAllAtRest(stepsCtx); err != nil {
-		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+	if mustAwaitRest(s, s.Steps[:checksStart]) {
+		if err := fx.AwaitRest(stepsCtx, nil, 0); err != nil {
+			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+		}
 	}
 	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
 		return
@@ -115,6 +118,17 @@ func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks
 	if err != nil && !errors.Is(err, errStopped) {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	}
+}
+
+// mustAwaitRest reports whether the final checks must wait for rest, after these steps. A worker may react to a lost
+// reply a minute later.
+func mustAwaitRest(s *scenario.Scenario, steps []scenario.Step) bool {
+	if len(steps) > 0 {
+		if wait, ok := steps[len(steps)-1].Action.(*step.Wait); ok && wait.Rest {
+			return false
+		}
+	}
+	return s.Ends == ""
 }
 
 // errStopped ends the snapshot if an expectation could not be judged. The result already says why.

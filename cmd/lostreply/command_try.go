@@ -30,7 +30,6 @@ type tryCommand struct {
 	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
 	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
 	Job         []string          `help:"SQL or a command that gives the worker a job. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
-	Until       string            `help:"A query that is true once the job is done. You need it only if your worker keeps writing when it has no job." placeholder:"SQL"`
 	Answer      map[string]string `help:"The JSON with which a fake service replies to this call. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
 	ExactlyOnce bool              `help:"Report a repeated call even if it has the same idempotency key. Use this if a service ignores keys. It does not apply to ready-made fakes, such as Stripe."`
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
@@ -70,7 +69,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	}
 	narrator := newNarrator(c.JSON)
 	result, err := try.Run(ctx, shared, try.Options{
-		Programs: programs, Setup: expandNPMScript(c.Setup), Jobs: c.Job, Until: c.Until, Answers: c.Answer,
+		Programs: programs, Setup: expandNPMScript(c.Setup), Jobs: c.Job, Answers: c.Answer,
 		ExactlyOnce: c.ExactlyOnce, MaxFaults: c.MaxFaults, Folder: c.Out, Shard: shard, Shards: shards,
 		ListFaults: c.Verbose, Rerun: report.Rerun{Command: commandName()},
 		Say: narrator.say, Found: narrator.found, Progress: narrator.progress,

@@ -2,7 +2,7 @@
 # result. Each scenario here runs against all three.
 system: workers
 title: the same claim, charge and finish in Go, Node.js and Python
-clock: frozen
+clock: {frozen: true}
 databases:
   main: {schema: schema.sql} # the workers know it as db.prod.internal
 services: {stripe: {}}

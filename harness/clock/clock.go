@@ -1,6 +1,8 @@
 // Package clock waits until a condition is true. If a deadline passes first, the wait returns an error, and the
 // scenario is inconclusive: the condition might still have become true later. No other package of lostreply may sleep
 // or use a timer.
+//
+// All its times are real. The virtual clock of a run is in package virtual, and may move only while there is no Work.
 package clock
 
 import (
@@ -32,6 +34,9 @@ func Since(start time.Time) time.Duration { return time.Since(start) }
 func WithDeadline(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w after %s", ErrDeadline, limit))
 }
+
+// Waiter is Until, or a function like it that lets virtual time pass meanwhile.
+type Waiter func(ctx context.Context, condition func(context.Context) (bool, error)) error
 
 // Until checks a condition repeatedly, and returns nil when it is true. If the condition returns an error, so does
 // Until. If the context ends, Until returns the context's cause.
@@ -69,16 +74,9 @@ func pause(ctx context.Context, waited time.Duration) time.Duration {
 	return max(wait, shortestPause)
 }
 
-// AwaitChange is the pause for a loop that checks its condition itself. It returns when the given channel is closed.
-// Some changes close no channel, so it also returns after 2 ms. If the context ends first, it returns the context's
-// cause.
-func AwaitChange(ctx context.Context, changed <-chan struct{}) (wasClosed bool, err error) {
-	select {
-	case <-ctx.Done():
-		return false, context.Cause(ctx)
-	case <-changed:
-		return true, nil
-	case <-time.After(shortestPause):
-		return false, nil
-	}
+// Pause is for a loop like that of Until, which has waited for some time. The channel is closed when it should check its
+// condition again, or when ctx ends. Call stop when it is no longer needed.
+func Pause(ctx context.Context, waited time.Duration) (over <-chan struct{}, stop func()) {
+	ctx, cancel := context.WithTimeout(ctx, pause(ctx, waited))
+	return ctx.Done(), cancel
 }

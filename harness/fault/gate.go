@@ -22,6 +22,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"lostreply/harness/history"
 )
@@ -36,6 +37,11 @@ type Policy interface {
 
 // Gate puts the events of a run in one order, records them, and keeps held events waiting.
 type Gate struct {
+	// Now gives events their Time. BeforeRequest is called before each request is recorded, and may delay it. Both may be
+	// nil. Set them before the first event.
+	Now           func() time.Duration
+	BeforeRequest func(*history.Operation)
+
 	mutex    sync.Mutex
 	policy   Policy
 	record   history.Record
@@ -77,6 +83,9 @@ func (g *Gate) Arrive(
 func (g *Gate) Admit(op history.Operation, phase history.Phase) (*history.Operation, *Breakpoint, Decision) {
 	if op.Incarnation == 0 { // a sidecar is not under test, so it has no events
 		return &op, nil, Decision{}
+	}
+	if phase == history.Request && g.BeforeRequest != nil {
+		g.BeforeRequest(&op)
 	}
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
@@ -233,6 +242,9 @@ func (g *Gate) AddEffects(effects ...history.Effect) {
 
 // addEvent records an event, and ends the watches that it matches.
 func (g *Gate) addEvent(op history.Operation, phase history.Phase) history.Event {
+	if g.Now != nil {
+		op.At(phase).Time = g.Now()
+	}
 	e := g.record.AddEvent(op, phase)
 	g.watches = slices.DeleteFunc(g.watches, func(w watch) bool {
 		matches := w.match(g.swaps.apply(e))

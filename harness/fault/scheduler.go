@@ -21,7 +21,6 @@ type Scheduler struct {
 	fallback     Policy
 	mutex        sync.Mutex // guards what follows. The gate's lock is taken first, if both are needed.
 	incarnations map[history.WorkerID]*scheduledWorker
-	changed      chan struct{}
 }
 
 // scheduledWorker has a worker's held events, and the last one that was released.
@@ -39,7 +38,7 @@ type heldEvent struct {
 // other workers on to fallback.
 func NewScheduler(fallback Policy) *Scheduler {
 	return &Scheduler{
-		fallback: fallback, incarnations: map[history.WorkerID]*scheduledWorker{}, changed: make(chan struct{}),
+		fallback: fallback, incarnations: map[history.WorkerID]*scheduledWorker{},
 	}
 }
 
@@ -64,17 +63,7 @@ func (s *Scheduler) Decide(e history.Event) *Breakpoint {
 	breakpoint := NewBreakpoint()
 	breakpoint.recordOnResolve = true
 	worker.held = append(worker.held, heldEvent{e, breakpoint})
-	close(s.changed)
-	s.changed = make(chan struct{})
 	return breakpoint
-}
-
-// Changed returns a channel that is closed when the next event of a scheduled worker arrives. Call it before Statuses,
-// or an event between the two calls is missed.
-func (s *Scheduler) Changed() <-chan struct{} {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	return s.changed
 }
 
 // WorkerStatus is what one incarnation of a scheduled worker is doing.

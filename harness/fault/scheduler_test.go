@@ -1,9 +1,12 @@
 package fault_test
 
 import (
+	"context"
+	"reflect"
 	"strings"
 	"testing"
 
+	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 )
@@ -11,14 +14,19 @@ import (
 // arrive sends an event of a worker to the gate, and returns when the scheduler holds it.
 func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phase history.Phase) {
 	t.Helper()
-	changed := s.Changed()
+	before := s.Statuses()
 	go func() {
 		_, decision, _ := g.Arrive(t.Context(), history.Operation{
 			WorkerID: first(worker), Kind: history.Query, Names: []string{"poll"}, Reply: history.Message{Idle: true},
 		}, phase)
 		decision.ReportApplied()
 	}()
-	<-changed
+	err := clock.Until(t.Context(), func(context.Context) (bool, error) {
+		return !reflect.DeepEqual(s.Statuses(), before), nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // releaseAll releases all held events, sorted by worker.

@@ -20,6 +20,9 @@ import (
 
 // History is what happened in one run. Histories share their operations, so never change one in place: use Edit.
 type History struct {
+	// Start is the date at which the run began. Its times are those of its virtual clock, unless RealTime is true.
+	Start    time.Time `json:"start,omitzero"`
+	RealTime bool      `json:"real_time,omitempty"`
 	// Workers has each start of each worker, with its end. They are in the order in which the steps name them, because
 	// the order in which they start can vary.
 	Workers []Worker `json:"workers,omitzero"`
@@ -111,7 +114,9 @@ type Step struct {
 	After int `json:"after"`
 	// Event is the sequence number of the held event that the step acted on; 0 for none.
 	Event int `json:"event,omitempty"`
-	// By is how far a clock was moved.
+	// Time is when it began, counted from History.Start.
+	Time time.Duration `json:"time_ns,omitempty"`
+	// By is how much time it has let pass, if it is `advance`.
 	By time.Duration `json:"by_ns,omitempty"`
 	// Text is a statement that it ran, a request that it sent, or what it did to a database.
 	Text string `json:"text,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Operation is one thing that a worker did: a request joined with its reply, or the worker's exit.
@@ -160,6 +161,8 @@ type Message struct {
 	// Sequence is its place among the events of the run, from 1. It is 0 if the message is no event: it was a sidecar's,
 	// was incomplete, or came after its worker was killed.
 	Sequence int `json:"sequence,omitempty"`
+	// Time is when it came, counted from History.Start.
+	Time time.Duration `json:"time_ns,omitempty"`
 	// Numbers says for each of the operation's Names which occurrence this is: 2 for a worker's second "commit". An idle
 	// message has none.
 	Numbers []int `json:"numbers,omitzero"`

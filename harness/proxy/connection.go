@@ -35,7 +35,6 @@ type connection struct {
 	queue       []pending  // the oldest first
 	queueBuffer []pending  // queue's backing array, reused when queue is empty
 	undelivered int        // the requests in queue, plus those whose reply is buffered but not sent yet
-	subscribed  bool       // the server may push messages without a request
 	// delivered is signalled when the worker has all replies, or will get no more.
 	delivered *sync.Cond
 }
@@ -49,8 +48,8 @@ type pending struct {
 }
 
 func newConnection(l *Listener, client, server net.Conn, protocol Protocol) *connection {
-	workerSide := &network.CountingConn{Conn: client, Total: &l.traffic}
-	serverSide := &network.CountingConn{Conn: server, Total: &l.traffic}
+	workerSide := &network.CountingConn{Conn: client}
+	serverSide := &network.CountingConn{Conn: server}
 	c := &connection{
 		listener: l, protocol: protocol, client: workerSide, server: serverSide,
 		fromWorker: network.Stream{From: workerSide, To: serverSide},
@@ -78,6 +77,7 @@ func (c *connection) serve() {
 	if !c.blackholed.Load() {
 		_ = c.client.Close()
 	}
+	network.SocketOf(c.server).Away()
 	<-c.clientDone
 	for _, late := range c.queue { // added after dropQueue: the gate held them until the server had closed
 		late.decision.ReportTooLate(errConnectionEnded)
@@ -91,10 +91,12 @@ var errBlackholed = errors.New("the connection is blackholed")
 // serveRequests forwards the worker's requests. After the worker has gone, it closes the way to the server.
 func (c *connection) serveRequests() {
 	defer close(c.clientDone)
+	defer func() { network.SocketOf(c.client).Away() }()
 	if err := c.forwardRequests(); !errors.Is(err, io.EOF) {
 		_, _ = io.Copy(io.Discard, c.client)
 	}
 	if c.blackholed.Load() { // the server must not notice when the worker gives up
+		network.SocketOf(c.client).Away()
 		select {
 		case <-c.listener.ctx.Done():
 		case <-c.serverDone:
@@ -197,7 +199,6 @@ func (c *connection) handleReply(parsed *Reply, size int) error {
 	c.queue[0].Replies--
 	req := c.queue[0]
 	if req.Replies == 0 {
-		c.subscribed = c.subscribed || req.Subscribes && req.failure == nil && parsed.Error == ""
 		c.queue = c.queue[1:]
 	}
 	c.mutex.Unlock()
@@ -263,6 +264,7 @@ func (c *connection) arrive(
 		breakpoint.GiveUp(err)
 		return nil, decision, true, err
 	}
+	defer network.SocketOf(s.From.(net.Conn)).Away()()
 	recorded, decision, _ = gate.Await(c.listener.ctx, breakpoint) // if the wait fails, the decision says so
 	return recorded, decision, true, nil
 }
@@ -298,20 +300,17 @@ var errConnectionEnded = errors.New("its connection ended first")
 
 func (c *connection) forceClose() { _, _ = c.client.Close(), c.server.Close() }
 
-// waitingFor returns the label of the oldest pending query, or "". It leaves out peer calls, as some never get a reply.
-// If the worker only waits for new work, label is empty and waitsForWork is true.
-func (c *connection) waitingFor() (label string, waitsForWork bool) {
+// awaitsReply reports whether a query has no reply yet. It leaves out peer calls, as some never get one, and a request
+// that only waits for new work.
+func (c *connection) awaitsReply() bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	for i := range c.queue {
-		if c.queue[i].Blocking {
-			return "", !c.blackholed.Load()
-		}
-		if !c.queue[i].NoEvent && !c.queue[i].Peer {
-			return c.queue[i].Label(), false
+	for _, each := range c.queue {
+		if each.Blocking || !each.NoEvent && !each.Peer {
+			return !each.Blocking
 		}
 	}
-	return "", c.subscribed && !c.blackholed.Load()
+	return false
 }
 
 // heldRequest is a request at the gate: the server has not seen it. It implements fault.Target.
@@ -442,8 +441,7 @@ func (r *heldReply) Sever() {
 func (l *Listener) Connection(session uint32) (conn fault.Connection, unused bool) {
 	for _, c := range l.connections() {
 		if c.session == session && !c.blackholed.Load() {
-			label, _ := c.waitingFor()
-			return unusedConnection{c}, label == "" && c.client.AllHandled() && c.server.AllHandled()
+			return unusedConnection{c}, !c.awaitsReply() && c.client.AllHandled() && c.server.AllHandled()
 		}
 	}
 	return nil, false

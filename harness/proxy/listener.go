@@ -1,7 +1,6 @@
 package proxy
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,11 +26,10 @@ type Config struct {
 
 // Listener is the proxy between one incarnation of a worker and its servers.
 type Listener struct {
-	config  Config
-	named   map[string]string // Config.Named, by the lower-case label
-	ctx     context.Context
-	stop    context.CancelCauseFunc
-	traffic atomic.Uint64 // bytes read from all sides
+	config Config
+	named  map[string]string // Config.Named, by the lower-case label
+	ctx    context.Context
+	stop   context.CancelCauseFunc
 
 	mutex   sync.Mutex // guards the fields below
 	closing bool
@@ -103,22 +101,6 @@ func (l *Listener) connections() []*connection {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return slices.Collect(maps.Keys(l.open))
-}
-
-// Traffic is how many bytes all sides have sent so far.
-func (l *Listener) Traffic() uint64 { return l.traffic.Load() }
-
-// PendingRequest returns the label of a query without a reply, or "" if there is none. Peer calls don't count: see
-// waitingFor. If waitsForWork is true, the worker waits for a server to send it new work.
-func (l *Listener) PendingRequest() (label string, waitsForWork bool) {
-	for _, c := range l.connections() {
-		oldest, waiting := c.waitingFor()
-		label, waitsForWork = cmp.Or(label, oldest), waitsForWork || waiting
-		if !c.client.AllHandled() || !c.server.AllHandled() {
-			label = cmp.Or(label, "a message in flight")
-		}
-	}
-	return label, waitsForWork
 }
 
 // Errors returns the errors of connections that could not be parsed. The oldest comes first.

@@ -52,8 +52,6 @@ type Request struct {
 	Replacement []byte
 	// Blocking says that the server replies only when it has a job for the worker, as with BLPOP.
 	Blocking bool
-	// Subscribes says that the server sends work without a request from now on.
-	Subscribes bool
 	// Polls says that it takes work if there is any. The server replies at once.
 	Polls bool
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.

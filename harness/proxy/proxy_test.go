@@ -247,16 +247,6 @@ func TestAFailureKeepsItsPlaceInAPipeline(t *testing.T) {
 	w.got("get a,PING,get c")
 }
 
-func TestFailedSubscriptionDoesNotCountAsWaiting(t *testing.T) {
-	w := connect(t, "subscribe#1 request")
-	w.says("subscribe jobs")
-	w.apply("subscribe#1 request", func(held fault.Target) { held.Fail("NOPERM") })
-	w.hears("-NOPERM lostreply")
-	if _, waits := w.listener.PendingRequest(); waits {
-		t.Error("the worker seems to wait for messages, although its subscription failed")
-	}
-}
-
 func TestARequestCannotFailOnceItsServerHasGone(t *testing.T) {
 	w := connect(t, "set#1 request")
 	w.says("quit", "set a 1")

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
@@ -25,6 +24,7 @@ type Faults struct {
 func (f *Faults) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Breakpoint) (history.Event, error) {
 	armed, wanted := f.breakpoints[breakpoint], append([]fault.Address{breakpoint.Address}, breakpoint.Rivals...)
 	workers := make([]*Worker, len(wanted))
+	var gaveUp error
 	for i, address := range wanted {
 		var err error
 		if workers[i], err = f.fx.Worker(address.Worker); err != nil {
@@ -34,11 +34,8 @@ func (f *Faults) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Break
 		if address.Event == history.ExitName {
 			ended = nil // the breakpoint is for the worker's end
 		}
-		select {
-		case <-armed.Reached():
-		case <-armed.Missed():
-		case <-ended:
-		case <-ctx.Done():
+		if gaveUp == nil {
+			gaveUp = f.fx.Time.await(ctx, armed.Reached(), armed.Missed(), ended)
 		}
 	}
 	select {
@@ -53,7 +50,7 @@ func (f *Faults) AwaitBreakpoint(ctx context.Context, breakpoint *scenario.Break
 	for i, address := range wanted {
 		reasons = slices.Concat(reasons,
 			workers[i].doubts(func(event string) bool { return event == address.Event }),
-			whyNotReached(ctx, address, armed, workers[i]))
+			whyNotReached(gaveUp, address, armed, workers[i]))
 		hints = slices.Concat(hints, bypassedProxy(workers[i]), describeUnparsedConnections(workers[i]),
 			describeActualEvents(f.fx.History(), f.fx.system, address), workers[i].LastLines())
 	}
@@ -105,11 +102,11 @@ func whyNotCounted(events []history.Event, wanted fault.Address) []string {
 	return nil
 }
 
-func whyNotReached(ctx context.Context, wanted fault.Address, breakpoint *fault.Breakpoint, worker *Worker) []string {
+func whyNotReached(gaveUp error, wanted fault.Address, breakpoint *fault.Breakpoint, worker *Worker) []string {
 	if isClosed(breakpoint.Missed()) {
 		return []string{"another breakpoint held this event under a different name: keep one of the two"}
 	}
-	why := fmt.Sprintf("worker %s is still running; %v", worker.Name, context.Cause(ctx))
+	why := fmt.Sprintf("worker %s is still running; %v", worker.Name, gaveUp)
 	if worker.HasEnded() {
 		why = fmt.Sprintf("worker %s ended by itself (%s)", worker.Name, worker.Ending())
 	}
@@ -192,28 +189,11 @@ func (f *Faults) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, inj
 		return err
 	}
 	for _, worker := range f.fx.Workers() {
-		if worker.id() != breakpoint.Address.WorkerID {
-			continue
-		}
-		if injected.Name != fault.Release().Name {
-			worker.noteFault(f.breakpoints[breakpoint].Event())
-		}
-		if worker.HasEnded() {
+		if worker.id() == breakpoint.Address.WorkerID && worker.HasEnded() {
 			return worker.finishCalls(ctx)
 		}
 	}
 	return nil
-}
-
-// noteFault notes that a fault was applied to an event of the worker, which may now try again.
-func (w *Worker) noteFault(e history.Event) {
-	w.faults = append(w.faults, appliedFault{e.Label(), w.fixture.Recorded()})
-}
-
-// appliedFault has the label of an operation that got a fault, and how many events the history had then.
-type appliedFault struct {
-	label string
-	after int
 }
 
 // repeatedFault is a fault for several events in a row.
@@ -277,13 +257,12 @@ func (f *Faults) Cut(ctx context.Context, name, event, action string, apply func
 	if err != nil {
 		return err
 	}
-	var last history.Event
-	err = clock.Until(ctx, func(context.Context) (bool, error) {
+	err = f.fx.Time.Until(ctx, func(context.Context) (bool, error) {
 		matching := worker.History().Where(func(op *history.Operation) bool { return op.Has(event) }).Events()
 		if len(matching) == 0 {
 			return false, errIfEnded(worker, "before its "+event)
 		}
-		last = matching[len(matching)-1]
+		last := matching[len(matching)-1]
 		connection, unused := worker.connection(last, event)
 		if connection == nil {
 			return false, fmt.Errorf("the connection of its last %s is already closed", event)
@@ -302,7 +281,6 @@ func (f *Faults) Cut(ctx context.Context, name, event, action string, apply func
 			WorkerEnded: worker.HasEnded(),
 		}
 	}
-	worker.noteFault(last)
 	return nil
 }
 

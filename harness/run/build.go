@@ -142,6 +142,9 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 			return missing().Error(), nil
 		}
 	}
+	if why := shared.WhyRealClock(ctx); why != "" && !s.ClockOf().Start.IsZero() {
+		return "it sets the date, which needs a virtual clock, but programs run in real time: " + why, nil
+	}
 	if s.NeedsContainer() {
 		isolation, err := shared.isolation.get(ctx)
 		if err != nil {

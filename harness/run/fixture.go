@@ -7,7 +7,7 @@
 //   - launch.go starts a worker, and worker.go ends it.
 //   - router.go decides where a worker's connections lead.
 //   - breakpoint.go waits for a held event, and applies a fault to it.
-//   - rest.go decides when a worker has nothing more to do.
+//   - time.go lets time pass while a step waits, and rest.go decides when the workers have nothing more to do.
 //   - inconclusive.go finds the problems that no check of the scenario asks about.
 package run
 
@@ -30,6 +30,7 @@ import (
 type Fixture struct {
 	Faults   Faults
 	Schedule Schedule
+	Time     *Timeline
 
 	scenario *scenario.Scenario
 	system   *scenario.System
@@ -38,7 +39,9 @@ type Fixture struct {
 	sandbox  *sandbox.Sandbox // nil if the machine allows none
 	scratch  string           // the folder for ${scratch}
 
-	gate *fault.Gate
+	gate     *fault.Gate
+	news     news
+	freeSlot func()
 
 	// Stores are the run's databases and other servers that keep state.
 	Stores   Stores
@@ -98,7 +101,13 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 		err = fx.openFiles(ctx)
 	}
 	if err == nil {
-		err = fx.Stores.start(ctx, shared, s, fx.name, shared.options.Effects, s.System.Stores())
+		var slot int
+		slot, fx.freeSlot = shared.clocks.takeSlot()
+		fx.Time, err = shared.newTimeline(ctx, s, slot)
+	}
+	if err == nil {
+		fx.watchTime()
+		err = fx.Stores.start(ctx, shared, fx.Time, fx.name, shared.options.Effects, s.System.Stores())
 	}
 	if err != nil {
 		return nil, errors.Join(err, fx.TearDown(ctx))
@@ -160,6 +169,12 @@ func (fx *Fixture) TearDown(ctx context.Context) error {
 	fx.gate.AddEffects(fx.fileEffects()...)
 	failures = append(failures, fx.Stores.close(ctx))
 	fx.cancel()
+	if fx.Time != nil {
+		fx.Time.work.Close()
+	}
+	if fx.freeSlot != nil {
+		fx.freeSlot()
+	}
 	failures = append(failures, fx.closeFiles())
 	return errors.Join(failures...)
 }

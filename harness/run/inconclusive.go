@@ -55,7 +55,7 @@ func (fx *Fixture) WhyInconclusive() []Inconclusive {
 			because(bypassedProxy(w)), unexpectedExit(w), because(proxyProblems(w)), unexplainedExit(w))
 	}
 	return slices.Concat(reasons,
-		fx.peers.unreachable(), fx.Faults.unfinishedRepeats(), fx.Stores.unnoticedAdvances(), fx.refusals.ineffective())
+		fx.peers.unreachable(), fx.Faults.unfinishedRepeats(), fx.Time.lostTimers(), fx.refusals.ineffective())
 }
 
 func because(texts []string) (reasons []Inconclusive) {
@@ -200,11 +200,9 @@ const exitGrace = time.Second
 // awaitLeftovers returns the command lines of the processes that lived on after the worker's first process.
 func awaitLeftovers(ctx context.Context, w *Worker) []string {
 	if !w.HasEnded() && !w.terminated && len(w.Leftovers()) > 0 {
-		ctx, cancel := clock.WithDeadline(ctx, exitGrace)
+		ctx, cancel := clock.WithDeadline(ctx, w.fixture.scenario.StepTimeout())
 		defer cancel()
-		select {
-		case <-w.ended:
-		case <-ctx.Done():
+		if w.time.Poll(ctx, exitGrace, func(context.Context) (bool, error) { return w.HasEnded(), nil }) != nil {
 			return w.Leftovers()
 		}
 	}

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -27,12 +29,30 @@ import (
 	"lostreply/harness/store"
 )
 
-// Launch starts a worker: its first incarnation, or the next one. It returns when the worker is ready, as `ready` in
-// system.yaml defines it. Each incarnation gets its own listeners for databases and services. That is how lostreply
+// Launch starts a worker for each name, all at once: its first incarnation, or the next one. It returns when they are
+// ready, as `ready` in system.yaml defines it.
+func (fx *Fixture) Launch(
+	ctx context.Context, program string, names []string, arguments yaml.Map[yaml.Value],
+) ([]*Worker, error) {
+	started := make([]*Worker, len(names))
+	var group errgroup.Group
+	for i, name := range names {
+		group.Go(func() (err error) {
+			started[i], err = fx.start(ctx, program, name, arguments)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	return started, awaitReady(ctx, started)
+}
+
+// start starts one worker. Each incarnation gets its own listeners for databases and services. That is how lostreply
 // knows which incarnation an event belongs to.
-func (fx *Fixture) Launch(ctx context.Context, program, name string, arguments yaml.Map[yaml.Value]) (*Worker, error) {
+func (fx *Fixture) start(ctx context.Context, program, name string, arguments yaml.Map[yaml.Value]) (*Worker, error) {
 	definition := fx.shared.programOf(fx.scenario, program)
-	routes, err := fx.shared.connect(ctx, fx.sandbox, fx.system, program, &fx.peers, fx.abort)
+	routes, err := fx.shared.connect(ctx, fx.sandbox, fx.Time, program, &fx.peers, fx.abort)
 	if err != nil {
 		return nil, fmt.Errorf("start worker %s: %w", name, err)
 	}
@@ -54,7 +74,7 @@ func (fx *Fixture) Launch(ctx context.Context, program, name string, arguments y
 	}
 	fx.addWorker(worker)
 	go worker.watch(fx.context)
-	return worker, awaitReady(ctx, worker, &definition)
+	return worker, nil
 }
 
 // prepare opens the worker's stores and services, and returns what to execute.
@@ -281,9 +301,19 @@ func standardEnvironment(values placeholders, private bool) map[string]string {
 	return environment
 }
 
-// awaitReady waits until a started worker is ready, as `ready` of its program says. A sidecar without `ready` is ready
+func awaitReady(ctx context.Context, workers []*Worker) error {
+	for _, worker := range workers {
+		if err := awaitOneReady(ctx, worker); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// awaitOneReady waits until a started worker is ready, as `ready` of its program says. A sidecar without `ready` is ready
 // when it listens on a port.
-func awaitReady(ctx context.Context, worker *Worker, program *scenario.Program) error {
+func awaitOneReady(ctx context.Context, worker *Worker) error {
+	program := worker.shared.programOf(worker.fixture.scenario, worker.Program)
 	ready := program.Ready
 	if ready == nil && program.Sidecar {
 		ready = &scenario.Ready{Listens: true}
@@ -318,14 +348,13 @@ func awaitReady(ctx context.Context, worker *Worker, program *scenario.Program) 
 
 // awaitServer waits until a worker listens on a port.
 func awaitServer(ctx context.Context, worker *Worker) error {
-	select {
-	case <-worker.listening:
-		return nil
-	case <-worker.ended:
-		return fmt.Errorf("it ended (%s) before it listened on any port", worker.Ending())
-	case <-ctx.Done():
-		return fmt.Errorf("it is not listening on any port: %w", context.Cause(ctx))
+	if err := worker.time.await(ctx, worker.listening, worker.ended); err != nil {
+		return fmt.Errorf("it is not listening on any port: %w", err)
 	}
+	if !isClosed(worker.listening) {
+		return fmt.Errorf("it ended (%s) before it listened on any port", worker.Ending())
+	}
+	return nil
 }
 
 func awaitEvent(ctx context.Context, worker *Worker, name string) error {
@@ -336,11 +365,8 @@ func awaitEvent(ctx context.Context, worker *Worker, name string) error {
 	if happened() {
 		return nil
 	}
-	select {
-	case <-next:
-	case <-worker.ended:
-	case <-ctx.Done():
-		return fmt.Errorf("no event %s: %w", name, context.Cause(ctx))
+	if err := worker.time.await(ctx, next, worker.ended); err != nil {
+		return fmt.Errorf("no event %s: %w", name, err)
 	}
 	if !happened() {
 		return fmt.Errorf("it ended (%s) before event %s", worker.Ending(), name)
@@ -348,45 +374,51 @@ func awaitEvent(ctx context.Context, worker *Worker, name string) error {
 	return nil
 }
 
-// oneShotClient returns a client that closes each connection after the reply. A worker that serves one connection at a
-// time would otherwise wait forever for its next request.
-func oneShotClient(worker *Worker) *http.Client {
-	return &http.Client{Transport: &http.Transport{
-		DisableKeepAlives: true,
-		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
-			return worker.network.Dial(ctx, address)
-		},
-	}}
-}
-
+// awaitHTTP waits until a GET succeeds.
 func awaitHTTP(ctx context.Context, worker *Worker, url string) error {
 	url, err := scenario.Expand(url, worker.values)
 	if err != nil {
 		return err
 	}
-	last, client := "no reply yet", oneShotClient(worker)
-	err = clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		if worker.HasEnded() {
-			return false, fmt.Errorf("it ended: %s", worker.Ending())
+	const shortestPause, pauseDivisor = 10 * time.Millisecond, 10
+	last, began := "no reply yet", worker.time.Elapsed()
+	for err == nil {
+		var reply Reply
+		if reply, err = probe(ctx, worker, url); err != nil {
+			break
 		}
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-		if err != nil {
-			return false, err
+		if reply.Status/100 == 2 {
+			return nil
 		}
-		response, err := client.Do(request)
-		if err != nil {
-			if ctx.Err() == nil { // if the deadline cut this request short, the previous reply is more useful
-				last = err.Error()
-			}
-			return false, nil
+		if last = reply.Origin; reply.Status != 0 {
+			last = fmt.Sprint(reply.Status, " ", http.StatusText(reply.Status))
 		}
-		last = response.Status
-		return response.StatusCode/100 == 2, response.Body.Close()
-	})
-	if err != nil {
-		return fmt.Errorf("GET %s: %w (last: %s)", url, err, last)
+		waited := worker.time.Elapsed() - began
+		if err = worker.time.errAfter(waited); worker.HasEnded() {
+			err = fmt.Errorf("it ended: %s", worker.Ending())
+		}
+		if err == nil {
+			err = worker.time.pass(ctx, max(waited/pauseDivisor, shortestPause), false)
+		}
 	}
-	return nil
+	return fmt.Errorf("GET %s: %w (last: %s)", url, err, last)
+}
+
+// probe sends a GET to a worker, and waits for the reply.
+func probe(ctx context.Context, worker *Worker, url string) (Reply, error) {
+	request, err := http.NewRequest(http.MethodGet, url, nil)
+	if err != nil {
+		return Reply{}, err
+	}
+	conn, err := worker.network.Dial(ctx, net.JoinHostPort(request.URL.Hostname(), cmp.Or(request.URL.Port(), "80")))
+	if err != nil {
+		return Reply{Origin: err.Error()}, context.Cause(ctx)
+	}
+	sent, _ := sendOnce(worker, request, conn)
+	if err := worker.time.await(ctx, sent.replied); err != nil {
+		return Reply{}, err
+	}
+	return sent.reply, nil
 }
 
 // StartSidecars starts the sidecars, and returns when all are ready. The context that it returns ends if a sidecar
@@ -394,16 +426,15 @@ func awaitHTTP(ctx context.Context, worker *Worker, url string) error {
 func (fx *Fixture) StartSidecars(ctx context.Context) (context.Context, error) {
 	starting, cancel := clock.WithDeadline(ctx, fx.scenario.StepTimeout())
 	defer cancel()
-	group, starting := errgroup.WithContext(starting)
+	var err error
 	for _, program := range fx.system.Programs.Entries {
-		if program.Value.Sidecar {
-			group.Go(func() error {
-				_, err := fx.Launch(starting, program.Name, program.Name, yaml.Map[yaml.Value]{})
-				return err
-			})
+		if program.Value.Sidecar && err == nil {
+			_, err = fx.start(starting, program.Name, program.Name, yaml.Map[yaml.Value]{})
 		}
 	}
-	err := group.Wait()
+	if err == nil {
+		err = awaitReady(starting, fx.sidecars)
+	}
 	ctx, abort := context.WithCancelCause(ctx)
 	context.AfterFunc(fx.context, func() { abort(nil) }) // frees the context's resources after TearDown
 	for _, sidecar := range fx.sidecars {

@@ -4,196 +4,250 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/sandbox/virtual"
+	"lostreply/harness/scenario"
 )
 
-// A worker is at rest when it does nothing more until it gets work. It can't be asked, so lostreply watches it. Any of
-// these shows that it is at rest:
+// A run is at rest when nothing is pending, or when no new effect has come for a stretch of time: the quiet time.
 //
-//   - It has ended. After SIGTERM, nothing else counts.
-//   - It has polled several times in a row and found no work (rest_polls.go).
-//   - It waits for calls, and has sent nothing for a while (rest_server.go).
-//   - It waits for a lock of another worker, whose event a step holds.
+// A write that repeats an earlier one, apart from times, is no new effect. One that differs only in numbers and ids may
+// be a heartbeat with a counter, or the next of many jobs. So such writes delay the rest, but not forever.
+const (
+	alikeStretches = 3  // the most stretches for which they do
+	maxStretches   = 30 // a run that takes more never comes to rest
 
-// watched is a worker that is watched to see whether it is at rest.
-type watched struct{ *Worker }
+	// realQuiet is the longest quiet time if the clock is real. SDKs and job libraries wait half a second before the
+	// first retry, then one and two seconds.
+	realQuiet = 3 * time.Second
+	// heldQuiet is the longest quiet time while an event is held, unless the step states one.
+	heldQuiet = 5 * time.Second
+)
 
-// AwaitAllAtRest waits until the workers are at rest. The expectations are judged only then, because a worker may react
-// to a lost reply a second later. It skips workers that use no database: lostreply can't see them poll.
-func (fx *Fixture) AwaitAllAtRest(ctx context.Context) error {
-	var workers []*Worker
-	for _, worker := range fx.Workers() {
-		if !worker.HasEnded() && fx.scenario.MustRest(worker.id()) && usesDatabases(worker) {
-			workers = append(workers, worker)
-		}
-	}
-	awaitRetries(ctx, fx.Workers())
-	return fx.AwaitRest(ctx, workers)
-}
-
-// maxRounds is how many times AwaitRest waits for the same worker.
-const maxRounds = 10
-
-// AwaitRest waits until all these workers are at rest together. When one works, it may give the others more to do, so
-// AwaitRest then waits for those again.
-func (fx *Fixture) AwaitRest(ctx context.Context, workers []*Worker) error {
-	roundStart, busy := fx.Recorded(), workers
-	for range maxRounds {
-		group, groupCtx := errgroup.WithContext(ctx)
-		for _, worker := range busy {
-			group.Go(func() error { return watched{worker}.awaitRest(groupCtx) })
-		}
-		if err := group.Wait(); err != nil {
-			return err
-		}
-		roundEnd := fx.Recorded()
-		work := workEvents(fx.History(), fx.Worker)
-		work = slices.DeleteFunc(work, func(e history.Event) bool { return e.Sequence <= roundStart })
-		busy = slices.DeleteFunc(slices.Clone(workers), func(worker *Worker) bool {
-			return !slices.ContainsFunc(work, func(e history.Event) bool { return !worker.owns(e) })
-		})
-		if len(busy) == 0 {
-			return nil
-		}
-		roundStart = roundEnd
-	}
-	return Inconclusive{Reason: "the workers did not come to rest: whenever one did, another was busy again. " +
-		"If that is only a heartbeat, add its statement to the database's `ignore`; or set `ends: now`"}
-}
-
-// retryTime is how long a worker gets to try again after a fault. SDKs and job libraries wait half a second before the
-// first retry, then one and two seconds. Meanwhile they look as if they were at rest.
-const retryTime = 3 * time.Second
-
-// awaitRetries waits until no worker may still retry, but no longer than retryTime.
-func awaitRetries(ctx context.Context, workers []*Worker) {
-	ctx, cancel := clock.WithDeadline(ctx, retryTime)
-	defer cancel()
-	_ = clock.Until(ctx, func(context.Context) (bool, error) {
-		return !slices.ContainsFunc(workers, func(w *Worker) bool { return watched{w}.mayRetry() }), nil
-	})
-}
-
-// mayRetry reports whether the worker may still retry something after a fault.
+// AwaitRest lets time pass until the run is at rest. If quiet is 0, the scenario's applies. Its error is Inconclusive.
 //
-// Usually that is so until each request that a fault hit has been sent again, and has got a reply that is not idle. But
-// mayRetry stays true if it is not known which requests a fault hit. It also stays true if the steps end by waiting for
-// a fact, or if a fault hit a worker that need not come to rest. The wait in awaitRetries is then all the time that the
-// worker gets.
-func (w watched) mayRetry() bool {
-	s := w.fixture.scenario
+// Time that passes under a held event can expire the held worker's lease or timeout. So unless quiet is given, the wait
+// then ends as soon as the given workers have looked for work again.
+func (fx *Fixture) AwaitRest(ctx context.Context, workers []*Worker, quiet time.Duration) error {
+	r := rest{fx: fx, workers: workers, stated: quiet > 0, quiet: cmp.Or(quiet, fx.scenario.QuietOf())}
+	var err error
+	if fx.Time.clock == nil {
+		err = r.awaitInRealTime(ctx)
+	} else {
+		r.began = fx.Time.Elapsed()
+		err = fx.Time.drive(ctx, course{look: r.look, forTime: true})
+	}
+	if err != nil {
+		return Inconclusive{Hints: lastActivity(fx.running()), Reason: fmt.Sprintf("the workers did not come to rest: "+
+			"%v. End the steps with one that waits for their work, such as `await`, and set `ends: now`", err)}
+	}
+	return nil
+}
+
+// rest is one wait for rest.
+type rest struct {
+	fx      *Fixture
+	workers []*Worker
+	stated  bool // the step has stated quiet
+	quiet   time.Duration
+	began   time.Duration
+}
+
+// look is a course.look.
+func (r *rest) look(_ context.Context, idle *virtual.Idle) (time.Duration, error) {
+	if idle == nil {
+		return 0, nil
+	}
+	t, news := r.fx.Time, r.fx.news.read()
+	isHeld := !r.stated && slices.ContainsFunc(r.fx.Workers(), (*Worker).isHeld)
+	quiet := r.quiet
+	if isHeld {
+		quiet = min(quiet, heldQuiet)
+	}
+	from := max(r.began, news.newAt)
+	end := min(max(from, news.alikeAt)+quiet, from+alikeStretches*quiet)
+	first := t.firstAlarm()
 	switch {
-	case w.HasEnded() || !s.KeepsRunning(w.id()):
+	case isHeld && !idle.Due && r.haveLooked(max(from, news.alikeAt)), !r.isPending(idle) && first == nil:
+		return arrived, nil
+	case !isHeld && slices.ContainsFunc(r.fx.running(), func(w *Worker) bool { return w.terminated }):
+		return max(end, t.Elapsed()+time.Second), nil // it ends at the latest with its grace period
+	case t.hasReached(idle, end):
+		return arrived, nil
+	case t.Elapsed() > r.began+maxStretches*quiet:
+		return 0, fmt.Errorf("after %s they still do something new (%s)",
+			scenario.FormatDuration(maxStretches*quiet), news.latest)
+	}
+	return end, nil
+}
+
+// isPending reports whether a worker may do anything more. It has a timer, or waits for a server that may have one.
+func (r *rest) isPending(idle *virtual.Idle) bool {
+	running := r.fx.running()
+	return len(running) > 0 && (idle.Pending || slices.ContainsFunc(running, (*Worker).usesStores))
+}
+
+// haveLooked reports whether each worker that can go on has come back to the same request twice since a time, and so
+// has found no work. A worker that waits for a store has looked too: the held worker has the lock, or the job.
+func (r *rest) haveLooked(since time.Duration) bool {
+	for _, w := range r.workers {
+		if !w.isRunning() || w.isHeld() {
+			continue
+		}
+		operations, looked := w.History().Operations, false
+		times := map[string][]time.Duration{}
+		for _, op := range operations {
+			label, at := op.Label(), op.Request.Time
+			if earlier := times[label]; at >= since && (earlier == nil || at > earlier[len(earlier)-1]+time.Millisecond) {
+				times[label] = append(earlier, at)
+			}
+			looked = looked || len(times[label]) > 2
+		}
+		if last := len(operations) - 1; !looked && (last < 0 || operations[last].Replied()) {
+			return false
+		}
+	}
+	return true
+}
+
+// awaitInRealTime applies the same rule with a short stretch. On a busy machine, a worker may wait long for a CPU. So the
+// stretch begins and ends only when the workers' threads sleep.
+func (r *rest) awaitInRealTime(ctx context.Context) error {
+	r.quiet = min(r.quiet, realQuiet)
+	awaitSleep := func() error {
+		ctx, cancel := clock.WithDeadline(ctx, r.fx.scenario.StepTimeout())
+		defer cancel()
+		for _, w := range append(r.fx.running(), r.fx.sidecars...) {
+			if err := w.group.AwaitSleep(ctx); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	err := awaitSleep()
+	r.began = r.fx.Time.Elapsed()
+	isAtRest := func(ctx context.Context) (bool, error) {
+		until, err := r.look(ctx, &virtual.Idle{Pending: true})
+		return until == arrived, err
+	}
+	for done := false; !done && err == nil; {
+		if err = cmp.Or(clock.Until(ctx, isAtRest), awaitSleep()); err == nil {
+			done, err = isAtRest(ctx)
+		}
+	}
+	return err
+}
+
+// running returns the workers that have neither ended nor been stopped.
+func (fx *Fixture) running() []*Worker {
+	return slices.DeleteFunc(fx.Workers(), func(w *Worker) bool { return !w.isRunning() })
+}
+
+func lastActivity(workers []*Worker) (lines []string) {
+	for _, worker := range workers {
+		lines = append(lines, worker.LastActivity()...)
+	}
+	return lines
+}
+
+// news finds the new effects among the replies of a run.
+type news struct {
+	mutex  sync.Mutex
+	unread []history.Event
+
+	same, alike map[string]bool // the writes so far: see classify
+	seen        newsSoFar
+}
+
+// newsSoFar says when the last writes came that were no repeats.
+type newsSoFar struct {
+	newAt, alikeAt time.Duration
+	latest         string // the operation at newAt
+}
+
+// note takes an event. The gate calls it under its lock, so the work is left to read.
+func (n *news) note(e history.Event) {
+	if e.Phase == history.Reply && !e.Idle && e.MayChange() {
+		n.mutex.Lock()
+		defer n.mutex.Unlock()
+		n.unread = append(n.unread, e)
+	}
+}
+
+// read returns the news so far. Only the goroutine that waits may call it.
+func (n *news) read() newsSoFar {
+	n.mutex.Lock()
+	unread := n.unread
+	n.unread = nil
+	n.mutex.Unlock()
+	for _, e := range unread {
+		n.classify(e)
+	}
+	return n.seen
+}
+
+var (
+	// timePattern matches a timestamp in SQL or JSON, or a number as large as a Unix time.
+	timePattern = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.]*|\b\d{10,}(\.\d+)?\b`)
+	// idPattern matches a number, or a word with a digit in it, such as an id.
+	idPattern = regexp.MustCompile(`[\w-]*\d[\w-]*`)
+)
+
+func (n *news) classify(e history.Event) {
+	if n.same == nil {
+		n.same, n.alike = map[string]bool{}, map[string]bool{}
+	}
+	same := timePattern.ReplaceAllString(textOf(&e.Request)+"\n"+textOf(&e.Reply), "")
+	same = e.Label() + "\n" + same
+	alike := idPattern.ReplaceAllString(same, "")
+	_, hasText := e.Request.Content()
+	switch {
+	case e.Kind == history.Exit || !n.alike[alike]:
+		n.seen.newAt, n.seen.latest = e.Reply.Time, e.Operation.String()
+	case !n.same[same] || e.Kind == history.ServiceCall || !hasText && !e.Opaque:
+		// A call may be a retry, or have its effect again. And without its text, a query may differ unseen.
+		n.seen.alikeAt = e.Reply.Time
+	}
+	n.same[same], n.alike[alike] = true, true
+}
+
+func textOf(m *history.Message) string {
+	text, _ := m.Content()
+	return cmp.Or(text, m.Detail)
+}
+
+// watchTime connects a run's timeline with its workers and its gate.
+func (fx *Fixture) watchTime() {
+	t, slow := fx.Time, &throttle{workers: map[history.WorkerID]*burst{}}
+	fx.gate.Now = t.Elapsed
+	fx.gate.Watch(func(e history.Event) (done bool) {
+		fx.news.note(e)
+		if t.clock != nil && e.Phase == history.Reply {
+			slow.note(e, t.awaitsTime.Load())
+		}
 		return false
-	case s.EndsByFact() || s.AffectsAllWorkers() || len(w.faults) > 0 && !s.MustRest(w.id()):
-		return true
-	}
-	return slices.ContainsFunc(w.faults, func(faulted appliedFault) bool {
-		return !w.History().Any(func(op *history.Operation) bool {
-			return op.Reply.Sequence > faulted.after && !op.Reply.Idle && op.Label() == faulted.label
-		})
 	})
-}
-
-// awaitRest waits until one worker is at rest. Its error is Inconclusive if the scenario's deadline passes. The
-// deadline restarts whenever the worker gets closer to rest, so that slow pollers don't time out.
-func (w watched) awaitRest(ctx context.Context) error {
-	if w.terminated { // it may poll until its grace period is over
-		select {
-		case <-w.ended:
-			return nil
-		case <-ctx.Done():
-			return context.Cause(ctx)
+	var reported newsSoFar
+	t.hasNews = func() bool {
+		before := reported
+		reported = fx.news.read()
+		return reported != before
+	}
+	t.isEnding = func() bool { return slices.ContainsFunc(append(fx.Workers(), fx.sidecars...), (*Worker).isEnding) }
+	if t.clock == nil {
+		return
+	}
+	fx.gate.BeforeRequest = func(op *history.Operation) {
+		if delay := slow.delayOf(op); delay > 0 {
+			workers := fx.Workers()
+			at := slices.IndexFunc(workers, func(w *Worker) bool { return w.originalID == op.WorkerID })
+			t.sleep(delay, workers[at].group.Ended())
 		}
 	}
-	ctx, stop := context.WithCancel(ctx)
-	var watchers sync.WaitGroup
-	defer watchers.Wait()
-	defer stop()
-	results := make(chan error, 2)
-	for _, await := range []func(context.Context) error{w.awaitServerAtRest, w.awaitLock} {
-		watchers.Go(func() { results <- await(ctx) })
-	}
-	progress, emptyPoll := w.watchPolls(ctx)
-
-	deadline, cancel := clock.WithDeadline(ctx, w.fixture.scenario.StepTimeout())
-	defer func() { cancel() }()
-	resetDeadline := func() {
-		cancel()
-		deadline, cancel = clock.WithDeadline(ctx, w.fixture.scenario.StepTimeout())
-	}
-	var problem error // why awaitServerAtRest or awaitLock has given up
-	lastWork := ""    // the unfinished work at the last empty poll
-	for {
-		select {
-		case <-w.ended:
-			return nil
-		case problem = <-results:
-			if problem == nil {
-				return nil
-			}
-		case <-progress:
-			resetDeadline()
-		case <-emptyPoll:
-			if w.wasCalled() && !w.pollsByItself() {
-				continue // the calls may have caused these queries
-			}
-			const ignoreQueries = true
-			work := w.unfinishedWork(ignoreQueries)
-			if work == "" { // one thread of the worker may still compute while another one polls
-				problem = w.catchUp(deadline)
-				work = w.unfinishedWork(ignoreQueries)
-			}
-			if work == "" && problem == nil {
-				return nil
-			}
-			if work != lastWork {
-				lastWork = work
-				resetDeadline()
-			}
-		case <-deadline.Done():
-			return w.notAtRest(cmp.Or(problem, context.Cause(deadline)))
-		}
-	}
-}
-
-// notAtRest is the error for a worker that did not come to rest in time.
-func (w watched) notAtRest(why error) error {
-	work := w.unfinishedWork(!w.wasCalled())
-	if work != "" {
-		work = " It has " + work + "."
-	}
-	return Inconclusive{Hints: w.LastActivity(), Reason: fmt.Sprintf("worker %[1]s did not come to rest: "+
-		"%[2]v.%[3]s The checks would miss its later work: end the steps with one that waits for it, such as "+
-		"`wait: {worker: %[1]s, line: …}`, or set `ends: now`. If it only sends a heartbeat, "+
-		"add that statement to the database's `ignore`", w.Name, why, work)}
-}
-
-// awaitLock waits until a worker waits, directly or through others, for a lock of a worker whose event is held. If no
-// event is held, it waits until the context ends.
-func (w watched) awaitLock(ctx context.Context) error {
-	running, anyHeld := map[string]bool{}, false
-	for _, each := range w.fixture.Workers() {
-		if !each.HasEnded() {
-			running[each.Name] = !each.isHeld()
-			anyHeld = anyHeld || !running[each.Name]
-		}
-	}
-	if !anyHeld {
-		<-ctx.Done()
-		return context.Cause(ctx)
-	}
-	const otherSession = ""
-	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
-		holders, err := w.fixture.Stores.lockHolders(ctx, w.fixture.Workers(), running)
-		stuck := blockedWorkers(holders, func(name string) bool { return running[name] || name == otherSession })
-		return stuck[w.Name], err
-	})
 }

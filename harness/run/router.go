@@ -37,6 +37,7 @@ import (
 // recognises a connection takes it.
 type router struct {
 	shared    *Shared
+	time      *Timeline
 	system    *scenario.System
 	program   string
 	authority savedAuthority
@@ -71,15 +72,16 @@ func (r *router) handlers() []network.Handler {
 // connect makes the network and the router for one incarnation of a worker. Call disconnect at the end. The router
 // calls abort, with the reason, if it finds that the run is inconclusive.
 func (shared *Shared) connect(
-	ctx context.Context, box *sandbox.Sandbox, system *scenario.System, program string, others *peers,
+	ctx context.Context, box *sandbox.Sandbox, t *Timeline, program string, others *peers,
 	abort context.CancelCauseFunc,
 ) (*router, error) {
 	authority, err := shared.authority.get(ctx)
 	if err != nil {
 		return nil, err
 	}
+	system := t.scenario.System
 	definition, _ := system.Programs.Get(program)
-	r := &router{shared: shared, system: system, program: program, authority: authority,
+	r := &router{time: t, shared: shared, system: system, program: program, authority: authority,
 		abort: abort, sandbox: box, network: &network.Shared{},
 		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}),
 		listeners: map[string]store.Listener{}, storeURLs: map[*store.Kind][]*url.URL{},
@@ -88,7 +90,9 @@ func (shared *Shared) connect(
 		r.password = rand.Text()
 		return r, nil
 	}
-	watcher := network.Watcher{OnListen: func(port uint16) { others.noteListening(r, port) }, OnConnect: box.NoteConnection}
+	watcher := network.Watcher{
+		OnListen: func(port uint16) { others.noteListening(r, port) }, OnConnect: box.NoteConnection, Work: t.work,
+	}
 	return r, others.add(r, func(ports []uint16) error {
 		private, err := box.Networks().Network(ports, watcher, r.handlers()...)
 		if err == nil {
@@ -139,7 +143,7 @@ func (r *router) useSandbox(spec *process.Spec, contained bool) {
 	if !ok {
 		return
 	}
-	host := sandbox.Program{Sandbox: r.sandbox, Network: private, Contained: contained}
+	host := sandbox.Program{Sandbox: r.sandbox, Network: private, Contained: contained, Clock: r.time.clock}
 	// A Go program trusts the machine's certificate bundles, and isolate replaces those for all programs.
 	if definition, _ := r.system.Programs.Get(r.program); definition.Build == nil {
 		program := trust.Program{Command: spec.Path, Folder: spec.Dir, Environment: spec.Env}
@@ -149,7 +153,7 @@ func (r *router) useSandbox(spec *process.Spec, contained bool) {
 		}
 		host.Covers = covers.([]sandbox.Cover)
 	}
-	spec.Host, spec.Owns, spec.Contained = host, private.Has, contained
+	spec.Host, spec.Owns, spec.Contained, spec.Work = host, private.Has, contained, r.time.work
 }
 
 // coversOf returns covers that replace the machine's certificate bundles with copies that include the run's authority.
@@ -399,21 +403,17 @@ func (r *router) toStoreOf(kind *store.Kind, conn *network.Connection) {
 	conn.Reset()
 }
 
-// activity returns what the worker does with its stores and, without HTTP, with other programs.
-func (r *router) activity() store.Activity {
-	total := store.ActivityOf(r.proxy)
-	for _, name := range slices.Sorted(maps.Keys(r.listeners)) {
-		each := r.listeners[name].Activity()
-		total.Sessions, total.Bytes = append(total.Sessions, each.Sessions...), total.Bytes+each.Bytes
-		total.AwaitsWork = total.AwaitsWork || each.AwaitsWork
-		if total.Unfinished == "" {
-			total.Unfinished = each.Unfinished
+// usesStores reports whether the worker has connected to a store, or may have to a sidecar.
+func (r *router) usesStores() bool {
+	for _, listener := range r.listeners {
+		if listener.Activity().Connections > 0 {
+			return true
 		}
 	}
-	return total
+	return slices.ContainsFunc(r.system.Programs.Entries, func(p yaml.Entry[scenario.Program]) bool { return p.Value.Sidecar })
 }
 
-// problems returns what has gone wrong on those connections.
+// problems returns what has gone wrong on the worker's connections to stores and, without HTTP, to other programs.
 func (r *router) problems() store.Problems {
 	total := store.Problems{Unparsed: r.proxy.Errors()}
 	for _, name := range slices.Sorted(maps.Keys(r.listeners)) {
@@ -423,6 +423,16 @@ func (r *router) problems() store.Problems {
 		total.Unparsed = append(total.Unparsed, each.Unparsed...)
 	}
 	return total
+}
+
+// lingers reports whether closeListeners waits for a request that a server is busy with, or sleeps in.
+func (r *router) lingers() bool {
+	for _, listener := range r.listeners {
+		if listener.Activity().Lingers {
+			return true
+		}
+	}
+	return false
 }
 
 // giveUp makes closeListeners end requests that still run.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 )
@@ -131,52 +131,37 @@ func (s Schedule) release(ctx context.Context, status fault.WorkerStatus) error 
 	return awaitApplied(ctx, s.fx.gate, status.Breakpoint, "release")
 }
 
+// longestTurn is how long a scheduled worker may sleep between two events.
+const longestTurn = time.Minute
+
 // settle waits until each scheduled worker is about to send a request, has ended, or waits for a lock. Meanwhile it
 // releases the replies to workers, one at a time and in a fixed order, so that each run is the same. It returns who
 // holds the locks.
 func (s Schedule) settle(ctx context.Context) (locks map[string][]string, err error) {
-	justChanged := true
 	for {
-		changed := s.scheduler.Changed()
-		statuses := s.scheduler.Statuses()
-		running := map[string]bool{}
 		var heldReply *fault.WorkerStatus
-		for i, each := range statuses {
-			running[each.Worker] = running[each.Worker] || each.State == fault.Running
-			if each.State == fault.ReplyHeld && heldReply == nil {
-				heldReply = &statuses[i]
+		err := s.fx.Time.Poll(ctx, longestTurn, func(ctx context.Context) (settled bool, err error) {
+			statuses, running := s.scheduler.Statuses(), map[string]bool{}
+			heldReply = nil
+			for i, each := range statuses {
+				running[each.Worker] = running[each.Worker] || each.State == fault.Running
+				if each.State == fault.ReplyHeld && heldReply == nil {
+					heldReply = &statuses[i]
+				}
 			}
+			locks, err = s.fx.Stores.lockHolders(ctx, s.fx.Workers(), running)
+			return allStuck(running, locks), err
+		})
+		if err != nil {
+			return nil, s.timeout(ctx, err)
 		}
-		settled := false
-		if !justChanged || !anyTrue(running) {
-			if locks, err = s.fx.Stores.lockHolders(ctx, s.fx.Workers(), running); err != nil {
-				return nil, s.timeout(ctx, err)
-			}
-			settled = allStuck(running, locks)
-		}
-		switch {
-		case !settled:
-			if justChanged, err = clock.AwaitChange(ctx, changed); err != nil {
-				return nil, s.timeout(ctx, err)
-			}
-		case heldReply == nil:
+		if heldReply == nil {
 			return locks, nil
-		default:
-			if err := s.release(ctx, *heldReply); err != nil {
-				return nil, err
-			}
-			justChanged = true
+		}
+		if err := s.release(ctx, *heldReply); err != nil {
+			return nil, err
 		}
 	}
-}
-
-func anyTrue(set map[string]bool) bool {
-	for _, value := range set {
-		if value {
-			return true
-		}
-	}
-	return false
 }
 
 // allStuck reports whether every running worker waits for a lock whose owner can't go on.
@@ -190,14 +175,14 @@ func allStuck(running map[string]bool, locks map[string][]string) bool {
 	return true
 }
 
-// timeout returns an Inconclusive if the context has ended while settle waited. Otherwise it returns err.
+// timeout returns an Inconclusive if settle has waited in vain. Otherwise it returns err.
 func (s Schedule) timeout(ctx context.Context, err error) error {
-	if ctx.Err() == nil {
+	if ctx.Err() == nil && !errors.Is(err, ErrNeverCame) {
 		return err
 	}
 	return Inconclusive{
 		Reason: fmt.Sprintf("the scheduled workers do not reach their next event: %v; only programs that end "+
-			"by themselves, and don't sleep on a timer, can be scheduled", context.Cause(ctx)),
+			"by themselves can be scheduled", err),
 		Hints: s.workerStates(nil),
 	}
 }

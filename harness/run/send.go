@@ -1,19 +1,17 @@
 package run
 
 import (
+	"bufio"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptrace"
 	"net/url"
 	"strconv"
 	"strings"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/scenario"
 )
 
@@ -41,49 +39,51 @@ type Reply struct {
 // Send waits until a worker listens, sends it a request, and returns when the request is written. If the request's
 // URL has no host, Send finds the worker's port. Its error is Inconclusive.
 func Send(ctx context.Context, worker *Worker, request *http.Request) (*SentRequest, error) {
-	sent := &SentRequest{Worker: worker, label: request.Method + " " + request.URL.Path, replied: make(chan struct{})}
 	conn, err := worker.dialWhenListening(ctx, request.URL)
 	if err != nil {
-		return nil, Inconclusive{Reason: fmt.Sprintf("%s was not sent: %v", sent.label, err), Hints: worker.LastLines()}
+		return nil, Inconclusive{Reason: fmt.Sprintf("%s was not sent: %v", labelOf(request), err), Hints: worker.LastLines()}
 	}
-	worker.requestsSent.Add(1)
-	written := make(chan struct{})
-	traced := httptrace.WithClientTrace(worker.fixture.context, &httptrace.ClientTrace{
-		WroteRequest: func(httptrace.WroteRequestInfo) { close(written) },
-	})
-	go func() {
-		defer close(sent.replied)
-		sent.reply = sendOnce(request.WithContext(traced), conn)
-	}()
-	select {
-	case <-written:
-	case <-sent.replied:
-	case <-ctx.Done():
-		return nil, Inconclusive{Reason: fmt.Sprintf("worker %s does not read %s: %v", worker.Name, sent.label,
-			context.Cause(ctx)), Hints: worker.LastActivity()}
+	sent, written := sendOnce(worker, request, conn)
+	if err := worker.time.await(ctx, written); err != nil {
+		return nil, Inconclusive{Reason: fmt.Sprintf("worker %s does not read %s: %v", worker.Name, sent.label, err),
+			Hints: worker.LastActivity()}
 	}
 	return sent, nil
 }
 
-// sendOnce sends a request over a new connection. It never sends the request again, and follows no redirect.
-func sendOnce(request *http.Request, conn net.Conn) Reply {
-	transport := &http.Transport{
-		DisableKeepAlives: true, DisableCompression: true,
-		DialContext: func(context.Context, string, string) (net.Conn, error) { return conn, nil },
-	}
+func labelOf(request *http.Request) string { return request.Method + " " + request.URL.Path }
+
+// sendOnce begins to send a request over a new connection. It never sends the request again, and follows no redirect.
+// One goroutine does all the work, so the connection shows when that only waits: see network.Socket.
+func sendOnce(worker *Worker, request *http.Request, conn net.Conn) (_ *SentRequest, written <-chan struct{}) {
+	sent := &SentRequest{Worker: worker, label: labelOf(request), replied: make(chan struct{})}
+	wrote := make(chan struct{})
+	go func() {
+		defer conn.Close()
+		defer close(sent.replied)
+		defer context.AfterFunc(worker.fixture.context, func() { _ = conn.Close() })()
+		request.Close = true    // a worker that serves one connection at a time would otherwise wait for the next request
+		_ = request.Write(conn) // it may reply without reading all
+		close(wrote)
+		sent.reply = readReply(request, bufio.NewReader(conn))
+	}()
+	return sent, wrote
+}
+
+func readReply(request *http.Request, from *bufio.Reader) Reply {
 	reply := Reply{Origin: "sent to " + request.URL.String()}
-	response, err := transport.RoundTrip(request)
-	if err == nil {
-		var body []byte
-		body, err = io.ReadAll(response.Body)
-		err = errors.Join(err, response.Body.Close())
-		reply.Body = string(body)
+	_, err := from.Peek(1) // the error of a connection that ends without a reply is then a plain EOF
+	for err == nil && reply.Status < http.StatusOK && reply.Status != http.StatusSwitchingProtocols {
+		var response *http.Response
+		if response, err = http.ReadResponse(from, request); err == nil {
+			var body []byte
+			body, err = io.ReadAll(response.Body)
+			reply.Status, reply.Body = response.StatusCode, string(body)
+		}
 	}
 	if err != nil {
-		reply.Origin += ": " + err.Error()
-		return reply
+		reply.Status, reply.Origin = 0, reply.Origin+": "+err.Error()
 	}
-	reply.Status = response.StatusCode
 	return reply
 }
 
@@ -91,12 +91,11 @@ func sendOnce(request *http.Request, conn net.Conn) Reply {
 // the error is Inconclusive. The argument remedy is advice for the user. It is added to that error if a breakpoint
 // holds an event of the worker.
 func (sent *SentRequest) Await(ctx context.Context, remedy string) (Reply, error) {
-	select {
-	case <-sent.replied:
+	err := sent.time.await(ctx, sent.replied)
+	if err == nil {
 		return sent.reply, nil
-	case <-ctx.Done():
 	}
-	reason := fmt.Sprintf("worker %s did not reply to %s: %v", sent.Name, sent.label, context.Cause(ctx))
+	reason := fmt.Sprintf("worker %s did not reply to %s: %v", sent.Name, sent.label, err)
 	if held := sent.heldAt(); held != "" {
 		reason += fmt.Sprintf("; it is held at %s: %s", held, remedy)
 	}
@@ -128,7 +127,7 @@ func (w *Worker) dialWhenListening(ctx context.Context, target *url.URL) (conn n
 		target.Scheme, target.Host = "http", "localhost:"+port
 	}
 	port := cmp.Or(target.Port(), "80")
-	err = clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	err = w.time.Until(ctx, func(ctx context.Context) (bool, error) {
 		if w.HasEnded() {
 			return false, fmt.Errorf("it ended (%s)", w.Ending())
 		}

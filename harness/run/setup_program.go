@@ -28,6 +28,7 @@ func (holdNothing) Decide(history.Event) *fault.Breakpoint { return nil }
 // runSetupProgram runs one of the system's programs, such as a migration, on a store that becomes a template.
 func (shared *Shared) runSetupProgram(
 	ctx context.Context, s *scenario.Scenario, definition scenario.Store, program string, target store.Store,
+	t *Timeline,
 ) (err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -35,7 +36,7 @@ func (shared *Shared) runSetupProgram(
 	// The program may need the other kinds of stores to start at all. What it writes there does not reach the scenario.
 	var others Stores
 	defer func() { err = errors.Join(err, others.close(cleanUp)) }()
-	err = others.start(ctx, shared, s, run, false, slices.DeleteFunc(s.System.Stores(), func(other scenario.Store) bool {
+	err = others.start(ctx, shared, t, run, false, slices.DeleteFunc(s.System.Stores(), func(other scenario.Store) bool {
 		return other.Kind == definition.Kind || len(other.Setup) > 0
 	}))
 	if err != nil {
@@ -51,19 +52,14 @@ func (shared *Shared) runSetupProgram(
 		return err
 	}
 	defer func() { err = errors.Join(err, box.Close()) }()
-	routes, err := shared.connect(ctx, box, s.System, program, &peers{}, stop)
+	routes, err := shared.connect(ctx, box, t, program, &peers{}, stop)
 	if err != nil {
 		return err
 	}
 	defer routes.disconnect()
 	client := store.Client{Worker: program, Incarnation: 1, Gate: fault.New(holdNothing{})}
 	routes.proxy = proxy.New(ctx, proxy.Config{Worker: program, Gate: client.Gate})
-	defer func() {
-		if err != nil {
-			routes.giveUp()
-		}
-		err = errors.Join(err, routes.closeListeners(cleanUp))
-	}()
+	defer func() { err = errors.Join(err, finishRequests(ctx, routes, err == nil)) }()
 	stores, values := maps.Clone(others.byName), newPlaceholders(program)
 	stores[definition.Name] = target
 	if err := routes.listen(ctx, stores, client, func(string) bool { return false }, values); err != nil {
@@ -75,7 +71,7 @@ func (shared *Shared) runSetupProgram(
 	}
 	spec.Name = "setup program " + program
 	spec.Marker = process.Marker(shared.runID, run+":"+program, 1)
-	if err = runToCompletion(ctx, spec, s); err != nil {
+	if err = runToCompletion(ctx, spec, t); err != nil {
 		err = concealedError{err, s.Secrets().WithPasswords(routes.password)}
 		if full := whyFull(box, err.Error()); full != nil {
 			return full
@@ -94,19 +90,38 @@ func (shared *Shared) runSetupProgram(
 	return err
 }
 
+// finishRequests closes the listeners of a program that has ended. If patient is true, its last requests may finish.
+func finishRequests(ctx context.Context, routes *router, patient bool) error {
+	var closeErr, waitErr error
+	closed, t := make(chan struct{}), routes.time
+	go func() {
+		defer close(closed)
+		closeErr = routes.closeListeners(context.WithoutCancel(ctx))
+	}()
+	if patient {
+		ctx, cancel := clock.WithDeadline(ctx, t.scenario.StepTimeout())
+		defer cancel()
+		t.isEnding = func() bool { return !isClosed(closed) && !routes.lingers() }
+		if err := t.await(ctx, closed); err != nil {
+			waitErr = fmt.Errorf("it ended, but its requests have not finished: %w", err)
+		}
+	}
+	routes.giveUp()
+	<-closed
+	return errors.Join(waitErr, closeErr)
+}
+
 // runToCompletion runs a program, and returns an error unless it exits with status 0.
-func runToCompletion(ctx context.Context, spec process.Spec, s *scenario.Scenario) error {
+func runToCompletion(ctx context.Context, spec process.Spec, t *Timeline) error {
 	group, err := process.Start(ctx, spec)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := clock.WithDeadline(ctx, s.StepTimeout())
+	ctx, cancel := clock.WithDeadline(ctx, t.scenario.StepTimeout())
 	defer cancel()
-	select {
-	case <-group.Ended():
-	case <-ctx.Done():
-		return errors.Join(fmt.Errorf("it did not end: %w", context.Cause(ctx)),
-			group.KillIfAlive(context.WithoutCancel(ctx)))
+	t.isEnding = group.IsEnding
+	if err := t.await(ctx, group.Ended()); err != nil {
+		return errors.Join(fmt.Errorf("it did not end: %w", err), group.KillIfAlive(context.WithoutCancel(ctx)))
 	}
 	ending := group.Ending()
 	if ending.Signal == "" && ending.Exit == 0 {

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -19,6 +20,7 @@ import (
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
+	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/variant/build"
@@ -58,6 +60,7 @@ type Shared struct {
 	sandboxes *sandbox.Maker // that of isolation, for Close
 	bundles   sync.Map       // []sandbox.Cover by trust.Program.Key
 	drivers   drivers
+	clocks    clocks
 
 	setupFiles sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
 
@@ -86,6 +89,8 @@ func Open(options Options) (*Shared, error) {
 	}
 	shared.authority = newOnce(shared.makeAuthority)
 	shared.isolation = newOnce(shared.isolate)
+	shared.clocks.whyReal = newOnce(shared.chooseClock)
+	shared.clocks.bySlot, shared.clocks.setupEnds = map[int]*virtual.Clock{}, map[time.Time]time.Time{}
 	shared.installer = &build.Installer{CacheDir: folder, Log: options.Log}
 	keeper, err := process.StartKeeper(shared.runID)
 	if err != nil {
@@ -124,7 +129,7 @@ func (shared *Shared) nameRun(s *scenario.Scenario) string {
 func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenario) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
-		_, err := shared.isolation.get(ctx)
+		_, err := shared.clocks.whyReal.get(ctx)
 		return err
 	})
 	runnable := shared.runnable(ctx, scenarios)
@@ -150,8 +155,8 @@ func (shared *Shared) Close(ctx context.Context) error {
 	for _, closer := range slices.Backward(closers) {
 		failures = append(failures, closer(ctx))
 	}
-	if shared.sandboxes != nil { // after the servers, which run in sandboxes
-		failures = append(failures, shared.sandboxes.Close())
+	if shared.sandboxes != nil { // after the servers, which run in sandboxes and on clocks
+		failures = append(failures, shared.clocks.close(), shared.sandboxes.Close())
 	}
 	leftovers, err := shared.keeper.Close()
 	failures = append(failures, err)

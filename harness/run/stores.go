@@ -25,7 +25,6 @@ type drivers struct {
 	byKind map[*store.Kind]store.Driver
 
 	mutex sync.Mutex
-	slots []bool   // whether each is in use: see store.Spec.Slot
 	kept  []string // see KeptDatabases
 }
 
@@ -57,44 +56,39 @@ func (shared *Shared) KeptDatabases() []string {
 	return slices.Clone(shared.drivers.kept)
 }
 
-// takeSlot returns the lowest slot that is free.
-func (d *drivers) takeSlot() (slot int, free func()) {
-	d.mutex.Lock()
-	defer d.mutex.Unlock()
-	if slot = slices.Index(d.slots, false); slot < 0 {
-		slot, d.slots = len(d.slots), append(d.slots, false)
-	}
-	d.slots[slot] = true
-	return slot, func() {
-		d.mutex.Lock()
-		defer d.mutex.Unlock()
-		d.slots[slot] = false
-	}
-}
-
 // kindOf returns the implementation of a store in system.yaml.
 func kindOf(definition scenario.Store) *store.Kind {
 	return all.Kinds[slices.IndexFunc(all.Kinds, func(kind *store.Kind) bool { return kind.Name == definition.Kind.Name })]
 }
 
 // storeSpec returns what a driver must know to prepare a store.
-func (shared *Shared) storeSpec(s *scenario.Scenario, definition scenario.Store) store.Spec {
+func (shared *Shared) storeSpec(s *scenario.Scenario, definition scenario.Store, t *Timeline) store.Spec {
 	return store.Spec{
-		Store: definition, Scenario: s, Variant: shared.VariantOf(s),
+		Store: definition, Scenario: s, Variant: shared.VariantOf(s), Slot: t.slot, Clock: t.clock, Work: t.work,
 		RunSetup: func(ctx context.Context, program string, target store.Store) error {
-			return shared.runSetupProgram(ctx, s, definition, program, target)
+			return shared.runSetupProgram(ctx, s, definition, program, target, t)
 		},
 	}
 }
 
 // prepareStores loads the schemas and runs the setup programs, unless that has been done.
 func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.Scenario) error {
+	shared.clocks.setup.Lock()
+	defer shared.clocks.setup.Unlock()
 	for _, s := range scenarios {
+		t, err := shared.newTimeline(ctx, s, setupSlot)
+		if err != nil {
+			return err
+		}
 		for _, definition := range s.System.Stores() {
-			if err := shared.drivers.byKind[kindOf(definition)].Prepare(ctx, shared.storeSpec(s, definition)); err != nil {
-				return err
+			if err == nil {
+				err = shared.drivers.byKind[kindOf(definition)].Prepare(ctx, shared.storeSpec(s, definition, t))
 			}
 		}
+		if t.work.Close(); err != nil {
+			return err
+		}
+		shared.clocks.noteSetupEnd(s, t.Now())
 	}
 	return nil
 }
@@ -104,24 +98,23 @@ type Stores struct {
 	// Incomplete is history.History.Incomplete. TearDown sets it.
 	Incomplete map[string]string
 
-	effects  bool // they are recorded
-	system   *scenario.System
-	byName   map[string]store.Store
-	freeSlot func()
+	effects bool // they are recorded
+	system  *scenario.System
+	byName  map[string]store.Store
 
 	moment      store.Moment           // nil outside of InSnapshot
 	momentFacts map[string]check.Table // the facts that were read from it
 }
 
-// start starts some of a system's stores in a free slot. Call close at the end, also after an error.
+// start starts some of a system's stores in the slot of a timeline. Call close at the end, also after an error.
 func (st *Stores) start(
-	ctx context.Context, shared *Shared, s *scenario.Scenario, run string, effects bool, definitions []scenario.Store,
+	ctx context.Context, shared *Shared, t *Timeline, run string, effects bool, definitions []scenario.Store,
 ) error {
-	slot, free := shared.drivers.takeSlot()
-	st.system, st.byName, st.freeSlot, st.effects = s.System, map[string]store.Store{}, free, effects
+	s := t.scenario
+	st.system, st.byName, st.effects = s.System, map[string]store.Store{}, effects
 	for _, definition := range definitions {
-		spec := shared.storeSpec(s, definition)
-		spec.Run, spec.Slot, spec.Effects = run, slot, effects
+		spec := shared.storeSpec(s, definition, t)
+		spec.Run, spec.Effects = run, effects
 		spec.Marker = process.Marker(shared.runID, run+":"+definition.Name, 1)
 		started, err := shared.drivers.byKind[kindOf(definition)].Start(ctx, spec)
 		if err != nil {
@@ -157,9 +150,6 @@ func (st *Stores) close(ctx context.Context) error {
 	var failures []error
 	for _, name := range slices.Sorted(maps.Keys(st.byName)) {
 		failures = append(failures, st.byName[name].Close(ctx))
-	}
-	if st.freeSlot != nil {
-		st.freeSlot()
 	}
 	return errors.Join(failures...)
 }
@@ -211,41 +201,16 @@ func (st *Stores) InSnapshot(ctx context.Context, judge func() error) error {
 	return errors.Join(err, moment.Close(context.WithoutCancel(ctx)))
 }
 
-// Advance lets time pass in the named store. If the name is empty, it does so in all stores that have a clock.
-func (st *Stores) Advance(ctx context.Context, name yaml.Text, step store.Advance) error {
-	for _, each := range slices.Sorted(maps.Keys(st.byName)) {
-		if timed, ok := st.byName[each].(store.Clock); ok && (name.Value == "" || name.Value == each) {
-			if err := timed.Advance(ctx, step); err != nil {
+// advance moves the clocks of those stores that have their own.
+func (st *Stores) advance(ctx context.Context, by time.Duration) error {
+	for _, name := range slices.Sorted(maps.Keys(st.byName)) {
+		if timed, ok := st.byName[name].(store.Clock); ok {
+			if err := timed.Advance(ctx, by); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
-}
-
-// unnoticedAdvances returns a reason for each way in which a worker goes by a clock that `advance` has not moved.
-func (st *Stores) unnoticedAdvances() (reasons []Inconclusive) {
-	steps := map[string]store.Advance{}
-	for _, each := range st.byName {
-		if timed, ok := each.(store.Clock); ok {
-			maps.Copy(steps, timed.Unnoticed())
-		}
-	}
-	for _, reason := range slices.Sorted(maps.Keys(steps)) {
-		reasons = append(reasons, Inconclusive{At: steps[reason].At, Reason: reason})
-	}
-	return reasons
-}
-
-// catchUp waits until the servers have sent all replies that they can send now.
-func (st *Stores) catchUp(ctx context.Context) error {
-	var failures []error
-	for _, each := range st.byName {
-		if barrier, ok := each.(store.Barrier); ok {
-			failures = append(failures, barrier.CatchUp(ctx))
-		}
-	}
-	return errors.Join(failures...)
 }
 
 // lockHolders returns the running workers that wait for a lock, each with the lock's holders: worker names, or "" for

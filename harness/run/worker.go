@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
 	"lostreply/harness/sandbox/process"
 )
@@ -31,20 +30,18 @@ type Worker struct {
 	ExitReported bool
 
 	after int // how many events the history had at its start
-	// faults has the operations to which a step has applied a fault, for mayRetry.
-	faults []appliedFault
 
 	*router
-	values       placeholders // what ${main.url} and the like stand for in this incarnation
-	fixture      *Fixture
-	group        *process.Group
-	active       atomic.Bool   // see MarkActive
-	requestsSent atomic.Int32  // how many requests the steps have sent to it
-	terminated   bool          // it got SIGTERM from Terminate
-	exiting      sync.Mutex    // makes the exit event appear at the moment HasEnded turns true
-	ended        chan struct{} // closed when its processes, connections and calls have ended
-	done         chan struct{} // closed after ended, when its exit has also passed the gate
-	closeErr     error         // what went wrong at its end; valid once ended is closed
+	values     placeholders // what ${main.url} and the like stand for in this incarnation
+	fixture    *Fixture
+	group      *process.Group
+	active     atomic.Bool   // see MarkActive
+	stopped    bool          // by Stop
+	terminated bool          // it got SIGTERM from Terminate
+	exiting    sync.Mutex    // makes the exit event appear at the moment HasEnded turns true
+	ended      chan struct{} // closed when its processes, connections and calls have ended
+	done       chan struct{} // closed after ended, when its exit has also passed the gate
+	closeErr   error         // what went wrong at its end; valid once ended is closed
 }
 
 // watch waits for the worker's end, and then reports its exit to the gate. By then, the worker's database sessions have
@@ -53,6 +50,7 @@ func (w *Worker) watch(ctx context.Context) {
 	<-w.group.Ended()
 	w.closeErr = errors.Join(w.closeListeners(ctx), w.finishCalls(ctx))
 	w.disconnect()
+	w.time.work.Begin() // see isEnding
 	w.exiting.Lock()
 	_, breakpoint, decision := w.fixture.gate.Admit(history.Operation{
 		WorkerID: w.originalID, Kind: history.Exit, Names: []string{history.ExitName},
@@ -61,11 +59,23 @@ func (w *Worker) watch(ctx context.Context) {
 	close(w.ended)
 	w.exiting.Unlock()
 	if breakpoint != nil {
+		w.time.work.End()
 		_, decision, _ = w.fixture.gate.Await(ctx, breakpoint)
+		w.time.work.Begin()
 	}
 	close(w.done)
 	decision.ReportApplied()
+	w.time.work.End()
 }
+
+// isEnding reports whether the worker's processes are gone, and watch is at work. Time must stand still meanwhile, unless
+// watch waits for a statement that sleeps.
+func (w *Worker) isEnding() bool {
+	return !isClosed(w.ended) && w.group.IsEnding() && !w.lingers()
+}
+
+// isRunning reports whether the worker has neither ended nor been stopped.
+func (w *Worker) isRunning() bool { return !w.HasEnded() && !w.stopped }
 
 // finishCalls waits until the services have finished the calls of a worker that has ended. If the gate holds an event
 // of the worker, finishCalls does not wait for the services: a later step decides when that event goes on.
@@ -86,8 +96,8 @@ func (w *Worker) closeServices() {
 	}
 }
 
-// Done returns a channel that is closed when the worker has ended and no step holds its exit.
-func (w *Worker) Done() <-chan struct{} { return w.done }
+// AwaitExit waits until the worker has ended, and no step holds its exit.
+func (w *Worker) AwaitExit(ctx context.Context) error { return w.time.await(ctx, w.done) }
 
 // History returns the operations of this incarnation so far.
 func (w *Worker) History() history.History { return w.fixture.History().Of(w.id()) }
@@ -179,12 +189,9 @@ func (w *Worker) OnlyRequestsRemain() bool { return isClosed(w.group.Ended()) &&
 // AwaitLine waits until the worker prints a line with this text. Its error wraps process.ErrEnded if the worker ends
 // without such a line; HasEnded is true by then.
 func (w *Worker) AwaitLine(ctx context.Context, text string) error {
-	err := w.group.WaitLine(ctx, func(line process.Line) bool { return strings.Contains(line.Text, text) })
+	err := w.group.WaitLine(ctx, w.time.Until, func(line process.Line) bool { return strings.Contains(line.Text, text) })
 	if errors.Is(err, process.ErrEnded) {
-		select {
-		case <-w.ended:
-		case <-ctx.Done():
-		}
+		_ = w.time.await(ctx, w.ended)
 	}
 	if err == nil {
 		w.MarkActive()
@@ -199,13 +206,11 @@ func (w *Worker) Kill(ctx context.Context) error {
 	if err := w.group.Kill(ctx); err != nil {
 		return asInconclusive(err)
 	}
-	select {
-	case <-w.ended:
-		return w.closeErr
-	case <-ctx.Done():
+	if err := w.time.await(ctx, w.ended); err != nil {
 		return Inconclusive{Hints: w.LastActivity(), Reason: fmt.Sprintf("worker %s was killed, but "+
-			"its requests have not finished: %v", w.Name, context.Cause(ctx))}
+			"its requests have not finished: %v", w.Name, err)}
 	}
+	return w.closeErr
 }
 
 // Stop halts all processes of the worker by SIGSTOP. Then it lets the worker's held events go on: the server handles
@@ -214,6 +219,7 @@ func (w *Worker) Stop(ctx context.Context) error {
 	if err := w.group.Stop(ctx); err != nil {
 		return asInconclusive(err)
 	}
+	w.stopped = true
 	return w.ReleaseAll(ctx)
 }
 
@@ -235,14 +241,9 @@ func (w *Worker) Signal(ctx context.Context, name string) error {
 	return asInconclusive(w.group.Signal(ctx, name))
 }
 
-// awaitSleep waits until all threads of the worker sleep.
-func (w *Worker) awaitSleep(ctx context.Context) error {
-	return asInconclusive(w.group.AwaitSleep(ctx))
-}
-
 // AwaitSignal waits until the worker has handled its last signal. One of the worker's events must be held.
 func (w *Worker) AwaitSignal(ctx context.Context) error {
-	return asInconclusive(w.group.AwaitSignal(ctx))
+	return asInconclusive(w.group.AwaitSignal(ctx, w.time.Until))
 }
 
 // Terminate sends SIGTERM to the worker and returns at once. If the worker outlives the grace period, it is killed.
@@ -251,22 +252,32 @@ func (w *Worker) Terminate(ctx context.Context, grace time.Duration) error {
 		return err
 	}
 	w.terminated = true
-	go func() {
-		deadline, cancel := clock.WithDeadline(w.fixture.context, grace)
-		defer cancel()
-		select {
-		case <-w.group.Ended():
-		case <-deadline.Done():
-			// Kill fails if the worker has just ended by itself, which is fine. If Kill fails otherwise, the worker
-			// keeps running, and the scenario shows that.
-			_ = w.Kill(w.fixture.context)
+	stop := w.time.after(grace, func() {
+		if !isClosed(w.group.Ended()) {
+			w.fixture.gate.MarkDead(w.originalID)
+			_ = w.group.KillIfAlive(w.fixture.context) // if that fails, the worker keeps running, and the scenario shows it
 		}
+	})
+	go func() {
+		<-w.group.Ended()
+		stop()
 	}()
 	return nil
 }
 
+// TerminateHeld is Terminate and AwaitSignal, for a fault.Action on an event of the worker.
+func (w *Worker) TerminateHeld(ctx context.Context, grace time.Duration) error {
+	w.time.work.End() // the task of the event's connection
+	defer w.time.work.Begin()
+	if err := w.Terminate(ctx, grace); err != nil {
+		return err
+	}
+	return w.AwaitSignal(ctx)
+}
+
 // Continue lets a stopped worker go on.
 func (w *Worker) Continue(ctx context.Context) error {
+	w.stopped = false
 	return asInconclusive(w.group.Continue(ctx))
 }
 

@@ -76,7 +76,8 @@ func (r *prepare) Execute([]*os.File) ([]*os.File, error) {
 			err = os.Mkdir(s.Disk, 0o700)
 		}
 	}
-	return nil, errors.Join(err, os.Mkdir(s.layers()+"/own", 0o700), os.Mkdir(s.layers()+"/frame", 0o700))
+	return nil, errors.Join(err, os.Mkdir(s.layers()+"/own", 0o700), os.Mkdir(s.layers()+"/frame", 0o700),
+		os.Mkdir(s.clocks(), 0o700), os.Chmod(s.clocks(), 0o755))
 }
 
 // remove is the request that removes a folder. The spawner may do that whatever the modes of its files are.

@@ -5,6 +5,7 @@
 //   - Layers (layer.go, cache.go): what a setup or a compiler has written lies below later sandboxes.
 //   - Processes (start.go): a run has a PID namespace, and its programs have no privileges to leave it.
 //   - Connections (package network): each program has a network namespace, where every address leads to lostreply.
+//   - Time (clock.go, package virtual): the programs of a run share a virtual clock.
 //
 // It guards against a program's accidents, as a container does. It is no defence against an attack on the kernel.
 package sandbox
@@ -26,15 +27,18 @@ import (
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/sandbox/spawner"
+	"lostreply/harness/sandbox/virtual"
 )
 
 // Main must be the first call in main, and in TestMain. lostreply starts its own binary again, as the processes that
 // make namespaces and that clean up. In those, Main never returns.
 func Main() {
 	process.KeeperMain()
+	virtual.Main()
 	containedMain()
 	spawner.Main(append(network.Requests(),
-		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{})...)
+		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{},
+		&makeClockFile{}, &tryClock{})...)
 }
 
 // Config is what all sandboxes of a Maker have in common.
@@ -80,7 +84,7 @@ func NewMaker(config Config) (*Maker, error) {
 	return m, nil
 }
 
-// Forbidden says in one line why this machine allows no sandboxes, and how to allow them.
+// Forbidden says in one line why this machine allows no sandboxes or no virtual clock.
 type Forbidden struct{ error }
 
 // makeFolders makes the Maker's folder, with the files of the resolver, and the one for layers on a disk.
@@ -204,8 +208,8 @@ func (m *Maker) Open(options Options) (*Sandbox, error) {
 
 // Server returns the place for servers, such as databases, that keep their data in a folder of the machine. lostreply
 // reaches their Unix sockets there. For everything else they are in a sandbox, whose network has only localhost. It
-// lasts until the Maker is closed.
-func (m *Maker) Server(folder string) (_ Program, err error) {
+// lasts until the Maker is closed. The clock may be nil, for real time.
+func (m *Maker) Server(folder string, clock *virtual.Clock) (_ Program, err error) {
 	if m == nil {
 		return Program{}, nil
 	}
@@ -221,7 +225,7 @@ func (m *Maker) Server(folder string) (_ Program, err error) {
 		}
 		m.servers[folder] = box
 	}
-	return Program{Sandbox: m.servers[folder]}, nil
+	return Program{Sandbox: m.servers[folder], Clock: clock}, nil
 }
 
 func (m *Maker) open(below []Layer, serverFolder string) (_ *Sandbox, err error) {

@@ -3,6 +3,7 @@ package sandbox
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"runtime"
@@ -12,7 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/process"
 	"lostreply/harness/sandbox/spawner"
+	"lostreply/harness/sandbox/virtual"
 )
 
 // Program says how a program lives in a sandbox. It is a process.Host.
@@ -25,6 +28,16 @@ type Program struct {
 	// Contained makes it process 1 of a PID namespace of its own, as a container does. When it ends, the kernel ends its
 	// children too. It ignores every signal for which it has no handler, except SIGKILL and SIGSTOP.
 	Contained bool
+	// Clock is the clock that it and its children are on, or nil for real time.
+	Clock *virtual.Clock
+}
+
+// Stopped is process.Stopped.
+func (p Program) Stopped(pid int) (some, all bool) {
+	if p.Clock != nil {
+		return p.Clock.Stopped(pid)
+	}
+	return process.Stopped(pid)
 }
 
 // ForkExec is syscall.ForkExec. The program is a child of this process. It ends with this process, so Pdeathsig has no
@@ -41,7 +54,7 @@ func (p Program) ForkExec(path string, args []string, attributes *syscall.ProcAt
 		attached = append(attached, p.Network.Namespace())
 	}
 	request := start{Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env, Sys: *attributes.Sys,
-		Namespaces: len(attached), InterceptListen: p.Network != nil, Contained: p.Contained}
+		Namespaces: len(attached), InterceptListen: p.Network != nil, Contained: p.Contained, OnClock: p.Clock != nil}
 	for _, fd := range attributes.Files {
 		copied, err := unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0)
 		if err != nil {
@@ -50,6 +63,9 @@ func (p Program) ForkExec(path string, args []string, attributes *syscall.ProcAt
 		stream := os.NewFile(uintptr(copied), "stream")
 		defer stream.Close()
 		attached = append(attached, stream)
+	}
+	if request.OnClock {
+		attached = append(attached, p.Clock.Socket())
 	}
 	p.mutex.Lock() // no other program may start until the covers are there
 	defer p.mutex.Unlock()
@@ -65,8 +81,9 @@ func (p Program) ForkExec(path string, args []string, attributes *syscall.ProcAt
 	return request.PID, err
 }
 
-// start is the request that starts a program. It brings the namespaces, first that of the processes, and then the
-// program's streams. It returns the file of network.InterceptListen, if that is wanted and possible.
+// start is the request that starts a program. It brings the namespaces, first that of the processes, then the
+// program's streams, and then the socket of its clock. It returns the file of network.InterceptListen, if that is wanted
+// and possible.
 type start struct {
 	Path            string // absolute, or relative to Dir
 	Args, Env       []string
@@ -76,6 +93,7 @@ type start struct {
 	Covers          []Cover
 	InterceptListen bool
 	Contained       bool
+	OnClock         bool
 
 	PID int // the result
 }
@@ -95,6 +113,16 @@ func (r *start) Execute(attached []*os.File) (files []*os.File, err error) {
 		if requests, err := network.InterceptListen(); err == nil {
 			files = []*os.File{requests}
 		}
+	}
+	if last := len(attached) - 1; r.OnClock {
+		role := virtual.Server
+		if r.InterceptListen {
+			role = virtual.Worker
+		}
+		if err := virtual.Join(attached[last], role); err != nil {
+			return files, fmt.Errorf("put it on the clock: %w", err)
+		}
+		attached = attached[:last]
 	}
 	sys := r.Sys
 	sys.Pdeathsig = 0

@@ -361,6 +361,7 @@ func (b *viewBuilder) mountKernelFolders() error {
 		mountProc(b.root + "/proc"), ignoreMissing(mountReadOnly("/sys", b.root+"/sys")),
 		os.Mkdir(dev+"/shm", 0o755), os.Mkdir(dev+"/pts", 0o755),
 		mount("devpts", dev+"/pts", "devpts", unix.MS_NOSUID, "newinstance,ptmxmode=666"),
+		os.Mkdir(b.root+clockFolder, 0o755), mount(b.Storage.clocks(), b.root+clockFolder, "", unix.MS_BIND, ""),
 	}
 	for _, name := range []string{"/full", "/null", "/random", "/urandom", "/zero"} {
 		errs = append(errs, os.WriteFile(dev+name, nil, 0o600), mount("/dev"+name, dev+name, "", unix.MS_BIND, ""),

@@ -60,6 +60,7 @@ func (s *Scenario) validate(problems *problemList, decoded bool) {
 			problems.add(ValidateScript(call, script.Value))
 		}
 	}
+	s.Clock.validate(problems)
 	problems.add(s.plan(decoded))
 }
 
@@ -103,12 +104,6 @@ func (p *Plan) planStep(step Step) {
 		return
 	}
 	p.Kind = step.Kind
-	if !passiveSteps[step.Kind] {
-		for _, worker := range p.result.incarnations {
-			worker.Awaited = false
-		}
-		p.result.endsByFact = false
-	}
 	step.Action.Plan(p)
 	p.markConcurrent(nil)
 }
@@ -382,10 +377,6 @@ type Worker struct {
 	Scheduled bool
 	// ExitChecked is true if a step checks how it ends.
 	ExitChecked bool
-	// Serves is true if steps send requests to the worker. lostreply then assumes that it works only when it gets one.
-	Serves bool
-	// Awaited is true if a wait step named the worker, and all steps since then are passiveSteps.
-	Awaited bool
 	// Held are its breakpoints whose events no step has released or dropped yet.
 	Held []*Breakpoint
 	// Printed are parts of lines for which steps have waited.
@@ -487,9 +478,6 @@ func (p *Plan) RunnableWorker(name yaml.Text) *Worker {
 	}
 	return worker
 }
-
-// MarkEndsByFact notes that a step waits for a fact that shows the work is done.
-func (p *Plan) MarkEndsByFact() { p.result.endsByFact = true }
 
 // MustNotBeScheduled reports a scheduled worker: only its schedule lets its events go on, so the current step can't.
 func (p *Plan) MustNotBeScheduled(name yaml.Text) {
@@ -613,7 +601,6 @@ type planResult struct {
 	programs     map[string]bool
 	events       map[string]bool // that a step names
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
-	endsByFact   bool            // see Scenario.EndsByFact
 
 	// A negative control needs one of these two, to show that its variant was in effect.
 	exposes      bool // a check has the key exposes
@@ -677,38 +664,6 @@ func (s *Scenario) NeedsContainer() bool {
 func (s *Scenario) Competes(id history.WorkerID) bool {
 	worker := s.planned.worker(id)
 	return worker.concurrent && worker.breakpoints == 0 || worker.raced
-}
-
-// MustRest returns true if the checks under expect must wait until this incarnation of a worker is at rest. That
-// applies to a worker that keeps running after the last step, with two exceptions. One is EndsByFact. The other is a
-// worker that is Awaited and gets no requests from steps.
-func (s *Scenario) MustRest(id history.WorkerID) bool {
-	worker := s.planned.worker(id)
-	return s.KeepsRunning(id) && !s.planned.endsByFact && (!worker.Awaited || worker.Serves)
-}
-
-// EndsByFact returns true if an await step with `within` shows that the work is done, and only passiveSteps follow it.
-// The workers then need not come to rest.
-func (s *Scenario) EndsByFact() bool { return s.planned.endsByFact }
-
-// KeepsRunning returns true if this incarnation of a worker can do more after the last step.
-func (s *Scenario) KeepsRunning(id history.WorkerID) bool {
-	worker := s.planned.worker(id)
-	return s.Ends == "" && worker.RunsFreely()
-}
-
-// AffectsAllWorkers returns true if a fault may hit any running worker, not only one at a breakpoint.
-func (s *Scenario) AffectsAllWorkers() bool {
-	globalFaults := []string{"continue", "database", "refuse"}
-	return len(s.Services.Entries) > 0 ||
-		slices.ContainsFunc(s.Steps, func(step Step) bool { return slices.Contains(globalFaults, step.Kind) })
-}
-
-// Serves returns true if this incarnation of a worker goes on after the last step, and steps send it requests.
-// lostreply then assumes that it works only when it gets one.
-func (s *Scenario) Serves(id history.WorkerID) bool {
-	worker := s.planned.worker(id)
-	return worker.Serves && worker.RunsFreely()
 }
 
 // MayFail returns true if this incarnation of a worker may end with an error: a step checks or causes its end, or the

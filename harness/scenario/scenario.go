@@ -30,8 +30,9 @@ type Scenario struct {
 	Title      string                  `key:"title,required" doc:"One line: what happens, and what must be true then."`
 	SystemName yaml.Text               `key:"system,required" doc:"The system's name."`
 	Variant    yaml.Text               `key:"variant" doc:"The variant that a negative control runs against."`
-	Clock      string                  `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: the system's."`
-	Deadline   time.Duration           `key:"deadline" doc:"Time limit for each step. Default: 30s."`
+	Clock      Clock                   `key:"clock" doc:"How the clock is set. Default: as the system says."`
+	Quiet      time.Duration           `key:"quiet" min:"1" doc:"The run is at rest when no new effect has come for this long. Default: 2m."`
+	Deadline   time.Duration           `key:"deadline" doc:"The real time that a step may take, as a guard against a hang. Default: 30s."`
 	Tags       []yaml.Text             `key:"tags" doc:"For --tag. A scenario tagged slow runs only if you name its path or tag."`
 	Limits     []string                `key:"limits" doc:"What the scenario does not prove."`
 	Matrix     yaml.Map[[]yaml.Value]  `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
@@ -53,9 +54,8 @@ type Scenario struct {
 	MustFail []string `key:"-"`
 	// DiscoveryOnly is true for a run of `try` that checks nothing. It only shows how the workers poll for jobs.
 	DiscoveryOnly bool `key:"-"`
-	// Heartbeats are the writes and calls that programs make even without a job. Each key is the name of a program, a
-	// space, and the label of an event. Only `try` sets them.
-	Heartbeats map[string]bool `key:"-"`
+	// Patience replaces the default of PatienceOf. Only `try` sets it.
+	Patience time.Duration `key:"-"`
 	// System is the system that the scenario is for.
 	System *System `key:"-"`
 
@@ -82,11 +82,6 @@ const SlowTag = "slow"
 
 // IsSlow returns true if the scenario has the SlowTag.
 func (s *Scenario) IsSlow() bool { return s.HasTag(SlowTag) }
-
-// ClockMode returns how the databases' clock runs: ClockFrozen, ClockMoving or ClockReal.
-func (s *Scenario) ClockMode() string {
-	return cmp.Or(s.Clock, s.System.Clock, ClockMoving)
-}
 
 // StepTimeout returns the longest that a step of the scenario may take.
 func (s *Scenario) StepTimeout() time.Duration {

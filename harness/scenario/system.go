@@ -18,13 +18,6 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// How the databases' clock can run.
-const (
-	ClockFrozen = "frozen" // only `advance` moves it
-	ClockMoving = "moving" // runs, and `advance` moves it further
-	ClockReal   = "real"   // PostgreSQL's own clock, which `advance` can't move
-)
-
 // NewestPostgres is the newest version of PostgreSQL that lostreply can start.
 const NewestPostgres = 18
 
@@ -34,7 +27,7 @@ type System struct {
 	Name      yaml.Text            `key:"system,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The system's name."`
 	Title     string               `key:"title" doc:"One line about the system."`
 	Postgres  int                  `key:"postgres" min:"14" max:"18" doc:"The version of PostgreSQL, 14 to 18. Default: 16."`
-	Clock     string               `key:"clock" enum:"frozen,moving,real" doc:"How the databases' clock runs. Default: moving."`
+	Clock     Clock                `key:"clock" doc:"How the clock of each scenario is set."`
 	Databases yaml.Map[Database]   `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
 	Redis     *Redis               `key:"redis" doc:"An empty Redis server for each scenario. {} is enough."`
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
@@ -175,6 +168,7 @@ func (s *System) EvidenceFolder() string {
 
 // validate reports the mistakes of a system file that the decoder can't find.
 func (s *System) validate(problems *problemList) {
+	s.Clock.validate(problems)
 	if s.Programs.Len() == 0 && s.decoded {
 		problems.addf(s.At, "the system has no program")
 	}

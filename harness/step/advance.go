@@ -8,34 +8,39 @@ import (
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
-	"lostreply/harness/store"
 )
 
-// Advance moves the clock of one database forward, and Redis's expiry times.
+// Advance lets time pass for all programs and stores, also while an event is held.
 type Advance struct {
-	At       yaml.Position `key:"-"`
-	Database yaml.Text     `key:"database" doc:"The database, or redis. Default: the only database, and Redis."`
-	By       time.Duration `key:"by,required" doc:"How far, such as 3001ms."`
-	Rows     bool          `key:"rows" doc:"Move timestamps in the tables back instead, for workers that use their own clock."`
+	At    yaml.Position `key:"-"`
+	By    time.Duration `key:"by,required" doc:"How much, such as 10m. Running workers meet each of their timers, in order."`
+	Pause bool          `key:"pause" doc:"It passes at once, as for a suspended machine. That is the cheap way to let hours pass."`
 }
 
 // Doc is the step's line in the reference.
-func (*Advance) Doc() string {
-	return "Move a database's clock forward, so that leases and delays expire at once."
-}
+func (*Advance) Doc() string { return "Let time pass for everybody, so that leases and delays expire." }
 
-// Plan checks that the clock can be moved.
+// maxAdvance keeps the date within what certificates and timestamps in nanoseconds allow.
+const maxAdvance = 10 * 365 * 24 * time.Hour
+
+// advanced is the sum of all steps so far.
+type advanced struct{ by time.Duration }
+
+// Plan checks the length.
 func (s *Advance) Plan(p *scenario.Plan) {
-	p.Store(s.At, s.Database)
 	if s.By <= 0 && p.Decoded {
 		p.Problemf(s.At, "by must be more than 0: the clock only goes forward")
 	}
-	if p.Scenario.ClockMode() == scenario.ClockReal && !s.Rows {
-		p.Problemf(s.At, "the clock is real and can't be advanced: set clock: frozen or clock: moving, or rows: true")
+	sum := scenario.State[advanced](p)
+	if sum.by += min(s.By, maxAdvance+1); sum.by > maxAdvance {
+		p.Problemf(s.At, "a scenario can let ten years pass at most: for a later date, set `clock: {start: …}`")
+		sum.by = 0
 	}
 }
 
+func (*Advance) hasOwnDeadline() bool { return true }
+
 // Do lets the time pass.
 func (s *Advance) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	return nil, fx.Stores.Advance(ctx, s.Database, store.Advance{At: s.At, By: s.By, Rows: s.Rows, After: fx.Recorded()})
+	return nil, fx.Advance(ctx, s.By, s.Pause)
 }

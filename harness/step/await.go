@@ -7,33 +7,29 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// Await waits until a comparison holds. If the deadline passes first, the scenario is inconclusive, and shows the last
+// Await waits until a comparison holds. If it never does, the scenario is inconclusive, and shows the last
 // value. If Within is set, the scenario just goes on.
 type Await struct {
 	At     yaml.Position `key:"-"`
-	Within time.Duration `key:"within" doc:"Wait at most this long, then go on. As the last step, it replaces the wait for workers to rest."`
+	Within time.Duration `key:"within" doc:"Wait at most this long, then go on."`
 	scenario.Subject
 	scenario.Comparison
 }
 
 // Doc is the step's line in the reference.
 func (*Await) Doc() string {
-	return "Wait until a comparison holds. Past the deadline, the scenario is inconclusive."
+	return "Wait until a comparison holds. If it never does, the scenario is inconclusive."
 }
 
 // Plan checks the comparison.
 func (s *Await) Plan(p *scenario.Plan) {
 	p.ValidateComparison(s.At, &s.Subject, &s.Comparison)
-	if s.Within > 0 {
-		p.MarkEndsByFact()
-	}
 }
 
 func (s *Await) extraTime() time.Duration { return s.Within }
@@ -42,13 +38,8 @@ func (s *Await) extraTime() time.Duration { return s.Within }
 func (s *Await) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	// Check.Within is set only so that the check reads the current state, not a snapshot: see Check.fresh.
 	step := &Check{At: s.At, Within: fx.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison}
-	if s.Within > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = clock.WithDeadline(ctx, s.Within)
-		defer cancel()
-	}
 	var lines []check.Line
-	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	err := fx.Time.Poll(ctx, s.Within, func(ctx context.Context) (bool, error) {
 		// Look for ended workers before evaluate. Otherwise a worker could act and end between the two, unseen.
 		endedErr := nothingCanChange(fx, s.Subject.Worker)
 		latest, err := evaluate(ctx, fx, step)
@@ -64,10 +55,11 @@ func (s *Await) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error)
 	if err == nil {
 		return nil, nil
 	}
-	if gaveUp := ctx.Err() != nil || errors.Is(err, errAllEnded) || errors.Is(err, errSubjectEnded); !gaveUp {
+	neverCame := errors.Is(err, run.ErrNeverCame) || errors.Is(err, errAllEnded) || errors.Is(err, errSubjectEnded)
+	if !neverCame && ctx.Err() == nil {
 		return nil, err
 	}
-	if s.Within > 0 {
+	if neverCame && s.Within > 0 {
 		return nil, nil
 	}
 	var hints []string
@@ -92,7 +84,7 @@ func nothingCanChange(fx *run.Fixture, subjects scenario.Names) error {
 		return errSubjectEnded
 	}
 	all := fx.Workers()
-	if len(all) == 0 || fx.Scenario().ClockMode() != scenario.ClockFrozen {
+	if len(all) == 0 || !fx.Scenario().ClockOf().IsFrozen() {
 		return nil
 	}
 	for _, worker := range all {

@@ -13,7 +13,6 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
@@ -91,18 +90,19 @@ func (s *Check) fresh() bool { return s.Within > 0 }
 // evaluateWithRetry evaluates until the check passes or its time runs out. If the time runs out during a read, the
 // previous result counts.
 func evaluateWithRetry(ctx context.Context, fx *run.Fixture, step *Check) (latest []check.Line, err error) {
-	bounded, cancel := clock.WithDeadline(ctx, step.Within)
-	defer cancel()
-	_ = clock.Until(bounded, func(ctx context.Context) (bool, error) {
+	gaveUp := fx.Time.Poll(ctx, step.Within, func(ctx context.Context) (bool, error) {
 		// Look for ended workers before evaluate. Otherwise a worker could act and end between the two, unseen.
 		lastAttempt := haveEnded(fx, step.Worker)
 		lines, evalErr := evaluate(ctx, fx, step)
 		if evalErr != nil && ctx.Err() != nil && latest != nil {
-			return true, nil
+			return false, evalErr
 		}
 		latest, err = lines, evalErr
 		return lastAttempt || err != nil || allPass(latest), nil
 	})
+	if gaveUp != nil && !errors.Is(gaveUp, run.ErrNeverCame) { // its time has not passed
+		return nil, run.Inconclusive{Reason: fmt.Sprintf("check: %v", gaveUp)}
+	}
 	return latest, err
 }
 

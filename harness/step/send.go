@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
@@ -122,13 +121,12 @@ type namedRequest struct {
 	awaited bool // by a wait step
 }
 
-// register tells the plan that the worker serves requests. A request with a name is kept for later wait steps.
+// register keeps a request with a name for later wait steps.
 func (s *Send) register(p *scenario.Plan) {
 	worker := p.LiveWorker(s.To)
 	if worker == nil {
 		return
 	}
-	worker.Serves = true
 	all := scenario.State[requests](p)
 	for _, other := range all.named {
 		if other.to == worker.WorkerID && !other.awaited {
@@ -180,7 +178,7 @@ func (s *Send) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) 
 	}
 	var entries []report.Entry
 	for range max(s.Times, 1) {
-		request, err := s.request()
+		request, err := s.request(fx.Time.Now())
 		if err != nil {
 			return entries, err
 		}
@@ -206,7 +204,7 @@ func (s *Send) entry(format string, arguments ...any) report.Entry {
 }
 
 // request creates the request. Each one is signed again, with the current time, as real senders do.
-func (s *Send) request() (*http.Request, error) {
+func (s *Send) request(now time.Time) (*http.Request, error) {
 	body, contentType := s.Body, ""
 	switch {
 	case s.JSON != nil:
@@ -233,7 +231,7 @@ func (s *Send) request() (*http.Request, error) {
 		request.Header.Set(header.Name, header.Value)
 	}
 	if s.Sign != nil {
-		s.Sign.sign(request.Header, body, clock.Now())
+		s.Sign.sign(request.Header, body, now)
 	}
 	return request, nil
 }

@@ -36,13 +36,20 @@ func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
 // Do runs the statements. The scenario is inconclusive if the server refuses one, if the time runs out, or if the last
 // INSERT, UPDATE or DELETE does not change as many rows as expected.
 func (s *SQL) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	change, err := fx.Stores.Get(s.Database).(store.Sessions).Exec(ctx, s.Session, s.Run)
+	var change *store.Change
+	var err error
+	fx.Time.During(ctx, func(during context.Context) {
+		change, err = fx.Stores.Get(s.Database).(store.Sessions).Exec(during, s.Session, s.Run)
+		if err != nil && during.Err() != nil {
+			err = run.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(during))}
+		}
+	})
 	var reason string
 	switch rejected, isRejected := errors.AsType[store.Rejected](err); {
 	case isRejected:
 		reason = "sql: " + rejected.Error()
-	case err != nil && ctx.Err() != nil:
-		reason = fmt.Sprintf("sql did not end: %v", context.Cause(ctx))
+	case errors.As(err, new(run.Inconclusive)):
+		return nil, err
 	case err != nil:
 		return nil, fmt.Errorf("sql: %w", err)
 	case change == nil && s.Changes != nil:

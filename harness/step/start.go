@@ -3,8 +3,6 @@ package step
 import (
 	"context"
 
-	"golang.org/x/sync/errgroup"
-
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -36,14 +34,5 @@ func launch(
 	ctx context.Context, fx *run.Fixture, program yaml.Text, as scenario.Names,
 	args yaml.Map[yaml.Value],
 ) ([]*run.Worker, error) {
-	names := as.Or(program).Values()
-	started := make([]*run.Worker, len(names))
-	group, ctx := errgroup.WithContext(ctx)
-	for i, name := range names {
-		group.Go(func() (err error) {
-			started[i], err = fx.Launch(ctx, program.Value, name, args)
-			return err
-		})
-	}
-	return started, group.Wait()
+	return fx.Launch(ctx, program.Value, as.Or(program).Values(), args)
 }

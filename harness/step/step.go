@@ -79,14 +79,21 @@ func kind[T any, S interface {
 // withExtraTime is a step that may take longer than the scenario's deadline.
 type withExtraTime interface{ extraTime() time.Duration }
 
+// withOwnDeadline is a step that may let a stretch of time pass. The deadline then limits only how long the clock may
+// stand still.
+type withOwnDeadline interface{ hasOwnDeadline() bool }
+
 // Do runs one step of a scenario within its deadline. See Step for the errors.
 func Do(ctx context.Context, fx *run.Fixture, step scenario.Step) ([]report.Entry, error) {
 	limit := fx.Scenario().StepTimeout()
 	if action, ok := step.Action.(withExtraTime); ok {
 		limit += action.extraTime()
 	}
-	ctx, cancel := clock.WithDeadline(ctx, limit)
-	defer cancel()
+	if action, ok := step.Action.(withOwnDeadline); !ok || !action.hasOwnDeadline() {
+		var cancel context.CancelFunc
+		ctx, cancel = clock.WithDeadline(ctx, limit)
+		defer cancel()
+	}
 	if step.Kind == skippedFault {
 		return nil, skipFault(ctx, fx, step.Action)
 	}

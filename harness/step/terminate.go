@@ -58,9 +58,7 @@ func (s *Terminate) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, er
 	// breakpoint, and the held request would be dropped.
 	var signalErr error
 	err = fx.Faults.Apply(ctx, s.breakpoint, fault.Action{Name: s.kind, Do: func(held fault.Target) {
-		if signalErr = worker.Terminate(ctx, s.Grace); signalErr == nil {
-			signalErr = worker.AwaitSignal(ctx)
-		}
+		signalErr = worker.TerminateHeld(ctx, s.Grace)
 		held.Release()
 	}})
 	if err != nil {

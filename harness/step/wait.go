@@ -3,6 +3,7 @@ package step
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,11 +17,12 @@ import (
 // Wait waits until workers end, print a line or have nothing more to do, or until a request gets its reply.
 type Wait struct {
 	At     yaml.Position  `key:"-"`
-	Worker scenario.Names `key:"worker" one:"what" doc:"The worker, or several."`
-	Reply  yaml.Text      `key:"reply" one:"what" doc:"Wait for the reply to this named send."`
+	Worker scenario.Names `key:"worker" doc:"The worker, or several. With rest, the default is all."`
+	Reply  yaml.Text      `key:"reply" doc:"Wait for the reply to this named send."`
 	Line   string         `key:"line" doc:"Wait until the worker prints this text. With a nonzero exit, also wait until it exits."`
 	Exit   int            `key:"exit" min:"0" max:"255" doc:"The exit status that it must end with. Default: 0."`
-	Rest   bool           `key:"rest" doc:"Wait until it has nothing more to do: no open call or transaction, and no new work."`
+	Rest   bool           `key:"rest" doc:"Wait until the run is at rest: nothing is pending, or no new effect has come for a while."`
+	Quiet  time.Duration  `key:"quiet" min:"1" doc:"With rest: how long that is. Default: the scenario's."`
 
 	// The next fields are not keys. The command `try` sets them, together with Rest.
 
@@ -30,10 +32,6 @@ type Wait struct {
 	// StopAtUnknownCall ends the wait at a call for which there is no fake yet. lostreply refuses such a call, so from
 	// then on the worker would only react to the refusal.
 	StopAtUnknownCall bool `key:"-"`
-	// Restless decides whether to give up on workers that never rest; nil for never.
-	Restless *run.Restless `key:"-"`
-	// Until is what to wait for instead of rest; nil to wait for rest.
-	Until *Await `key:"-"`
 
 	send  *Send
 	grace time.Duration
@@ -48,6 +46,8 @@ func (*Wait) Doc() string {
 // itself or was killed.
 func (s *Wait) extraTime() time.Duration { return s.grace }
 
+func (s *Wait) hasOwnDeadline() bool { return s.Rest }
+
 // waitsForEnd returns true if the step waits until the workers end.
 func (s *Wait) waitsForEnd() bool {
 	return (s.Line == "" || s.Exit != 0) && !s.Rest
@@ -55,6 +55,14 @@ func (s *Wait) waitsForEnd() bool {
 
 // Plan checks that what the step waits for can still come.
 func (s *Wait) Plan(p *scenario.Plan) {
+	switch {
+	case s.Reply.Value != "" && len(s.Worker) > 0:
+		p.Problemf(s.At, "worker and reply can't be combined: keep one")
+	case s.Reply.Value == "" && len(s.Worker) == 0 && !s.Rest && p.Decoded:
+		p.Problemf(s.At, "say what to wait for: worker, reply or rest")
+	case s.Quiet > 0 && !s.Rest:
+		p.Problemf(s.At, "quiet is for rest: add rest: true")
+	}
 	if s.Reply.Value != "" {
 		if s.Line != "" || s.Rest || s.Exit != 0 {
 			p.Problemf(s.At, "line, rest and exit are for workers: leave them out")
@@ -72,7 +80,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 		if worker == nil {
 			continue
 		}
-		worker.Awaited, worker.Alive = true, !s.waitsForEnd()
+		worker.Alive = !s.waitsForEnd()
 		s.grace = max(s.grace, worker.Grace)
 		if s.Line != "" {
 			worker.Printed = append(worker.Printed, s.Line)
@@ -118,21 +126,15 @@ func (s *Wait) rest(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	if err != nil {
 		return nil, err
 	}
+	if len(workers) == 0 {
+		workers = slices.DeleteFunc(fx.Workers(), (*run.Worker).HasEnded)
+	}
 	if s.StopAtUnknownCall {
 		var stop context.CancelFunc
 		ctx, stop = fx.UntilUnknownCall(ctx)
 		defer stop()
 	}
-	if s.Restless != nil {
-		var stop context.CancelFunc
-		ctx, stop = s.Restless.Until(ctx, fx)
-		defer stop()
-	}
-	if s.Until != nil {
-		_, err = s.Until.Do(ctx, fx)
-	} else {
-		err = fx.AwaitRest(ctx, workers)
-	}
+	err = fx.AwaitRest(ctx, workers, s.Quiet)
 	if s.Recording {
 		return nil, nil
 	}
@@ -170,11 +172,8 @@ func checkExit(ctx context.Context, worker *run.Worker, exit int, at yaml.Positi
 
 // awaitExit waits until a worker ends, with any status.
 func awaitExit(ctx context.Context, worker *run.Worker) error {
-	select {
-	case <-worker.Done():
-		return nil
-	case <-ctx.Done():
-		reason := fmt.Sprintf("worker %s did not end: %v", worker.Name, context.Cause(ctx))
+	if err := worker.AwaitExit(ctx); err != nil {
+		reason := fmt.Sprintf("worker %s did not end: %v", worker.Name, err)
 		if left := worker.Leftovers(); len(left) > 0 {
 			reason += "; its first process did, but its children are still running: " +
 				strings.Join(left, " | ")
@@ -184,6 +183,7 @@ func awaitExit(ctx context.Context, worker *run.Worker) error {
 		}
 		return run.Inconclusive{Reason: reason, Hints: worker.LastActivity()}
 	}
+	return nil
 }
 
 // compareEnding compares how a worker ended with what is wanted. A wrapper such as npm can end by a signal while the

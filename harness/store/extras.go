@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/scenario/yaml"
 )
 
 // Standby is a Store with a second server that can take over, if the scenario has planned that: see
@@ -19,27 +18,17 @@ type Standby interface {
 	Promote(ctx context.Context) error
 }
 
-// Clock is a Store in which time can pass at once.
+// Clock is a Store that has a clock of its own, for machines without a virtual clock and for scenario.Clock.Frozen.
 type Clock interface {
-	Advance(ctx context.Context, step Advance) error
-	// Unnoticed returns the steps that a worker can't have noticed, by the reason: it goes by another clock.
-	Unnoticed() map[string]Advance
-}
-
-// Advance is a step that lets time pass.
-type Advance struct {
-	At yaml.Position
-	By time.Duration
-	// Rows says to move the stored times back, and to leave the clock alone.
-	Rows bool
-	// After is the number of events before the step.
-	After int
+	// Advance moves it forward. It does nothing if the store goes by Spec.Clock.
+	Advance(ctx context.Context, by time.Duration) error
 }
 
 // Sessions is a Store in which steps can run statements.
 type Sessions interface {
 	// Exec runs statements in the session with this name, which stays open with its transaction and its locks. It returns
-	// the last statement that inserts, updates or deletes, or nil. Its error is Rejected if the server refuses one.
+	// the last statement that inserts, updates or deletes, or nil. Its error is Rejected if the server refuses one. The
+	// caller has begun a task of Spec.Work, which must not count while Exec waits for the server.
 	Exec(ctx context.Context, session, statements string) (*Change, error)
 }
 
@@ -61,13 +50,6 @@ type Locks interface {
 	// Blockers returns those of the sessions that wait for a lock, each with the sessions that it waits for. Several
 	// goroutines call it at once.
 	Blockers(ctx context.Context, sessions []uint32) (map[uint32][]uint32, error)
-}
-
-// Barrier is a Store whose Listeners can't see whether a request is still under way, because the server may keep it
-// until there is work.
-type Barrier interface {
-	// CatchUp waits until the server has sent all replies that it can send now. Several goroutines call it at once.
-	CatchUp(ctx context.Context) error
 }
 
 // Patient is a Listener whose Close may wait forever, because a request may run forever.

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"sync/atomic"
 
+	"lostreply/harness/clock"
 	"lostreply/harness/proxy"
 	"lostreply/harness/sandbox/network"
 )
@@ -23,7 +24,7 @@ type Upstream struct {
 // Forward makes the Listener of a store whose protocol package proxy can follow. That includes messages which the
 // server pushes, and requests without a reply, such as acknowledgements.
 func Forward(ctx context.Context, spec Spec, client Client, to Upstream) Listener {
-	return &forwarder{client: client, to: to, Listener: proxy.New(ctx, proxy.Config{
+	return &forwarder{client: client, to: to, work: spec.Work, Listener: proxy.New(ctx, proxy.Config{
 		Worker: client.Worker, Incarnation: client.Incarnation, Gate: client.Gate, Named: spec.Scenario.Labels(),
 	})}
 }
@@ -32,6 +33,7 @@ type forwarder struct {
 	*proxy.Listener
 	client      Client
 	to          Upstream
+	work        *clock.Work
 	connections atomic.Int64
 }
 
@@ -39,7 +41,7 @@ func (f *forwarder) Serve(conn net.Conn) {
 	f.connections.Add(1)
 	if !f.client.Refuses() {
 		if server, err := f.to.Dial(context.Background()); err == nil {
-			f.Listener.Serve(conn, server, f.to.Protocol())
+			f.Listener.Serve(conn, network.Track(server, f.work), f.to.Protocol())
 			return
 		}
 	}
@@ -48,20 +50,6 @@ func (f *forwarder) Serve(conn net.Conn) {
 
 func (f *forwarder) URL(address string) *url.URL { return &url.URL{Scheme: f.to.Scheme, Host: address} }
 
-func (f *forwarder) Activity() Activity {
-	activity := ActivityOf(f.Listener)
-	activity.Connections = int(f.connections.Load())
-	return activity
-}
+func (f *forwarder) Activity() Activity { return Activity{Connections: int(f.connections.Load())} }
 
 func (f *forwarder) Problems() Problems { return Problems{Unparsed: f.Errors()} }
-
-// ActivityOf says what a worker does with a proxy now.
-func ActivityOf(listener *proxy.Listener) Activity {
-	label, awaitsWork := listener.PendingRequest()
-	activity := Activity{Bytes: listener.Traffic(), AwaitsWork: awaitsWork}
-	if label != "" {
-		activity.Unfinished = "no reply yet to " + label
-	}
-	return activity
-}

@@ -15,11 +15,13 @@ import (
 	"net/url"
 
 	"lostreply/harness/check"
+	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
+	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario"
 )
 
@@ -82,8 +84,12 @@ type Spec struct {
 	// Run is the run's unique name.
 	Run string
 	// Slot is the run's place among those that go on at the same time. Later runs get the same number. So a server that
-	// belongs to a slot can be used again, and never serves two runs at once.
+	// belongs to a slot can be used again, and never serves two runs at once. Prepare gets a slot of its own.
 	Slot int
+	// Clock is the slot's virtual clock, on which the servers must run. It is nil if programs run in real time.
+	Clock *virtual.Clock
+	// Work counts what lostreply does for the run. A connection that a Listener opens must count: see network.Track.
+	Work *clock.Work
 	// Marker lets the keeper find the store's processes: see process.Marker.
 	Marker string
 	// Effects says that Store.Effects will be called. Otherwise the store need not keep a record.
@@ -153,12 +159,8 @@ type Activity struct {
 	Connections int
 	// Sessions are the open connections, as events name them, if they can hold transactions and locks.
 	Sessions []uint32
-	// Bytes counts the traffic so far, in both directions.
-	Bytes uint64
-	// Unfinished says what is under way, such as "no reply yet to lpush". It is empty if nothing is.
-	Unfinished string
-	// AwaitsWork is true if the server will send work without a further request, as a broker does to a consumer.
-	AwaitsWork bool
+	// Lingers is true if Listener.Close only waits for a request that the server is busy with, or sleeps in.
+	Lingers bool
 }
 
 // Problems are what a Listener has seen go wrong.

@@ -84,8 +84,6 @@ func (t *trial) attempt(ctx context.Context, f plannedFault, then followUp) (*ou
 			return nil, err
 		}
 		switch {
-		case then.awaited != "": // this took minutes, and a second run would take as long
-			return o, nil
 		case o.mustRestart():
 			then.restarts++
 		case o.kind == noProblem && unconfirmed != "":
@@ -96,13 +94,7 @@ func (t *trial) attempt(ctx context.Context, f plannedFault, then followUp) (*ou
 			return o, nil
 		case o.hasWorkLeft() && !then.advanceClock: // expireLeases goes on from here
 			return o, nil
-		case o.hasWorkLeft() && t.mayStillWork(&o.observation):
-			if then.newWorker {
-				then.awaited = o.subject
-				t.timerNotice.Do(func() {
-					t.say("some work is left: waiting up to %.0f s for a timer in your worker", longestTimer.Seconds())
-				})
-			}
+		case o.hasWorkLeft() && !then.newWorker:
 			then.newWorker = true
 		case len(causes) == maxCauses-1:
 			o.verdict = inconclusiveBecause("the result differs from run to run")

@@ -90,7 +90,7 @@ func (t *trial) runAndAddFakes(ctx context.Context, work job) (observation, erro
 				return r, needsInputf("%s ended with an error, although there was no fault:\n  %s%s", name,
 					strings.Join(lines, "\n  "), cmp.Or(t.setupAdvice(lines), t.answerAdvice(&r, name)))
 			}
-			return r, t.checkUntil(&r, work)
+			return r, nil
 		}
 	}
 	return observation{}, needsInputf("your worker calls more than %d hosts, which is too many for `try`", maxHosts)

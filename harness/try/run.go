@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"lostreply/harness"
 	"lostreply/harness/check"
@@ -38,12 +37,6 @@ type observation struct {
 	commits        int                            // how often the --job command committed in its last run
 	listening      []string                       // workers that listen on a port
 	pollConditions map[string]postgres.Conditions // for each label, the values that its statement looks for
-
-	statements []string // the statements since the timestamps were moved back, or since the start
-	advancedAt int      // the length of the history at that moment
-
-	restless   string // what a worker keeps repeating; empty if all come to rest
-	whyNotDone string // why --until does not say that the work is done; empty if it does
 }
 
 // maxRows bounds how many rows of a table are read.
@@ -59,7 +52,6 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
 		}
 		database := on.Stores.Get(yaml.Text{}).(*postgres.Database)
 		r.refusedCalls, r.pollConditions = on.RefusedConnections(), database.PollConditions()
-		r.statements, r.advancedAt = database.RecentStatements()
 		for _, worker := range on.Workers() {
 			if len(worker.Ports()) > 0 {
 				r.listening = append(r.listening, worker.Name)
@@ -84,7 +76,6 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
 		for _, key := range r.keys {
 			r.tables[key.Name] = key.Value
 		}
-		r.readUntil(ctx, on, t.Until)
 		r.complete = true
 		return nil
 	}}
@@ -98,7 +89,7 @@ func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
 func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...program) observation {
 	s := &scenario.Scenario{
 		ID: yaml.Text{Value: "watch"}, Title: "without a fault", System: t.loadedSystem(), File: t.loadedSystem().File,
-		Deadline: stepTimeout, DiscoveryOnly: true, Heartbeats: t.noJobRun.heartbeats(),
+		Deadline: stepTimeout, DiscoveryOnly: true, Quiet: quiet,
 	}
 	add := func(kind string, action scenario.Action) {
 		s.Steps = append(s.Steps, scenario.Step{Kind: kind, Action: action})
@@ -119,9 +110,8 @@ func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...progr
 	if work.command && work.sendsRequest && len(programs) > 0 {
 		add("run", addJob)
 	}
-	var restless atomic.Pointer[string]
 	if len(names) > 0 {
-		add("wait", t.untilRest(names, work, &restless))
+		add("wait", untilRest(names))
 	}
 	if work.seeded {
 		var secondNames scenario.Names
@@ -130,14 +120,14 @@ func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...progr
 			secondNames = append(secondNames, as)
 			add("start", &step.Start{Program: name, As: scenario.Names{as}})
 		}
-		add("wait", t.untilRest(secondNames, work, &restless))
+		add("wait", untilRest(secondNames))
 	}
 	s.Prepare()
-	r := t.observe(ctx, s)
-	if repeated := restless.Load(); repeated != nil {
-		r.restless = *repeated
-	}
-	return r
+	return t.observe(ctx, s)
+}
+
+func untilRest(names scenario.Names) *step.Wait {
+	return &step.Wait{Worker: names, Rest: true, Recording: true, StopAtUnknownCall: true}
 }
 
 // problem says why a run did not finish; empty if it did.

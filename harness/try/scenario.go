@@ -15,22 +15,20 @@ import (
 
 // followUp is what a run does after the fault.
 type followUp struct {
-	restarts     int    // how often to restart the worker after it crashes by itself
-	advanceClock bool   // the clock moves past every lease and delay, and the programs do what is due then
-	newWorker    bool   // after that, another worker starts
-	awaited      string // after that, wait for this call or fact: a worker's timer may still complete it
-	mustRun      bool   // at the end, no worker may have crashed
-	mustEnd      bool   // the worker must end by itself, and nothing else is waited for
+	restarts     int  // how often to restart the worker after it crashes by itself
+	advanceClock bool // the clock moves past every lease and delay, and the programs do what is due then
+	newWorker    bool // after that, another worker starts
+	mustRun      bool // at the end, no worker may have crashed
+	mustEnd      bool // the worker must end by itself, and nothing else is waited for
 }
 
 // clockAdvances are applied one after the other: a retry may come after a minute, or after a day.
-var clockAdvances = []string{"1h", "25h"}
+var clockAdvances = []string{"1h", "22h"}
 
 // scenarioWriter writes the YAML of a scenario.
 type scenarioWriter struct {
 	strings.Builder
-	running    []string // the workers that it has started
-	awaitUntil string   // with --until, the step that replaces each wait for rest
+	running []string // the workers that it has started
 }
 
 // item writes a step or a check.
@@ -51,7 +49,7 @@ func (w *scenarioWriter) start(program, as string) {
 
 // waitFor waits until a worker, or a YAML list of workers, has nothing more to do.
 func (w *scenarioWriter) waitFor(workers string) {
-	w.item("%s", cmp.Or(w.awaitUntil, "wait: {worker: "+workers+", rest: true}"))
+	w.item("wait: {worker: %s, rest: true}", workers)
 }
 
 func (w *scenarioWriter) waitForAll() { w.waitFor("[" + strings.Join(w.running, ", ") + "]") }
@@ -59,15 +57,11 @@ func (w *scenarioWriter) waitForAll() { w.waitFor("[" + strings.Join(w.running, 
 // scenarioText is the scenario of a fault and what follows it.
 func (t *trial) scenarioText(name, title string, f plannedFault, then followUp, expected []expectation) string {
 	w := &scenarioWriter{}
-	if t.Until != "" {
-		w.awaitUntil = fmt.Sprintf("await: {fact: %s, matches: %q, within: %s}",
-			allDone, isTrue, untilTimeout(t.jobRun.result.Duration))
-	}
 	worker := cmp.Or(f.worker, t.workers()[0].name)
-	fmt.Fprintf(w, "scenario: %s\ntitle: %s\nsystem: %s\nsteps:\n", name, scalar(title), t.system.name)
+	fmt.Fprintf(w, "scenario: %s\ntitle: %s\nsystem: %s\nquiet: %s\nsteps:\n", name, scalar(title), t.system.name, quiet)
 	t.writeStart(w)
 	t.writeFault(w, worker, f, then.restarts)
-	t.writeFollowUp(w, worker, then, expected)
+	t.writeFollowUp(w, worker, then)
 	if then.mustEnd {
 		w.WriteString("ends: now\n")
 	}
@@ -125,12 +119,11 @@ func (t *trial) writeFault(w *scenarioWriter, worker string, f plannedFault, res
 }
 
 // writeFollowUp gives the workers the chance to finish the work.
-func (t *trial) writeFollowUp(w *scenarioWriter, worker string, then followUp, expected []expectation) {
+func (t *trial) writeFollowUp(w *scenarioWriter, worker string, then followUp) {
 	if then.advanceClock {
 		for i, by := range clockAdvances {
 			w.waitForAll()
-			// `rows: true` moves the rows' timestamps back. That also works for a worker that uses its own clock.
-			w.item("advance: {by: %s, rows: true} # leases and retry delays of up to %[1]s are over", by)
+			w.item("advance: {by: %s, pause: true} # leases and retry delays of up to %[1]s are over", by)
 			for _, each := range t.cronWorkers { // as cron would
 				w.start(each, fmt.Sprintf("%s-later-%d", each, i+1))
 			}
@@ -140,15 +133,7 @@ func (t *trial) writeFollowUp(w *scenarioWriter, worker string, then followUp, e
 		w.waitForAll()
 		w.start(worker, worker+"-new")
 	}
-	if then.awaited != "" {
-		w.waitForAll() // the timers begin only when the program is up
-		for _, each := range expected {
-			if each.name() == then.awaited {
-				w.item("check: %s, within: %s}", strings.TrimSuffix(each.text, "}"), longestTimer)
-			}
-		}
-	}
-	if then.mustRun || t.Until != "" && !then.mustEnd {
+	if then.mustRun {
 		w.waitForAll()
 	}
 }
@@ -165,10 +150,7 @@ func (t *trial) runFault(ctx context.Context, f plannedFault, then followUp) (r 
 		if err != nil {
 			return observation{}, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
 		}
-		s.Deadline, s.Heartbeats = stepTimeout, t.noJobRun.heartbeats()
-		if then.awaited != "" {
-			s.Deadline += longestTimer
-		}
+		s.Deadline = stepTimeout
 		if r = t.observe(ctx, s); ctx.Err() != nil {
 			break
 		}
@@ -182,6 +164,9 @@ func (t *trial) runFault(ctx context.Context, f plannedFault, then followUp) (r 
 	}
 	return r, nil
 }
+
+// quiet is how long no new effect must have come, for the workers to be at rest.
+const quiet = 15 * time.Second
 
 // stepTimeout bounds each step. A busy machine must not cause a finding.
 const stepTimeout = 2 * time.Minute

@@ -209,8 +209,5 @@ func (t *trial) initSystem() error {
 	for _, name := range scenario.ReadyMadeNames() {
 		t.system.services = append(t.system.services, service{name: name})
 	}
-	if t.Until != "" {
-		t.system.facts = []factEntry{{allDone, "sql: " + scalar(t.Until)}}
-	}
 	return nil
 }

@@ -35,8 +35,6 @@ type Options struct {
 	Setup string
 	// Jobs are SQL or a command that gives the worker something to do. Without any, Run finds out by itself.
 	Jobs []string
-	// Until is SQL that is true once the work is done. Only a worker that never comes to rest needs it.
-	Until string
 	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x".
 	Answers map[string]string
 	// ExactlyOnce counts a replay as a second call, because the real service may ignore idempotency keys. It does not
@@ -125,7 +123,6 @@ type trial struct {
 	written     map[string]bool // the scenario files that this trial has written
 	findingRuns []report.Result // a run of each finding
 
-	timerNotice, restlessNotice sync.Once // each notice about a long wait is printed once
 }
 
 func (t *trial) say(format string, arguments ...any) {

@@ -1,7 +1,7 @@
 # The notification dispatcher (../../dispatcher).
 system: dispatcher
 title: notifications whose outcome may be unknown
-clock: frozen
+clock: {frozen: true}
 evidence: ../../evidence/dispatcher
 pre_fix: {B3: pre-fix-503}
 databases:

@@ -8,7 +8,7 @@ steps:
   - await: {worker: first, line: connections are refused now}
   - check: {title: backoff during the outage, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
   - check: {title: deliveries during the outage, fact: deliveries, of: outbox, rows: []}
-  - advance: {database: sender, by: 1s}
+  - advance: {by: 1s}
   - run: {program: publish, as: second, prints: "RESULT SENT"}
   - run: {program: consume, prints: "RESULT BOOKED"}
   - run: {program: verify, prints: ["acked=1", "inbox=1 ledger=25", "BOOKS BALANCED"]}

@@ -9,7 +9,7 @@ steps:
   - check: {title: backoff during the outage, fact: rests, rows: [[1, 1, 1, true]]}
   - check: {title: inbox during the outage, fact: inbox, of: deliveries, rows: []}
   - run: {program: consume, as: too-early, prints: "RESULT NOTHING"}
-  - advance: {database: queue, by: 1s}
+  - advance: {by: 1s}
   - run: {program: consume, as: second, prints: ["TAKEN delivery=1 msg=M1 failures=1", "RESULT BOOKED"]}
   - run: {program: verify, prints: ["acked=1", "inbox=1 ledger=25", "BOOKS BALANCED"]}
 expect:

@@ -14,15 +14,15 @@ steps:
   - run: {program: accept, as: accept-2, args: {contract: R2, amount: "7", msg: M2}}
   - run: {program: publish-all, as: publish-2}
   - run: {program: consume-all, prints: ["TAKEN delivery=2 msg=M2", "RESULT BOOKED", "RESULT NOTHING"]}
-  - advance: {database: queue, by: 1s}
+  - advance: {by: 1s}
   - start: {program: consume, as: c2, args: {max-failures: 3}}
   - breakpoint: {worker: c2, event: book, nth: 1, phase: request}
   - fail: {worker: c2, sqlstate: "40001"}
   - wait: {worker: c2, exit: 1}
   - check: {title: backoff after 2 failures, fact: rests, rows: [[1, 2, 2, true]]}
-  - advance: {database: queue, by: 1999ms}
+  - advance: {by: 1999ms}
   - run: {program: consume, as: too-early, prints: "RESULT NOTHING"}
-  - advance: {database: queue, by: 1ms}
+  - advance: {by: 1ms}
   - start: {program: consume, as: c3, args: {max-failures: 3}}
   - breakpoint: {worker: c3, event: book, nth: 1, phase: request}
   - fail: {worker: c3, sqlstate: "40001"}

@@ -9,14 +9,14 @@ steps:
   - wait: {worker: p1, exit: 1}
   - check: {title: backoff after 1 failure, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
   - run: {program: publish, as: too-early, prints: "RESULT NOTHING"}
-  - advance: {database: sender, by: 1s}
+  - advance: {by: 1s}
   - start: {program: publish, as: p2}
   - breakpoint: {worker: p2, event: queue-write, nth: 1, phase: request}
   - fail: {worker: p2, sqlstate: "53100"}
   - wait: {worker: p2, exit: 1}
   - check: {title: backoff after 2 failures, fact: outbox_rests, rows: [[M1, 2, 2, true]]}
   - check: {title: queue after 2 failures, fact: deliveries, of: unsent, rows: []}
-  - advance: {database: sender, by: 2s}
+  - advance: {by: 2s}
   - run: {program: publish-all, as: p3, prints: ["LOCKED msg=M1", "RESULT SENT"]}
   - run: {program: verify, prints: ["SENDER contracts=1 unsent=0 sent=1", "QUEUE deliveries=1"]}
 expect:

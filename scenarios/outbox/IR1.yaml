@@ -10,7 +10,7 @@ steps:
   - run: {program: publish-all}
   - run: {program: consume-all}
   # M1 is redelivered within the retention period ...
-  - advance: {database: receiver, by: 24h}
+  - advance: {by: 24h}
   - run: {program: purge, as: purge-1, args: {retention: 24h}, prints: "PURGED messages=0"}
   - run:
       program: conflict
@@ -19,7 +19,7 @@ steps:
       prints: "RESULT DUPLICATE"
   - check: {title: ledger inside the window, fact: ledger, rows: [[contracts, 25]]}
   # ... and one millisecond after it.
-  - advance: {database: receiver, by: 1ms}
+  - advance: {by: 1ms}
   - run: {program: purge, as: purge-2, args: {retention: 24h}, prints: "PURGED messages=1"}
   - check: {title: inbox after the purge, fact: inbox, of: ledger, rows: []}
   - run:

@@ -9,7 +9,7 @@ steps:
   - kill: {worker: publish}
   - check: {title: already marked sent, fact: sent, column: [M1]}
   - run: {program: publish-all, prints: "RESULT NOTHING"}
-  - advance: {database: sender, by: 24h}
+  - advance: {by: 24h}
   - run: {program: publish-all, as: a-day-later, prints: "RESULT NOTHING"}
   - run: {program: consume-all, prints: "RESULT NOTHING"}
   - run:

@@ -10,7 +10,7 @@ steps:
   - kill: {worker: consume}
   - check: {title: inbox after the kill, fact: inbox, count: 1}
   - run: {program: consume-all, prints: ["RECEIVED msg=M1 DUPLICATE", "RESULT NOTHING"]}
-  - advance: {database: queue, by: 24h}
+  - advance: {by: 24h}
   - run: {program: consume-all, as: a-day-later, prints: "RESULT NOTHING"}
   - run:
       program: verify

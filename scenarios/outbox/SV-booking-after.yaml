@@ -11,7 +11,7 @@ steps:
   - check: {title: ledger after the loss, as: booked, fact: ledger, rows: [[contracts, 25]]}
   - check: {title: queue after the loss, fact: rests, rows: [[1, 1, 1, true]]}
   - run: {program: verify, prints: ["unacked=1", "inbox=1 ledger=25", "BOOKS UNDER WAY"]}
-  - advance: {database: queue, by: 1s}
+  - advance: {by: 1s}
   - run: {program: consume-all, prints: ["TAKEN delivery=1 msg=M1 failures=1", "RESULT DUPLICATE"]}
   - run: {program: verify, as: verify-end, prints: ["acked=1", "inbox=1 ledger=25", "BOOKS BALANCED"]}
 expect:

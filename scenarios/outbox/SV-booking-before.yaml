@@ -9,7 +9,7 @@ steps:
   - sever: {worker: consume}
   - wait: {worker: consume, exit: 1}
   - check: {title: queue after the loss, fact: rests, rows: [[1, 1, 1, true]]}
-  - advance: {database: queue, by: 1s}
+  - advance: {by: 1s}
   - run: {program: consume-all, prints: ["TAKEN delivery=1 msg=M1 failures=1", "RESULT BOOKED"]}
   - run: {program: verify, prints: ["acked=1", "inbox=1 ledger=25", "BOOKS BALANCED"]}
 expect:

@@ -10,7 +10,7 @@ steps:
   - check: {title: queue after the loss, fact: deliveries, rows: [[1, M1, 25, false, false]]}
   - check: {title: outbox after the loss, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
   - run: {program: verify, prints: ["SENDER contracts=1 unsent=1 sent=0", "QUEUE deliveries=1"]}
-  - advance: {database: sender, by: 1s}
+  - advance: {by: 1s}
   - run: {program: publish-all, prints: ["QUEUED msg=M1 delivery=2", "RESULT SENT"]}
   - run: {program: consume-all, prints: ["RECEIVED msg=M1 BOOKED", "RECEIVED msg=M1 DUPLICATE"]}
   - run: {program: verify, as: verify-end, prints: ["acked=2", "inbox=1 ledger=25", "BOOKS BALANCED"]}

@@ -8,7 +8,7 @@ steps:
   - sever: {worker: publish}
   - wait: {worker: publish, exit: 1}
   - check: {title: outbox after the loss, fact: outbox_rests, rows: [[M1, 1, 1, true]]}
-  - advance: {database: sender, by: 1s}
+  - advance: {by: 1s}
   - run: {program: publish-all, prints: "RESULT SENT"}
   - run: {program: consume-all, prints: "RECEIVED msg=M1 BOOKED"}
   - run: {program: verify, prints: ["deliveries=1 acked=1", "inbox=1 ledger=25", "BOOKS BALANCED"]}

@@ -2,7 +2,7 @@
 # databases.
 system: outbox
 title: a message that must neither get lost nor be booked twice
-clock: frozen
+clock: {frozen: true}
 evidence: ../../evidence/outbox
 pre_fix: {O3: mark-before-send, O4-kill: two-transactions}
 databases:

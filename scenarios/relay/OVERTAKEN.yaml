@@ -4,7 +4,7 @@ system: relay
 steps:
   - run: {program: push, args: {events: one}}
   - start: {program: deliver, as: slow}
-  - breakpoint: {worker: slow, event: sink.send, phase: reply}
+  - breakpoint: {worker: slow, event: lock-acked, phase: request} # it has the ACK, and has not saved it
   - advance: {by: 61s}
   - run: {program: deliver, as: quick, prints: "RESULT ACKED item=t1-1 acks=1"}
   - check: {title: acked by the faster relay, fact: acked, column: [t1-1]}

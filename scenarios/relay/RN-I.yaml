@@ -5,7 +5,7 @@ variant: ack-counted-each-time
 steps:
   - run: {program: push, args: {events: one}}
   - start: {program: deliver, as: slow}
-  - breakpoint: {worker: slow, event: sink.send, phase: reply}
+  - breakpoint: {worker: slow, event: lock-acked, phase: request} # it has the ACK, and has not saved it
   - advance: {by: 61s}
   - run: {program: deliver, as: quick, prints: "RESULT ACKED item=t1-1 acks=1"}
   - release: {worker: slow}

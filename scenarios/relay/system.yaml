@@ -1,7 +1,7 @@
 # The ACK relay (../../examples/relay), its probe and its sink. One database holds the queue and the counters.
 system: relay
 title: only an ACK proves that an item arrived
-clock: frozen
+clock: {frozen: true}
 evidence: ../../evidence/relay
 pre_fix: {R3: sent-is-caught}
 databases:

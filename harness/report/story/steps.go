@@ -15,16 +15,11 @@ func (t *teller) addSteps(sequence int) {
 	for len(t.steps) > 0 && t.steps[0].After < sequence {
 		step := t.steps[0]
 		t.steps = t.steps[1:]
+		t.setTime(step.Time)
 		line := Line{WorkerID: history.WorkerID{Worker: step.Worker}, Step: step.Kind}
 		switch step.Kind {
 		case "advance":
-			if t.endsWithAdvance() { // consecutive clock moves share a line
-				t.lines = t.lines[:len(t.lines)-1]
-			} else {
-				t.moved = 0
-			}
-			t.moved += step.By
-			line.What, line.TimePasses = advanceText(t.moved), true
+			t.advanced += step.By
 		case "database":
 			line.What, line.Fault = step.Text, true
 		case "restart": // of a server
@@ -45,11 +40,21 @@ func (t *teller) addSteps(sequence int) {
 	}
 }
 
-func (t *teller) endsWithAdvance() bool {
-	return len(t.lines) > 0 && t.lines[len(t.lines)-1].TimePasses
+func (t *teller) setTime(now time.Duration) {
+	if !t.realTime {
+		t.now = max(t.now, now)
+	}
 }
 
-// advanceText says how far a clock was moved: "… 1 h 30 min later".
+// timePassed is the time since the last line, or 0 if that is not worth a line of its own.
+func (t *teller) timePassed() time.Duration {
+	if passed := (t.now - t.lineTime).Round(time.Second / 10); passed >= time.Second {
+		return passed
+	}
+	return t.advanced
+}
+
+// advanceText says how much time has passed: "… 1 h 30 min later".
 func advanceText(by time.Duration) string {
 	if by > time.Second {
 		by = by.Truncate(time.Second)

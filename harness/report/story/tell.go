@@ -20,7 +20,7 @@ import (
 // Tell gives the lines of a run, in the order of its events.
 func Tell(h history.History) []Line {
 	t := teller{
-		workers: h.Workers, events: h.Events(), steps: h.Steps, stepAt: map[int]history.Step{},
+		realTime: h.RealTime, workers: h.Workers, events: h.Events(), steps: h.Steps, stepAt: map[int]history.Step{},
 		known: map[string]*history.Call{}, accepted: map[string]bool{}, lostReplies: map[string]bool{},
 		unsaved: map[history.WorkerID]changes{}, refused: map[history.WorkerID]bool{},
 	}
@@ -36,12 +36,10 @@ func Tell(h history.History) []Line {
 	}
 	for _, e := range t.events {
 		t.addSteps(e.Sequence)
+		t.setTime(e.Time)
 		t.addEvent(e)
 	}
 	t.addSteps(math.MaxInt)
-	if t.endsWithAdvance() { // nothing happened after the clock was moved
-		return t.lines[:len(t.lines)-1]
-	}
 	return t.lines
 }
 
@@ -53,7 +51,10 @@ type teller struct {
 
 	steps  []history.Step       // the steps that addSteps has not reached yet
 	stepAt map[int]history.Step // the step that acted on a held event, by the event's sequence number
-	moved  time.Duration        // the clock move that the last line shows, if endsWithAdvance()
+
+	realTime      bool          // how long something took is then no part of the story
+	now, lineTime time.Duration // of the current event or step, and of the last line
+	advanced      time.Duration // by steps, since the last line
 
 	known       map[string]*history.Call     // by name, a call that has arrived at its service
 	accepted    map[string]bool              // the requests that services carried out, to detect repeats
@@ -80,7 +81,13 @@ func QueryText(op *history.Operation) string {
 	return cmp.Or(op.Story, "sends "+op.Label()+" to "+op.Server)
 }
 
-func (t *teller) add(line Line) { t.lines = append(t.lines, line) }
+// add adds a line, and before it one for the time that has passed.
+func (t *teller) add(line Line) {
+	if passed := t.timePassed(); passed > 0 {
+		t.lines = append(t.lines, Line{Step: "advance", What: advanceText(passed), TimePasses: true})
+	}
+	t.lines, t.lineTime, t.advanced = append(t.lines, line), t.now, 0
+}
 
 // addEvent adds the lines of one event, and of the step that acted on it.
 func (t *teller) addEvent(e history.Event) {
@@ -268,7 +275,8 @@ func (t *teller) addSaved(e history.Event) {
 	}
 	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
 	written.events = slices.Compact(append(written.events, e.Sequence))
-	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID == id {
+	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID == id &&
+		t.timePassed() == 0 {
 		t.lines, written = t.lines[:last], t.saved.concat(written)
 	}
 	t.saved = written

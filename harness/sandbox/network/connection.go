@@ -46,11 +46,10 @@ func (c *Connection) Reset() { Reset(c) }
 
 // Reset closes a connection with a TCP reset (RST). With TLS, it sends no close_notify.
 func Reset(conn net.Conn) {
-	socket := Underlying(conn)
-	if tcp, ok := socket.(*net.TCPConn); ok {
+	if tcp, ok := kernelSocket(conn).(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0)
 	}
-	_ = socket.Close()
+	_ = Underlying(conn).Close()
 }
 
 // Underlying is the socket under all layers of a connection, such as TLS.
@@ -124,8 +123,7 @@ func (c *Connection) Decrypt() error {
 // before it reads again. So each Read confirms that the earlier bytes have been handled.
 type CountingConn struct {
 	net.Conn
-	Total         *atomic.Uint64 // counts the bytes of several connections
-	read, handled atomic.Uint64  // bytes of this one
+	read, handled atomic.Uint64 // bytes
 }
 
 // Read marks everything that was read before as handled, and reads more.
@@ -133,7 +131,6 @@ func (c *CountingConn) Read(p []byte) (int, error) {
 	c.handled.Store(c.read.Load())
 	n, err := c.Conn.Read(p)
 	c.read.Add(uint64(n))
-	c.Total.Add(uint64(n))
 	return n, err
 }
 
@@ -155,7 +152,7 @@ func (c *CountingConn) AllHandled() bool {
 		}
 		layer, ok := conn.(interface{ NetConn() net.Conn })
 		if !ok {
-			return !hasUnread(conn, c.handled.Load())
+			return !hasUnread(kernelSocket(conn), c.handled.Load())
 		}
 		conn = layer.NetConn()
 	}

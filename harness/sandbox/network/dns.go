@@ -8,6 +8,9 @@ import (
 	"sync"
 
 	"golang.org/x/net/dns/dnsmessage"
+	"golang.org/x/sys/unix"
+
+	"lostreply/harness/clock"
 )
 
 // nameServer gives each name an address of its own. So the address of a connection shows which name the program
@@ -55,18 +58,25 @@ func (n *nameServer) nameOf(address netip.Addr) string {
 	return address.String()
 }
 
-// serve replies to the DNS queries that arrive at a socket, until the socket is closed.
-func (n *nameServer) serve(conn *net.UDPConn) {
+// serve replies to the DNS queries that arrive at a socket, until the socket is closed. The function returns the work of
+// the run that uses the socket now.
+func (n *nameServer) serve(conn *net.UDPConn, current func() *clock.Work) {
 	query, oob := make([]byte, 4096), make([]byte, 128) // oob has the address to which the query was sent
-	for {
-		length, oobLength, _, from, err := conn.ReadMsgUDP(query, oob)
-		if err != nil {
-			return
+	raw, _ := conn.SyscallConn()                        // it fails only for a nil connection
+	_ = raw.Read(func(fd uintptr) bool {
+		for {
+			work := current()
+			work.Begin()
+			length, oobLength, _, from, err := unix.Recvmsg(int(fd), query, oob, 0)
+			if reply, invalid := n.reply(query[:max(length, 0)]); invalid == nil {
+				_ = unix.Sendmsg(int(fd), reply, oob[:oobLength], from, 0)
+			}
+			work.End()
+			if err == unix.EAGAIN {
+				return false
+			}
 		}
-		if reply, err := n.reply(query[:length]); err == nil {
-			_, _, _ = conn.WriteMsgUDP(reply, oob[:oobLength], from)
-		}
-	}
+	})
 }
 
 // reply makes the reply to a DNS query. Every name has an IPv4 address, and nothing else.

@@ -12,6 +12,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"lostreply/harness/clock"
 )
 
 // InterceptListen affects the programs that this thread starts afterwards: each of their listen(2) calls waits for
@@ -60,15 +62,15 @@ type listenResponse struct {
 	_     [256]byte
 }
 
-// serveListens does each listen(2) in the program's place, and calls onListen with the port before the program goes on.
+// serveListens does each listen(2) in the program's place, and calls OnListen with the port before the program goes on.
 // So lostreply knows the port before the program can tell anybody about it. serveListens returns when the file with the
 // requests is closed, or when all the programs have ended.
-func serveListens(requests *os.File, onListen func(port uint16)) {
+func serveListens(requests *os.File, watcher Watcher) {
 	defer requests.Close()
 	raw, err := requests.SyscallConn()
 	for err == nil {
 		var request listenRequest
-		if request, err = nextListen(raw); err != nil {
+		if request, err = nextListen(raw, watcher.Work); err != nil {
 			return
 		}
 		response := listenResponse{id: request.id}
@@ -77,22 +79,23 @@ func serveListens(requests *os.File, onListen func(port uint16)) {
 			var errno unix.Errno
 			switch {
 			case listenErr == nil:
-				onListen(port)
+				watcher.OnListen(port)
 			case errors.As(listenErr, &errno):
 				response.errno = -int32(errno)
 			default:
 				response.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
 				if errors.Is(listenErr, errInaccessible) {
-					onListen(0)
+					watcher.OnListen(0)
 				}
 			}
 			_ = seccompCall(fd, unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&response))
 		})
+		watcher.Work.End()
 	}
 }
 
-// nextListen waits for the next request.
-func nextListen(raw syscall.RawConn) (request listenRequest, err error) {
+// nextListen waits for the next request, and begins a task for it.
+func nextListen(raw syscall.RawConn, work *clock.Work) (request listenRequest, err error) {
 	readErr := raw.Read(func(fd uintptr) bool {
 		for {
 			fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}
@@ -106,7 +109,10 @@ func nextListen(raw syscall.RawConn) (request listenRequest, err error) {
 				callErr = io.EOF
 			case callErr == nil:
 				request = listenRequest{}
-				callErr = seccompCall(fd, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&request))
+				work.Begin()
+				if callErr = seccompCall(fd, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&request)); callErr != nil {
+					work.End()
+				}
 			}
 			if !errors.Is(callErr, unix.ENOENT) { // ENOENT means that the program was killed meanwhile
 				err = callErr

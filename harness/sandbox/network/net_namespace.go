@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"slices"
 	"syscall"
@@ -13,6 +14,7 @@ import (
 	"github.com/google/nftables/binaryutil"
 	"github.com/google/nftables/expr"
 	"github.com/jsimonetti/rtnetlink/v2"
+	"github.com/mdlayher/netlink"
 	"golang.org/x/sys/unix"
 
 	"lostreply/harness/sandbox/spawner"
@@ -138,19 +140,52 @@ func makeAllLocal() error {
 		return err
 	}
 	defer conn.Close()
-	for family, from := range map[uint8]net.IP{
-		unix.AF_INET: net.IPv4(127, 0, 0, 1).To4(), unix.AF_INET6: net.IPv6loopback,
+	if err := addInterface(conn); err != nil {
+		return err
+	}
+	localhost := netip.MustParseAddr("127.0.0.1")
+	// The kernel's own route to ::1 can't be replaced. Without it, that for all addresses applies.
+	_ = conn.Route.Delete(localRoute(netip.MustParsePrefix("::1/128"), netip.IPv6Loopback()))
+	for to, from := range map[netip.Prefix]netip.Addr{
+		netip.MustParsePrefix("0.0.0.0/0"): localhost, netip.MustParsePrefix("::/0"): netip.IPv6Loopback(),
+		netip.MustParsePrefix("127.0.0.0/8"): localhost, netip.PrefixFrom(localhost, 32): localhost,
+		netip.PrefixFrom(netip.AddrFrom4(hostAddress), 32): netip.AddrFrom4(hostAddress),
 	} {
-		err := conn.Route.Add(&rtnetlink.RouteMessage{
-			Family: family, Table: unix.RT_TABLE_LOCAL, Type: unix.RTN_LOCAL,
-			Protocol: unix.RTPROT_BOOT, Scope: unix.RT_SCOPE_HOST,
-			Attributes: rtnetlink.RouteAttributes{OutIface: loopback, Src: from},
-		})
-		if err != nil {
+		if _, err := conn.Execute(quickRoute{localRoute(to, from)}, unix.RTM_NEWROUTE,
+			netlink.Request|netlink.Acknowledge|netlink.Create|netlink.Replace); err != nil {
 			return err
 		}
 	}
-	return addInterface(conn)
+	return nil
+}
+
+func localRoute(to netip.Prefix, from netip.Addr) *rtnetlink.RouteMessage {
+	family := uint8(unix.AF_INET6)
+	if from.Is4() {
+		family = unix.AF_INET
+	}
+	return &rtnetlink.RouteMessage{
+		Family: family, DstLength: uint8(to.Bits()), Table: unix.RT_TABLE_LOCAL, Type: unix.RTN_LOCAL,
+		Protocol: unix.RTPROT_KERNEL, Scope: unix.RT_SCOPE_HOST,
+		Attributes: rtnetlink.RouteAttributes{OutIface: loopback, Dst: to.Addr().AsSlice(), Src: from.AsSlice()},
+	}
+}
+
+// quickRoute is a route on which TCP acknowledges at once. Otherwise a program's second small write waits in the kernel
+// for a delayed acknowledgement (RFC 9293, sections 3.7.4 and 3.8.6.3). That takes real time, while all threads are
+// blocked: the virtual clock would move on.
+type quickRoute struct{ *rtnetlink.RouteMessage }
+
+// MarshalBinary adds the attribute that the library does not know.
+func (r quickRoute) MarshalBinary() ([]byte, error) {
+	route, err := r.RouteMessage.MarshalBinary()
+	attributes := netlink.NewAttributeEncoder()
+	attributes.Nested(unix.RTA_METRICS, func(metrics *netlink.AttributeEncoder) error {
+		metrics.Uint32(unix.RTAX_QUICKACK, 1)
+		return nil
+	})
+	more, moreErr := attributes.Encode()
+	return append(route, more...), errors.Join(err, moreErr)
 }
 
 func linkUp(link uint32) *rtnetlink.LinkMessage {

@@ -4,7 +4,7 @@
 //   - Private (private.go) is the usual one: a network namespace of its own, which net_namespace.go sets up.
 //   - Shared (below) is the machine's own network, if namespaces are not allowed.
 //
-// connection.go and relay.go have helpers for proxies.
+// connection.go, socket.go and relay.go have helpers for proxies.
 package network
 
 import (
@@ -14,8 +14,11 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sys/unix"
+
+	"lostreply/harness/clock"
 )
 
 // Network is the network of one incarnation of a worker.
@@ -72,6 +75,7 @@ func (s *Shared) Dial(ctx context.Context, address string) (net.Conn, error) {
 type acceptor struct {
 	socket *os.File // in non-blocking mode
 	handle func(net.Conn)
+	work   atomic.Pointer[clock.Work] // of the run that uses the socket now
 
 	mutex  sync.Mutex // locked from an accept until handle has returned
 	closed bool
@@ -118,11 +122,14 @@ func (a *acceptor) catchUp() error {
 func (a *acceptor) acceptAll(fd int) bool {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
+	work := a.work.Load()
+	work.Begin()
+	defer work.End()
 	for !a.closed {
 		connection, err := accept(fd)
 		switch {
 		case err == nil:
-			a.handle(connection)
+			a.handle(Track(connection, a.work.Load()))
 		case errors.Is(err, unix.EINTR), errors.Is(err, unix.ECONNABORTED):
 		case errors.Is(err, unix.EAGAIN):
 			return true

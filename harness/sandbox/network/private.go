@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"lostreply/harness/clock"
 	"lostreply/harness/sandbox/spawner"
 )
 
@@ -93,7 +94,6 @@ func (m *Maker) newNamespace(redirectedPorts []uint16) (*netNamespace, error) {
 		spawner.CloseAll(files[:2])
 		return nil, fmt.Errorf("make a private network: %w", err)
 	}
-	go m.names.serve(ns.dnsSocket.(*net.UDPConn))
 	ns.acceptor = newAcceptor(tcpSocket, func(conn net.Conn) {
 		if owner := ns.owner.Load(); owner != nil {
 			owner.watcher.OnConnect()
@@ -102,6 +102,7 @@ func (m *Maker) newNamespace(redirectedPorts []uint16) (*netNamespace, error) {
 			_ = conn.Close()
 		}
 	})
+	go m.names.serve(ns.dnsSocket.(*net.UDPConn), ns.acceptor.work.Load)
 	return ns, nil
 }
 
@@ -139,6 +140,8 @@ type Watcher struct {
 	OnListen func(port uint16)
 	// OnConnect is called for each connection, before that is served.
 	OnConnect func()
+	// Work counts what lostreply does for the programs. It may be nil.
+	Work *clock.Work
 }
 
 // Network makes a private network. For redirectedPorts, see RedirectPorts. A connection to an address that Serve
@@ -151,6 +154,15 @@ func (m *Maker) Network(redirectedPorts []uint16, watcher Watcher, handlers ...H
 	}
 	p := &Private{router: newRouter(m.names, m.tls, handlers), maker: m, namespace: ns, watcher: watcher}
 	ns.owner.Store(p)
+	ns.acceptor.work.Store(watcher.Work)
+	readable := func() int16 {
+		if ns.owner.Load() != p {
+			return 0
+		}
+		return clock.Readable()
+	}
+	watcher.Work.Watch(ns.acceptor.socket, readable)
+	watcher.Work.Watch(ns.dnsSocket.(*net.UDPConn), readable)
 	return p, nil
 }
 
@@ -206,7 +218,8 @@ func (p *Private) WatchListens(requests *os.File) {
 		return
 	}
 	context.AfterFunc(p.ctx, func() { _ = requests.Close() })
-	go serveListens(requests, p.watcher.OnListen)
+	p.watcher.Work.Watch(requests, clock.Readable)
+	go serveListens(requests, p.watcher)
 }
 
 // RedirectPorts sets which localhost ports lead to lostreply, unless the program listens there itself.
@@ -242,7 +255,11 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if p.ctx.Err() != nil { // closed meanwhile, so the server may be the next worker's
 		return nil, p.ctx.Err()
 	}
-	return net.FileConn(files[0])
+	conn, err := net.FileConn(files[0])
+	if err != nil {
+		return nil, err
+	}
+	return Track(conn, p.watcher.Work), nil
 }
 
 // Refused returns the localhost ports at which the worker's last attempt to connect found nobody listening. A port that

@@ -72,9 +72,10 @@ func Join(client, server net.Conn) {
 		if _, err := io.Copy(to, from); err != nil {
 			Reset(to)
 			Reset(from)
-		} else if tcp, ok := Underlying(to).(*net.TCPConn); ok {
+		} else if tcp, ok := kernelSocket(to).(*net.TCPConn); ok {
 			_ = tcp.CloseWrite()
 		}
+		SocketOf(from).Away()
 		if ended.Add(1) == 2 {
 			_, _ = to.Close(), from.Close()
 		}

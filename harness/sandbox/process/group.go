@@ -156,6 +156,15 @@ func (g *Group) Leftovers() []string {
 	return commandLines(pids)
 }
 
+// IsEnding reports whether no process of the worker runs any more, even if Ended is not closed yet.
+func (g *Group) IsEnding() bool {
+	if !g.LeaderHasEnded() {
+		return false
+	}
+	pids, _ := g.members()
+	return len(pids) == 0 || isClosed(g.ended)
+}
+
 // describe lists members in an error message.
 func describe(pids []int) string {
 	if lines := commandLines(pids); len(lines) > 0 {

@@ -99,16 +99,17 @@ func isAlive(pid int) bool {
 	return slices.ContainsFunc(threadStates(pid), func(state byte) bool { return !isDead(state) })
 }
 
-// hasStopped reports whether every thread of a process has stopped or ended.
-func hasStopped(pid int) bool {
-	return !slices.ContainsFunc(threadStates(pid), func(state byte) bool {
+// Stopped reports whether a signal has stopped some threads of a process, and whether all that still run.
+func Stopped(pid int) (some, all bool) {
+	states := threadStates(pid)
+	return slices.Contains(states, 'T'), !slices.ContainsFunc(states, func(state byte) bool {
 		return state != 'T' && state != 't' && !isDead(state)
 	})
 }
 
 // sleeping reports whether all threads of a process sleep, and how many times they have gone to sleep so far.
 func sleeping(pid int) (asleep bool, sleeps int) {
-	asleep = !bytes.ContainsAny(threadStates(pid), "RD")
+	asleep = !bytes.ContainsAny(threadStates(pid), "RDt")                 // t: the clock holds it for a moment
 	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid)) // the only error is a malformed pattern
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // empty if the thread has ended

@@ -48,6 +48,7 @@ func (l Line) String() string { return string(l.Stream) + ": " + l.Text }
 // output has the lines that a worker has written: see Group.Lines.
 type output struct {
 	sources []*source
+	work    *clock.Work
 	drained chan struct{} // closed when both streams have been read to EOF
 
 	mutex   sync.Mutex // guards the fields below
@@ -68,10 +69,11 @@ type source struct {
 }
 
 // drain begins to read streams to their ends.
-func drain(sources []*source) *output {
-	o := &output{sources: sources, drained: make(chan struct{})}
+func drain(sources []*source, work *clock.Work) *output {
+	o := &output{sources: sources, work: work, drained: make(chan struct{})}
 	var readers sync.WaitGroup
 	for _, src := range sources {
+		work.Watch(src.file, clock.Readable) // a worker blocks if the pipe is full
 		readers.Go(func() { o.read(src) })
 	}
 	go func() {
@@ -89,6 +91,8 @@ func (o *output) read(src *source) {
 		return
 	}
 	_ = raw.Read(func(fd uintptr) bool {
+		o.work.Begin()
+		defer o.work.End()
 		for {
 			switch count, err := o.readOnce(src, int(fd)); {
 			case err == unix.EAGAIN:
@@ -115,6 +119,10 @@ func (o *output) catchUp() {
 		// An error means that the stream has been read to its end and closed.
 		_ = raw.Control(func(fd uintptr) {
 			unread, _ := unix.IoctlGetInt(int(fd), unix.TIOCINQ)
+			if unread > 0 {
+				o.work.Begin()
+				defer o.work.End()
+			}
 			// Read even if the pipe is empty. The background reader may have taken bytes that it has not stored yet, and
 			// readOnce waits for its lock.
 			for count := 1; count > 0 && unread >= 0; unread -= count {
@@ -181,9 +189,9 @@ func (g *Group) LastLines(count int) []Line {
 }
 
 // WaitLine waits until the worker has written a line that matches. It returns ErrEnded if the worker ends without such
-// a line, and the cause of ctx if that ends first.
-func (g *Group) WaitLine(ctx context.Context, match func(Line) bool) error {
-	err := clock.Until(ctx, func(context.Context) (bool, error) {
+// a line, and the error of until if that gives up first.
+func (g *Group) WaitLine(ctx context.Context, until clock.Waiter, match func(Line) bool) error {
+	err := until(ctx, func(context.Context) (bool, error) {
 		hasEnded := isClosed(g.ended) // before Lines, which then has the last ones, too
 		if slices.ContainsFunc(g.Lines(), match) {
 			return true, nil

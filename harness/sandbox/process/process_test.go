@@ -107,7 +107,7 @@ func waitEnded(t *testing.T, g *process.Group) process.Ending {
 // waitLine waits for a line that begins with prefix, and returns the rest of it.
 func waitLine(t *testing.T, g *process.Group, prefix string) (rest string) {
 	t.Helper()
-	err := g.WaitLine(limit(t), func(line process.Line) (found bool) {
+	err := g.WaitLine(limit(t), clock.Until, func(line process.Line) (found bool) {
 		rest, found = strings.CutPrefix(line.Text, prefix)
 		return found
 	})

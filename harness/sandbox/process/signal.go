@@ -91,17 +91,14 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 // In a container, the signal may end only an intermediate process, such as the shell between npm and node. npm, the
 // leader, exits about half a second later, and the kernel then kills node. Whether node has finished its job by then
 // would depend on timing. So in this case, AwaitSignal also waits for the leader's end.
-func (g *Group) AwaitSignal(ctx context.Context) error {
+func (g *Group) AwaitSignal(ctx context.Context, until clock.Waiter) error {
 	if err := g.AwaitSleep(ctx); err != nil || !g.hasOrphans() {
 		return err
 	}
-	select {
-	case <-g.leaderEnded:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("%s does not end, though the signal ended one of its intermediate processes: %w",
-			g.spec.Name, context.Cause(ctx))
+	if err := until(ctx, func(context.Context) (bool, error) { return g.LeaderHasEnded(), nil }); err != nil {
+		return fmt.Errorf("%s does not end, though the signal ended one of its intermediate processes: %w", g.spec.Name, err)
 	}
+	return nil
 }
 
 // Kill sends SIGKILL to the whole worker. It returns when every member is gone and the output has been read to its
@@ -173,10 +170,10 @@ func (g *Group) Stop(ctx context.Context) error {
 			return true, nil
 		}
 		pids, err := g.members()
-		if !continueVforked(pids, running) {
+		if !g.continueVforked(pids, running) {
 			g.signal(pids, unix.SIGSTOP)
 		}
-		running = slices.DeleteFunc(slices.Clone(pids), hasStopped)
+		running = slices.DeleteFunc(slices.Clone(pids), g.hasStopped)
 		if len(running) > 0 || err != nil {
 			return false, err
 		}
@@ -192,13 +189,23 @@ func (g *Group) Stop(ctx context.Context) error {
 	return nil
 }
 
+func (g *Group) hasStopped(pid int) bool {
+	_, all := g.spec.Host.Stopped(pid)
+	return all
+}
+
+func (g *Group) isStopping(pid int) bool {
+	some, _ := g.spec.Host.Stopped(pid)
+	return some
+}
+
 // continueVforked continues the stopped members that block a running parent, and reports whether there were any. Shells
 // and runtimes start programs by vfork(2). The parent then waits in the kernel (state D), and can't stop, until the
 // child has called execve.
-func continueVforked(members, running []int) (found bool) {
+func (g *Group) continueVforked(members, running []int) (found bool) {
 	for _, pid := range members {
 		info, _ := Inspect(pid)
-		if slices.Contains(running, info.Parent) && anyThreadIn('D', info.Parent) && hasStopped(pid) {
+		if slices.Contains(running, info.Parent) && anyThreadIn('D', info.Parent) && g.hasStopped(pid) {
 			_ = unix.Kill(pid, unix.SIGCONT)
 			found = true
 		}
@@ -216,14 +223,14 @@ func (g *Group) Continue(ctx context.Context) error {
 		return g.alreadyEnded("continue")
 	}
 	stopped, err := g.members()
-	if err == nil && !slices.ContainsFunc(stopped, func(pid int) bool { return anyThreadIn('T', pid) }) {
+	if err == nil && !slices.ContainsFunc(stopped, g.isStopping) {
 		return fmt.Errorf("continue %s: it is not stopped, so it may have worked during the pause", g.spec.Name)
 	}
 	if err == nil {
 		g.signal(stopped, unix.SIGCONT)
 		err = clock.Until(ctx, func(context.Context) (bool, error) {
 			// A member is checked only until it has continued once: it may stop itself again.
-			stopped = slices.DeleteFunc(stopped, func(pid int) bool { return !anyThreadIn('T', pid) })
+			stopped = slices.DeleteFunc(stopped, func(pid int) bool { return !g.isStopping(pid) })
 			return len(stopped) == 0, nil
 		})
 	}

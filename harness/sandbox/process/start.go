@@ -15,6 +15,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"lostreply/harness/clock"
 )
 
 // markerVariable is the environment variable that marks a worker's processes, so that they are found after they
@@ -42,6 +44,8 @@ type Spec struct {
 	Contained bool
 	// Owns reports whether a process outside of the group is a member. Default: it has the marker.
 	Owns func(pid int) bool
+	// Work counts the reading of its output. It may be nil.
+	Work *clock.Work
 }
 
 // Host is a place where programs run, such as a sandbox.
@@ -50,6 +54,8 @@ type Host interface {
 	ForkExec(path string, args []string, attributes *syscall.ProcAttr) (pid int, err error)
 	// Stat is os.Stat, for a file as programs see it there.
 	Stat(path string) (fs.FileInfo, error)
+	// Stopped is the function Stopped, for a process there.
+	Stopped(pid int) (some, all bool)
 }
 
 // machine is the default Host.
@@ -60,6 +66,8 @@ func (machine) ForkExec(path string, args []string, attributes *syscall.ProcAttr
 }
 
 func (machine) Stat(path string) (fs.FileInfo, error) { return os.Stat(path) }
+
+func (machine) Stopped(pid int) (some, all bool) { return Stopped(pid) }
 
 // Marker returns the marker for one incarnation of a worker. It must be unique on this machine.
 func Marker(run, worker string, incarnation int) string {
@@ -137,7 +145,7 @@ func (g *Group) fork() error {
 		}
 		return explain(g.spec, program, err)
 	}
-	g.output = drain(sources)
+	g.output = drain(sources, g.spec.Work)
 	return nil
 }
 

@@ -88,6 +88,10 @@ func (c *Context) decode(node *yaml.Node, v reflect.Value, r rules) {
 		}
 		return
 	}
+	if v.Type() == dateType {
+		v.Set(reflect.ValueOf(c.date(node)))
+		return
+	}
 	switch v.Kind() {
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))

@@ -149,6 +149,15 @@ func (c *Context) integer(node *yaml.Node) (int64, bool) {
 	return number, true
 }
 
+// date reads a date with its time and its zone, as in RFC 3339. After a mistake, it returns the zero time.
+func (c *Context) date(node *yaml.Node) time.Time {
+	date, err := time.Parse(time.RFC3339, node.Value)
+	if err != nil {
+		c.expected(node, "a date with its time and its zone", "write it like 2027-03-28T00:59:00Z")
+	}
+	return date
+}
+
 // durationPattern matches what Go's time.ParseDuration accepts, except a sign and a 0 without a unit.
 var durationPattern = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$`)
 

@@ -101,6 +101,9 @@ func (g *Generator) ofType(t reflect.Type, r rules) map[string]any {
 	if custom, ok := zero.(Decoder); ok {
 		return g.define(t, func() map[string]any { return custom.StrictSchema(g) })
 	}
+	if t == dateType {
+		return g.orPlaceholder(map[string]any{"type": "string", "format": "date-time"})
+	}
 	if t == durationType {
 		return g.orPlaceholder(map[string]any{"type": "string", "pattern": durationPattern.String()})
 	}

@@ -17,6 +17,7 @@ import (
 
 var (
 	positionType = reflect.TypeFor[Position]()
+	dateType     = reflect.TypeFor[time.Time]()
 	durationType = reflect.TypeFor[time.Duration]()
 )
 

@@ -96,7 +96,7 @@ var promises = map[string]func(bench){
 		if events := worker.Gate.Recorded(); events != 2 {
 			b.Errorf("%d events, want a request and a reply", events)
 		}
-		if a := worker.Activity(); a.Connections != 1 || a.Bytes == 0 || len(a.Sessions) > 0 || a.Unfinished != "" {
+		if a := worker.Activity(); a.Connections != 1 || len(a.Sessions) > 0 || a.Lingers {
 			b.Errorf("after its end, the worker's activity is %+v", a)
 		}
 		if problems := worker.Problems(); !reflect.DeepEqual(problems, store.Problems{}) {

@@ -5,14 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"lostreply/harness/sandbox/network"
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres/cluster"
+	"lostreply/harness/store/postgres/dbclock"
 )
 
 // Database is one database during one run, or a template while its setup programs run.
@@ -51,6 +55,23 @@ func (d *Database) currentServer() *cluster.Server {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
 	return d.server
+}
+
+// hasOwnClock reports whether a database gets the clock of package dbclock.
+func hasOwnClock(spec store.Spec) bool {
+	return spec.Clock == nil || spec.Scenario.ClockOf().IsFrozen()
+}
+
+// Advance moves now() forward: see store.Clock.
+func (d *Database) Advance(ctx context.Context, by time.Duration) error {
+	if !hasOwnClock(d.spec) {
+		return nil
+	}
+	conn, err := d.session(ctx, defaultSession)
+	if err != nil {
+		return err
+	}
+	return dbclock.Advance(ctx, conn, by)
 }
 
 // Crash kills every process of the server. Before that, the standby gets everything that the server has acknowledged,
@@ -116,7 +137,20 @@ func (d *Database) connect(ctx context.Context) (*pgx.Conn, error) {
 		return conn, nil
 	}
 	d.mutex.Unlock()
-	conn, err := pgx.Connect(ctx, d.currentServer().ConnString(d.name))
+	config, err := pgx.ParseConfig(d.currentServer().ConnString(d.name))
+	if err != nil {
+		return nil, err
+	}
+	dial := config.DialFunc
+	config.DialFunc = func(ctx context.Context, kind, address string) (net.Conn, error) {
+		socket, err := dial(ctx, kind, address)
+		if err == nil {
+			socket = network.Track(socket, d.spec.Work)
+			network.SocketOf(socket).Away() // except in Exec
+		}
+		return socket, err
+	}
+	conn, err := pgx.ConnectConfig(ctx, config)
 	if err != nil {
 		return nil, fmt.Errorf("connect to database %s: %w", d.spec.Name, err)
 	}
@@ -171,6 +205,7 @@ func (d *Database) Exec(ctx context.Context, session, statements string) (*store
 	if err != nil {
 		return nil, err
 	}
+	defer network.SocketOf(conn.PgConn().Conn()).StandIn()()
 	results, err := conn.PgConn().Exec(ctx, statements).ReadAll()
 	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return nil, store.Rejected(fmt.Sprintf("%s (SQLSTATE %s)", pgErr.Message, pgErr.Code))

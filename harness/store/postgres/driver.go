@@ -8,9 +8,11 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres/cluster"
@@ -47,8 +49,9 @@ type version struct {
 // templateKey identifies a template. Systems with the same schema files and clock share it. The fields system, database
 // and variant are set only if a program of the system helps to create the schema.
 type templateKey struct {
-	schema, clock, system, database, variant string
-	superuser                                bool
+	schema, system, database, variant string
+	superuser, frozen                 bool
+	start                             time.Time
 }
 
 // template is a database with a schema, or why it could not be made.
@@ -91,7 +94,7 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
 	if v.origin == nil && v.err == nil {
-		if err := v.startOrigin(ctx, d.host, major); err != nil && ctx.Err() != nil {
+		if err := v.startOrigin(ctx, d.host, major, spec.Clock); err != nil && ctx.Err() != nil {
 			return nil, "", err
 		} else if err != nil {
 			v.err = err
@@ -119,7 +122,7 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 }
 
 // startOrigin finds PostgreSQL's programs, and starts the origin. It also ends servers that killed runs have left.
-func (v *version) startOrigin(ctx context.Context, host store.Host, major int) (err error) {
+func (v *version) startOrigin(ctx context.Context, host store.Host, major int, clock *virtual.Clock) (err error) {
 	sandboxes, err := host.Sandboxes(ctx)
 	if err != nil {
 		return err
@@ -132,13 +135,14 @@ func (v *version) startOrigin(ctx context.Context, host store.Host, major int) (
 		err = cluster.SweepStale(ctx)
 	}
 	if err == nil {
-		v.origin, err = cluster.Start(ctx, v.binaries)
+		v.origin, err = cluster.Start(ctx, v.binaries, clock)
 	}
 	return err
 }
 
 func keyOf(spec store.Spec) templateKey {
-	key := templateKey{clock: spec.Scenario.ClockMode(), superuser: spec.Superuser}
+	clock := spec.Scenario.ClockOf()
+	key := templateKey{frozen: clock.IsFrozen(), start: clock.Start, superuser: spec.Superuser}
 	for _, file := range spec.Schema {
 		key.schema += spec.Scenario.System.Path(file.Value) + "\n"
 	}
@@ -164,18 +168,18 @@ func (d *driver) makeTemplate(ctx context.Context, origin *cluster.Server, name 
 			return err
 		}
 	}
-	mode, kind := spec.Scenario.ClockMode(), cluster.MovableClock
-	if mode == scenario.ClockReal {
-		kind = cluster.RealClock
+	kind := cluster.RealClock
+	if hasOwnClock(spec) {
+		kind = cluster.MovableClock
 	}
 	return origin.Create(ctx, name, kind, func(ctx context.Context, conn *pgx.Conn) error {
 		if kind == cluster.MovableClock {
-			if err := dbclock.Start(ctx, conn, dbclock.Mode(mode)); err != nil {
+			if err := dbclock.Start(ctx, conn, spec.Scenario.ClockOf().IsFrozen()); err != nil {
 				return err
 			}
 		}
 		for _, file := range spec.Schema {
-			if err := loadSchemaFile(ctx, conn, spec, spec.Scenario.System.Path(file.Value), d.host.Log); err != nil {
+			if err := loadSchemaFile(ctx, conn, spec, spec.Scenario.System.Path(file.Value)); err != nil {
 				return err
 			}
 		}
@@ -199,7 +203,7 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 	}
 	var on *slot
 	if spec.Scenario.Crashes(spec.Name) {
-		on, err = v.copyOrigin(ctx)
+		on, err = v.copyOrigin(ctx, spec.Clock)
 	} else {
 		on, err = v.slotOf(ctx, spec, d.host.Keep != nil)
 	}
@@ -239,7 +243,7 @@ func (v *version) slotOf(ctx context.Context, spec store.Spec, keep bool) (*slot
 			}
 		}
 	}
-	fresh, err := v.copyOrigin(ctx)
+	fresh, err := v.copyOrigin(ctx, spec.Clock)
 	if err != nil {
 		return nil, err
 	}
@@ -256,9 +260,9 @@ func (v *version) isAsCopied(ctx context.Context, s *slot) bool {
 }
 
 // copyOrigin starts a server with all templates so far.
-func (v *version) copyOrigin(ctx context.Context) (*slot, error) {
+func (v *version) copyOrigin(ctx context.Context, clock *virtual.Clock) (*slot, error) {
 	v.mutex.Lock()
-	server, err := v.origin.Copy(ctx)
+	server, err := v.origin.Copy(ctx, clock)
 	s := &slot{server: server, templates: len(v.templates)}
 	if err == nil {
 		v.copies = append(v.copies, server)

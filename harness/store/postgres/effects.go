@@ -41,7 +41,7 @@ const (
 	// changesSQL reads the log without consuming it. So a failed read, a crash or a failover can't lose or repeat
 	// anything.
 	changesSQL = `SELECT data FROM pg_logical_slot_peek_binary_changes(current_database(), NULL, NULL,
-		'proto_version', '1', 'publication_names', 'lostreply', 'messages', 'true')`
+		'proto_version', '1', 'publication_names', 'lostreply')`
 	// tablesSQL lists each table with the one of which it is a partition, and with its primary key.
 	tablesSQL = `SELECT c.oid, n.nspname, root.relname, ARRAY(
 			SELECT attname::text FROM pg_index, unnest(indkey::int2[]) WITH ORDINALITY k (attnum, position)
@@ -119,7 +119,6 @@ type decoder struct {
 	effects     []history.Effect
 	transaction int  // the number of the last one with an effect
 	counted     bool // that is the current one
-	own         bool // the current one is lostreply's: see dbclock.Age
 }
 
 // allRows is Effect.Before for a TRUNCATE. The log does not have the rows.
@@ -129,10 +128,7 @@ func (d *decoder) read(message []byte) {
 	m := &fields{message[1:]}
 	switch message[0] {
 	case 'B': // begin
-		d.counted, d.own = false, false
-	case 'M': // a message
-		m.next(1 + 8)
-		d.own = d.own || m.text() == "lostreply"
+		d.counted = false
 	case 'R': // a table's columns, before its first change and after they have changed
 		oid := m.uint32()
 		if d.tables[oid] == nil {
@@ -186,7 +182,7 @@ func (d *decoder) readRow(t *table, m *fields) {
 }
 
 func (d *decoder) add(effect history.Effect) {
-	if d.own || strings.HasPrefix(effect.Object, "lostreply.") { // the schema of the movable clock
+	if strings.HasPrefix(effect.Object, "lostreply.") { // the schema of the movable clock
 		return
 	}
 	if !d.counted {

@@ -28,7 +28,7 @@ func (d *Database) Listen(ctx context.Context, client store.Client) (store.Liste
 		OnDatabaseName: func(name string) { d.checkName(name, client.Abort) },
 		Events:         d.namedEvents(), Ignore: d.spec.Ignore,
 		Observe: d.noteStatement, OnParams: d.noteBound,
-		WantsParams: func() bool { return d.spec.Scenario.DiscoveryOnly || d.advanced.Load() },
+		WantsParams: func() bool { return d.spec.Scenario.DiscoveryOnly },
 		Dial:        d.dial, Terminate: d.terminate, Wrote: d.wrote,
 	})
 	if err != nil {
@@ -86,7 +86,7 @@ func (d *Database) dial(ctx context.Context) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return pausable{conn, &d.paused}, nil
+	return pausable{network.Track(conn, d.spec.Work), &d.paused}, nil
 }
 
 // Pause holds back what workers send: see store.Snapshots.
@@ -135,13 +135,9 @@ type listener struct {
 }
 
 func (l listener) Activity() store.Activity {
-	bytes, busy := l.Traffic()
-	activity := store.Activity{Connections: l.Connections(), Bytes: bytes}
+	activity := store.Activity{Connections: l.Connections(), Lingers: l.Lingers()}
 	for _, pid := range l.Backends() {
 		activity.Sessions = append(activity.Sessions, l.database.sessionBase()+pid)
-	}
-	if busy {
-		activity.Unfinished = "database traffic in flight"
 	}
 	return activity
 }

@@ -134,9 +134,7 @@ func TestEffectsWaitForNoLock(t *testing.T) {
 func TestPassingTimeIsNoEffect(t *testing.T) {
 	b := open(t, oneDatabase, "create table lease as select now() as until")
 	stores, _ := b.Start(0, storetest.Plan{})
-	for _, rows := range []bool{false, true} {
-		b.Must(stores["main"].(store.Clock).Advance(t.Context(), store.Advance{By: time.Hour, Rows: rows}))
-	}
+	b.Must(stores["main"].(store.Clock).Advance(t.Context(), time.Hour))
 	b.Expect(b.Effects(stores["main"], 0), "")
 }
 

@@ -28,7 +28,7 @@ type schemaFile struct {
 }
 
 // loadSchemaFile loads an SQL file into a new database.
-func loadSchemaFile(ctx context.Context, conn *pgx.Conn, spec store.Spec, path string, log func(string)) error {
+func loadSchemaFile(ctx context.Context, conn *pgx.Conn, spec store.Spec, path string) error {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("read schema: %w", err)
@@ -38,13 +38,6 @@ func loadSchemaFile(ctx context.Context, conn *pgx.Conn, spec store.Spec, path s
 	parts, err := file.parts()
 	if err != nil {
 		return err
-	}
-	if spec.Scenario.ClockMode() != scenario.ClockReal {
-		for _, part := range parts {
-			for _, word := range sqltext.RealTimeUses(part.Text) {
-				log(fmt.Sprintf("warning: %s uses %s, which `advance` does not move: write now()", path, word))
-			}
-		}
 	}
 	if _, err := conn.Exec(ctx, "SET SESSION AUTHORIZATION "+file.login); err != nil {
 		return err

@@ -176,7 +176,7 @@ func (r *protocol) subscribe(name string, channels wordReader) proxy.Request {
 		req.Replies = max(1, len(current))
 		clear(current)
 	}
-	req.Subscribes, req.NoEvent = name == kind, name != kind
+	req.NoEvent = name != kind
 	return req
 }
 

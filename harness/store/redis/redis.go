@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"sync"
+	"time"
 
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
@@ -57,7 +58,7 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 		options.Folder, err = d.makeFolder()
 	}
 	if err == nil {
-		options.Host, err = sandboxes.Server(options.Folder)
+		options.Host, err = sandboxes.Server(options.Folder, spec.Clock)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("make a place for Redis: %w", err)
@@ -93,7 +94,6 @@ type Store struct {
 var _ interface {
 	store.Store
 	store.Clock
-	store.Barrier
 } = (*Store)(nil)
 
 // Listen makes the proxy for a worker.
@@ -110,15 +110,15 @@ for _, key in ipairs(redis.call('KEYS', '*')) do
 end`
 
 // Advance shortens the time to live of each key that has one, as if the time had passed.
-func (s *Store) Advance(ctx context.Context, step store.Advance) error {
-	if _, err := s.Do(ctx, "EVAL", advanceScript, 0, step.By.Milliseconds()); err != nil {
+func (s *Store) Advance(ctx context.Context, by time.Duration) error {
+	if s.spec.Clock != nil {
+		return nil
+	}
+	if _, err := s.Do(ctx, "EVAL", advanceScript, 0, by.Milliseconds()); err != nil {
 		return fmt.Errorf("expire Redis keys: %w", err)
 	}
 	return nil
 }
-
-// Unnoticed returns nothing: commands don't show which clock a worker goes by.
-func (*Store) Unnoticed() map[string]store.Advance { return nil }
 
 // Close kills the server, and deletes its data.
 func (s *Store) Close(ctx context.Context) error {

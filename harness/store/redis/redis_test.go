@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"lostreply/harness/store"
 	"lostreply/harness/store/redis"
 	"lostreply/harness/store/storetest"
 )
@@ -53,7 +52,7 @@ func TestServer(t *testing.T) {
 	reads("[get] [] <nil>", "GET", "none")
 	b.do("BLPOP none 5.1") // by default, the client waits only 5 seconds for a reply
 	reads("[] [] LPOP is not a read-only command that returns data", "LPOP", "jobs")
-	b.Must(b.server.Advance(t.Context(), store.Advance{By: time.Hour}))
+	b.Must(b.server.Advance(t.Context(), time.Hour))
 	reads("[exists] [[1]] <nil>", "EXISTS", "lease", "key")
 }
 

@@ -141,21 +141,6 @@ func (s *Server) Do(ctx context.Context, command ...any) (any, error) {
 	return value, err
 }
 
-// CatchUp waits until the server has replied to all earlier commands of all clients. One PING is not enough: Redis runs
-// a batch of commands from several clients, and then sends the replies in any order. The second PING is in a later
-// batch, which begins only after the last of these replies.
-func (s *Server) CatchUp(ctx context.Context) error {
-	if s.group.LeaderHasEnded() {
-		return nil
-	}
-	for range 2 {
-		if _, err := s.Do(ctx, "PING"); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // Crash kills the server with SIGKILL, so it can't shut down cleanly. It succeeds if the server is already down.
 func (s *Server) Crash(ctx context.Context) error {
 	return s.group.KillIfAlive(ctx)

@@ -1,7 +1,7 @@
 scenario: JC6
 title: a leader without a majority acknowledges nothing; M1 is postponed, and sent when the majority is back
 system: outbox-jetstream
-clock: moving
+clock: {frozen: false}
 tags: [slow]
 limits:
   - "Whether the isolated leader kept M1 shows only once the majority is back; the number of retries varies."

@@ -9,7 +9,7 @@ steps:
   - run: {program: publish, exit: 1, prints: "RESULT PUT_OFF failures=1 delay=1s"}
   - check: {title: unsent without a broker, fact: unsent, column: [M1]}
   - start: {program: broker}
-  - advance: {database: sender, by: 1s}
+  - advance: {by: 1s}
   - run: {program: publish, as: again, prints: "RESULT SENT"}
   - run: {program: consume, prints: "RECEIVED msg=M1 BOOKED"}
   - run: {program: status}

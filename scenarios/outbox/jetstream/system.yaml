@@ -2,7 +2,7 @@
 # clock, so windows are short, and scenarios wait for conditions that the broker reports.
 system: outbox-jetstream
 title: the same pipeline, with a broker's own acknowledgements
-clock: frozen
+clock: {frozen: true}
 evidence: ../../../evidence/outbox-jetstream
 pre_fix: {JS4: known-by-delivery}
 databases:

@@ -18,14 +18,12 @@ import (
 	"time"
 
 	"software.sslmate.com/src/go-pkcs12"
-
-	"lostreply/harness/clock"
 )
 
-// A certificate is backdated, so that it is valid for a worker whose clock is a day behind.
-const (
-	backdate = 48 * time.Hour
-	validity = 365 * 24 * time.Hour
+// The certificates are valid at every date that a run's clock can show: see scenario.FirstDate.
+var (
+	notBefore = time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC)
+	notAfter  = time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC)
 )
 
 // Authority is the certificate authority of one run. Its keys are only in memory.
@@ -48,10 +46,9 @@ func NewAuthority() (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make the key of the run's certificates: %w", err)
 	}
-	now := clock.Now()
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: "lostreply run authority"},
-		NotBefore: now.Add(-backdate), NotAfter: now.Add(validity),
+		NotBefore: notBefore, NotAfter: notAfter,
 		KeyUsage: x509.KeyUsageCertSign, IsCA: true, BasicConstraintsValid: true,
 	}
 	signed, err := x509.CreateCertificate(rand.Reader, template, template, rootKey.Public(), rootKey)

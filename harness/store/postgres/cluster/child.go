@@ -14,6 +14,7 @@ import (
 
 // child is a postmaster or initdb that this process has started.
 type child struct {
+	host   process.Host
 	pid    int
 	ownPID int           // its id as it sees it itself, in its sandbox
 	exited chan struct{} // closed when the process has ended and was reaped
@@ -27,7 +28,7 @@ type child struct {
 // Without a sandbox, it gets deathSignal when this process ends. In fact, the kernel sends the signal as soon as the
 // *thread* that started the program ends. So a goroutine starts the program, and stays on its thread until its end.
 func (s *Server) spawn(deathSignal syscall.Signal, program string, args ...string) (*child, error) {
-	host, err := s.binaries.options.Sandboxes.Server(filepath.Dir(s.dir.path)) // a standby needs its primary's socket
+	host, err := s.binaries.options.Sandboxes.Server(filepath.Dir(s.dir.path), s.clock) // a standby needs its primary
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +41,7 @@ func (s *Server) spawn(deathSignal syscall.Signal, program string, args ...strin
 	attributes := &syscall.ProcAttr{Dir: s.dir.path, Env: serverEnvironment(),
 		Files: []uintptr{log.Fd(), log.Fd(), log.Fd()}, Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: deathSignal}}
 	s.runAs.applyTo(attributes.Sys)
-	c := &child{exited: make(chan struct{}), log: s.dir.log()}
+	c := &child{host: host, exited: make(chan struct{}), log: s.dir.log()}
 	started := make(chan error)
 	go func() {
 		runtime.LockOSThread() // without an unlock: the thread ends with this goroutine

@@ -11,26 +11,28 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+
+	"lostreply/harness/sandbox/virtual"
 )
 
 // templatesSQL lists the folders of all databases but the current one.
 const templatesSQL = `SELECT ARRAY(SELECT 'base/' || oid FROM pg_database WHERE datname <> current_database())`
 
-// Copy stops the server, and returns another one with the same databases and roles. Restart starts either.
+// Copy stops the server, and returns another one with the same databases and roles, for a clock. Restart starts either.
 //
 // From then on, the databases that exist now may only be cloned, on both servers. They share their files, so a further
 // server costs the same time and memory however many templates there are.
-func (s *Server) Copy(ctx context.Context) (*Server, error) {
+func (s *Server) Copy(ctx context.Context, clock *virtual.Clock) (*Server, error) {
 	if s.IsUp() {
 		if err := s.queryValue(ctx, templatesSQL, &s.templates); err != nil {
 			return nil, fmt.Errorf("list the templates: %w", err)
 		}
 	}
-	return s.copy(ctx)
+	return s.copy(ctx, clock)
 }
 
 // copy stops the server, and returns another one with the same data.
-func (s *Server) copy(ctx context.Context) (*Server, error) {
+func (s *Server) copy(ctx context.Context, clock *virtual.Clock) (*Server, error) {
 	if err := s.Stop(ctx); err != nil {
 		return nil, err
 	}
@@ -42,7 +44,7 @@ func (s *Server) copy(ctx context.Context) (*Server, error) {
 		return nil, errors.Join(err, dir.remove())
 	}
 	other := newServer(s.binaries, s.runAs, dir)
-	other.templates = slices.Clone(s.templates)
+	other.templates, other.clock = slices.Clone(s.templates), clock
 	return other, nil
 }
 

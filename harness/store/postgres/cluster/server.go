@@ -18,6 +18,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/sandbox/process"
+	"lostreply/harness/sandbox/virtual"
 )
 
 const (
@@ -45,7 +46,8 @@ type Server struct {
 	binaries Binaries
 	runAs    identity
 	dir      serverDir
-	clones   atomic.Int64 // how many databases Clone has made
+	clock    *virtual.Clock // nil for real time
+	clones   atomic.Int64   // how many databases Clone has made
 
 	closed atomic.Bool
 	// templates are the folders of databases that nobody writes to any more, below the data directory: see Copy.
@@ -63,16 +65,16 @@ func newServer(binaries Binaries, runAs identity, dir serverDir) *Server {
 }
 
 // Start starts a server on a fresh copy of the prepared data directory (see preparedDataDir), and returns when the
-// server is ready. Close ends it and removes everything.
-func Start(ctx context.Context, binaries Binaries) (*Server, error) {
+// server is ready. Close ends it and removes everything. The clock may be nil, for real time.
+func Start(ctx context.Context, binaries Binaries, clock *virtual.Clock) (*Server, error) {
 	base, err := baseFolder()
 	if err != nil {
 		return nil, err
 	}
-	return startIn(ctx, base, binaries)
+	return startIn(ctx, base, binaries, clock)
 }
 
-func startIn(ctx context.Context, base string, binaries Binaries) (*Server, error) {
+func startIn(ctx context.Context, base string, binaries Binaries, clock *virtual.Clock) (*Server, error) {
 	// If a postmaster is killed, its backends must become children of this process, so that awaitGone can reap them.
 	// Otherwise they go to process 1, which in most containers leaves them as zombies. PostgreSQL then thinks that they
 	// still use its shared memory.
@@ -95,6 +97,7 @@ func startIn(ctx context.Context, base string, binaries Binaries) (*Server, erro
 		return nil, errors.Join(err, dir.remove())
 	}
 	server := newServer(binaries, runAs, dir)
+	server.clock = clock
 	if err := server.launch(ctx); err != nil {
 		return nil, fmt.Errorf("start PostgreSQL: %w", errors.Join(err, server.Close(ctx)))
 	}

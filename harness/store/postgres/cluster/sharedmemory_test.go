@@ -17,7 +17,7 @@ import (
 // A killed server can't remove its shared memory, so Close must.
 func TestCloseAfterCrashLeavesNoSharedMemory(t *testing.T) {
 	ctx := context.Background()
-	server, err := cluster.Start(ctx, postgrestest.Binaries(t))
+	server, err := cluster.Start(ctx, postgrestest.Binaries(t), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

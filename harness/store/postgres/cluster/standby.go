@@ -21,7 +21,7 @@ type Standby struct {
 // AddStandby starts a standby of the server. It stops the server, copies its data and starts it again, so
 // nobody may use the server meanwhile. The caller must close both.
 func (s *Server) AddStandby(ctx context.Context) (*Standby, error) {
-	server, err := s.copy(ctx)
+	server, err := s.copy(ctx, s.clock)
 	if err != nil {
 		return nil, err
 	}

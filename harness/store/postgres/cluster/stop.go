@@ -51,8 +51,8 @@ func (s *Server) crash(ctx context.Context) error {
 			return fmt.Errorf("stop process %d: %w", postmaster, err)
 		}
 		err := clock.Until(ctx, func(context.Context) (bool, error) {
-			info, found := process.Inspect(postmaster)
-			return !found || info.State == 'T' || info.State == 'Z', nil
+			_, stopped := running.host.Stopped(postmaster)
+			return stopped, nil
 		})
 		if err != nil {
 			return fmt.Errorf("wait for process %d to be stopped: %w", postmaster, err)

@@ -1,4 +1,5 @@
-// Package dbclock moves the time that a PostgreSQL database shows.
+// Package dbclock moves the time that a PostgreSQL database shows. It is for machines without a virtual clock, and for
+// scenarios that freeze now().
 package dbclock
 
 import (
@@ -17,32 +18,18 @@ var installSQL string
 //go:embed advance.sql
 var advanceSQL string
 
-//go:embed age.sql
-var ageSQL string
-
 //go:embed start.sql
 var startSQL string
-
-// Mode says whether a database's clock moves by itself, between calls of Advance.
-type Mode string
-
-const (
-	// Frozen does not move, so that no lease expires because the machine is slow.
-	Frozen Mode = "frozen"
-	// Moving moves as fast as real time.
-	Moving Mode = "moving"
-)
 
 // InstallSQL is the SQL that Install runs. If it changes, a cached data directory with the clock is out of date.
 func InstallSQL() string { return installSQL }
 
 // Install installs the movable clock in the database of conn, whose role must be a superuser. It replaces now(),
 // transaction_timestamp(), statement_timestamp() and clock_timestamp() with functions whose time Advance moves: see
-// install.sql. At first, the clock is Moving and shows the real time. Copies of the database have the clock too.
+// install.sql. At first, the clock moves, and shows the real time. Copies of the database have the clock too.
 //
 // Call Install before the schema is made: a default such as now() refers to the function that had this name when
-// the table was made. CURRENT_TIMESTAMP and similar keywords are not functions, and keep showing the real time. If a
-// worker's poll uses such a keyword, lostreply reports it.
+// the table was made. CURRENT_TIMESTAMP and similar keywords are not functions, and keep showing the server's time.
 func Install(ctx context.Context, conn *pgx.Conn) error {
 	err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, installSQL)
@@ -69,34 +56,15 @@ func Advance(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
 	return nil
 }
 
-// Age moves all timestamps in conn's database back, as if the duration had passed. It is for programs that compare rows
-// with their own clock, which Advance can't move. It runs no triggers, and needs a superuser.
-func Age(ctx context.Context, conn *pgx.Conn, by time.Duration) error {
-	err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
-		// age.sql is a DO block, which takes no parameters. So it reads the duration from a setting.
-		// The message marks the transaction in the write-ahead log: its rows are no effects.
-		_, err := tx.Exec(ctx, `SELECT set_config('lostreply.by', $1, true), pg_logical_emit_message(true, 'lostreply', ''),
-			set_config('session_replication_role', 'replica', true)`, fmt.Sprintf("%d microseconds", by.Microseconds()))
-		if err == nil {
-			_, err = tx.Exec(ctx, ageSQL)
-		}
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("make the rows of database %s older by %s: %w", conn.Config().Database, by, err)
-	}
-	return nil
-}
-
-// Start sets the clock of a new database to the real time. From there, the clock moves or stands still, as mode says.
+// Start sets the clock of a new database to the real time. From there, the clock moves, or stands still if it is frozen.
 // Call Start before anybody uses the database: until then it has its template's clock, which may show another time.
-func Start(ctx context.Context, conn *pgx.Conn, mode Mode) error {
-	tag, err := conn.Exec(ctx, startSQL, mode == Frozen)
+func Start(ctx context.Context, conn *pgx.Conn, frozen bool) error {
+	tag, err := conn.Exec(ctx, startSQL, frozen)
 	if err == nil && tag.RowsAffected() != 1 {
 		err = errNoRow
 	}
 	if err != nil {
-		return fmt.Errorf("start the clock of database %s as %s: %w", conn.Config().Database, mode, err)
+		return fmt.Errorf("start the clock of database %s: %w", conn.Config().Database, err)
 	}
 	return nil
 }

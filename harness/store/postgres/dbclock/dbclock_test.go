@@ -37,7 +37,7 @@ var functions = []string{"now()", "transaction_timestamp()", "statement_timestam
 
 func TestFrozenClockMovesOnlyOnAdvance(t *testing.T) {
 	conn := postgrestest.Connect(t, postgrestest.Database(t, ""))
-	if err := dbclock.Start(t.Context(), conn, dbclock.Frozen); err != nil {
+	if err := dbclock.Start(t.Context(), conn, true); err != nil {
 		t.Fatal(err)
 	}
 	base := instant(t, conn, "now()")
@@ -55,7 +55,7 @@ func TestFrozenClockMovesOnlyOnAdvance(t *testing.T) {
 			}
 		}
 	}
-	if err := dbclock.Start(t.Context(), conn, dbclock.Moving); err != nil {
+	if err := dbclock.Start(t.Context(), conn, false); err != nil {
 		t.Fatal(err)
 	}
 	if off := time.Since(instant(t, conn, "now()")).Abs(); off > time.Minute {
@@ -66,7 +66,7 @@ func TestFrozenClockMovesOnlyOnAdvance(t *testing.T) {
 func TestAdvanceKeepsAnOpenTransactionsNow(t *testing.T) {
 	url := postgrestest.Database(t, "")
 	conn, mover := postgrestest.Connect(t, url), postgrestest.Connect(t, url)
-	if err := dbclock.Start(t.Context(), conn, dbclock.Frozen); err != nil {
+	if err := dbclock.Start(t.Context(), conn, true); err != nil {
 		t.Fatal(err)
 	}
 	tx, err := conn.Begin(t.Context())
@@ -109,39 +109,5 @@ func TestAnIndexIsStillUsed(t *testing.T) {
 	plan := strings.Join(lines, "\n")
 	if !strings.Contains(plan, "task_due") || !strings.Contains(plan, "Index Cond: (due <= now())") {
 		t.Errorf("the plan does not use the index:\n%s", plan)
-	}
-}
-
-func TestAgeMakesAllTimesInRowsOlder(t *testing.T) {
-	conn := postgrestest.Connect(t, postgrestest.Database(t, schemaFile(t, `
-		CREATE TABLE job (id int, taken_at timestamptz, due date, noted timestamp);
-		INSERT INTO job VALUES (1, '2026-01-02 00:00Z', '2026-01-02', 'infinity'), (2, null, null, null);
-		CREATE TABLE hour (at timestamptz PRIMARY KEY, seen timestamptz);
-		INSERT INTO hour SELECT n * interval '1 hour' + timestamptz '2026-01-01 00:00Z', '2026-01-01 01:00Z'
-		FROM generate_series(1, 9) n;
-		CREATE TABLE log (at timestamptz, read timestamptz) PARTITION BY RANGE (at);
-		CREATE TABLE log_january PARTITION OF log FOR VALUES FROM ('2026-01-01') TO ('2026-02-01');
-		INSERT INTO log VALUES ('2026-01-01 12:00Z', '2026-01-01 12:00Z');
-		CREATE TABLE own (id bigint PRIMARY KEY, ms bigint, seconds float8, iso text, python text, amount int, name text);
-		INSERT INTO own SELECT floor(s * 1000), floor(s * 1000), s, '2026-01-02T03:04:05.678Z',
-			'2026-01-02 03:04:05.678901+00:00', 4900, 'on 2026-01-02' FROM extract(epoch FROM now()) s;
-		CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'the trigger ran'; END $$;
-		CREATE TRIGGER refuse BEFORE UPDATE ON job FOR EACH ROW EXECUTE FUNCTION refuse();`)))
-	if err := dbclock.Age(t.Context(), conn, 24*time.Hour); err != nil {
-		t.Fatal(err)
-	}
-	for _, holds := range []string{
-		"(SELECT (taken_at, due, noted) = ('2026-01-01 00:00Z', '2026-01-01', 'infinity') FROM job WHERE id = 1)",
-		"(SELECT taken_at IS NULL FROM job WHERE id = 2)",
-		"(SELECT min(at) = '2026-01-01 01:00Z' AND max(seen) = '2025-12-31 01:00Z' FROM hour)",
-		"(SELECT (at, read) = ('2026-01-01 12:00Z', '2025-12-31 12:00Z') FROM log)",
-		"(SELECT id - ms = 86400000 AND abs(ms - seconds * 1000) < 2 AND (amount, name) = (4900, 'on 2026-01-02') FROM own)",
-		"(SELECT iso = '2026-01-01T03:04:05.678Z' AND python = '2026-01-01 03:04:05.678901+00:00' FROM own)",
-		"current_setting('session_replication_role') = 'origin'",
-	} {
-		var does bool
-		if err := conn.QueryRow(t.Context(), "SELECT "+holds).Scan(&does); err != nil || !does {
-			t.Errorf("after a day this does not hold: %s (error %v)", holds, err)
-		}
 	}
 }

@@ -51,7 +51,7 @@ func Binaries(t testing.TB) cluster.Binaries {
 // StartDedicated starts a server for this test alone, which may stop or crash it. The server ends with the test.
 func StartDedicated(t testing.TB) *cluster.Server {
 	t.Helper()
-	server, err := cluster.Start(t.Context(), Binaries(t))
+	server, err := cluster.Start(t.Context(), Binaries(t), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func Start(t testing.TB) *cluster.Server {
 		if err := cluster.SweepStale(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		server, err := cluster.Start(t.Context(), Binaries(t))
+		server, err := cluster.Start(t.Context(), Binaries(t), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

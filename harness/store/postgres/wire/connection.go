@@ -51,7 +51,7 @@ type connection struct {
 }
 
 func newConnection(l *Listener, client net.Conn) *connection {
-	counted := &network.CountingConn{Conn: client, Total: &l.traffic}
+	counted := &network.CountingConn{Conn: client}
 	c := &connection{listener: l, client: counted, clientSocket: counted, roundTrips: newRoundTrips(l.analyzer),
 		clientDone: make(chan struct{}), serverDone: make(chan struct{})}
 	c.repliesDone = sync.NewCond(&c.mutex)

@@ -28,6 +28,7 @@ func (c *connection) forwardBoth() {
 	if !c.blackholed.Load() {
 		_ = c.client.Close()
 	}
+	network.SocketOf(c.server).Away()
 	<-c.clientDone
 }
 
@@ -37,6 +38,7 @@ func (c *connection) forwardRaw() {
 		defer close(c.clientDone)
 		_, _ = io.Copy(c.server, c.client)
 		_ = c.server.CloseWrite()
+		network.SocketOf(c.client).Away()
 	}()
 	_, _ = io.Copy(c.client, c.server)
 	close(c.serverDone)
@@ -52,13 +54,18 @@ func (c *connection) serveRequests() {
 	defer close(c.clientDone)
 	requests := &messageStream{Stream: network.Stream{From: c.client, To: c.server}}
 	c.reportError("from the worker", c.forwardRequests(requests))
-	c.replyAtGate.Lock()
+	if !c.replyAtGate.TryLock() {
+		back := network.SocketOf(c.client).Away()
+		c.replyAtGate.Lock()
+		back()
+	}
 	blackholed := c.blackholed.Load()
 	c.replyAtGate.Unlock()
 	if !blackholed {
 		_ = c.server.CloseWrite()
 	}
 	_, _ = io.Copy(io.Discard, c.client)
+	network.SocketOf(c.client).Away()
 }
 
 func (c *connection) forwardRequests(requests *messageStream) error {
@@ -214,7 +221,16 @@ func (c *connection) arrive(op history.Operation, phase history.Phase) (*history
 	op.Session = config.SessionBase + c.backend.Load()
 	message := op.At(phase).Message
 	message.Detail = strings.TrimSpace(config.Database + " " + message.Detail)
-	return config.Gate.Arrive(c.ctx, op, phase)
+	recorded, breakpoint, decision := config.Gate.Admit(op, phase)
+	if breakpoint == nil {
+		return recorded, decision, nil
+	}
+	from := c.client
+	if phase == history.Reply {
+		from = c.server
+	}
+	defer network.SocketOf(from).Away()()
+	return config.Gate.Await(c.ctx, breakpoint)
 }
 
 // endReplies tells the gate which round trips will have no reply. It is called when the proxy has stopped reading

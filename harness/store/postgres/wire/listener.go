@@ -94,8 +94,8 @@ type Listener struct {
 	ctx      context.Context
 	stop     context.CancelCauseFunc
 	serving  sync.WaitGroup
-	traffic  atomic.Uint64 // bytes read from both sides
-	givenUp  atomic.Bool   // see GiveUp
+	givenUp  atomic.Bool  // see GiveUp
+	asked    atomic.Int64 // how many backends Close has just tried to terminate, in vain
 
 	mutex          sync.Mutex // guards the fields below
 	attempts       int        // see Connections
@@ -177,17 +177,10 @@ func (l *Listener) Backends() []uint32 {
 	return pids
 }
 
-// Traffic is how many bytes the worker and the server have sent so far. If busy is true, some of them are still on
-// their way to the other side.
-func (l *Listener) Traffic() (bytes uint64, busy bool) {
-	l.mutex.Lock()
-	defer l.mutex.Unlock()
-	for c := range l.connections {
-		if !c.allHandled() {
-			return l.traffic.Load(), true
-		}
-	}
-	return l.traffic.Load(), false
+// Lingers reports whether Close only waits for backends that are busy with a statement.
+func (l *Listener) Lingers() bool {
+	count := len(l.Backends())
+	return count > 0 && int64(count) == l.asked.Load()
 }
 
 // Errors returns the errors that are not the worker's: the server could not be reached, or somebody broke the
@@ -290,6 +283,7 @@ func (l *Listener) terminateOrphans(ctx context.Context, open []*connection) err
 			return fmt.Errorf("terminate backend %d, whose client has gone: %w", pid, err)
 		}
 	}
+	l.asked.Store(int64(len(pids)))
 	return nil
 }
 

@@ -201,7 +201,7 @@ func (c *connection) connectServer(client *pgproto3.Backend, startup *pgproto3.S
 		}
 		client.Send(reply)
 		if _, ready := reply.(*pgproto3.ReadyForQuery); ready {
-			c.server = &network.CountingConn{Conn: socket, Total: &c.listener.traffic}
+			c.server = &network.CountingConn{Conn: socket}
 			c.sharedServer.Store(c.server)
 			_ = client.Flush() // if the worker has gone, the next read fails
 			return nil

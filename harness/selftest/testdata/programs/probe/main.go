@@ -1,5 +1,4 @@
-// Command probe is the scriptable worker for lostreply's own tests. It never sleeps, and waits only when an action says
-// so.
+// Command probe is the scriptable worker for lostreply's own tests. It waits only when an action says so.
 //
 // It runs the actions in --do, separated by " | ":
 //
@@ -11,7 +10,8 @@
 //	written STATEMENT      like now, but inlines the time
 //	stubborn STATEMENT     like sql, but reconnects and retries as some drivers do; three attempts at most
 //	job STATEMENTS         runs them in order; if the connection is lost, reconnects and starts over once
-//	endlessly STATEMENTS   runs them in a loop
+//	endlessly STATEMENTS   runs them in a loop; one may be `sleep DURATION`
+//	sleep DURATION         sleeps
 //	on NAME                switches to the database at $NAME_URL
 //	again                  switches to a new connection
 //	call REF               calls $SERVICE_URL/send with REF as ref and key, and prints the status
@@ -56,6 +56,14 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 )
+
+func sleep(text string) {
+	length, err := time.ParseDuration(text)
+	if err != nil {
+		panic(err)
+	}
+	time.Sleep(length)
+}
 
 type probe struct {
 	database    string
@@ -118,11 +126,15 @@ func (p *probe) act(word, rest string) error {
 	case "endlessly":
 		for {
 			for _, statement := range strings.Split(rest, "; ") {
-				if err := p.sql(statement); err != nil {
+				if length, sleeps := strings.CutPrefix(statement, "sleep "); sleeps {
+					sleep(length)
+				} else if err := p.sql(statement); err != nil {
 					return err
 				}
 			}
 		}
+	case "sleep":
+		sleep(rest)
 	case "on":
 		p.database = strings.ToUpper(rest) + "_URL"
 	case "again":

@@ -1,0 +1,60 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"lostreply/harness/scenario/yaml"
+)
+
+// Clock says how the clock of a run is set.
+type Clock struct {
+	At     yaml.Position `key:"-"`
+	Start  time.Time     `key:"start" doc:"The date at which the run begins, such as 2027-03-28T00:59:00Z. Default: now."`
+	Frozen *bool         `key:"frozen" doc:"The databases' now() moves only by advance, and exactly as far. That is the same on machines without a virtual clock."`
+}
+
+// FirstDate and LastDate are the limits of Clock.Start. Certificates are valid for ten years more on either side.
+var (
+	FirstDate = time.Date(1990, 1, 1, 0, 0, 0, 0, time.UTC)
+	LastDate  = time.Date(2090, 1, 1, 0, 0, 0, 0, time.UTC)
+)
+
+func (c Clock) validate(problems *problemList) {
+	if !c.Start.IsZero() && (c.Start.Before(FirstDate) || c.Start.After(LastDate)) {
+		problems.addf(c.At, "start must lie between the years %d and %d", FirstDate.Year(), LastDate.Year())
+	}
+}
+
+// IsFrozen returns Frozen, which is false by default.
+func (c Clock) IsFrozen() bool { return c.Frozen != nil && *c.Frozen }
+
+// ClockOf returns the scenario's clock. For what that leaves out, the system's applies.
+func (s *Scenario) ClockOf() Clock {
+	own, system := s.Clock, s.System.Clock
+	return Clock{Start: cmp.Or(own.Start, system.Start).UTC(), Frozen: cmp.Or(own.Frozen, system.Frozen)}
+}
+
+const (
+	defaultQuiet    = 2 * time.Minute
+	defaultPatience = 2 * time.Hour
+)
+
+// QuietOf returns for how long no new effect must have come, for the run to be at rest.
+func (s *Scenario) QuietOf() time.Duration { return cmp.Or(s.Quiet, defaultQuiet) }
+
+// PatienceOf returns how much virtual time a step may let pass while it waits for something.
+func (s *Scenario) PatienceOf() time.Duration { return cmp.Or(s.Patience, defaultPatience) }
+
+// FormatDuration writes a duration as files do: "2m", and not "2m0s".
+func FormatDuration(length time.Duration) string {
+	text := fmt.Sprint(length)
+	for _, zero := range []string{"m0s", "h0m"} {
+		if strings.HasSuffix(text, zero) {
+			text = text[:len(text)-2]
+		}
+	}
+	return text
+}

@@ -1,0 +1,88 @@
+package postgres
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+	"sync"
+
+	"lostreply/harness/store/postgres/sqltext"
+	"lostreply/harness/store/postgres/wire"
+)
+
+// statements tracks by which values the workers' statements filter the rows of a database.
+type statements struct {
+	mutex   sync.Mutex
+	filters map[wire.Statement]*rowFilter
+}
+
+// Conditions has, by column, the value that a row must have for a statement to find it.
+type Conditions map[string]string
+
+// rowFilter holds the values that a statement filters by.
+type rowFilter struct {
+	conditions Conditions
+	order      int // how many other statements were sent before it
+	count      int // how many times it was sent
+}
+
+func newStatements() *statements { return &statements{filters: map[wire.Statement]*rowFilter{}} }
+
+// maxTexts limits the distinct texts that are inspected: a worker may inline values in its SQL.
+const maxTexts = 4096
+
+// noteStatement inspects each text of a worker once.
+func (s *statements) noteStatement(statement wire.Statement) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if filter := s.filters[statement]; filter != nil {
+		filter.count++
+	} else if len(s.filters) < maxTexts {
+		s.noteConditions(statement, "", "")
+	}
+}
+
+// noteBound inspects the parameters that a worker has bound, as noteStatement inspects a text.
+func (s *statements) noteBound(bound []wire.BoundParam) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	for _, each := range bound {
+		s.noteConditions(each.Statement, "$"+strconv.Itoa(each.Param), each.Text)
+	}
+}
+
+// PollConditions returns the values by which the workers have filtered rows, by the label of the statement. If several
+// statements have the same label, the most frequent one counts. Bound values are known only if the scenario is
+// DiscoveryOnly.
+func (s *statements) PollConditions() map[string]Conditions {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	mostFrequent, conditions := map[string]*rowFilter{}, map[string]Conditions{}
+	for statement, filter := range s.filters {
+		other := mostFrequent[statement.Label()]
+		if other == nil || cmp.Or(cmp.Compare(filter.count, other.count), cmp.Compare(other.order, filter.order)) > 0 {
+			mostFrequent[statement.Label()], conditions[statement.Label()] = filter, filter.conditions
+		}
+	}
+	return conditions
+}
+
+// noteConditions notes which values a statement filters by. If parameter is empty, it notes the values in the
+// statement's text. If parameter is a name such as "$1", it notes the given value for each column that must equal that
+// parameter. For each column, the first value stays.
+func (s *statements) noteConditions(statement wire.Statement, parameter, value string) {
+	filter := s.filters[statement]
+	if filter == nil {
+		filter = &rowFilter{conditions: Conditions{}, order: len(s.filters), count: 1}
+		s.filters[statement] = filter
+	}
+	for _, equation := range sqltext.Equations(statement.Text) {
+		switch _, known := filter.conditions[equation.Column]; {
+		case known:
+		case parameter == "" && !strings.HasPrefix(equation.Value, "$"):
+			filter.conditions[equation.Column] = equation.Value
+		case equation.Value == parameter:
+			filter.conditions[equation.Column] = value
+		}
+	}
+}
