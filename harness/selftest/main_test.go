@@ -47,7 +47,7 @@ func buildAndRun(m *testing.M) (status int, err error) {
 	binary = filepath.Join(folder, "lostreply")
 	build := exec.Command("go", "build", "-o", folder+"/", "lostreply/cmd/lostreply",
 		"./testdata/programs/probe", "./testdata/programs/poller", "./testdata/programs/hooks", "./testdata/programs/listener",
-		"./testdata/programs/vandal")
+		"./testdata/programs/vandal", "./testdata/programs/timers", "./testdata/programs/rounds")
 	output, err := build.CombinedOutput()
 	if err != nil {
 		return 0, fmt.Errorf("build the command: %w\n%s", err, output)
