@@ -10,8 +10,7 @@ if (process.argv[2] === 'add') {
     .then(job => console.log('added job', job.id))
     .then(() => queue.close())
 } else {
-  // Check for stalled jobs every second instead of every 30 s.
-  const worker = told(new Worker('orders', charge, { connection, lockDuration: 30_000, stalledInterval: 1_000 }))
+  const worker = told(new Worker('orders', charge, { connection }))
   worker.on('completed', job => console.log('completed job', job.id))
   worker.on('stalled', id => console.log('stalled job', id))
 }
