@@ -2,6 +2,7 @@ scenario: JC1
 title: three brokers form a cluster; nothing goes wrong
 system: outbox-jetstream
 tags: [slow]
+ends: now
 steps:
   - start: {program: node, as: [n1, n2, n3]}
   - run: {program: set-up, args: {replicas: 3}}

@@ -2,6 +2,7 @@ scenario: JC2
 title: the leader of three brokers is killed after its PubAck; the next has M1, which is booked once
 system: outbox-jetstream
 tags: [slow]
+ends: now
 steps:
   - start: {program: node, as: [n1, n2, n3]}
   - run: {program: set-up, args: {replicas: 3}}

@@ -2,6 +2,7 @@ scenario: JC3
 title: the leader is killed between the consumer's commit and its ack; M1 is still unacked on the next leader
 system: outbox-jetstream
 tags: [slow]
+ends: now
 steps:
   - start: {program: node, as: [n1, n2, n3]}
   - run: {program: set-up, args: {replicas: 3, ack-wait: 500ms}}

@@ -2,6 +2,7 @@ scenario: JC4
 title: leader and publisher are killed between PubAck and mark; the next leader detects the duplicate
 system: outbox-jetstream
 tags: [slow]
+ends: now
 steps:
   - start: {program: node, as: [n1, n2, n3]}
   - run: {program: set-up, args: {replicas: 3, window: 2m}}

@@ -2,6 +2,7 @@ scenario: JC5
 title: the killed leader restarts; it leads again only after it has caught up
 system: outbox-jetstream
 tags: [slow]
+ends: now
 steps:
   - start: {program: node, as: [n1, n2, n3]}
   - run: {program: set-up, args: {replicas: 3}}

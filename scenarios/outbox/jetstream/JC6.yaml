@@ -5,6 +5,7 @@ clock: {frozen: false}
 tags: [slow]
 limits:
   - "Whether the isolated leader kept M1 shows only once the majority is back; the number of retries varies."
+ends: now
 steps:
   - start: {program: node, as: [n1, n2, n3]}
   - run: {program: set-up, args: {replicas: 3, window: 2m}}

@@ -1,6 +1,7 @@
 scenario: JS1
 title: nothing goes wrong; one message, acknowledged, booked
 system: outbox-jetstream
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up}

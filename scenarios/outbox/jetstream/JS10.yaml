@@ -2,6 +2,7 @@ scenario: JS10
 title: the consumer exits between its commit and its ack; after AckWait, the redelivery is detected as a duplicate
 system: outbox-jetstream
 variant: crash-after-booking
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {ack-wait: 500ms}}

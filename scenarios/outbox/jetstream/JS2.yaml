@@ -1,6 +1,7 @@
 scenario: JS2
 title: the publisher is killed between PubAck and mark; inside the duplicate window the broker drops the duplicate
 system: outbox-jetstream
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {window: 1m}}

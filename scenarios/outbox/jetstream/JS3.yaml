@@ -1,6 +1,7 @@
 scenario: JS3
 title: the publisher is killed between PubAck and mark; outside the window M1 is kept twice, and booked once
 system: outbox-jetstream
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {window: 100ms}}

@@ -1,6 +1,7 @@
 scenario: JS4-before
 title: the consumer is killed between inbox and ledger; M1 is redelivered after AckWait, and is booked
 system: outbox-jetstream
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {ack-wait: 500ms}}

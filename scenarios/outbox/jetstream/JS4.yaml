@@ -1,6 +1,7 @@
 scenario: JS4
 title: the consumer is killed between its commit and its ack; after AckWait, the redelivery is detected as a duplicate
 system: outbox-jetstream
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {ack-wait: 500ms}}

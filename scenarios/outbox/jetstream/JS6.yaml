@@ -1,6 +1,7 @@
 scenario: JS6
 title: the broker is killed between the consumer's commit and its ack; the redelivery is detected as a duplicate
 system: outbox-jetstream
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {ack-wait: 500ms}}

@@ -1,6 +1,7 @@
 scenario: JS7
 title: the broker is down; the message is postponed, and sent once the broker is up
 system: outbox-jetstream
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up}

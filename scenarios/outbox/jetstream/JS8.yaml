@@ -3,6 +3,7 @@ title: M1 is resent with amount 99; inside the window the broker drops it, outsi
 system: outbox-jetstream
 limits:
   - "The broker compares message ids, not payloads: a conflict inside its duplicate window is never delivered."
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {window: 100ms}}

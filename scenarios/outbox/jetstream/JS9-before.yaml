@@ -2,6 +2,7 @@ scenario: JS9-before
 title: the publisher exits just before it publishes; the broker has nothing, M1 stays unsent
 system: outbox-jetstream
 variant: crash-before-publish
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up}

@@ -2,6 +2,7 @@ scenario: JS9
 title: the publisher exits between PubAck and mark, twice; the broker detects the duplicate, M1 stays unsent
 system: outbox-jetstream
 variant: crash-after-pub-ack
+ends: now
 steps:
   - start: {program: broker}
   - run: {program: set-up, args: {window: 1m}}

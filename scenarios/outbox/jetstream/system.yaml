@@ -1,5 +1,6 @@
-# The outbox and inbox pipeline, with a NATS JetStream broker instead of the SQL queue. The broker runs on the real
-# clock, so windows are short, and scenarios wait for conditions that the broker reports.
+# The outbox and inbox pipeline, with a NATS JetStream broker instead of the SQL queue. Without a virtual clock,
+# `advance` can't move the broker's time. So windows are short, and scenarios wait for conditions that the broker reports.
+# Only the broker runs at their end, so they need not wait for rest.
 system: outbox-jetstream
 title: the same pipeline, with a broker's own acknowledgements
 clock: {frozen: true}
