@@ -124,9 +124,6 @@ func printable(lines []process.Line) (texts []string) {
 	return texts
 }
 
-// owns reports whether an event belongs to this incarnation of the worker.
-func (w *Worker) owns(e history.Event) bool { return e.WorkerID == w.id() }
-
 // isHeld reports whether the gate holds an event of the worker now.
 func (w *Worker) isHeld() bool {
 	return w.fixture.gate.IsHolding(w.originalID)

@@ -9,9 +9,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// noCall and the numbers after it stand for system calls that this CPU does not have.
-const noCall = 1 << 20
-
 // Operations of futex(2), in the bits of futexOperation.
 const (
 	futexWait          = 0

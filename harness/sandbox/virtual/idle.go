@@ -134,13 +134,14 @@ func (tr *tracer) lookOnce() time.Duration {
 		return 0
 	}
 	l.sleepsAgain = false
-	first := tr.firstTimer()
+	first, wasBusy := tr.firstTimer(), tr.lastBusy
 	isYield := first != nil && l.yields > 0 && first.deadline-first.set <= longestYield
 	switch {
 	case l.woke:
 		l.woke = false
 		return l.pause
-	case tr.lastBusy.isBusy(), isYield && first.owner.isBusy(), !isYield && !tr.allBlocked():
+	case wasBusy != nil && tr.threads[wasBusy.tid] == wasBusy && !isBlocked(wasBusy.state()),
+		isYield && first.owner.isBusy(), !isYield && !tr.allBlocked():
 		l.pause = min(l.pause*3/2, longestPause)
 		return l.pause
 	case isYield:
@@ -173,7 +174,7 @@ func (tr *tracer) allBlocked() bool {
 	}
 	for _, t := range tr.threads {
 		if state := t.state(); !isBlocked(state) || state == 'S' && t.isInKernel() {
-			tr.lastBusy = t.process
+			tr.lastBusy = t
 			return false
 		}
 	}
@@ -216,11 +217,8 @@ func (t *thread) isInKernel() bool {
 	return readStart(t.syscall, first[:]) == 0 || first[0] == 'r' // "running"
 }
 
-// isBusy is a quick look at one process, which may be nil. It can miss a thread.
+// isBusy is a quick look at one process. It can miss a thread.
 func (p *process) isBusy() bool {
-	if p == nil {
-		return false
-	}
 	for _, t := range p.threads {
 		if t.process == p && !isBlocked(t.state()) {
 			return true

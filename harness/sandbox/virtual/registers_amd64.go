@@ -11,7 +11,7 @@ const Tested = true
 
 const auditArch = unix.AUDIT_ARCH_X86_64
 
-// The system calls that newer CPUs don't have. Each is noCall there.
+// The system calls that newer CPUs don't have.
 const (
 	sysAlarm     = unix.SYS_ALARM
 	sysEpollWait = unix.SYS_EPOLL_WAIT

@@ -11,9 +11,9 @@ const Tested = false
 
 const auditArch = unix.AUDIT_ARCH_AARCH64
 
-// The system calls that only older CPUs have.
+// The system calls that only older CPUs have. No call has these numbers here.
 const (
-	sysAlarm = noCall + iota
+	sysAlarm = 1<<20 + iota
 	sysEpollWait
 	sysPoll
 	sysSelect

@@ -44,7 +44,7 @@ func (ti *timer) expire(now int64) {
 		ti.set, ti.deadline = now, ti.deadline+expirations*ti.period
 	}
 	ti.owner.wakes++
-	ti.owner.lastBusy = ti.owner
+	ti.owner.lastBusy = ti.setBy
 	ti.fire(expirations)
 }
 

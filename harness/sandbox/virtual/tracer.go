@@ -31,10 +31,10 @@ type tracer struct {
 	timersSet  uint64       // see timer.order
 	lost       map[string]bool
 
-	looking           *look    // the move that waits for an idle moment; nil if there is none
-	newsAt, trafficAt int64    // the monotonic times of the last Move.News and Move.Traffic
-	lastBusy          *process // it often still is, which saves a look at all others
-	socketTimeouts    bool     // a program has set one since the last reset
+	looking           *look   // the move that waits for an idle moment; nil if there is none
+	newsAt, trafficAt int64   // the monotonic times of the last Move.News and Move.Traffic
+	lastBusy          *thread // it often still is, which saves a look at all others
+	socketTimeouts    bool    // a program has set one since the last reset
 }
 
 type process struct {
