@@ -246,8 +246,9 @@ func (fx *Fixture) watchTime() {
 	fx.gate.BeforeRequest = func(op *history.Operation) {
 		if delay := slow.delayOf(op); delay > 0 {
 			workers := fx.Workers()
-			at := slices.IndexFunc(workers, func(w *Worker) bool { return w.originalID == op.WorkerID })
-			t.sleep(delay, workers[at].group.Ended())
+			if at := slices.IndexFunc(workers, func(w *Worker) bool { return w.originalID == op.WorkerID }); at >= 0 {
+				t.sleep(delay, workers[at].group.Ended())
+			}
 		}
 	}
 }
