@@ -111,7 +111,7 @@ func onEachClock(b *testing.B, steps func(count int) []string) {
 	for _, clock := range []string{"real", "virtual"} {
 		b.Run(clock, func(b *testing.B) {
 			b.Setenv("LOSTREPLY_CLOCK", clock)
-			b.Setenv("REAL", "1")
+			b.Setenv("BENCHMARK", "1")
 			r := openRounds(b)
 			measure := func(count int) time.Duration {
 				before := b.Elapsed()
@@ -143,7 +143,7 @@ func BenchmarkStart(b *testing.B) {
 func BenchmarkQuery(b *testing.B) {
 	b.Run("direct", func(b *testing.B) {
 		client := exec.Command("rounds", "query", fmt.Sprint(b.N))
-		client.Env = append(os.Environ(), "REAL=1", "DATABASE_URL="+postgrestest.StartDedicated(b).ConnString("postgres"))
+		client.Env = append(os.Environ(), "BENCHMARK=1", "DATABASE_URL="+postgrestest.StartDedicated(b).ConnString("postgres"))
 		b.ResetTimer()
 		if output, err := client.CombinedOutput(); err != nil {
 			b.Fatalf("%v: %s", err, output)
@@ -158,6 +158,7 @@ func BenchmarkAdvance(b *testing.B) {
 		"ticking": "start: {program: rounds, args: {kind: tick, count: 1000000000}}", "waiting": "start: {program: api}",
 	} {
 		b.Run(name, func(b *testing.B) {
+			b.Setenv("BENCHMARK", "1")
 			r := openRounds(b)
 			r.run(b, start)
 			b.ResetTimer()

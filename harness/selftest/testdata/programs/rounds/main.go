@@ -116,12 +116,21 @@ func post(url string, closes bool) func() error {
 func main() {
 	time.AfterFunc(time.Hour, func() {}) // something to jump to
 	round := kinds[os.Args[1]]()
+	isStress := os.Getenv("BENCHMARK") == ""
+	// Right after it has woken a thread, lostreply looks most often whether the run is idle again.
+	wake := func() {
+		if isStress {
+			time.Sleep(time.Millisecond)
+		}
+	}
+	defer wake()
 	for i := range must(strconv.Atoi(os.Args[2])) {
+		wake()
 		began := time.Now()
 		if err := round(); err != nil {
 			log.Fatal(err)
 		}
-		if took := time.Since(began); took > limit && os.Getenv("REAL") == "" {
+		if took := time.Since(began); took > limit && isStress {
 			log.Fatalf("round %d took %s", i, took)
 		}
 	}
