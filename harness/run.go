@@ -80,7 +80,7 @@ func executeWithSidecars(ctx context.Context, fx *run.Fixture, r *report.Result,
 		addGeneralProblems(fx, r)
 		err = fx.SidecarError()
 	}
-	err = cmp.Or(fx.WhyFull(err != nil || slices.ContainsFunc(r.Entries, didNotPass)), err)
+	err = cmp.Or(fx.Files.WhyFull(err != nil || slices.ContainsFunc(r.Entries, didNotPass)), err)
 	if err != nil {
 		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, fx.Scenario().At))
 	}
@@ -110,7 +110,7 @@ func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks
 		if hooks.End == nil {
 			return nil
 		}
-		if err := fx.WhyFull(true); err != nil {
+		if err := fx.Files.WhyFull(true); err != nil {
 			return err
 		}
 		return hooks.End(ctx, fx)

@@ -31,12 +31,20 @@ func (shared *Shared) filesOfSetup(key setupKey) []sandbox.Layer {
 	return layers
 }
 
-// openFiles makes the folder for ${scratch}, and the run's sandbox. What the setup programs wrote is in the sandbox.
-func (fx *Fixture) openFiles(ctx context.Context) (err error) {
-	if fx.scratch, err = os.MkdirTemp("", "lostreply-scratch-"); err != nil {
+// Files are the files of a run.
+type Files struct {
+	fx        *Fixture
+	scratch   string   // the folder for ${scratch}
+	unchanged []string // those that checks have read as they are on the machine
+}
+
+// open makes the folder for ${scratch}, and the run's sandbox. What the setup programs wrote is in the sandbox.
+func (f *Files) open(ctx context.Context) (err error) {
+	fx := f.fx
+	if f.scratch, err = os.MkdirTemp("", "lostreply-scratch-"); err != nil {
 		return fmt.Errorf("make the scenario's scratch folder: %w", err)
 	}
-	if err := fx.shared.keeper.WatchDirectory(fx.scratch); err != nil {
+	if err := fx.shared.keeper.WatchDirectory(f.scratch); err != nil {
 		return err
 	}
 	var below []sandbox.Layer
@@ -47,18 +55,20 @@ func (fx *Fixture) openFiles(ctx context.Context) (err error) {
 	return err
 }
 
-func (fx *Fixture) closeFiles() error {
-	if fx.scratch == "" {
+func (f *Files) close() error {
+	fx := f.fx
+	if f.scratch == "" {
 		return nil
 	}
-	return errors.Join(fx.sandbox.Close(), os.RemoveAll(fx.scratch), fx.shared.keeper.ForgetDirectory(fx.scratch))
+	return errors.Join(fx.sandbox.Close(), os.RemoveAll(f.scratch), fx.shared.keeper.ForgetDirectory(f.scratch))
 }
 
 // filesPlace is the history.Effect.Place of files. No store or service can have this name.
 const filesPlace = "/"
 
-// fileEffects returns how the files at the end of the run differ from those at its start.
-func (fx *Fixture) fileEffects() (effects []history.Effect) {
+// effects returns how the files at the end of the run differ from those at its start.
+func (f *Files) effects() (effects []history.Effect) {
+	fx := f.fx
 	if !fx.shared.options.Effects {
 		return nil
 	}
@@ -71,7 +81,7 @@ func (fx *Fixture) fileEffects() (effects []history.Effect) {
 	}
 	for _, change := range changes {
 		effect := history.Effect{Place: filesPlace, Kind: history.FileEffect, Transaction: 1,
-			Object: strings.Replace(change.Path, fx.scratch, "${scratch}", 1)}
+			Object: strings.Replace(change.Path, f.scratch, "${scratch}", 1)}
 		effect.Before, _ = history.Plain(change.Before) // texts are always valid JSON
 		effect.After, _ = history.Plain(change.After)
 		effects = append(effects, effect)
@@ -79,14 +89,14 @@ func (fx *Fixture) fileEffects() (effects []history.Effect) {
 	return effects
 }
 
-// File reads a file as the run's programs see it. The table has one column, and a row for each line. A relative name is
+// Read reads a file as the run's programs see it. The table has one column, and a row for each line. A relative name is
 // looked up in ${scratch}, in the system's folder, and in those of its programs. If there is no such file, the error
 // wraps fs.ErrNotExist.
 //
 // Without a sandbox, a file outside of ${scratch} is Inconclusive: an earlier run may have left it.
-func (fx *Fixture) File(name string) (check.Table, error) {
-	table := check.Table{Columns: []string{"line"}}
-	path := filepath.Join(fx.scratch, name)
+func (f *Files) Read(name string) (check.Table, error) {
+	fx, table := f.fx, check.Table{Columns: []string{"line"}}
+	path := filepath.Join(f.scratch, name)
 	if _, err := fx.sandbox.Stat(path); err != nil || !filepath.IsLocal(name) {
 		if path, err = findFile(fx, name); err != nil {
 			return table, err
@@ -104,7 +114,7 @@ func (fx *Fixture) File(name string) (check.Table, error) {
 		return table, Inconclusive{Reason: filepath.Base(path) + " is not a regular file"}
 	}
 	if real, err := os.Stat(path); fx.sandbox != nil && err == nil && real.ModTime().Equal(info.ModTime()) {
-		fx.unchangedFiles = append(fx.unchangedFiles, name)
+		f.unchanged = append(f.unchanged, name)
 	}
 	file, err := fx.sandbox.Open(path)
 	if err != nil {
@@ -140,7 +150,8 @@ func exists(path string) bool {
 
 // WhyFull returns an error if the run's layer or a temporary disk is full. Nothing that the workers did is their fault
 // then. With askWorkers, it also counts if one has printed that a disk was full.
-func (fx *Fixture) WhyFull(askWorkers bool) error {
+func (f *Files) WhyFull(askWorkers bool) error {
+	fx := f.fx
 	var printed strings.Builder
 	for _, worker := range append(fx.Workers(), fx.sidecars...) {
 		if askWorkers {

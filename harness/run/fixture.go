@@ -29,6 +29,7 @@ import (
 // Fixture holds the resources of one run of a scenario. Steps use it one at a time, but workers can exit at any time.
 type Fixture struct {
 	Faults   Faults
+	Files    Files
 	Schedule Schedule
 	Time     *Timeline
 
@@ -37,7 +38,6 @@ type Fixture struct {
 	shared   *Shared
 	name     string           // the unique name of this run: see nameRun
 	sandbox  *sandbox.Sandbox // nil if the machine allows none
-	scratch  string           // the folder for ${scratch}
 
 	gate     *fault.Gate
 	news     news
@@ -54,9 +54,8 @@ type Fixture struct {
 	current  map[string]*Worker // the last incarnation of each worker, by name
 	sidecars []*Worker
 
-	unchangedFiles []string                // those that checks have read as they are on the machine
-	remembered     map[string]check.Table  // see Remember
-	sentRequests   map[string]*SentRequest // see RememberRequest
+	remembered   map[string]check.Table  // see Remember
+	sentRequests map[string]*SentRequest // see RememberRequest
 
 	context context.Context // ends in TearDown
 	cancel  context.CancelFunc
@@ -77,6 +76,7 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	}
 	fx.context, fx.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	fx.aborted, fx.abort = context.WithCancelCause(fx.context)
+	fx.Files.fx = fx
 	fx.Faults = Faults{fx: fx, breakpoints: map[*scenario.Breakpoint]*fault.Breakpoint{}}
 	breakpoints := fault.NewBreakpointSet()
 	for _, breakpoint := range s.Breakpoints() {
@@ -98,7 +98,7 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	shared.buildFor(ctx, s)
 	err := shared.prepareStores(ctx, s)
 	if err == nil { // now the setup programs have run
-		err = fx.openFiles(ctx)
+		err = fx.Files.open(ctx)
 	}
 	if err == nil {
 		var slot int
@@ -166,7 +166,7 @@ func (fx *Fixture) TearDown(ctx context.Context) error {
 		service.Close()
 	}
 	fx.gate.AddEffects(fx.Stores.readEffects(ctx)...)
-	fx.gate.AddEffects(fx.fileEffects()...)
+	fx.gate.AddEffects(fx.Files.effects()...)
 	failures = append(failures, fx.Stores.close(ctx))
 	fx.cancel()
 	if fx.Time != nil {
@@ -175,7 +175,7 @@ func (fx *Fixture) TearDown(ctx context.Context) error {
 	if fx.freeSlot != nil {
 		fx.freeSlot()
 	}
-	failures = append(failures, fx.closeFiles())
+	failures = append(failures, fx.Files.close())
 	return errors.Join(failures...)
 }
 

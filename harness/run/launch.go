@@ -89,7 +89,7 @@ func (fx *Fixture) prepare(
 	if err := fx.openServices(worker, program); err != nil {
 		return process.Spec{}, err
 	}
-	worker.values[scenario.ScratchName] = fx.scratch
+	worker.values[scenario.ScratchName] = fx.Files.scratch
 	spec, err := worker.spec(ctx, fx.scenario, arguments, worker.values, fx.scenario.RunsInContainer(worker.id()))
 	spec.Name = "worker " + worker.Name
 	spec.Marker = process.Marker(fx.shared.runID, fx.name+":"+worker.Name, worker.Incarnation)

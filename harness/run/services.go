@@ -13,7 +13,7 @@ import (
 // Notes returns what a reader should know, although it fails no check.
 func (fx *Fixture) Notes() []string {
 	var notes []string
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(fx.unchangedFiles))) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(fx.Files.unchanged))) {
 		notes = append(notes, "no program of this run has changed "+name)
 	}
 	return append(notes, guessedReplies(fx.History(), fx.system)...)

@@ -168,7 +168,7 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 	case subject.Journal.Value != "":
 		return fakes.Journal(fx.History().Calls(subject.Journal.Value)), nil
 	default:
-		table, err := fx.File(subject.File.Value)
+		table, err := fx.Files.Read(subject.File.Value)
 		if errors.Is(err, fs.ErrNotExist) {
 			table.Missing = "no worker wrote the file " + subject.File.Value // its name may be misspelt
 			return table, nil
