@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -36,6 +37,10 @@ func filled(text string) history.History {
 			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 			fill(v.Index(0))
 		case reflect.Struct:
+			if date, isDate := v.Addr().Interface().(*time.Time); isDate {
+				*date = time.Unix(1, 0).UTC()
+				return
+			}
 			for i := range v.NumField() {
 				fill(v.Field(i))
 			}

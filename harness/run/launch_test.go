@@ -11,6 +11,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/sandbox/network"
+	"lostreply/harness/scenario"
 )
 
 // A worker may serve one connection at a time, so the readiness probe must close its own.
@@ -26,7 +27,11 @@ func TestReadinessProbeClosesItsConnection(t *testing.T) {
 			closed <- answerAndAwaitClose(listener, status)
 		}
 	}()
-	worker := &Worker{ended: make(chan struct{}), router: &router{network: &network.Shared{}}}
+	realTime := &Timeline{Start: clock.Now(), scenario: &scenario.Scenario{}}
+	worker := &Worker{
+		ended: make(chan struct{}), fixture: &Fixture{context: t.Context()},
+		router: &router{network: &network.Shared{}, time: realTime},
+	}
 	ctx, cancel := clock.WithDeadline(t.Context(), 20*time.Second)
 	defer cancel()
 	if err := awaitHTTP(ctx, worker, "http://"+listener.Addr().String()); err != nil {
