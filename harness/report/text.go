@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/fatih/color"
 
@@ -138,7 +139,13 @@ func (t *textReport) printHistory(r Result) {
 			fmt.Fprintf(t.out, "       %s\n", line)
 		}
 	}
+	var shown time.Duration
 	for _, e := range r.History.Events() {
+		if passed := e.Time.Round(time.Second / 10); !r.History.RealTime && passed >= shown+time.Second/10 &&
+			passed >= time.Second {
+			shown = passed
+			fmt.Fprintf(t.out, "  note after %s:\n", passed)
+		}
 		fmt.Fprintf(t.out, "  note event %d %s\n", e.Sequence, e.Detailed())
 		for _, step := range r.History.Steps {
 			if step.Event == e.Sequence {

@@ -216,7 +216,7 @@ func (t *Timeline) Poll(
 	ctx context.Context, limit time.Duration, condition func(context.Context) (bool, error),
 ) error {
 	if t.clock == nil && limit > 0 {
-		bounded, cancel := context.WithTimeoutCause(ctx, limit, ErrNeverCame)
+		bounded, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w in %s", ErrNeverCame, limit))
 		defer cancel()
 		return clock.Until(bounded, condition)
 	}
@@ -516,6 +516,12 @@ func (fx *Fixture) Advance(ctx context.Context, by time.Duration, pause bool) er
 		return err
 	}
 	// The timers of stores and sidecars matter only to a worker that runs.
+	slow, stop := clock.WithDeadline(ctx, fx.scenario.StepTimeout())
+	defer stop()
+	defer context.AfterFunc(slow, func() {
+		fx.shared.options.Log(fmt.Sprintf("%s: advance takes long, as the workers meet each of their timers for %s. "+
+			"With `pause: true` the time passes at once", fx.scenario.File, scenario.FormatDuration(by)))
+	})()
 	if err := fx.Time.pass(ctx, by, pause || len(fx.running()) == 0); err != nil {
 		return Inconclusive{Reason: fmt.Sprintf("advance: %v", err), Hints: lastActivity(fx.running())}
 	}

@@ -13,7 +13,7 @@ import (
 type Clock struct {
 	At     yaml.Position `key:"-"`
 	Start  time.Time     `key:"start" doc:"The date at which the run begins, such as 2027-03-28T00:59:00Z. Default: now."`
-	Frozen *bool         `key:"frozen" doc:"The databases' now() moves only by advance, and exactly as far. That is the same on machines without a virtual clock."`
+	Frozen *bool         `key:"frozen" doc:"The databases' now() moves only by advance, and exactly as far, also on machines without a virtual clock. So no row comes due while a step waits."`
 }
 
 // FirstDate and LastDate are the limits of Clock.Start. Certificates are valid for ten years more on either side.

@@ -120,6 +120,9 @@ func (p *Plan) finish() {
 		validate()
 	}
 	s := p.Scenario
+	if s.Quiet > 0 && s.ClockOf().IsFrozen() {
+		p.Warnf(s.At, "now() is frozen, so no row comes due during the time quiet: add an advance step")
+	}
 	switch {
 	case p.checks == 0:
 		p.Problemf(s.At, "the scenario checks nothing: add at least one check of a fact or a journal")

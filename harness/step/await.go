@@ -13,11 +13,10 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Await waits until a comparison holds. If it never does, the scenario is inconclusive, and shows the last
-// value. If Within is set, the scenario just goes on.
+// Await waits until a comparison holds. If it never does, the scenario is inconclusive, and shows the last value.
 type Await struct {
 	At     yaml.Position `key:"-"`
-	Within time.Duration `key:"within" doc:"Wait at most this long, then go on."`
+	Within time.Duration `key:"within" doc:"How long it may take. Default: 2h."`
 	scenario.Subject
 	scenario.Comparison
 }
@@ -58,9 +57,6 @@ func (s *Await) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error)
 	neverCame := errors.Is(err, run.ErrNeverCame) || errors.Is(err, errAllEnded) || errors.Is(err, errSubjectEnded)
 	if !neverCame && ctx.Err() == nil {
 		return nil, err
-	}
-	if neverCame && s.Within > 0 {
-		return nil, nil
 	}
 	var hints []string
 	for _, line := range lines {

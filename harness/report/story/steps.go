@@ -51,7 +51,10 @@ func (t *teller) timePassed() time.Duration {
 	if passed := (t.now - t.lineTime).Round(time.Second / 10); passed >= time.Second {
 		return passed
 	}
-	return t.advanced
+	if t.realTime || t.advanced < time.Second { // otherwise the time of that step is only beginning to pass
+		return t.advanced
+	}
+	return 0
 }
 
 // advanceText says how much time has passed: "… 1 h 30 min later".
