@@ -388,7 +388,9 @@ func (r *heldRequest) drop() {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for r.undelivered > 0 && r.err == nil && r.listener.ctx.Err() == nil {
+		back := network.SocketOf(r.client).Away() // the server may wait for time to pass
 		r.delivered.Wait()
+		back()
 	}
 }
 

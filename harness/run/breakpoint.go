@@ -183,6 +183,9 @@ func (f *Faults) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, inj
 	if err := f.fx.gate.Resolve(f.breakpoints[breakpoint], injected); err != nil {
 		return Inconclusive{Reason: fmt.Sprintf("%s %s: %v", injected.Name, breakpoint.Address, err)}
 	}
+	if injected.Name == "sever" || injected.Name == "blackhole" { // these wait for the replies to earlier requests
+		_ = f.fx.Time.await(ctx, f.breakpoints[breakpoint].Done()) // if that fails, so does awaitApplied
+	}
 	err := awaitApplied(ctx, f.fx.gate, f.breakpoints[breakpoint], injected.Name)
 	// A failed release is fine if the scenario crashes a server: the crash may have ended the held query.
 	if err != nil && !(injected.Name == fault.Release().Name && f.fx.scenario.CrashesAnyStore()) {

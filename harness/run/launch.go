@@ -34,6 +34,7 @@ import (
 func (fx *Fixture) Launch(
 	ctx context.Context, program string, names []string, arguments yaml.Map[yaml.Value],
 ) ([]*Worker, error) {
+	fx.Time.spend(callTime)
 	started := make([]*Worker, len(names))
 	var group errgroup.Group
 	for i, name := range names {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -161,6 +163,7 @@ type news struct {
 	mutex  sync.Mutex
 	unread []history.Event
 
+	start       time.Time       // of the run
 	same, alike map[string]bool // the writes so far: see classify
 	seen        newsSoFar
 }
@@ -193,8 +196,8 @@ func (n *news) read() newsSoFar {
 }
 
 var (
-	// timePattern matches a timestamp in SQL or JSON, or a number as large as a Unix time.
-	timePattern = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.]*|\b\d{10,}(\.\d+)?\b`)
+	// timePattern matches a timestamp in SQL or JSON, or a number that may be a Unix time in s, ms, µs or ns.
+	timePattern = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.]*|\b\d{9,10}(\d{3}){0,3}(\.\d+)?\b`)
 	// idPattern matches a number, or a word with a digit in it, such as an id.
 	idPattern = regexp.MustCompile(`[\w-]*\d[\w-]*`)
 )
@@ -203,8 +206,7 @@ func (n *news) classify(e history.Event) {
 	if n.same == nil {
 		n.same, n.alike = map[string]bool{}, map[string]bool{}
 	}
-	same := timePattern.ReplaceAllString(textOf(&e.Request)+"\n"+textOf(&e.Reply), "")
-	same = e.Label() + "\n" + same
+	same := withoutTimes(e, n.start)
 	alike := idPattern.ReplaceAllString(same, "")
 	_, hasText := e.Request.Content()
 	switch {
@@ -217,6 +219,24 @@ func (n *news) classify(e history.Event) {
 	n.same[same], n.alike[alike] = true, true
 }
 
+// withoutTimes returns an operation's request and reply, without the times in them. A number is a time only if it is near
+// the date of the reply. Otherwise it may be an id.
+func withoutTimes(e history.Event, start time.Time) string {
+	const near = 7 * 24 * time.Hour
+	date := float64(start.Add(e.Reply.Time).Unix())
+	text := e.Label() + "\n" + textOf(&e.Request) + "\n" + textOf(&e.Reply)
+	return timePattern.ReplaceAllStringFunc(text, func(found string) string {
+		number, notNumber := strconv.ParseFloat(found, 64)
+		for number > 10*date {
+			number /= 1000
+		}
+		if notNumber != nil || math.Abs(number-date) < near.Seconds() {
+			return ""
+		}
+		return found
+	})
+}
+
 func textOf(m *history.Message) string {
 	text, _ := m.Content()
 	return cmp.Or(text, m.Detail)
@@ -224,8 +244,8 @@ func textOf(m *history.Message) string {
 
 // watchTime connects a run's timeline with its workers and its gate.
 func (fx *Fixture) watchTime() {
-	t, slow := fx.Time, &throttle{workers: map[history.WorkerID]*burst{}}
-	fx.gate.Now = t.Elapsed
+	t, slow := fx.Time, &throttle{start: fx.Time.Start, workers: map[history.WorkerID]*burst{}}
+	fx.gate.Now, fx.news.start = t.Elapsed, t.Start
 	fx.gate.Watch(func(e history.Event) (done bool) {
 		fx.news.note(e)
 		if t.clock != nil && e.Phase == history.Reply {
@@ -244,6 +264,10 @@ func (fx *Fixture) watchTime() {
 		return
 	}
 	fx.gate.BeforeRequest = func(op *history.Operation) {
+		if op.Kind == history.ServiceCall {
+			t.spend(callTime)
+		}
+		t.spend(queryTime)
 		if delay := slow.delayOf(op); delay > 0 {
 			workers := fx.Workers()
 			if at := slices.IndexFunc(workers, func(w *Worker) bool { return w.originalID == op.WorkerID }); at >= 0 {

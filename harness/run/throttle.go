@@ -10,6 +10,7 @@ import (
 // throttle slows down a worker that polls without a pause. It would never be blocked, so its time would never pass.
 // If all its latest queries were repeats, each further poll takes a little longer than the one before.
 type throttle struct {
+	start   time.Time // of the run
 	mutex   sync.Mutex
 	workers map[history.WorkerID]*burst
 }
@@ -29,7 +30,7 @@ const (
 	maxTexts      = 1000 // a burst with more is no loop of polls
 	minDelay      = time.Millisecond
 	maxDelay      = time.Second
-	growthDivisor = 50
+	growthDivisor = 10
 )
 
 // note takes a reply. A query that found nothing is a poll. If countsReads is true, so is one that only read. Otherwise
@@ -52,7 +53,7 @@ func (th *throttle) note(e history.Event, countsReads bool) {
 	if b.texts == nil {
 		b.texts = map[string]bool{}
 	}
-	text := e.Label() + timePattern.ReplaceAllString(textOf(&e.Request)+textOf(&e.Reply), "")
+	text := withoutTimes(e, th.start)
 	_, hasText := e.Request.Content()
 	if !b.texts[text] || !e.Idle && e.MayChange() && (!hasText || e.Kind != history.Query) { // it may be at work
 		b.texts[text], b.repeats, b.delay = true, 0, 0

@@ -78,6 +78,13 @@ func (c *clocks) of(maker *sandbox.Maker, slot int) (_ *virtual.Clock, err error
 	return c.bySlot[slot], nil
 }
 
+func (c *clocks) forget(slot int) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	_ = c.bySlot[slot].Close() // it has ended already
+	delete(c.bySlot, slot)
+}
+
 // takeSlot returns the lowest slot that is free.
 func (c *clocks) takeSlot() (slot int, free func()) {
 	c.mutex.Lock()
@@ -168,7 +175,9 @@ func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slo
 		return nil, err
 	}
 	t.Start = shared.clocks.startOf(s, slot)
-	t.work, err = t.clock.Reset(t.Start)
+	if t.work, err = t.clock.Reset(t.Start); errors.Is(err, virtual.ErrEnded) {
+		shared.clocks.forget(slot) // the next run gets a new one
+	}
 	return t, err
 }
 
@@ -181,6 +190,19 @@ func (t *Timeline) Elapsed() time.Duration {
 		return clock.Since(t.Start)
 	}
 	return t.clock.Elapsed()
+}
+
+// In reality, things that happen one after the other have different timestamps, and programs rely on that. Or they rely
+// on the opposite by mistake, as with an idempotency key that contains the time. So these take a little virtual time.
+const (
+	queryTime = 2 * time.Microsecond
+	callTime  = time.Millisecond // also of a worker's start
+)
+
+func (t *Timeline) spend(length time.Duration) {
+	if t.clock != nil {
+		t.clock.Spend(length)
+	}
 }
 
 // ErrNeverCame is the error of a wait for something that has not happened in all the time that it was given.
@@ -282,6 +304,8 @@ func (t *Timeline) During(ctx context.Context, do func(context.Context)) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	done := make(chan struct{})
+	t.spend(queryTime)
+	defer t.spend(queryTime)
 	t.work.Begin()
 	go func() {
 		defer t.work.End()

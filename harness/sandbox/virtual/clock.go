@@ -235,6 +235,9 @@ func (c *Clock) Elapsed() time.Duration {
 	return time.Duration(c.page.monotonic.Load() - c.began)
 }
 
+// Spend moves the clock a little, for something that takes time in reality. Timers that it passes fire at the next Move.
+func (c *Clock) Spend(length time.Duration) { c.page.monotonic.Add(int64(length)) }
+
 // Lost has a line for each kind of timer that a program has used since Reset, and that the clock can't follow.
 func (c *Clock) Lost() []string {
 	c.mutex.Lock()
@@ -251,7 +254,7 @@ type Move struct {
 	// Pause moves the clock to To, whatever deadlines lie before. They are all overdue then.
 	Pause bool
 	// Exact keeps each deadline of a Worker. Otherwise one that has woken very often since the last News may wake later:
-	// see slack.
+	// see timer.latest.
 	Exact bool
 	// News says that something has happened which the programs may react to. Traffic says that they have sent anything.
 	News, Traffic bool

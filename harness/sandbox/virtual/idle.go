@@ -31,22 +31,25 @@ const (
 )
 
 // Each deadline that comes costs CPU time, and some programs wake every few milliseconds although nothing happens. So
-// after a number of wakes without news, the short waits of a process become longer: a twentieth of the time since the
-// news, and a second at most. The number is high for a worker, since it may count its sleeps.
-var exactWakes = [...]int{Worker: 2000, Server: 20}
+// their short waits become longer.
+const (
+	// A worker may count its sleeps. So its waits double only after each exactWakes without news, up to maxSlack.
+	exactWakes = 2000
+	maxSlack   = int64(time.Second)
+	// A server's wait lasts at least this share of the time since anything was sent.
+	silenceDivisor = 20
+)
 
-const slackDivisor, maxSlack = 20, int64(time.Second)
-
-// slack returns the length that the waits of a process have at least.
-func (p *process) slack(exact bool) int64 {
-	if p.wakes < exactWakes[p.role] || exact && p.role == Worker {
-		return 0
+// latest returns the time up to which the clock may move before a timer must fire.
+func (ti *timer) latest(exact bool) int64 {
+	p, length := ti.owner, ti.deadline-ti.set
+	switch {
+	case p.role == Server:
+		length = max(length, (p.page.monotonic.Load()-p.trafficAt)/silenceDivisor)
+	case !exact && length < maxSlack:
+		length = min(length<<min(p.wakes/exactWakes, 30), maxSlack)
 	}
-	now, limit := p.page.monotonic.Load(), maxSlack
-	if p.role == Server { // while nobody talks to it, it may be late by a hundredth of that time
-		limit = max(limit, (now-p.trafficAt)/100)
-	}
-	return min((now-p.newsAt)/slackDivisor, limit)
+	return ti.set + length
 }
 
 // move begins a Move.
@@ -56,7 +59,6 @@ func (tr *tracer) move(c command) {
 		tr.trafficAt = tr.page.monotonic.Load()
 	}
 	if c.Move.News {
-		tr.newsAt = tr.page.monotonic.Load()
 		for _, p := range tr.processes {
 			p.wakes = 0
 		}
@@ -77,8 +79,13 @@ func (tr *tracer) move(c command) {
 func (tr *tracer) wakeNext(l *look) {
 	first, target := tr.firstTimer(), l.Value
 	for ti := range tr.armedTimers {
+		latest := ti.latest(l.Move.Exact)
+		if ti.owner.role == Worker && first.owner.role == Server {
+			// This may be the timeout for a reply that the server's timer brings. So the server is never late up to it.
+			latest = max(first.deadline, latest-(latest-tr.page.monotonic.Load())/2)
+		}
 		if !l.Move.Pause {
-			target = min(target, max(ti.deadline, ti.set+ti.owner.slack(l.Move.Exact)))
+			target = min(target, latest)
 		}
 	}
 	if first == nil || first.deadline > tr.page.monotonic.Load() || l.Move.Pause {

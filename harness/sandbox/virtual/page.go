@@ -26,8 +26,9 @@ type page struct {
 	changes   atomic.Uint64 // of the clock.Work: see Reset
 }
 
-// tick ends loops that wait by reading the clock. It also gives all events different timestamps.
-const tick = time.Microsecond
+// tick ends loops that wait by reading the clock. It is about what a reading really takes, so even a program that does
+// nothing else can't make the clock outrun real time.
+const tick = 25 * time.Nanosecond
 
 // The layout of the clock's file. It suits pages of up to 64 KiB, except for the machine code in registers_amd64.go.
 const (

@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -31,10 +32,10 @@ type tracer struct {
 	timersSet  uint64       // see timer.order
 	lost       map[string]bool
 
-	looking           *look   // the move that waits for an idle moment; nil if there is none
-	newsAt, trafficAt int64   // the monotonic times of the last Move.News and Move.Traffic
-	lastBusy          *thread // it often still is, which saves a look at all others
-	socketTimeouts    bool    // a program has set one since the last reset
+	looking        *look   // the move that waits for an idle moment; nil if there is none
+	trafficAt      int64   // the monotonic time of the last Move.News or Move.Traffic
+	lastBusy       *thread // it often still is, which saves a look at all others
+	socketTimeouts bool    // a program has set one since the last reset
 }
 
 type process struct {
@@ -200,10 +201,13 @@ func (tr *tracer) execute(c received) {
 
 // lose reports a timer that the clock can't follow. The text follows the program's name.
 func (t *thread) lose(text string) {
-	text = strings.TrimSpace(readProc("%d/comm", t.pid)) + " " + text
-	if !t.lost[text] {
-		t.lost[text] = true
-		t.send(answer{}, text)
+	t.report(strings.TrimSpace(readProc("%d/comm", t.pid)) + " " + text)
+}
+
+func (tr *tracer) report(lost string) {
+	if !tr.lost[lost] {
+		tr.lost[lost] = true
+		tr.send(answer{}, lost)
 	}
 }
 
@@ -301,7 +305,7 @@ func (tr *tracer) threadOf(tid int) *thread {
 		return t
 	}
 	status := readProc("%d/status", tid)
-	pid := field(status, "Tgid")
+	pid := cmp.Or(field(status, "Tgid"), tid)
 	if tr.processes[pid] == nil {
 		tr.processes[pid] = &process{tracer: tr, pid: pid, timers: map[timerID]*timer{}, idleCPU: -1}
 		if parent := tr.processes[field(status, "PPid")]; parent != nil {
@@ -309,7 +313,10 @@ func (tr *tracer) threadOf(tid int) *thread {
 		}
 	}
 	open := func(name string) int {
-		fd, _ := unix.Open(fmt.Sprintf("/proc/%d/task/%d/%s", pid, tid, name), unix.O_RDONLY|unix.O_CLOEXEC, 0)
+		fd, err := unix.Open(fmt.Sprintf("/proc/%d/task/%d/%s", pid, tid, name), unix.O_RDONLY|unix.O_CLOEXEC, 0)
+		if errors.Is(err, unix.EMFILE) {
+			tr.report("a program has more threads than `ulimit -n` has room for")
+		}
 		return fd
 	}
 	t := &thread{process: tr.processes[pid], tid: tid, stat: open("stat"), syscall: open("syscall")}
@@ -377,6 +384,9 @@ func (t *thread) borrow(fd uint64) int {
 	copied, err := unix.PidfdGetfd(pidfd, int(int32(fd)), 0)
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
 		t.lose("has a timeout on a descriptor, and pidfd_getfd is not allowed here")
+	}
+	if first := t.threads[t.pid]; err != nil && first != nil && first.state() == 'Z' && t.state() != 'Z' {
+		t.lose("has a timeout on a descriptor, and its first thread has ended")
 	}
 	if err != nil {
 		return -1

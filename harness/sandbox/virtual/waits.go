@@ -126,7 +126,11 @@ func (t *thread) enterWait(r *registers) {
 	if w.deadline = now + value; w.absolute {
 		w.deadline = value - t.page.origin(clockID)
 	}
-	if w.deadline > now || w.absolute { // the kernel would compare a deadline with the real time
+	isQueue := r.number() == unix.SYS_MQ_TIMEDSEND || r.number() == unix.SYS_MQ_TIMEDRECEIVE
+	switch {
+	case w.deadline <= now && w.absolute && !isQueue: // the kernel would compare it with the real time
+		r.answer(-int64(call.result))
+	case w.deadline > now || isQueue: // a message may be there already
 		t.start(&w.timer, t, func(int64) { resume(unix.PTRACE_INTERRUPT, t.tid, 0) })
 		t.beginWait(r, w)
 	}
