@@ -130,7 +130,7 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 	if !isStreaming(reply) {
 		reply.Body, body, _ = readAhead(reply.Body)
 	}
-	gated.op.Reply.Raw = rawReply(reply.StatusCode, reply.Header, body)
+	gated.op.Status, gated.op.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, body)
 	if !gated.askGate(history.Reply) {
 		return gated.action
 	}

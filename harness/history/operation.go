@@ -51,6 +51,8 @@ type Operation struct {
 	Reply Message `json:"reply,omitzero"`
 	// Call is what a fake knows about a call. It is nil unless the call arrived there.
 	Call *Call `json:"call,omitempty"`
+	// Status is the HTTP status with which another program has replied to a peer call.
+	Status int `json:"status,omitempty"`
 	// Fault is the step that hit it: "kill", "sever", "blackhole" or "fail". If there is a reply, the fault hit that, and
 	// the other side has done the work. Otherwise it hit the request.
 	Fault string `json:"fault,omitempty"`
