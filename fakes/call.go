@@ -166,11 +166,51 @@ func suggestCallLine(r *http.Request) string {
 // KeyHeader guesses which header of a request has the idempotency key. It returns "" if none seems to.
 func KeyHeader(r *http.Request) string {
 	for _, header := range slices.Sorted(maps.Keys(r.Header)) {
-		if strings.Contains(strings.ToLower(header), "idempotency") {
+		if keyHeader.MatchString(header) {
 			return header
 		}
 	}
 	return ""
+}
+
+// These match the names under which services expect an idempotency key. X-Request-Id is not one: it is for tracing.
+var (
+	keyHeader = regexp.MustCompile(`(?i)idempoten|dedup|^(PayPal-Request-Id|Repeatability-Request-Id|X-Amzn-Client-Token|` +
+		`X-Reference-Id|X-Unique-Transaction-Id|Nats-Msg-Id|Webhook-Id|Svix-Id|X-Line-Retry-Key)$`)
+	keyField = regexp.MustCompile(`(?i)idempoten|dedup|^(client_?(request_?)?token|request_?id|sender_batch_id|` +
+		`customerTransactionId|\$?insert_id)$`)
+)
+
+// anyKey returns the idempotency key of a call, wherever it is; empty if there is none.
+func anyKey(r *http.Request, fields map[string]any) string {
+	if header := KeyHeader(r); header != "" {
+		return r.Header.Get(header)
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		switch value := fields[name].(type) {
+		case string, json.Number:
+			if keyField.MatchString(name) {
+				return fmt.Sprint(value)
+			}
+		case map[string]any:
+			if key := anyKey(r, value); key != "" {
+				return key
+			}
+		}
+	}
+	return ""
+}
+
+// These tell a GraphQL document that only reads (https://spec.graphql.org, section 2.3).
+var (
+	graphQLQuery    = regexp.MustCompile(`^(\s|#.*\n)*(\{|(query|fragment)\b[^{]*\{)`)
+	graphQLMutation = regexp.MustCompile(`(^|[\n}])\s*mutation\b`)
+)
+
+// onlyReads reports whether a repeat of the call does no harm, whatever its method is.
+func (c *call) onlyReads() bool {
+	document, _ := c.Fields["query"].(string)
+	return c.definition.Reads || graphQLQuery.MatchString(document) && !graphQLMutation.MatchString(document)
 }
 
 // CallNameFor proposes a name for the calls to a path: the last part of the path, or "NAME" if that is not a word.
@@ -189,7 +229,9 @@ func (c *call) readHeaders(r *http.Request) {
 			c.reject(http.StatusBadRequest, "header %s is missing", header)
 		}
 	}
-	if key := c.definition.Key; key != nil {
+	if key := c.definition.Key; key != nil && key.Header == scenario.AnyKey {
+		c.Key = anyKey(r, c.Fields)
+	} else if key != nil {
 		c.Key = r.Header.Get(key.Header)
 	}
 	name := cmp.Or(c.definition.Ref, "id")

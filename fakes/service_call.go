@@ -65,7 +65,7 @@ func (s *Server) operationOf(call call) history.Operation {
 		op.Story = "sends a mail to " + call.path
 	case call.mail:
 		op.Access = history.Configures
-	case call.method == http.MethodGet || call.method == http.MethodHead:
+	case call.method == http.MethodGet || call.method == http.MethodHead || call.onlyReads():
 		op.Access = history.Reads
 	}
 	var details []string

@@ -49,16 +49,20 @@ type Call struct {
 	ID      string               `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
 	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
 	Says    Strings              `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
+	Reads   bool                 `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
 }
 
 // Key says which header carries the idempotency key, and how a repeated key is treated. A file gives the header's
 // name, or a mapping.
 type Key struct {
 	At      yaml.Position `key:"-"`
-	Header  string        `key:"header,required" doc:"Name of the header."`
+	Header  string        `key:"header,required" doc:"Name of the header, or any: whichever header or field services use for a key."`
 	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
 	Reused  int           `key:"reused" min:"200" max:"499" doc:"Status for a call with a known key but a different request. With 2xx, the call is a replay. Default: 422."`
 }
+
+// AnyKey is the Key.Header that stands for all headers and fields in which services expect a key.
+const AnyKey = "any"
 
 // Answer tells a fake how to reply, or not to reply. Its headers and its body can use these placeholders:
 //
@@ -517,6 +521,7 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 	}
 	merged := base.Value
 	merged.At, merged.Key, merged.Answer = custom.At, cmp.Or(custom.Key, merged.Key), cmp.Or(custom.Answer, merged.Answer)
+	merged.Reads = merged.Reads || custom.Reads
 	merged.Ref, merged.ID = cmp.Or(custom.Ref, merged.Ref), cmp.Or(custom.ID, merged.ID)
 	if len(custom.Headers) > 0 {
 		merged.Headers = custom.Headers
