@@ -217,6 +217,14 @@ func (a *Amount) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	}
 }
 
+// Encoded returns a number or bounds.
+func (a Amount) Encoded() any {
+	if a.Max != nil && *a.Max == a.Min {
+		return a.Min
+	}
+	return amountBounds{&a.Min, a.Max}
+}
+
 // StrictSchema describes a number or bounds.
 func (Amount) StrictSchema(g *yaml.Generator) map[string]any {
 	return map[string]any{"oneOf": []any{g.SchemaOf(int64(0)), g.SchemaOf(amountBounds{})}}
@@ -242,6 +250,14 @@ func (c *Count) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 			dec.Problem(node.Content[i], "%s", yaml.Unknown("count of a journal", name, JournalCounts()))
 		}
 	}
+}
+
+// Encoded returns an amount, or a mapping of amounts.
+func (c Count) Encoded() any {
+	if c.ByName != nil {
+		return c.ByName
+	}
+	return c.Amount
 }
 
 // StrictSchema describes an amount, or a mapping of amounts.

@@ -28,13 +28,16 @@ func (p *Place) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	if !dec.Decode(node, &text) {
 		return
 	}
-	place, err := parsePlace(text)
+	place, err := ParsePlace(text)
 	if err != nil {
 		dec.Problem(node, "%v", err)
 	}
 	place.At = dec.PositionOf(node)
 	*p = place
 }
+
+// Encoded returns the text.
+func (p Place) Encoded() any { return p.String() }
 
 // StrictSchema describes a text.
 func (Place) StrictSchema(*yaml.Generator) map[string]any { return map[string]any{"type": "string"} }
@@ -47,7 +50,11 @@ func (p *Places) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 // StrictSchema describes a text or a list of texts.
 func (Places) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
 
-func parsePlace(text string) (Place, error) {
+// Encoded returns the only place, or the list.
+func (p Places) Encoded() any { return encodeOneOrMany(p) }
+
+// ParsePlace reads a place.
+func ParsePlace(text string) (Place, error) {
 	if _, rest, isURL := strings.Cut(text, "://"); isURL {
 		return Place{}, fmt.Errorf("%q is a URL: write the host alone, %s", text, strings.SplitN(rest, "/", 2)[0])
 	}
@@ -142,6 +149,9 @@ func (n *Names) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 // StrictSchema describes a text or a list of texts.
 func (Names) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
 
+// Encoded returns the only name, or the list.
+func (n Names) Encoded() any { return encodeOneOrMany(n) }
+
 // Values returns the names without their positions.
 func (n Names) Values() []string {
 	values := make([]string, len(n))
@@ -169,6 +179,16 @@ func (s *Strings) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 
 // StrictSchema describes a text or a list of texts.
 func (Strings) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
+
+// Encoded returns the only text, or the list.
+func (s Strings) Encoded() any { return encodeOneOrMany(s) }
+
+func encodeOneOrMany[T any](many []T) any {
+	if len(many) == 1 {
+		return many[0]
+	}
+	return many
+}
 
 // decodeOneOrMany reads a list, or a single value as a list of one. An empty list is a mistake: a step would do
 // nothing.

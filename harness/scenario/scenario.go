@@ -111,6 +111,11 @@ func (s *Step) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	s.Action, _ = body.(Action)
 }
 
+// Encoded returns the mapping of one key.
+func (s Step) Encoded() any {
+	return yaml.Map[Action]{Entries: []yaml.Entry[Action]{{Name: s.Kind, Value: s.Action}}}
+}
+
 // StrictSchema describes a step.
 func (Step) StrictSchema(g *yaml.Generator) map[string]any { return g.OneKey(g.Kinds()) }
 

@@ -197,6 +197,14 @@ func (a *Answer) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	a.NoReply = node.Value
 }
 
+// Encoded returns hang, reset, or the mapping.
+func (a Answer) Encoded() any {
+	if a.NoReply != "" {
+		return a.NoReply
+	}
+	return answerMapping(a)
+}
+
 // StrictSchema describes an answer.
 func (Answer) StrictSchema(g *yaml.Generator) map[string]any {
 	return map[string]any{"oneOf": []any{
@@ -260,6 +268,9 @@ func (s *Status) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 		*s = Status(number)
 	}
 }
+
+// Encoded returns the number or the name.
+func (s Status) Encoded() any { return s.Value() }
 
 // StrictSchema describes a number or a name.
 func (Status) StrictSchema(*yaml.Generator) map[string]any {

@@ -1,0 +1,131 @@
+package yaml
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// Encoder is a Decoder that can be written too.
+type Encoder interface {
+	// Encoded returns a value that is written in its place.
+	Encoded() any
+}
+
+// Encode returns the node from which Decode would make this value. It leaves out the keys of zero values. What fits on
+// a line is written on one, except at the top.
+func Encode(value any) *Node {
+	node := encode(reflect.ValueOf(value))
+	layOut(node, 0)
+	return node
+}
+
+// Print returns the text of a file.
+func Print(node *Node) string {
+	var text strings.Builder
+	encoder := yaml.NewEncoder(&text)
+	encoder.SetIndent(2)
+	if err := encoder.Encode(node); err != nil {
+		panic(err) // Encode makes only valid nodes
+	}
+	return text.String()
+}
+
+func encode(v reflect.Value) *Node {
+	if !v.IsValid() {
+		return &Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: "null"}
+	}
+	if v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
+		return encode(v.Elem())
+	}
+	switch value := v.Interface().(type) {
+	case Encoder:
+		return encode(reflect.ValueOf(value.Encoded()))
+	case interface{ node() *Node }:
+		return value.node()
+	case time.Duration:
+		text := strings.Replace(value.String(), "m0s", "m", 1)
+		return textNode(strings.Replace(text, "h0m", "h", 1))
+	case time.Time:
+		return &Node{Kind: yaml.ScalarNode, Value: value.Format(time.RFC3339)}
+	case json.Number:
+		return &Node{Kind: yaml.ScalarNode, Value: string(value)}
+	}
+	switch v.Kind() {
+	case reflect.String:
+		return textNode(v.String())
+	case reflect.Slice:
+		node := &Node{Kind: yaml.SequenceNode}
+		for i := range v.Len() {
+			node.Content = append(node.Content, encode(v.Index(i)))
+		}
+		return node
+	case reflect.Struct:
+		node := &Node{Kind: yaml.MappingNode}
+		for _, f := range layoutOf(v.Type()).fields {
+			if value := v.FieldByIndex(f.index); !value.IsZero() {
+				node.Content = append(node.Content, textNode(f.key), encode(value))
+			}
+		}
+		return node
+	}
+	return &Node{Kind: yaml.ScalarNode, Value: fmt.Sprint(v.Interface())}
+}
+
+// textNode quotes a text if a reader could take it for something else.
+func textNode(text string) *Node {
+	node := &Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: strings.ToValidUTF8(text, "\uFFFD")}
+	if yesNoPattern.MatchString(text) || strings.ContainsAny(text, "\n,[]{}#") {
+		node.Style = yaml.DoubleQuotedStyle
+	}
+	return node
+}
+
+// Encoded returns the text alone.
+func (t Text) Encoded() any { return t.Value }
+
+// Encoded returns the data alone.
+func (v Value) Encoded() any { return v.Data }
+
+func (m Map[T]) node() *Node {
+	node := &Node{Kind: yaml.MappingNode}
+	for _, entry := range m.Entries {
+		node.Content = append(node.Content, textNode(entry.Name), encode(reflect.ValueOf(entry.Value)))
+	}
+	return node
+}
+
+// Set gives a key a value. A new key comes last.
+func (m *Map[T]) Set(name string, value T) {
+	for i := range m.Entries {
+		if m.Entries[i].Name == name {
+			m.Entries[i].Value = value
+			return
+		}
+	}
+	m.Entries = append(m.Entries, Entry[T]{Name: name, Value: value})
+}
+
+// layOut chooses between a line for each key, and one line for all.
+func layOut(node *Node, depth int) {
+	const topLevels, width = 2, 90
+	nested := false
+	for _, inner := range node.Content {
+		nested = nested || inner.Kind == yaml.MappingNode
+	}
+	if node.Kind == yaml.ScalarNode {
+		return
+	}
+	node.Style = yaml.FlowStyle
+	isStep := depth == topLevels && len(node.Content) == 2 && nested
+	if depth == 0 || nested && (depth < topLevels || isStep) || depth == topLevels && nested && len(Print(node)) > width {
+		node.Style = 0
+		for _, inner := range node.Content {
+			layOut(inner, depth+1)
+		}
+	}
+}
