@@ -1,0 +1,320 @@
+package judge
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+)
+
+// compareStores compares the rows, keys and files.
+func (h *hearing) compareStores() {
+	for _, group := range keysOf(h.clean, h.got) {
+		all := slices.Concat(h.clean[group], h.got[group])
+		if len(all) == 0 || all[0].call != nil || h.unstable[group] {
+			continue
+		}
+		wanted, got := lasting(h.clean[group]), lasting(h.got[group])
+		for _, sameID := range []bool{true, false} { // the same id first, so that one change is not told as two
+			wanted, got = unmatched(wanted, got, func(want, got *Record) bool {
+				return (!sameID || want.id == got.id) && want.added == got.added && len(h.changedFields(want, got)) == 0 &&
+					(want.Final() == nil) == (got.Final() == nil)
+			}, nil)
+		}
+		switch {
+		case len(wanted)+len(got) == 0:
+		case all[0].kind == history.FileEffect:
+			h.note(group, "the file %s differs", all[0].object)
+		case len(h.clean[group]) > 0 && h.isLog(h.clean[group]):
+			h.note(group, "the log %s differs", all[0].object)
+		default:
+			h.compareGroup(group, wanted, got)
+		}
+	}
+}
+
+// changedFields returns the fields in which the final states differ. For a record that existed before, only those count
+// that one of the runs has changed.
+func (n *Norm) changedFields(want, got *Record) []string {
+	return slices.DeleteFunc(keysOf(want.Final(), got.Final()), func(name string) bool {
+		return !want.added && want.moves(name)+got.moves(name) == 0 ||
+			n.agree(want, name, n.value(want, want.Final(), name), n.value(got, got.Final(), name))
+	})
+}
+
+// compareGroup judges the records of a group that have no equal partner.
+func (h *hearing) compareGroup(group string, wanted, got []*Record) {
+	for len(wanted) > 0 && len(got) > 0 {
+		want := wanted[0]
+		distance := func(r *Record) int {
+			if r.added != want.added || r.Final() == nil && want.Final() != nil {
+				return math.MaxInt
+			}
+			return len(h.changedFields(want, r))
+		}
+		nearest := slices.MinFunc(got, func(a, b *Record) int { return distance(a) - distance(b) })
+		if wanted = wanted[1:]; distance(nearest) == math.MaxInt {
+			h.addMissing(want)
+			continue
+		}
+		got = slices.DeleteFunc(got, func(r *Record) bool { return r == nearest })
+		h.compareRecords(want, nearest)
+	}
+	for _, want := range wanted {
+		h.addMissing(want)
+	}
+	for _, r := range got {
+		at := slices.IndexFunc(h.clean[group], (*Record).isTransient)
+		if at >= 0 && r.added && (len(lasting(h.clean[group])) == 0 || h.passes(h.clean[group][at], r)) {
+			h.compareRecords(h.clean[group][at], r)
+		} else {
+			h.addExtra(r)
+		}
+	}
+}
+
+// aboutCount describes a wrong number of records like r.
+func (h *hearing) aboutCount(kind Kind, r *Record) Difference {
+	noun, verb := "row", "in"
+	if r.kind == history.KeyEffect {
+		noun = "item"
+	}
+	if !r.added {
+		verb = "changed in"
+	}
+	count := func(all groups) int {
+		return len(slices.DeleteFunc(lasting(all[r.Group]), func(other *Record) bool { return other.added != r.added }))
+	}
+	d := Difference{
+		Kind: kind, Subject: r.Group, Money: len(h.amountsOf(r)) > 0,
+		Text:        fmt.Sprintf("%s %s %s, and not %d", counted(count(h.got), noun), verb, r.object, count(h.clean)),
+		Expectation: h.expectationOf(r),
+	}
+	if d.Expectation.holds(Records(h.run)) {
+		d.Expectation = h.expectationOf(r, keysOf(r.Final())...)
+	}
+	return d
+}
+
+// addMissing adds a record that the clean run has changed, and this run has not.
+func (h *hearing) addMissing(want *Record) {
+	d := h.aboutCount(Lost, want)
+	if want.Final() == nil {
+		d.Text = fmt.Sprintf("nothing is removed from %s", want.object)
+	}
+	if want.added || want.Final() == nil {
+		h.missing = append(h.missing, d)
+		return
+	}
+	untouched := *want
+	untouched.states, untouched.beside = want.states[:1], want.beside[:1]
+	h.compareRecords(want, &untouched)
+}
+
+// addExtra adds a record for which the clean run has no partner.
+func (h *hearing) addExtra(r *Record) {
+	clean := lasting(h.clean[r.Group])
+	isCopy := func(want *Record) bool {
+		return want.added == r.added && !slices.ContainsFunc(h.changedFields(want, r), func(name string) bool {
+			_, isNumber := number(want.Final()[name])
+			return !isNumber && !bookkeepingWords.in(name) && want.Final()[name] != ""
+		})
+	}
+	if at := slices.IndexFunc(clean, isCopy); at >= 0 {
+		h.add(h.aboutCount(Twice, clean[at]))
+		return
+	}
+	if at := slices.IndexFunc(clean, func(want *Record) bool { return len(h.amountsOf(want)) > 0 }); at >= 0 &&
+		r.added && len(h.amountsOf(r)) > 0 {
+		h.add(h.aboutCount(Twice, clean[at]))
+		return
+	}
+	key, _, _ := strings.Cut(r.object, "[")
+	own := ownState{name: key, asRefused: len(lasting(h.refused[r.Group])) > 0, Difference: Difference{
+		Kind: Wrong, Subject: r.Group, Text: "it adds to " + key, Money: h.carriesAmount(r),
+		Expectation: Expectation{Group: r.Group, Count: len(Expectation{Group: r.Group}.Matching(Records(h.reference)))},
+	}}
+	if !r.added {
+		own.Text = "it changes " + key
+		own.Money = slices.ContainsFunc(h.amountsOf(r), func(amount float64) bool { return h.amounts[amount] })
+	}
+	h.own = append(h.own, own)
+}
+
+// isResult reports whether the clean run decides a field's value. Other fields are as the job was added, or empty.
+func (n *Norm) isResult(want, got *Record, name string) bool {
+	first := n.value(want, want.states[0], name)
+	return want.moves(name) > 0 || want.added && first != "" && first != n.value(got, got.states[0], name)
+}
+
+// passes reports whether got ends in a state that want passes through, apart from numbers and bookkeeping.
+func (n *Norm) passes(want, got *Record) bool {
+	return slices.ContainsFunc(want.states, func(state State) bool {
+		return state != nil && !slices.ContainsFunc(keysOf(state), func(name string) bool {
+			return isWord(state[name]) && !plainNumber.MatchString(state[name]) && !bookkeepingWords.in(name) &&
+				n.value(want, state, name) != n.value(got, got.Final(), name)
+		})
+	})
+}
+
+// compareRecords judges each field in which a record ends otherwise than its partner in the clean run.
+func (h *hearing) compareRecords(want, got *Record) {
+	if want.Final() == nil {
+		h.compareLeftover(want, got)
+		return
+	}
+	changed := h.changedFields(want, got)
+	// The record is done if it has reached a state that says so. What differs beside that may be left from an attempt.
+	isState := func(name string) bool {
+		return want.moves(name) > 0 && h.isWhole(want, name) && !bookkeepingWords.in(name) && !counterWords.in(name)
+	}
+	hasState := len(want.states) == 1 || slices.ContainsFunc(keysOf(want.Final()), isState)
+	for _, name := range changed {
+		wanted, value := h.value(want, want.Final(), name), h.value(got, got.Final(), name)
+		d := Difference{
+			Kind: Wrong, Subject: want.Group, Field: name, Expectation: h.expectationOf(want, name),
+			Text: fmt.Sprintf("%s is %s, and not %s", describe(want, name), shown(value), shown(wanted)),
+		}
+		if d.Expectation.holds(Records(h.run)) { // the right value varies, so expect that the wrong one is not there
+			d.Expectation = Expectation{Group: want.Group, With: State{name: got.Final()[name]}}
+			d.Expectation.Count = len(d.Expectation.Matching(Records(h.reference)))
+		}
+		_, wantsNumber := number(wanted)
+		_, isNumber := number(value)
+		switch {
+		case (wantsNumber || wanted == "") && (isNumber || value == "") && (wantsNumber || isNumber):
+			h.compareNumbers(want, got, d)
+		case !h.isResult(want, got, name):
+			d.Text = fmt.Sprintf("%s is %s", describe(want, name), shown(withoutIDs(value)))
+			h.own = append(h.own, ownState{Difference: d, name: name})
+		case hasState && (bookkeepingWords.in(nameOf(want, name)) || wanted == "" && !isWord(got.Final()[name])):
+			h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, name))
+		default:
+			h.addState(want, got, d)
+		}
+	}
+}
+
+// addState adds a field that has not reached its last value.
+func (h *hearing) addState(want, got *Record, d Difference) {
+	name := d.Field
+	value := h.value(got, got.Final(), name)
+	passed := slices.IndexFunc(want.states, func(state State) bool { return h.value(want, state, name) == value })
+	// A job has states. A record that existed before and changes once is rather something that the job acts on.
+	isJob := len(want.states) > 1 && (want.added || len(want.states) > 2 || len(h.clean) == len(h.callGroups())+1)
+	switch {
+	case passed >= 0 && isJob:
+		d.Kind, d.Text = Stuck, fmt.Sprintf("%s stays %s", describe(want, name), shown(value))
+		if value != h.value(want, want.states[0], name) {
+			d.Shape = Midway
+		}
+		at := len(h.midway)
+		if isWord(value) && value != isSet { // it says more than a time that is not set
+			at = 0
+		}
+		h.midway = slices.Insert(h.midway, at, d)
+	case passed >= 0:
+		d.Kind = Lost
+		h.missing = append(h.missing, d)
+	case isWord(value) && (isJob || failedWords.in(value) || parkedWords.in(value)):
+		d.Text = fmt.Sprintf("%s is %s", describe(want, name), value)
+		h.own = append(h.own, ownState{Difference: d, name: value, isState: true, asRefused: h.refusedHas(got, name)})
+	default:
+		h.add(d)
+	}
+}
+
+// callGroups returns the groups of the clean run that are not in a store.
+func (h *hearing) callGroups() []string {
+	return slices.DeleteFunc(keysOf(h.clean), func(group string) bool {
+		r := h.clean[group][0]
+		return r.call == nil && r.kind != history.FileEffect
+	})
+}
+
+// refusedHas reports whether a job that a service refuses ends with the same value in a field.
+func (h *hearing) refusedHas(got *Record, name string) bool {
+	return slices.ContainsFunc(h.refused[got.Group], func(r *Record) bool { return r.Final()[name] == got.Final()[name] })
+}
+
+// compareLeftover judges a record that the clean run removes, such as a job in a queue.
+func (h *hearing) compareLeftover(want, got *Record) {
+	d := Difference{Kind: Stuck, Subject: want.Group, Text: "the job stays in " + want.object}
+	d.Expectation = Expectation{Group: want.Group, With: State{}}
+	for _, name := range keysOf(got.Final()) {
+		value := got.Final()[name]
+		if !isWord(value) || plainNumber.MatchString(value) || bookkeepingWords.in(name) || !h.isWhole(want, name) {
+			continue
+		}
+		if known := valuesOf([]*Record{want}, name); h.background.added[want.Group] != nil && len(known) == 1 && known[value] {
+			d.Expectation.With[name] = value
+		} else if !known[value] && len(known) > 0 && got.moves(name) > 0 {
+			own := d
+			own.Kind, own.Field, own.Text = Wrong, name, fmt.Sprintf("%s is %s", describe(want, name), value)
+			own.Expectation = Expectation{Group: want.Group, With: State{name: value}}
+			h.own = append(h.own, ownState{Difference: own, name: value, isState: true, asRefused: h.refusedHas(got, name)})
+			return
+		}
+	}
+	if !maps.Equal(got.Final(), got.states[0]) {
+		d.Shape = Midway
+	}
+	d.Expectation.Count = len(d.Expectation.Matching(Records(h.reference)))
+	h.midway = append(h.midway, d)
+}
+
+// compareNumbers judges a number that has moved too far, or not far enough.
+func (h *hearing) compareNumbers(want, got *Record, d Difference) {
+	name, full := d.Field, nameOf(want, d.Field)
+	wanted, _ := number(want.Final()[name])
+	value, _ := number(got.Final()[name])
+	from, _ := number(want.states[0][name])
+	moves := want.moves(name)
+	if want.added && moves == 0 && got.states[0][name] == want.states[0][name] && got.moves(name) > 0 && from != 0 &&
+		len(want.states) == 1 {
+		from = 0 // the first move has added it, as an upsert does
+	}
+	step, excess := wanted-from, value-wanted
+	byAmount := h.amounts[math.Abs(excess)] && !isID(want, name, want.Final()[name])
+	isCode := isWord(want.Final()[name]) && isWord(got.Final()[name]) && stateWords.ends(full)
+	d.Money = math.Abs(step) > 1 && !isCode
+	switch {
+	case isCode && h.isResult(want, got, name):
+		h.addState(want, got, d)
+	case timeWords.ends(full) || !h.isWhole(want, name) ||
+		!byAmount && (counterWords.in(full) || bookkeepingWords.ends(full)) && (math.Abs(step) <= 1 || math.Abs(excess) == 1),
+		math.Abs(step) == 1 && movesWithClaim(want, name):
+		h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, name))
+	case step == 0 && !h.isResult(want, got, name) && !byAmount:
+		h.note(d.Subject, "only after a fault, it changes %s", describe(want, name))
+	case step*excess > 0 && got.moves(name) > moves:
+		d.Kind = Twice
+		h.add(d)
+	case valuesOf([]*Record{want}, name)[got.Final()[name]] || got.Final()[name] == "":
+		d.Kind = Lost
+		h.missing = append(h.missing, d)
+	default:
+		h.add(d)
+	}
+}
+
+// movesWithClaim reports whether a number moves only when its record is claimed: together with another field, and before
+// the last change. It then counts claims, whatever its name is.
+func movesWithClaim(r *Record, name string) bool {
+	if len(r.states) == 1 || r.states[0][name] == r.Final()[name] {
+		return r.added && r.kind == history.KeyEffect && r.beside[0] > 0 && r.Final()[name] == "1"
+	}
+	for i := 1; i < len(r.states); i++ {
+		state, before := r.states[i], r.states[i-1]
+		claims := slices.ContainsFunc(keysOf(state), func(other string) bool {
+			return other != name && state[other] != before[other] && state[other] != r.Final()[other]
+		})
+		if state[name] != before[name] && !claims && r.beside[i] == 0 {
+			return false
+		}
+	}
+	return true
+}
