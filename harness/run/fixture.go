@@ -107,7 +107,7 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	}
 	if err == nil {
 		fx.watchTime()
-		err = fx.Stores.start(ctx, shared, fx.Time, fx.name, shared.options.Effects, s.System.Stores())
+		err = fx.Stores.start(ctx, shared, fx.Time, fx.name, shared.options.Effects || s.ReadsEffects(), s.System.Stores())
 	}
 	if err != nil {
 		return nil, errors.Join(err, fx.TearDown(ctx))

@@ -14,9 +14,12 @@ import (
 type Subject struct {
 	Fact    yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
 	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
+	Effects yaml.Text `key:"effects" one:"subject" min:"1" doc:"What the run has added or changed in a table, a key or at a call, as it is now: main.orders, redis.balances[ann], stripe.pay. In a key's name, # stands for an id."`
 	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
 	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, beside system.yaml, and then in the folders of the programs."`
 	Field   string    `key:"field" doc:"The column to compare. Default: the only one."`
+	// With is for Effects.
+	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, and an empty text is no value."`
 }
 
 // Comparison is what the subject must be. It has exactly one of these keys, with two exceptions: `event` must come with
@@ -50,6 +53,8 @@ func (s *Subject) kind() string {
 		return "a fact"
 	case s.Journal.Value != "":
 		return "a journal"
+	case s.Effects.Value != "":
+		return "effects"
 	case len(s.Worker) > 0:
 		return "a worker"
 	case s.File.Value != "":
@@ -143,12 +148,30 @@ func validateSubject(p *Plan, subject *Subject) {
 	if subject.Journal.Value != "" {
 		p.problems.mustBeOneOf("service", subject.Journal, slices.Concat(p.System.Services.Names(), p.System.CallNames()))
 	}
+	if subject.Effects.Value != "" {
+		validateEffects(p, subject.Effects)
+	} else if subject.With.Len() > 0 {
+		p.Problemf(subject.With.At, "with is for effects: leave it out")
+	}
 	for _, name := range subject.Worker {
 		p.startedWorker(name)
 	}
 	if len(Placeholders(subject.File.Value)) > 0 {
 		p.Problemf(subject.File.At, "give the file's path without placeholders, as in report.txt: "+
 			"it is looked up in ${scratch}, and then in the system's folder")
+	}
+}
+
+// validateEffects reports effects of a store or a call that the system does not have.
+func validateEffects(p *Plan, name yaml.Text) {
+	place, object, _ := strings.Cut(name.Value, ".")
+	if _, isService := p.System.Services.Get(place); isService {
+		p.problems.mustBeOneOf("call", name, p.System.CallNames())
+		return
+	}
+	p.result.readsEffects = true
+	if _, isStore := p.System.StoreOf(yaml.Text{Value: place}); !isStore || place == "" || object == "" {
+		p.Problemf(name.At, "%q is neither a call nor in a store: write SERVICE.CALL, DATABASE.TABLE or redis.KEY", name.Value)
 	}
 }
 

@@ -603,6 +603,7 @@ type planResult struct {
 	breakpoints  []*Breakpoint
 	programs     map[string]bool
 	events       map[string]bool // that a step names
+	readsEffects bool            // see Scenario.ReadsEffects
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
 
 	// A negative control needs one of these two, to show that its variant was in effect.
@@ -635,6 +636,9 @@ func (s *Scenario) WorkerIDs() []history.WorkerID {
 
 // Breakpoints returns all breakpoints of the scenario, in the order of its steps.
 func (s *Scenario) Breakpoints() []*Breakpoint { return s.planned.breakpoints }
+
+// ReadsEffects returns true if a check reads the effects in a store.
+func (s *Scenario) ReadsEffects() bool { return s.planned.readsEffects }
 
 // Uses returns true if a step names the event.
 func (s *Scenario) Uses(event string) bool { return s.planned.events[event] }

@@ -39,6 +39,7 @@ type System struct {
 	Install   *Install             `key:"install" doc:"Packages that lostreply installs."`
 	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
+	Accept    yaml.Map[string]     `key:"accept" keys:"names" doc:"Findings of try that you accept, each with your reason. They become notes."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
 	// File is the path of the system file, and Folder is its folder.
@@ -186,6 +187,11 @@ func (s *System) validate(problems *problemList) {
 	}
 	for _, entry := range s.Facts.Entries {
 		validateFact(s, problems, entry)
+	}
+	for _, entry := range s.Accept.Entries {
+		if strings.TrimSpace(entry.Value) == "" {
+			problems.addf(entry.At, "say why you accept %s", entry.Name)
+		}
 	}
 	s.validateStores(problems)
 	s.validateRequirements(problems)
@@ -433,6 +439,19 @@ func (s *System) Stores() []Store {
 		stores = append(stores, Store{redisName, RedisKind, Database{At: s.Redis.At, Places: s.Redis.Places}})
 	}
 	return stores
+}
+
+// AddStore gives the system a store of a kind, by the kind's name. It returns false if the system has one already.
+func (s *System) AddStore(kind string) bool {
+	switch {
+	case slices.ContainsFunc(s.Stores(), func(store Store) bool { return store.Kind.Name == kind }):
+		return false
+	case kind == RedisKind.Name:
+		s.Redis = &Redis{}
+	default:
+		s.Databases.Set("main", Database{})
+	}
+	return true
 }
 
 // StoreOf returns the store that a step means: the named one, or else the only database, or else the only store.

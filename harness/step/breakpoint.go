@@ -37,6 +37,9 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	s.Worker = s.Worker.Or(yaml.Text{}) // the list is empty if it could not be decoded, but Worker[0] must exist
 	for _, name := range s.Worker {
 		p.MustNotBeScheduled(name)
+		if worker := p.Worker(name.Value); worker != nil && worker.Incarnation > 1 && bool(*scenario.State[hasSettled](p)) {
+			p.Problemf(name.At, "settle may have started worker %s any number of times: start it under a new name", name.Value)
+		}
 	}
 	p.ValidateEvent(s.Event)
 	exit, phase := s.Event.Value == history.ExitName, history.Phase(s.Phase)

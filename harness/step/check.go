@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/sandbox/process"
@@ -35,7 +37,7 @@ type Check struct {
 
 // Doc is the step's line in the reference.
 func (*Check) Doc() string {
-	return "Compare a fact, a journal, a worker's exit or a file with what is expected."
+	return "Compare a fact, a journal, effects, a worker's exit or a file with what is expected."
 }
 
 func (s *Check) extraTime() time.Duration { return s.Within }
@@ -153,6 +155,10 @@ func subjectName(subject *scenario.Subject) string {
 		return subject.Fact.Value
 	case subject.Journal.Value != "":
 		return subject.Journal.Value
+	case subject.Effects.Value != "" && subject.With.Len() > 0:
+		return fmt.Sprintf("%s effects with %s", subject.Effects.Value, wantedEffects(subject).With)
+	case subject.Effects.Value != "":
+		return subject.Effects.Value + " effects"
 	case subject.File.Value != "":
 		return subject.File.Value
 	default:
@@ -167,6 +173,8 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 		return fx.Fact(ctx, subject.Fact.Value, fresh)
 	case subject.Journal.Value != "":
 		return fakes.Journal(fx.History().Calls(subject.Journal.Value)), nil
+	case subject.Effects.Value != "":
+		return readEffects(ctx, fx, wantedEffects(subject))
 	default:
 		table, err := fx.Files.Read(subject.File.Value)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -175,6 +183,43 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 		}
 		return table, err
 	}
+}
+
+func wantedEffects(subject *scenario.Subject) judge.Expectation {
+	wanted := judge.Expectation{Group: subject.Effects.Value, With: judge.State{}}
+	for _, entry := range subject.With.Entries {
+		wanted.With[entry.Name] = entry.Value
+	}
+	return wanted
+}
+
+// readEffects returns a row for each record that is wanted, with a column for each field. The records are those that
+// `try` compares, so that the scenarios that it saves fail as it did.
+func readEffects(ctx context.Context, fx *run.Fixture, wanted judge.Expectation) (check.Table, error) {
+	place, _, _ := strings.Cut(wanted.Group, ".")
+	h := fx.History()
+	inStore, err := fx.Stores.Effects(ctx, place)
+	h.Effects = slices.Concat(h.Effects, inStore)
+	records := judge.Records(h)
+	if err != nil && !slices.ContainsFunc(records, func(r *judge.Record) bool { return r.Group == wanted.Group }) {
+		return check.Table{}, run.Inconclusive{Reason: fmt.Sprintf("the effects in %s are not known: %v", wanted.Group, err)}
+	}
+	records = wanted.Matching(records)
+	var table check.Table
+	for _, r := range records {
+		table.Columns = slices.AppendSeq(table.Columns, maps.Keys(r.Final()))
+	}
+	table.Columns = slices.Compact(slices.Sorted(slices.Values(table.Columns)))
+	for _, r := range records {
+		row := make([]any, len(table.Columns))
+		for i, name := range table.Columns {
+			if value, has := r.Final()[name]; has {
+				row[i] = value
+			}
+		}
+		table.Rows = append(table.Rows, row)
+	}
+	return table, nil
 }
 
 // comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an

@@ -59,6 +59,7 @@ func All() []yaml.Kind {
 		kind[Run]("run"),
 		kind[Schedule]("schedule"),
 		kind[Send]("send"),
+		kind[Settle]("settle"),
 		kind[Sever]("sever"),
 		kind[Signal]("signal"),
 		kind[SQL]("sql"),

@@ -1,0 +1,205 @@
+package step
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/report"
+	"lostreply/harness/run"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Settle gives the workers every chance to finish: almost a day passes, and workers that have ended are started again,
+// as a supervisor or cron would do. Leases and delayed retries come due, but no idempotency key expires. At the end, it
+// kills all workers that still run.
+//
+// A day of polls would take too long. So the workers run only for short stretches, with growing pauses between them.
+type Settle struct {
+	At     yaml.Position  `key:"-"`
+	Worker scenario.Names `key:"worker,required" doc:"The workers that are started again when they have ended."`
+	Once   bool           `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
+
+	arguments map[string]yaml.Map[yaml.Value] // by worker
+}
+
+// Doc is the step's line in the reference.
+func (*Settle) Doc() string {
+	return "Let almost a day pass, start workers again that have ended, and then kill all."
+}
+
+// extraTime leaves the deadline to each of the waits and starts that the step consists of.
+func (*Settle) extraTime() time.Duration { return time.Hour }
+
+// Plan finds out how the workers were started, and marks all as ended.
+func (s *Settle) Plan(p *scenario.Plan) {
+	s.arguments = map[string]yaml.Map[yaml.Value]{}
+	for _, earlier := range p.Scenario.Steps {
+		if earlier.Action == scenario.Action(s) {
+			break
+		}
+		if start := StartOf(earlier.Action); start != nil {
+			for _, name := range start.As.Or(start.Program) {
+				s.arguments[name.Value] = start.Args
+			}
+		}
+	}
+	for _, name := range s.Worker {
+		if p.Worker(name.Value) == nil {
+			p.LiveWorker(name) // which reports it
+		}
+	}
+	for _, name := range p.WorkerNames() {
+		if worker := p.Worker(name); len(worker.Held) > 0 || worker.Stopped || worker.Scheduled && worker.Alive {
+			p.Problemf(s.At, "worker %s can't go on: release, continue or kill it first", name)
+		}
+		p.MarkKilled(name)
+	}
+	*scenario.State[hasSettled](p) = true
+}
+
+// hasSettled is true after a settle step. The plan no longer knows then how often each worker was started.
+type hasSettled bool
+
+// StartOf returns what a start or run step starts. It returns nil for any other step.
+func StartOf(action scenario.Action) *Start {
+	switch action := action.(type) {
+	case *Start:
+		return action
+	case *Run:
+		return &Start{Program: action.Program, As: action.As, Args: action.Args}
+	}
+	return nil
+}
+
+// pauses are the gaps between the stretches in which the workers run. A start costs more than a stretch, so workers that
+// have ended are started again only after some. With the extra pauses, all add up to less than 22 h 45 min.
+var pauses = []struct {
+	length   time.Duration
+	restarts bool
+}{
+	{20 * time.Second, false}, {6 * time.Minute, true}, {65 * time.Minute, false}, {5 * time.Hour, false},
+	{16 * time.Hour, true}, {extraPause, false},
+}
+
+const (
+	// FirstStretch is how long the workers must be quiet before the first pause. A pause would expire the lease of a
+	// worker that is still at its job.
+	FirstStretch = 15 * time.Second
+	// laterStretch lets the workers act on the timers that a pause has made due.
+	laterStretch = 3 * time.Second
+	// New work may lead to more, so it is followed by an extraPause, at most maxExtraPauses times.
+	extraPause     = 2 * time.Minute
+	maxExtraPauses = 6
+)
+
+// settling is one use of the step.
+type settling struct {
+	*Settle
+	fx   *run.Fixture
+	seen map[string]bool // the labels of the changes that came after a pause
+}
+
+// Do lets the time pass.
+func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+	state := settling{s, fx, map[string]bool{}}
+	if err := state.stretch(ctx, FirstStretch); err != nil {
+		return nil, err
+	}
+	var pending time.Duration
+	extras := 0
+	for _, pause := range pauses {
+		pending += pause.length
+		runs := slices.ContainsFunc(fx.Workers(), func(w *run.Worker) bool { return !w.HasEnded() })
+		if !runs && !pause.restarts {
+			continue
+		}
+		news, err := state.pause(ctx, pending, pause.restarts)
+		for pending = 0; err == nil && news && extras < maxExtraPauses; extras++ {
+			news, err = state.pause(ctx, extraPause, pause.restarts)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, worker := range fx.Workers() {
+		if worker.HasEnded() {
+			continue
+		}
+		if err := worker.Kill(ctx); err != nil && !worker.HasEnded() {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// pause lets time pass at once, and then lets the workers run. It reports whether they did new work: a change that came
+// after no earlier pause, or any change by a worker that has ended again.
+func (s settling) pause(ctx context.Context, length time.Duration, restarts bool) (news bool, err error) {
+	before := s.fx.Recorded()
+	if _, err := Do(ctx, s.fx, scenario.Step{Kind: "advance", Action: &Advance{By: length, Pause: true}}); err != nil {
+		return false, err
+	}
+	if restarts {
+		_, err = s.restart(ctx, func(w history.Worker) bool { return !s.Once || !w.Succeeded() })
+	}
+	if err == nil {
+		err = s.stretch(ctx, laterStretch)
+	}
+	for _, op := range s.fx.History().Operations {
+		changes := op.MayChange() && op.Kind != history.Exit && !op.Reply.Idle && op.Reply.ErrorCode == ""
+		if !changes || op.Reply.Sequence <= before {
+			continue
+		}
+		worker, unknown := s.fx.Worker(op.Worker)
+		writes := op.Access == history.Changes || len(op.Writes) > 0 || op.Has(history.CommitName)
+		news = news || !s.seen[op.Label()] || writes && unknown == nil && worker.Describe(false).Succeeded()
+		s.seen[op.Label()] = true
+	}
+	return news, err
+}
+
+// stretch lets the workers run until they are quiet. One that has failed is started again at once, unless its last start
+// has failed too.
+func (s settling) stretch(ctx context.Context, quiet time.Duration) error {
+	for {
+		if _, err := Do(ctx, s.fx, scenario.Step{Kind: "wait", Action: &Wait{Rest: true, Quiet: quiet}}); err != nil {
+			return err
+		}
+		restarted, err := s.restart(ctx, func(w history.Worker) bool {
+			return !w.Succeeded() && !slices.ContainsFunc(s.fx.Workers(), func(other *run.Worker) bool {
+				earlier := other.Describe(false)
+				return other.Name == w.Worker && other.Incarnation == w.Incarnation-1 &&
+					(earlier.Crashed() || !earlier.Succeeded() && !w.Crashed())
+			})
+		})
+		if err != nil || !restarted {
+			return err
+		}
+		quiet = FirstStretch
+	}
+}
+
+// restart starts those workers again that have ended, and for which wanted is true.
+func (s settling) restart(ctx context.Context, wanted func(history.Worker) bool) (restarted bool, err error) {
+	for _, name := range s.Worker {
+		last, err := s.fx.Worker(name.Value)
+		if err != nil {
+			return false, err
+		}
+		if !last.HasEnded() || !wanted(last.Describe(false)) {
+			continue
+		}
+		restarted = true
+		start := &Start{Program: yaml.Text{Value: last.Program}, As: scenario.Names{name}, Args: s.arguments[name.Value]}
+		if _, err := Do(ctx, s.fx, scenario.Step{Kind: "start", Action: start}); err != nil {
+			// A worker that ends before it is ready has failed to start. That is for a check to judge.
+			if next, _ := s.fx.Worker(name.Value); next == last || !next.HasEnded() {
+				return false, err
+			}
+		}
+	}
+	return restarted, nil
+}
