@@ -21,17 +21,21 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
 	"lostreply/harness/try"
 )
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
 type tryCommand struct {
-	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, or a Procfile."`
+	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, a Procfile, or a scenario without faults."`
 	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
 	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
-	Job         []string          `help:"SQL or a command that gives the worker a job. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
+	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
 	Answer      map[string]string `help:"The JSON with which a fake service replies to this call. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
-	ExactlyOnce bool              `help:"Report a repeated call even if it has the same idempotency key. Use this if a service ignores keys. It does not apply to ready-made fakes, such as Stripe."`
+	Ignore      []string          `help:"An address that the job may call in vain, because lostreply has no fake for it." placeholder:"HOST:PORT"`
+	ExactlyOnce bool              `help:"Report a repeated call even if the service can't avoid that, as a mail server, or if it has the same key at a service that lostreply does not know."`
+	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
 	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out." placeholder:"I/N"`
 	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
@@ -55,11 +59,11 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 				call, body)}
 		}
 	}
-	programs, err := c.programs()
+	options, err := c.subject()
 	if err != nil {
 		return usageError{err}
 	}
-	shared, err := run.Open(run.Options{Effects: true, Log: logToStderr})
+	shared, err := run.Open(run.Options{Effects: true, Variant: c.Variant, Log: logToStderr})
 	if err != nil {
 		return err
 	}
@@ -68,12 +72,11 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w", err)
 	}
 	narrator := newNarrator(c.JSON)
-	result, err := try.Run(ctx, shared, try.Options{
-		Programs: programs, Setup: expandNPMScript(c.Setup), Jobs: c.Job, Answers: c.Answer,
-		ExactlyOnce: c.ExactlyOnce, MaxFaults: c.MaxFaults, Folder: c.Out, Shard: shard, Shards: shards,
-		ListFaults: c.Verbose, Rerun: report.Rerun{Command: commandName()},
-		Say: narrator.say, Found: narrator.found, Progress: narrator.progress,
-	})
+	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
+	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
+	options.Rerun = report.Rerun{Command: commandName()}
+	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
+	result, err := try.Run(ctx, shared, options)
 	progress.show("")
 	if errors.As(err, new(try.NeedsInput)) {
 		return usageError{err}
@@ -86,7 +89,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 			return err
 		}
 	} else {
-		printSummary(result, ctx.Err() != nil)
+		printSummary(result, c.Variant, ctx.Err() != nil)
 	}
 	switch {
 	case len(result.Findings) > 0:
@@ -97,6 +100,38 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		return status(exitInconclusive)
 	}
 	return nil
+}
+
+// subject returns the options that say what to try: programs with their job, or a scenario.
+func (c *tryCommand) subject() (o try.Options, err error) {
+	if len(c.Commands) != 1 || !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(c.Commands[0])) ||
+		strings.Contains(c.Commands[0], " ") {
+		if c.Variant != "" {
+			return o, errors.New("--variant is for a scenario, such as: try scenarios/paid.yaml --variant " + c.Variant)
+		}
+		for _, each := range c.Ignore {
+			place, err := scenario.ParsePlace(each)
+			if err != nil {
+				return o, fmt.Errorf("--ignore: %w", err)
+			}
+			o.Ignore = append(o.Ignore, place)
+		}
+		o.Programs, err = c.programs()
+		o.Setup, o.Jobs, o.Answers = expandNPMScript(c.Setup), c.Job, c.Answer
+		return o, err
+	}
+	if c.Setup != "" || len(c.Compose)+len(c.Job)+len(c.Answer)+len(c.Ignore) > 0 {
+		return o, errors.New("a scenario brings its own system and job: leave --setup, --job, --answer, --ignore and --compose out")
+	}
+	suite, err := scenario.Load(step.All(), c.Commands[0])
+	if err != nil {
+		return o, err
+	}
+	o.Scenario = suite.Scenarios[0]
+	if variants := o.Scenario.System.VariantNames(); c.Variant != "" && !slices.Contains(variants, c.Variant) {
+		return o, errors.New(yaml.Unknown("variant", c.Variant, variants))
+	}
+	return o, nil
 }
 
 // narrator prints the progress. With --json, it prints to standard error, because standard output has the result.
@@ -146,45 +181,48 @@ func (n *narrator) found(f try.Finding) {
 	}
 }
 
-// printSummary lists the findings, the worst first.
-func printSummary(r try.Report, interrupted bool) {
+// printSummary lists the findings, the worst first, and says what the verdict rests on.
+func printSummary(r try.Report, variant string, interrupted bool) {
 	fmt.Println()
+	if variant != "" {
+		variant = " --variant " + variant
+	}
 	for _, each := range r.Findings {
-		fmt.Printf("%s with %d of the %d faults.   Run it again: %s %s\n", each.Headline, each.Faults, r.Tried,
-			commandName(), each.File)
+		when := fmt.Sprintf("with %d of the %d faults", each.Faults, r.Tried)
+		if each.Faults == 0 {
+			when = "without any fault"
+		}
+		fmt.Printf("%s %s.   Run it again: %s %s%s\n", each.Headline, when, commandName(), each.File, variant)
 	}
 	switch {
 	case len(r.Findings) > 0:
 		fmt.Println("Pictures: " + r.Picture)
 	case interrupted:
-		fmt.Printf("INTERRUPTED: nothing was found with %d of %d faults\n", r.Tried-len(r.Inconclusive), r.Planned)
+		fmt.Printf("INTERRUPTED: nothing was found with %d of %d faults\n", r.Judged, r.Planned)
+	case r.Judged == 0:
+		fmt.Println("NO VERDICT: no fault was judged")
 	case len(r.Inconclusive) > 0:
-		fmt.Printf("NOTHING FOUND with %d of %d faults; the others were inconclusive\n",
-			r.Tried-len(r.Inconclusive), r.Tried)
+		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
 	default:
 		fmt.Printf("NOTHING FOUND with %d faults\n", r.Tried)
 	}
 	if r.Tried < r.Planned && len(r.Findings) > 0 {
 		fmt.Printf("   It was interrupted: %d of %d were not tried.\n", r.Planned-r.Tried, r.Planned)
 	}
-	if len(r.Findings) > 0 {
-		r.Repeats = nil // below a finding, harmless repeats would seem to contradict it
-	}
-	mayIgnoreKeys := false
-	for _, service := range slices.Sorted(maps.Keys(r.Repeats)) {
-		mayIgnoreKeys = mayIgnoreKeys || !slices.Contains(scenario.ReadyMadeNames(), strings.ToLower(service))
-		times := "Once"
-		if r.Repeats[service] > 1 {
-			times = fmt.Sprintf("%d times", r.Repeats[service])
+	printList := func(heading string, items ...string) {
+		for _, each := range items {
+			if each != "" {
+				fmt.Printf("   %s: %s\n", heading, each)
+			}
 		}
-		fmt.Printf("   %s %s got a repeat with the same key, and ignored it.\n", times, service)
 	}
-	if mayIgnoreKeys {
-		fmt.Println("   That is \"at least once\", and safe if the real service honours keys. If not, add --exactly-once")
+	if len(r.Findings) == 0 {
+		printList("Compared", strings.Join(r.Compared, ", "))
+		printList("Replies made up", cmp.Or(strings.Join(r.MadeUp, ", "), "none"))
 	}
-	if len(r.NotTested) > 0 {
-		fmt.Printf("   Not tested: %s\n", strings.Join(r.NotTested, ", "))
-	}
+	printList("Set aside", r.SetAside...)
+	printList("Note", r.Notes...)
+	printList("Not tested", r.NotTested...)
 	printInconclusive(r.Inconclusive)
 }
 

@@ -45,6 +45,15 @@ type Rejected string
 // Error returns the message.
 func (r Rejected) Error() string { return string(r) }
 
+// Sampler is a Store with Sessions that can make up a job for a program that polls it. The scenario must be
+// DiscoveryOnly.
+type Sampler interface {
+	// Sample returns statements that add something to an object, such as a table, which the polls with this label would
+	// find. Each nth, from 1, gives other values: amounts are a little higher. The result is empty if there is no such
+	// object.
+	Sample(ctx context.Context, object, label string, nth int) (string, error)
+}
+
 // Locks is a Store in which one session can wait for another.
 type Locks interface {
 	// Blockers returns those of the sessions that wait for a lock, each with the sessions that it waits for. Several

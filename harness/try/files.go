@@ -13,25 +13,78 @@ import (
 	"lostreply/harness/step"
 )
 
-// The user may have written files in the folder, or changed files that try wrote. Those stay as they are.
+// folder is where try writes. The user may have written files there, or changed files that try wrote. Those stay as they
+// are.
+type folder struct {
+	path      string
+	oldSystem []byte          // the system.yaml of an earlier try; nil if there is none
+	shared    bool            // other shards may write there too
+	written   map[string]bool // the scenarios that this try has written
+}
 
 // generatedHeader is the first line of a system.yaml that try may replace.
 const generatedHeader = "# Written by `lostreply try`, which replaces this file unless you delete this line."
 
-// checkFolder returns an error if the system.yaml in a folder belongs to the user, or if a file there is a FIFO.
-func checkFolder(folder string) error {
-	entries, _ := os.ReadDir(folder) // it may not exist yet
+// openFolder returns an error if the system.yaml in a folder belongs to the user, or if a file there is a FIFO. If the
+// job is a scenario of the user, the folder gets a link to its system.
+func openFolder(path string, job *scenario.Scenario, shared bool) (*folder, error) {
+	f := &folder{path: path, shared: shared, written: map[string]bool{}}
+	entries, _ := os.ReadDir(path) // it may not exist yet
 	for _, entry := range entries {
-		if err := input.Check(filepath.Join(folder, entry.Name())); err != nil {
-			return err
+		if err := input.Check(filepath.Join(path, entry.Name())); err != nil {
+			return nil, err
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(folder, scenario.SystemFile))
-	if err == nil && !strings.HasPrefix(string(text), generatedHeader) {
-		return fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file",
-			folder)
+	if job != nil {
+		return f, f.link(job.System.File)
 	}
-	return nil
+	text, err := os.ReadFile(f.systemFile())
+	if err == nil && !strings.HasPrefix(string(text), generatedHeader) {
+		return nil, fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file", path)
+	}
+	f.oldSystem = text
+	return f, os.MkdirAll(path, 0o755)
+}
+
+func (f *folder) link(system string) error {
+	if have, err := os.Stat(f.systemFile()); err == nil {
+		if want, err := os.Stat(system); err != nil || !os.SameFile(have, want) {
+			return fmt.Errorf("%s has another system.yaml: name another folder with --out", f.path)
+		}
+		f.written[f.systemFile()] = true // so it is never removed
+		return nil
+	}
+	target, err := relativeTo(f.path, system)
+	if err == nil {
+		err = os.MkdirAll(f.path, 0o755)
+	}
+	if err != nil {
+		return err
+	}
+	return os.Symlink(target, f.systemFile())
+}
+
+// relativeTo returns the path of a file as it is written in a folder.
+func relativeTo(folder, file string) (string, error) {
+	from, err := filepath.Abs(folder)
+	if err != nil {
+		return "", err
+	}
+	to, err := filepath.Abs(file)
+	if err != nil {
+		return "", err
+	}
+	return filepath.Rel(from, to)
+}
+
+func (f *folder) systemFile() string { return filepath.Join(f.path, scenario.SystemFile) }
+
+func (f *folder) fileOf(name string) string { return filepath.Join(f.path, name+".yaml") }
+
+// isEmpty reports whether the folder has no scenario.
+func (f *folder) isEmpty() bool {
+	files, _ := filepath.Glob(f.fileOf("*")) // the pattern is valid
+	return len(files) == 1
 }
 
 // signature matches the line with a checksum. It shows whether the user has changed a scenario.
@@ -54,50 +107,63 @@ func isOurs(text []byte) bool {
 	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(rest)) == string(text[found[2]:found[3]])
 }
 
-// mayReplace reports whether the new scenario `text` may replace the scenario `old`. It may if an earlier try wrote
-// `old`, with the same breakpoint. With shards it never may: another shard may just have written the file.
-func (t *trial) mayReplace(file string, old []byte, text string) bool {
-	return t.Shards == 0 && !t.written[file] && isOurs(old) &&
-		breakpointStep.FindString(string(old)) == breakpointStep.FindString(text)
-}
-
 // breakpointStep matches the step that says where a scenario has its fault.
 var breakpointStep = regexp.MustCompile(`\n  - breakpoint: .*`)
 
-// removeStaleScenarios removes old scenarios that name something that the system no longer has, such as a
-// program. They would keep all scenarios in the folder from running.
-func (t *trial) removeStaleScenarios() error {
-	files, err := filepath.Glob(t.fileOf("*"))
-	if err != nil {
-		return fmt.Errorf("look for scenarios: %w", err)
+// save writes the scenario that print returns for a name, and returns its file. It replaces a scenario that an earlier
+// try wrote with the same breakpoint. If the name is taken by any other, it gets a number.
+func (f *folder) save(base, comment string, print func(name string) string) (string, error) {
+	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
+		file, text := f.fileOf(name), signed(comment, print(name))
+		old, err := os.ReadFile(file)
+		replaces := !f.shared && !f.written[file] && isOurs(old) &&
+			breakpointStep.FindString(string(old)) == breakpointStep.FindString(text)
+		if err == nil && string(old) != text && !replaces {
+			continue
+		}
+		f.written[file] = true
+		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+			return file, fmt.Errorf("write the findings: %w", err)
+		}
+		return file, nil
 	}
+}
+
+// remove removes a scenario, unless the user has changed it.
+func (f *folder) remove(name string) {
+	if text, _ := os.ReadFile(f.fileOf(name)); isOurs(text) {
+		_ = os.Remove(f.fileOf(name)) // if it stays, it goes on failing, which tells the user
+	}
+}
+
+// removeStale removes old scenarios that name something that the system no longer has, such as a program. They would
+// keep all scenarios in the folder from running.
+func (f *folder) removeStale(system *scenario.System) (removed []string, err error) {
+	files, _ := filepath.Glob(f.fileOf("*"))
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil || !isOurs(text) {
 			continue
 		}
-		s, err := scenario.LoadText(step.All(), file, text, t.loadedSystem())
-		if err == nil && s.SystemName.Value == t.system.name {
+		if s, err := scenario.LoadText(step.All(), file, text, system); err == nil && s.SystemName.Value == system.Name.Value {
 			continue
 		}
 		if err := os.Remove(file); err != nil {
-			return fmt.Errorf("remove a scenario of an earlier try: %w", err)
+			return removed, fmt.Errorf("remove a scenario of an earlier try: %w", err)
 		}
-		t.say("removed %s, which names what your worker no longer has", file)
+		removed = append(removed, file)
 	}
-	return nil
+	return removed, nil
 }
 
-// restoreFolder restores the folder after an error, unless scenarios were written. `old` is the content of the
-// folder's earlier system.yaml; nil if there was none.
-func (t *trial) restoreFolder(old []byte) {
-	if len(t.written) > 0 {
-		return
+// restore restores the folder after an error, unless scenarios were written.
+func (f *folder) restore() {
+	switch {
+	case len(f.written) > 0:
+	case f.oldSystem != nil:
+		_ = os.WriteFile(f.systemFile(), f.oldSystem, 0o644) // if it fails, the next try writes the file again
+	default:
+		_ = os.Remove(f.systemFile())
+		_ = os.Remove(f.path) // unless it holds something else
 	}
-	if old != nil {
-		_ = os.WriteFile(t.loadedSystem().File, old, 0o644) // if it fails, the next try writes the file again
-		return
-	}
-	_ = os.Remove(t.loadedSystem().File)
-	_ = os.Remove(t.Folder) // unless it holds something else
 }

@@ -3,171 +3,143 @@ package try
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
-	"sync"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
-	"golang.org/x/sync/semaphore"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
 )
 
-// runsPerCPU is how many scenarios run in parallel on each CPU: programs mostly sleep between polls.
-const runsPerCPU = 4
-
-// injectAll runs every fault, and reports each finding once it is confirmed. Unfinished work is not a finding yet:
-// after all faults, expireLeases lets time pass for it.
-func (t *trial) injectAll(ctx context.Context, all []plannedFault) ([]*outcome, error) {
-	outcomes := make([]*outcome, len(all))
-	group, groupCtx := errgroup.WithContext(ctx)
-	slots := semaphore.NewWeighted(int64(runsPerCPU * runtime.NumCPU()))
-	var mutex sync.Mutex
-	done, next := 0, 0
-	for i, each := range all {
-		weight := int64(1)
-		if i == 0 { // the first fault is the most likely to find something, so fewer others run beside it
-			weight += int64((runsPerCPU - 1) * runtime.NumCPU())
-		}
-		if slots.Acquire(groupCtx, weight) != nil {
-			break
-		}
-		group.Go(func() error {
-			defer slots.Release(weight)
-			o, err := t.attempt(groupCtx, each, followUp{})
-			if o == nil || err != nil {
-				return err
-			}
-			mutex.Lock()
-			defer mutex.Unlock()
-			done++
-			t.Progress(done, len(all), "last tried: "+t.secrets.Conceal(each.String()))
-			outcomes[i] = o
-			// Report in order, so that the output is the same each time.
-			for ; next < len(all) && outcomes[next] != nil; next++ {
-				if outcomes[next].hasWorkLeft() {
-					continue
-				}
-				if err := t.reportFinding(outcomes[next]); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-	}
-	err := group.Wait()
-	outcomes = slices.DeleteFunc(outcomes, func(o *outcome) bool { return o == nil })
-	if err == nil {
-		err = t.expireLeases(ctx, outcomes)
-	}
-	for _, each := range outcomes {
-		if err == nil {
-			err = t.reportFinding(each)
-		}
-	}
-	return outcomes, err
+// outcome is a run with a fault, and its verdict.
+type outcome struct {
+	planned
+	*observation
+	differences []judge.Difference
+	doubt       string // why the run proves nothing; empty if it does
+	notTested   string
 }
 
-const (
-	// A fault is inconclusive if its runs fail in maxCauses different ways.
-	maxCauses = 3
-	// maxRestarts is how often a worker is restarted after it crashes by itself.
-	maxRestarts = 2
-)
-
-// attempt repeats a fault until two runs fail in the same way, or one passes. A pass after a failure is inconclusive.
-// Each run's result decides the followUp of the next. It returns nil if it was interrupted.
-func (t *trial) attempt(ctx context.Context, f plannedFault, then followUp) (*outcome, error) {
-	causes := map[string]bool{} // of the runs so far
-	unconfirmed := ""           // the problem that this run must confirm
-	for {
-		o, err := t.attemptOnce(ctx, f, then)
-		if o == nil || err != nil {
-			return nil, err
-		}
-		switch {
-		case o.mustRestart():
-			then.restarts++
-		case o.kind == noProblem && unconfirmed != "":
-			o.verdict = inconclusiveBecause("one run ended with " + unconfirmed + ", and the next did not. " +
-				"It may depend on timing")
-			return o, nil
-		case o.kind == noProblem || o.kind == inconclusive || causes[o.cause()]:
-			return o, nil
-		case o.hasWorkLeft() && !then.advanceClock: // expireLeases goes on from here
-			return o, nil
-		case o.hasWorkLeft() && !then.newWorker:
-			then.newWorker = true
-		case len(causes) == maxCauses-1:
-			o.verdict = inconclusiveBecause("the result differs from run to run")
-			return o, nil
-		default: // the next run includes the check that fails the scenario
-			causes[o.cause()] = true
-			unconfirmed = t.headline(o) + " (" + o.summary + ")"
-			// Once the worker is fixed, it may need time to finish the work.
-			then.advanceClock = then.advanceClock || o.kind == twice
-			then.mustEnd = then.mustEnd || o.kind == hangs
-			then.mustRun = then.mustRun || o.kind == wontStart
-		}
-	}
-}
-
-// mustRestart reports whether to start the worker again after it crashed by itself, as a supervisor would. The worker
-// always gets one restart; a fault that kills it has already given it that one. It gets more only if the fault is the
-// cause of the crash: see brokenBy.
-func (o *outcome) mustRestart() bool {
-	switch {
-	case !slices.Contains(o.observation.crashed(), o.worker) || !o.reached() || o.then.restarts == maxRestarts:
-		return false
-	case o.then.restarts == 0 && !o.kills:
-		return true
-	}
-	return slices.Contains(o.broken, o.worker)
-}
-
-// attemptOnce runs a fault once, and judges it. It returns nil if it was interrupted.
-func (t *trial) attemptOnce(ctx context.Context, f plannedFault, then followUp) (*outcome, error) {
-	o := &outcome{plannedFault: f, then: then}
-	var beforeAdvance baseline // as o.baseline, but before time has passed
-	group, groupCtx := errgroup.WithContext(ctx)
-	group.Go(func() (err error) {
-		with := extras{twoWorkers: f.twoWorkers, lateCommit: f.lateCommit}
-		if beforeAdvance, err = t.baselineWith(ctx, with); err != nil {
+// tryAll runs every fault. It reports them in order, so that the output is the same each time.
+func (r *reporter) tryAll(ctx context.Context, all []planned) error {
+	r.Planned = len(all)
+	if r.twoJobs != nil && r.job.isMarked() && r.Shard <= 1 {
+		if err := r.add(ctx, r.judge(ctx, noFault, r.twoJobs)); err != nil {
 			return err
 		}
-		with.advanceClock = then.advanceClock
-		o.baseline, err = t.baselineWith(ctx, with)
-		return err
+	}
+	group, groupCtx := errgroup.WithContext(ctx)
+	group.SetLimit(runtime.NumCPU() + 1 + 1) // one more than can run, and the one that reports
+	outcomes := make([]chan *outcome, len(all))
+	for i := range outcomes {
+		outcomes[i] = make(chan *outcome, 1)
+	}
+	group.Go(func() error {
+		for _, next := range outcomes {
+			o := <-next
+			if o == nil {
+				continue
+			}
+			if err := r.add(groupCtx, o); err != nil {
+				return err
+			}
+			r.Progress(r.Tried, len(all), "last tried: "+r.system.conceal(o.planned.String()))
+		}
+		return nil
 	})
-	group.Go(func() (err error) { o.observation, err = t.runFault(groupCtx, f, then); return err })
-	err := group.Wait()
-	if f.twoWorkers && errors.As(err, new(NeedsInput)) { // the second worker may wait for the first one's lock
-		o.verdict = inconclusiveBecause("a second worker never comes to rest, even without a fault")
-		return o, nil
+	for i, p := range all {
+		group.Go(func() error {
+			defer close(outcomes[i])
+			if groupCtx.Err() != nil {
+				return nil
+			}
+			run, err := r.runValue(groupCtx, func(s *script) { p.write(s, string(p.phase)) }, nil)
+			if errors.As(err, new(NeedsInput)) { // the worker calls something after the fault that can have no fake
+				outcomes[i] <- &outcome{planned: p, doubt: err.Error()}
+				return nil
+			}
+			if err == nil {
+				outcomes[i] <- r.judge(groupCtx, p, run)
+			}
+			return err
+		})
 	}
-	if err == nil && ctx.Err() == nil {
-		o.broken, err = t.brokenBy(ctx, o)
+	if err := group.Wait(); ctx.Err() == nil {
+		return err
 	}
-	if err != nil || ctx.Err() != nil {
-		return nil, err
-	}
-	o.verdict = t.judge(o, beforeAdvance.expected)
-	return o, nil
+	return nil
 }
 
-// brokenBy returns the workers that crashed because of a fault. It omits workers that also crash without a fault,
-// either before or after the work is done.
-func (t *trial) brokenBy(ctx context.Context, o *outcome) ([]string, error) {
-	crashesAnyway := func(name string) bool { return slices.Contains(o.baseline.crashed, name) }
-	crashed := slices.DeleteFunc(o.observation.crashed(), crashesAnyway)
-	if len(crashed) == 0 {
-		return nil, nil
+// normFor returns the norm for the runs with a fault.
+func (t *trial) normFor(p planned) *judge.Norm {
+	if p.name == lateCommit || p.name == secondWorker && t.job.once {
+		return t.norm.Against(t.twoJobs.History)
 	}
-	withTwoWorkers, err := t.baselineWith(ctx, extras{twoWorkers: true}) // its second worker finds the work done
-	if err != nil && !errors.As(err, new(NeedsInput)) {
-		return nil, err
+	return t.norm
+}
+
+// judge asks the judge about a run, unless that proves nothing.
+func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
+	o := &outcome{planned: p, observation: r}
+	if o.doubt, _, _ = strings.Cut(r.problem(), "\n"); o.doubt != "" {
+		return o
 	}
-	thirdStarts := o.twoWorkers && !slices.Contains(crashed, thirdWorker(o.worker)) // so the program can still start
-	return slices.DeleteFunc(crashed, func(name string) bool {
-		return slices.Contains(withTwoWorkers.crashed, secondWorker(name)) ||
-			thirdStarts && (name == o.worker || name == secondWorker(o.worker))
-	}), nil
+	if p.name == noFault.name {
+		o.differences = t.norm.JudgeTwoJobs(r.History, t.job.marks())
+		return o
+	}
+	o.differences = t.normFor(p).Judge(r.History, history.History{})
+	if slices.ContainsFunc(o.differences, func(d judge.Difference) bool { return d.Unsure }) {
+		o.differences = t.normFor(p).Judge(r.History, t.refused(ctx, t.callNear(p)))
+	}
+	o.differences = slices.DeleteFunc(o.differences, func(d judge.Difference) bool {
+		if d.Kind == judge.Stuck && t.date.IsZero() {
+			o.notTested = fmt.Sprintf("work that is unfinished after a few seconds, as the clock is real (%s)", d.Text)
+			return true
+		}
+		// In another order, two jobs may rightly give other values, or two batches.
+		return p.name == lateCommit && d.Kind != judge.Lost && d.Kind != judge.Stuck
+	})
+	for _, worker := range r.History.Workers {
+		if p.name == secondWorker && worker.Worker == secondOf(p.Worker) && worker.Crashed() &&
+			!r.History.Of(worker.WorkerID).Any(func(op *history.Operation) bool { return op.Kind != history.Exit }) {
+			o.notTested = "a second worker, which can't start beside the first"
+		}
+	}
+	if len(o.differences) > 0 && o.differences[0].Kind != judge.Note {
+		o.doubt = t.guessedReply(r.History, o.differences[0])
+	}
+	return o
+}
+
+// callNear returns the call at a point, or else the first call of the job.
+func (t *trial) callNear(p planned) string {
+	if p.place == atCall {
+		return p.event
+	}
+	at := slices.IndexFunc(t.clean().Operations, isServiceChange)
+	return t.clean().Operations[at].Names[0]
+}
+
+// guessedReply looks for a read with which the worker may ask a service whether the work is already done. The fake had
+// to guess the reply, and the worker may have acted on the guess. A read counts if the clean run does not have it, or if
+// it is about the call that went wrong. The result is advice for the user; empty if there is no such read.
+func (t *trial) guessedReply(h history.History, d judge.Difference) string {
+	for _, read := range h.Operations {
+		if read.Call == nil || read.Call.Kind != history.ReadCall || read.To == scenario.MailName || t.Scenario != nil ||
+			t.Answers[labelOf(read)] != "" {
+			continue
+		}
+		isUsual := t.clean().Any(func(op *history.Operation) bool { return op.To == read.To && labelOf(op) == labelOf(read) })
+		if !isUsual || d.Call != nil && d.Call.To == read.To && isAbout(read, d.Call) {
+			return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
+				"reply, add --answer '%[2]s={\"FIELD\": ${count}}': FIELD is the field your worker reads, "+
+				"and ${count} is how often it was done", read.Server, labelOf(read))
+		}
+	}
+	return ""
 }

@@ -1,17 +1,33 @@
 package try
 
 import (
+	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
 )
 
-// job says how to give the worker something to do.
+// job says which workers there are, and how they get something to do.
 type job struct {
-	sql          []string // statements that add it
-	command      bool     // the program jobProgram adds it
-	sendsRequest bool     // jobProgram sends a request to a worker, so the workers must start first
-	seeded       bool     // the setup has added the job; after the job, a second worker of each program starts
+	noun string // what messages call it: order, letter, job, run
+
+	sql      [2]string // the statements that add the first and the second job
+	command  string    // the program jobProgram runs it
+	requests bool      // that program sends requests to a worker, so the workers must start first
+	guessed  string    // the table for which lostreply has made up the statements
+	// steps are those of the user's scenario. They replace all of the above, and start the workers too.
+	steps []scenario.Step
+
+	workers []*step.Start // each starts one worker that is under test, and that is started again if it ends
+	senders []string      // programs that add the job
+	once    bool          // each run of the workers is a job of its own
 }
 
 // jobProgram and setupProgram are the programs in system.yaml that run --job and --setup.
@@ -20,82 +36,171 @@ const (
 	setupProgram = "setup"
 )
 
-func (j job) isEmpty() bool { return len(j.sql) == 0 && !j.command }
+// jobNumber stands for the number of the job in --job.
+const jobNumber = "${n}"
 
-// jobSQL matches SQL that can add a job.
+// jobSQL matches a --job that is SQL, and no command.
 var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|select|update|with|call|copy|do|notify)\s`)
 
-// parseJob reads a --job: SQL, or a command. The command's exit status is ignored, because a client such as curl fails
-// if the worker crashes during the request.
-func (t *trial) parseJob(text string) {
-	if jobSQL.MatchString(text) {
-		t.job.sql = append(t.job.sql, strings.TrimSpace(text))
-		return
+func newJob(o Options) (job, error) {
+	if o.Scenario != nil {
+		return jobOf(o.Scenario)
 	}
-	t.job.command = true
-	t.system.programs = append(t.system.programs, program{name: jobProgram, command: text + " || true"})
+	j := job{noun: "job"}
+	var statements, commands []string
+	for _, each := range o.Jobs {
+		if jobSQL.MatchString(each) {
+			statements = append(statements, strings.TrimRight(strings.TrimSpace(each), ";"))
+		} else {
+			commands, j.senders = append(commands, each), []string{jobProgram}
+		}
+	}
+	for i := range j.sql {
+		j.sql[i] = strings.ReplaceAll(strings.Join(statements, "; "), jobNumber, strconv.Itoa(i+1))
+	}
+	j.command = strings.Join(commands, "; ")
+	for _, each := range o.Programs {
+		j.workers = append(j.workers, &step.Start{Program: text(each.Name)})
+	}
+	return j, nil
 }
 
-// findJob finds out what the worker polls. If it is a table, the job is a new row in it. If it is a service, the fake's
-// answer contains the job.
-func (t *trial) findJob(first *observation) error {
-	poll, service := first.polledCall()
-	if poll != "" && first.getsWorkFrom(poll) {
-		t.jobNoun = rowNoun(poll[strings.LastIndex(poll, "/")+1:])
-		t.say("your worker looks for work with %s at %s", poll, t.loadedSystem().ServiceName(service))
-		return nil
-	}
-	tables := tablesOf(first.columns)
-	for _, table := range first.polledTables() {
-		if job := first.jobFlagFor(table); job != "" {
-			return needsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s", table, job)
+// jobOf takes the steps of a scenario as the job. Checks are left out. No step waits for something particular, because a
+// fault may keep that from happening: each waits for rest instead.
+func jobOf(s *scenario.Scenario) (job, error) {
+	j, w, names := job{noun: "job"}, &script{}, map[string]int{}
+	for _, each := range s.Steps {
+		switch each.Kind {
+		case "check", "note":
+		case "sql", "advance":
+			w.add(each.Kind, each.Action)
+		case "send":
+			send := *each.Action.(*step.Send)
+			send.As, send.Replies = yaml.Text{}, nil
+			w.add(each.Kind, &send)
+		case "wait", "await":
+			w.rest()
+		case "start", "run":
+			start := step.StartOf(each.Action)
+			for _, name := range start.As.Or(start.Program).Values() {
+				if names[name]++; names[name] > 1 { // a breakpoint must know how often its worker was started
+					name = fmt.Sprintf("%s-run-%d", name, names[name])
+				}
+				worker := &step.Start{Program: start.Program, As: scenario.Names{text(name)}, Args: start.Args}
+				if each.Kind == "run" { // its next run does what is left
+					j.workers = slices.DeleteFunc(j.workers, func(other *step.Start) bool { return sameCommand(other, worker) })
+				}
+				j.workers = append(j.workers, worker)
+				w.add("start", worker)
+			}
+			if each.Kind == "run" {
+				w.rest()
+			}
+		default:
+			return job{}, fmt.Errorf("%s: try takes a scenario without faults, and adds them itself: leave %s out",
+				each.At, each.Kind)
 		}
-		if !slices.Contains(tables, table) {
+	}
+	if j.steps = w.steps; len(j.workers) == 0 {
+		return job{}, fmt.Errorf("%s starts no worker", s.File)
+	}
+	return j, nil
+}
+
+func sameCommand(a, b *step.Start) bool {
+	return a.Program.Value == b.Program.Value && yaml.Print(yaml.Encode(a.Args)) == yaml.Print(yaml.Encode(b.Args))
+}
+
+func nameOf(start *step.Start) string { return start.As.Or(start.Program)[0].Value }
+
+func text(value string) yaml.Text { return yaml.Text{Value: value} }
+
+// isAdded reports whether a run can be made with and without the job. Otherwise the workers have their work anyway.
+func (j job) isAdded() bool { return j.sql[0] != "" || j.command != "" }
+
+// isMarked reports whether a second job is another one, and not the same again.
+func (j job) isMarked() bool {
+	return j.guessed != "" || j.sql[0] != j.sql[1] || strings.Contains(j.command, jobNumber)
+}
+
+var markWord = regexp.MustCompile(`[\w@+][\w@.+-]*`)
+
+// marks returns the words that only the first job has.
+func (j job) marks() []string {
+	wordsOf := func(n int) []string {
+		return markWord.FindAllString(j.sql[n-1]+" "+strings.ReplaceAll(j.command, jobNumber, strconv.Itoa(n)), -1)
+	}
+	return slices.DeleteFunc(wordsOf(1), func(word string) bool { return slices.Contains(wordsOf(2), word) })
+}
+
+// withoutSenders returns the job with these programs as senders, and no longer as workers.
+func (j job) withoutSenders(programs []string) job {
+	j.senders = programs
+	j.workers = slices.DeleteFunc(slices.Clone(j.workers), func(worker *step.Start) bool {
+		return slices.Contains(programs, worker.Program.Value)
+	})
+	return j
+}
+
+// poll is a request with which the workers may look for work.
+type poll struct {
+	store, object, label string
+	empty                bool // it found nothing
+	count                int
+}
+
+// pollsOf returns what the workers ask for when they have no job: first what finds nothing, then the most frequent.
+func pollsOf(restart history.History) []poll {
+	var polls []poll
+	for _, op := range restart.Operations {
+		if op.Kind != history.Query || !op.Replied() || op.Reply.ErrorCode != "" || !op.Reply.Idle && op.MayChange() {
 			continue
 		}
-		if t.beforeNoJobRun.complete && t.beforeNoJobRun.tables[table].Columns == nil {
-			return needsInputf("your worker creates table %s only when it starts, so no row can be added before that.\n"+
-				"Say which command creates the table: --setup 'COMMAND'", table)
-		}
-		hasRows := func(table string) bool { return len(first.tables[table].Rows) > 0 }
-		t.jobTable, t.jobNoun = table, rowNoun(table)
-		t.job.sql = insertStatements(first.columns, table, hasRows, first.wantedValues(table))
-		t.say("your worker looks for work in table %s, so lostreply adds a row", table)
-		return nil
-	}
-	if poll != "" {
-		return needsInputf("your worker looks for work with %s at %s, but the fake has none. "+
-			"Give an answer with some work:\n  --answer '%s={\"…\": […]}'",
-			poll, t.loadedSystem().ServiceName(service), poll)
-	}
-	if t.system.redis {
-		return needsInputf("your worker looks for work in Redis. Give a command that adds a job:  --job 'COMMAND'")
-	}
-	return needsInputf("lostreply saw no query that looks for work. Say how to add a job:\n" +
-		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
-}
-
-// queues lists libraries that keep jobs in their own tables, and the --job that adds one. NAME stands for a kind of job
-// that the worker can do. `table` and `column` say where the library lists these kinds.
-var queues = []struct{ schema, job, table, column string }{
-	{"graphile_worker", `"select graphile_worker.add_job('NAME', '{}')"`, "graphile_worker._private_tasks", "identifier"},
-	{"pgboss", `"insert into pgboss.job (name, data) values ('NAME', '{}')"`, "pgboss.queue", "name"},
-	{"river_job", `'./enqueue.sh', a program of yours that inserts a job`, "", ""},
-	{"gue_jobs", `'./enqueue.sh', a program of yours that inserts a job`, "", ""},
-}
-
-// jobFlagFor is the --job that adds a job to a table of a library; empty for any other table.
-func (r *observation) jobFlagFor(table string) string {
-	for _, queue := range queues {
-		if !strings.HasPrefix(strings.ReplaceAll(table, `"`, ""), queue.schema) {
-			continue
-		}
-		for _, name := range valuesOf(r.tables[queue.table], queue.column) {
-			if text, ok := name.(string); ok && !strings.HasPrefix(text, "_") { // "_" starts the library's own jobs
-				return strings.Replace(queue.job, "NAME", text, 1)
+		for _, command := range op.Commands() {
+			for _, object := range append([]string{command.Object}, op.Writes...) {
+				at := slices.IndexFunc(polls, func(p poll) bool { return p.object == object && p.store == op.To })
+				if at < 0 {
+					at, polls = len(polls), append(polls, poll{store: op.To, object: object, label: command.Label()})
+				}
+				if op.Reply.Idle && !polls[at].empty {
+					polls[at].empty, polls[at].label, polls[at].count = true, command.Label(), 0
+				}
+				polls[at].count++
 			}
 		}
-		return queue.job
+	}
+	polls = slices.DeleteFunc(polls, func(p poll) bool { return p.object == "" })
+	slices.SortStableFunc(polls, func(a, b poll) int {
+		return cmp.Or(compareBools(!a.empty, !b.empty), b.count-a.count)
+	})
+	return polls
+}
+
+// compareBools puts false first.
+func compareBools(a, b bool) int {
+	return slices.Index([]bool{false, true}, a) - slices.Index([]bool{false, true}, b)
+}
+
+// libraryJobs has the --job for libraries that keep jobs in tables of their own, by the start of the table's name. A row
+// that lostreply makes up would name no task that the worker knows.
+var libraryJobs = map[string]string{
+	"graphile_worker": `"select graphile_worker.add_job('TASK', '{}')"`,
+	"pgboss":          `"insert into pgboss.job (name, data) values ('QUEUE', '{}')"`,
+	"river_":          `'./enqueue.sh', a program of yours that inserts a job`,
+	"gue_jobs":        `'./enqueue.sh', a program of yours that inserts a job`,
+}
+
+// libraryJob returns the --job for a table of a library; empty for any other table.
+func libraryJob(table string) string {
+	for prefix, flag := range libraryJobs {
+		if strings.HasPrefix(table, prefix) {
+			return flag
+		}
 	}
 	return ""
+}
+
+// rowNoun is the noun for a row of a table. ORMs have tables "Order" or "public.orders".
+func rowNoun(table string) string {
+	return strings.ToLower(strings.TrimSuffix(table[strings.LastIndex(table, ".")+1:], "s"))
 }

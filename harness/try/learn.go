@@ -3,137 +3,444 @@ package try
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/report/story"
+	"lostreply/harness/run"
+	"lostreply/harness/scenario"
+	"lostreply/harness/store"
 )
 
-// NeedsInput is the error of Run when it can't find something out by itself. Its text says what the caller must add.
-type NeedsInput struct{ error }
-
-func needsInputf(format string, arguments ...any) error {
-	return NeedsInput{fmt.Errorf(format, arguments...)}
+// idle is what the workers do without a job: at their first start, and after a restart.
+type idle struct {
+	start, restart history.History
+	listening      []string // the programs that listen on a port
+	guesses        []job    // jobs for the tables that they poll, the most likely first
+	ignored        int      // how many addresses they call in vain
 }
 
-// learn finds out which services the workers call, what gives the workers something to do, and what they then do.
+// learn makes the experiments without a fault. It stops if they can't be trusted.
 func (t *trial) learn(ctx context.Context) error {
-	first, err := t.runAndAddFakes(ctx, job{})
+	without, err := t.runIdle(ctx)
+	if err == nil && t.Scenario != nil {
+		without, err = t.findSenders(ctx, without)
+	}
 	if err != nil {
 		return err
 	}
-	for i := range t.system.programs {
-		p := &t.system.programs[i]
-		p.listens = slices.Contains(first.listening, p.name)
-		t.job.sendsRequest = t.job.sendsRequest || p.listens && t.job.command
+	if t.job.requests = t.job.command != "" && len(without.listening) > 0; t.job.requests {
+		err = t.system.addServers(without.listening)
+	} else if len(without.listening) > 0 && t.Scenario == nil {
+		t.notTested = append(t.notTested, "requests to "+hostsOf(without.listening)+" (--job 'curl …' sends one)")
 	}
-	if err := t.saveSystem(); err != nil {
+	if err != nil {
 		return err
 	}
-	t.beforeNoJobRun = t.runWithoutFault(ctx, job{}) // starts no worker
-	if err := t.checkSeededJobs(ctx, &first); err != nil {
+	clean, err := t.findJob(ctx, &without)
+	if err != nil {
 		return err
 	}
-	if t.job.isEmpty() && first.ranOnce() {
-		t.jobNoun, t.jobRun = "run", first
+	e := judge.Experiments{
+		Start: without.start, Restart: without.restart, Noun: t.job.noun, Senders: t.job.senders, Seeded: !t.job.isAdded(),
+	}
+	e.Clean[0], t.points = clean.History, t.pointsOf(clean.History, without)
+	t.say("it %s", describeWork(t.points))
+	if e.Clean[1], err = t.runAgain(ctx); err != nil {
+		return err
+	}
+	e.Unavoidable, e.MadeUp = t.system.unavoidable(), t.system.madeUp()
+	t.norm = judge.Learn(e)
+	return t.distrust()
+}
+
+// maxGuesses is how many of the polled tables are tried.
+const maxGuesses = 3
+
+// runIdle runs the workers without a job, twice over.
+func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
+	var middle cut
+	listeners := probe(func(_ context.Context, fx *run.Fixture) error {
+		without.listening = nil
+		for _, worker := range fx.Workers() {
+			if len(worker.Ports()) > 0 {
+				without.listening = append(without.listening, worker.Program)
+			}
+		}
 		return nil
+	})
+	guess := probe(func(ctx context.Context, fx *run.Fixture) (err error) {
+		if _, restart := middle.split(fx.History()); !t.job.isAdded() && t.Scenario == nil {
+			without.guesses, err = t.guessJobs(ctx, fx, pollsOf(restart))
+		}
+		return err
+	})
+	r, err := t.runValue(ctx, func(s *script) {
+		if s.open(); t.Scenario != nil { // any of its programs may add a job each time, so only the last is run again
+			s.job.workers = s.job.workers[len(s.job.workers)-1:]
+		}
+		s.rest()
+		s.steps = append(s.steps, listeners.step())
+		s.settle()
+		s.steps = append(s.steps, middle.probe())
+		for _, worker := range t.job.workers {
+			s.add("start", worker)
+		}
+	}, func(s *scenario.Scenario) { s.DiscoveryOnly, s.Steps = true, append(s.Steps, guess.step()) })
+	if err != nil {
+		return idle{}, err
 	}
-	if t.job.isEmpty() {
-		if err := t.findJob(&first); err != nil {
-			return err
+	without.start, without.restart = middle.split(r.History)
+	without.ignored = len(t.system.loaded().Ignore)
+	return without, t.checkRun(r)
+}
+
+// guessJobs makes up jobs for the tables that the workers poll.
+func (t *trial) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll) (guesses []job, err error) {
+	for _, each := range polls {
+		sampler, ok := fx.Stores.Get(text(each.store)).(store.Sampler)
+		guess := t.job
+		guess.guessed, guess.noun = strings.TrimPrefix(each.object, "public."), rowNoun(each.object)
+		for i := 0; ok && i < len(guess.sql) && err == nil; i++ {
+			guess.sql[i], err = sampler.Sample(ctx, each.object, each.label, i+1)
+		}
+		if guess.isAdded() && len(guesses) < maxGuesses {
+			guesses = append(guesses, guess)
 		}
 	}
-	if t.job.isEmpty() { // the workers get their work from a service, so they already had some
-		t.jobRun = first
-	} else {
-		t.learnHeartbeats(ctx, first)
-		if t.jobRun, err = t.runAndAddFakes(ctx, t.job); err != nil {
-			return err
+	return guesses, err
+}
+
+// findSenders finds the programs of the user's scenario that add a job each time they run. They are not under test.
+func (t *trial) findSenders(ctx context.Context, without idle) (idle, error) {
+	var senders []string
+	for _, worker := range without.restart.Workers {
+		changes := without.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
+			return isChange(op) && (op.Access == history.Changes || len(op.Writes) > 0 || op.Kind == history.PeerCall)
+		})
+		if worker.Crashed() || worker.Succeeded() && changes {
+			senders = append(senders, worker.Program)
 		}
 	}
-	t.cronWorkers = t.jobRun.ended()
+	if rest := t.job.withoutSenders(senders); len(senders) > 0 && len(rest.workers) > 0 {
+		t.job = rest
+		return t.runIdle(ctx)
+	}
+	return without, nil
+}
+
+// findJob settles what the job is, and returns a run with it.
+func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error) {
+	if t.job.isAdded() {
+		return t.runClean(ctx, *without)
+	}
+	exits := !slices.ContainsFunc(without.start.Workers, func(w history.Worker) bool {
+		return w.Incarnation == 1 && !w.Succeeded()
+	})
+	hasWork := len(changesOf(without.start, judge.Heartbeats(without.restart))) > 0
+	var problem error
+	for _, guess := range without.guesses {
+		if exits && hasWork {
+			t.notTested = append(t.notTested, "new rows in table "+guess.guessed+" (--job 'insert …' adds one)")
+			break
+		}
+		if flag := libraryJob(guess.guessed); flag != "" {
+			return nil, needsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s", guess.guessed, flag)
+		}
+		given := t.job
+		t.job = guess
+		t.say("your worker looks for work in table %s, so lostreply adds a row", guess.guessed)
+		clean, err := t.runClean(ctx, *without)
+		if !errors.As(err, new(ignoredJob)) {
+			return clean, err
+		}
+		t.job, problem = given, cmp.Or(problem, err)
+	}
+	if exits {
+		if err := leavesJobs(*without); err != nil {
+			return nil, err
+		}
+		t.job.noun = map[bool]string{true: "run", false: "job"}[t.Scenario == nil]
+		calls := slices.ContainsFunc(judge.Records(without.restart), (*judge.Record).IsCall)
+		if t.job.once = calls || !hasWork; t.job.once { // what it does at each start is the job, and no background
+			*without = idle{ignored: without.ignored}
+		}
+	} else if !hasWork || problem != nil && !without.start.Any(isServiceChange) {
+		return nil, cmp.Or(problem, t.askForJob(without.restart))
+	}
+	return t.runClean(ctx, *without)
+}
+
+// leavesJobs rejects a cron job that does only some of the setup's jobs in a day of runs. After a crash and a restart, it
+// would have done one more, which looks like duplicate work.
+func leavesJobs(without idle) error {
+	isUpdate := func(e history.Effect) bool { return e.Kind == history.RowEffect && e.Before != nil && e.ID != "" }
+	for _, later := range without.restart.Effects {
+		same := func(e history.Effect) bool { return e.Object == later.Object && e.ID == later.ID }
+		other := func(e history.Effect) bool { return isUpdate(e) && e.Object == later.Object }
+		if isUpdate(later) && !slices.ContainsFunc(without.start.Effects, same) && slices.ContainsFunc(without.start.Effects, other) {
+			return needsInputf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
+				"Give a --setup that adds no jobs: lostreply then adds one", later.Object)
+		}
+	}
 	return nil
 }
 
-// ranOnce reports whether all programs exited with status 0 and saved something. Each run then counts as one job.
-func (r *observation) ranOnce() bool {
-	for _, worker := range r.result.History.Workers {
-		if !worker.Succeeded() {
-			return false
+// askForJob says what kind of job the workers seem to wait for.
+func (t *trial) askForJob(restart history.History) error {
+	for _, op := range restart.Operations {
+		switch {
+		case op.Kind == history.ServiceCall && op.Access == history.Reads && len(op.Names) > 0:
+			return needsInputf("your worker looks for work with %s at %s, but the fake has none. "+
+				"Give an answer with some work:\n  --answer '%[1]s={\"…\": […]}'", op.Label(), op.Server)
+		case op.Kind == history.Query && !op.Transactional:
+			return needsInputf("your worker looks for work in %s. Give a command that adds a job:  --job 'COMMAND'", op.Server)
 		}
 	}
-	return len(r.points(nil)) > 0
+	return needsInputf("lostreply saw no query that looks for work. Say how to add a job:\n" +
+		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
 }
 
-// maxHosts bounds how often a run is repeated because a program called a new service.
-const maxHosts = 20
+// ignoredJob is the error for a job that no worker takes, or that can't be added.
+type ignoredJob struct{ NeedsInput }
 
-// runAndAddFakes runs the workers again and again, until each service that they call has a fake.
-func (t *trial) runAndAddFakes(ctx context.Context, work job) (observation, error) {
-	for range maxHosts {
-		r := t.runWithoutFault(ctx, work, t.workers()...)
-		if ctx.Err() != nil {
-			return r, context.Cause(ctx)
-		}
-		t.publishSchema(r.columns)
-		if problem := r.problem(); problem != "" {
-			return r, needsInputf("%s%s", problem, t.rowAdvice(problem))
-		}
-		system := t.loadedSystem()
-		if err := t.addNewServices(&r); err != nil {
-			return r, err
-		}
-		if t.loadedSystem() == system {
-			if name, lines := r.firstFailure(); name != "" {
-				return r, needsInputf("%s ended with an error, although there was no fault:\n  %s%s", name,
-					strings.Join(lines, "\n  "), cmp.Or(t.setupAdvice(lines), t.answerAdvice(&r, name)))
-			}
-			return r, nil
-		}
-	}
-	return observation{}, needsInputf("your worker calls more than %d hosts, which is too many for `try`", maxHosts)
-}
+func (i ignoredJob) Unwrap() error { return i.NeedsInput }
 
 // valuesClause matches the values in a statement that adds a row.
-var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*\))$`)
+var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)`)
 
-// rowAdvice asks the user for a --job if the database refused the row that try made up. try can't guess what a
-// constraint or a trigger wants.
-func (t *trial) rowAdvice(problem string) string {
-	if len(t.Jobs) > 0 || len(t.job.sql) == 0 || !strings.HasPrefix(problem, "sql: ") {
-		return ""
+// runClean runs the job without a fault.
+func (t *trial) runClean(ctx context.Context, without idle) (*observation, error) {
+	r, err := t.runValue(ctx, func(s *script) { s.open(1) }, nil)
+	if err != nil {
+		return nil, err
 	}
-	var statements []string
-	for _, each := range t.job.sql {
-		statements = append(statements, valuesClause.ReplaceAllString(each, " values (…)"))
+	if why := r.problem(); t.job.guessed != "" && len(r.History.Workers) == 0 {
+		return nil, ignoredJob{NeedsInput{fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
+			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job \"%s\"",
+			why, t.job.guessed, valuesClause.ReplaceAllString(t.job.sql[0], " values (…)$2"))}}
 	}
-	return fmt.Sprintf("\nlostreply could not generate a row for table %s. Say how to add one:\n  --job \"%s\"",
-		t.jobTable, strings.Join(statements, "; "))
+	if err := t.checkRun(r); err != nil {
+		return nil, err
+	}
+	everyone := func(history.Worker) bool { return true }
+	if ignored := t.system.loaded().Ignore; len(ignored) > without.ignored {
+		return nil, needsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
+			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], lastLines(r.History, everyone))
+	}
+	mailOps := func(h history.History) int {
+		return len(h.Where(func(op *history.Operation) bool { return op.To == scenario.MailName }).Operations)
+	}
+	if mailOps(r.History) > mailOps(without.restart) && !r.History.Any(func(op *history.Operation) bool {
+		return op.To == scenario.MailName && isServiceChange(op)
+	}) {
+		return nil, needsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
+			"takes any password with the login PLAIN. If the job lacks an address, give one with --job",
+			lastLines(r.History, everyone))
+	}
+	heartbeats, before := judge.Heartbeats(without.restart), 0
+	if t.job.isAdded() {
+		before = len(changesOf(without.start, heartbeats))
+	}
+	if len(changesOf(t.withoutSenders(r.History), heartbeats)) <= before {
+		hint := ""
+		if len(without.listening) > 0 {
+			hint = "\nA --job command can send requests to " + hostsOf(without.listening)
+		}
+		return nil, ignoredJob{NeedsInput{fmt.Errorf("your worker ignored the job. Add one that it handles: "+
+			"--job \"insert into …\"%s%s", hint, lastLines(r.History, everyone))}}
+	}
+	return r, nil
 }
 
-// noTable matches PostgreSQL's error for a table that does not exist.
+func (t *trial) withoutSenders(h history.History) history.History {
+	return h.Where(func(op *history.Operation) bool {
+		return !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+			return w.WorkerID == op.WorkerID && slices.Contains(t.job.senders, w.Program)
+		})
+	})
+}
+
+func hostsOf(programs []string) string { return "http://" + strings.Join(programs, " and http://") }
+
+// noTable matches the error for a table that does not exist.
 var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does not exist`)
 
-func (t *trial) setupAdvice(lines []string) string {
-	if t.system.setup || !noTable.MatchString(strings.Join(lines, "\n")) {
-		return ""
+// checkRun rejects a run without a fault that did not finish, or in which a worker failed.
+func (t *trial) checkRun(r *observation) error {
+	t.system.publish(r.History)
+	if why := r.problem(); why != "" {
+		return needsInputf("%s", why)
 	}
-	return "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
-}
-
-// answerAdvice asks for the answer to a worker's last call, if the fake had to make one up.
-func (t *trial) answerAdvice(r *observation, worker string) string {
-	for _, e := range slices.Backward(r.result.History.Events()) {
-		if e.Worker != worker || e.Kind != history.ServiceCall || len(e.Names) == 0 {
+	for _, worker := range r.History.Workers {
+		if worker.Incarnation > 1 || !worker.Crashed() {
 			continue
 		}
-		if isReadyMade(e.To) {
+		lines, advice := append(worker.Printed(), "it ended: "+worker.Ending), t.jobAdvice(r.History)
+		if t.Setup == "" && noTable.MatchString(strings.Join(lines, "\n")) {
+			advice = "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
+		}
+		return needsInputf("%s ended with an error, although there was no fault:\n  %s%s", worker.Worker,
+			strings.Join(lines, "\n  "), advice)
+	}
+	return nil
+}
+
+// jobAdvice names the flags that replace what lostreply has made up for a job: the last reply, and the row.
+func (t *trial) jobAdvice(h history.History) (advice string) {
+	for _, op := range slices.Backward(h.Operations) {
+		if op.Call != nil && t.system.makesUp(op) {
+			advice = fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
+				"  --answer '%s={\"…\": …}'", op.Server, labelOf(op))
 			break
 		}
-		return fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
-			"  --answer '%s={\"…\": …}'", e.Server, e.Verb+" "+pathPattern(e.Object))
 	}
-	return ""
+	if t.job.guessed != "" {
+		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job \"%s\"", t.job.sql[0])
+	}
+	return advice
+}
+
+// otherDate is added to the date of the second clean run. Each part of the two dates differs.
+const otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Second
+
+// runAgain returns a second clean run. It also makes the run with two jobs.
+func (t *trial) runAgain(ctx context.Context) (history.History, error) {
+	var again *observation
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() (err error) {
+		again, err = t.runValue(ctx, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
+			if !t.date.IsZero() {
+				s.Clock.Start = s.Clock.Start.Add(otherDate)
+			}
+		})
+		if err != nil {
+			return err
+		}
+		return t.checkRun(again)
+	})
+	why := "put " + jobNumber + " into --job"
+	if t.job.isAdded() || t.job.once {
+		group.Go(func() error {
+			two, err := t.runValue(ctx, (*script).openTwo, nil)
+			if err == nil && two.problem() == "" {
+				t.twoJobs = two
+			} else if err == nil && t.job.isMarked() {
+				why, _, _ = strings.Cut(two.problem(), "\n")
+			}
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return history.History{}, err
+	}
+	if t.twoJobs == nil || !t.job.isMarked() {
+		t.notTested = append(t.notTested, "whether two jobs get an effect each ("+why+")")
+	}
+	return again.History, nil
+}
+
+// distrust stops if the clean run has failed or has left nothing, and notes what keeps it from being fully compared.
+func (t *trial) distrust() error {
+	clean := t.clean()
+	if how := t.norm.Failed(); how != "" {
+		return needsInputf("your worker %s, although there was no fault.%s%s", how,
+			lastLines(clean, func(w history.Worker) bool { return !slices.Contains(t.job.senders, w.Program) }),
+			cmp.Or(t.jobAdvice(clean), "\nGive a job that succeeds with --job"))
+	}
+	if len(t.norm.Compared()) == 0 {
+		return needsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
+			"Give a job that changes something with --job")
+	}
+	for _, call := range t.norm.UnevenCalls() {
+		t.doubts = append(t.doubts, call+": two runs without a fault make this call a different number of times")
+	}
+	for _, place := range sortedKeys(clean.Incomplete) {
+		unseen := slices.ContainsFunc(t.points, func(p point) bool {
+			return p.To == place && slices.ContainsFunc(p.Writes, func(table string) bool {
+				return !slices.ContainsFunc(clean.Effects, func(e history.Effect) bool { return strings.HasSuffix(table, e.Object) })
+			})
+		})
+		if unseen {
+			t.doubts = append(t.doubts, "the changes in "+place+": "+clean.Incomplete[place])
+		} else {
+			t.notTested = append(t.notTested, "some changes in "+place+" ("+clean.Incomplete[place]+")")
+		}
+	}
+	for _, place := range t.system.loaded().Ignore {
+		t.notTested = append(t.notTested, place.String())
+	}
+	if t.job.requests {
+		t.notTested = append(t.notTested, "a client that sends its request again")
+	}
+	return nil
+}
+
+// maxRefusals is how often a service refuses a call for good. A worker that retries without a pause would stop the clock.
+const maxRefusals = 20
+
+// refused returns a run in which a service refuses a call for good. It shows what a job looks like that has failed.
+func (t *trial) refused(ctx context.Context, call string) history.History {
+	once, _ := t.refusals.LoadOrStore(call, sync.OnceValue(func() history.History {
+		answer := &scenario.Answer{Status: http.StatusBadRequest}
+		if serviceOf(call) == scenario.MailName {
+			answer.Status = 550 // RFC 5321, section 4.2.2
+		}
+		r, err := t.runValue(ctx, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
+			var entries []scenario.ScriptEntry
+			for i := range maxRefusals {
+				entries = append(entries, scenario.ScriptEntry{Request: i + 1, Accept: new(false), Answer: answer})
+			}
+			s.Services.Entries = slices.Clone(s.Services.Entries)
+			s.Services.Set(call, entries)
+		})
+		if err != nil || !r.complete {
+			return history.History{}
+		}
+		return r.History
+	}))
+	return once.(func() history.History)()
+}
+
+// describeWork says what the workers do with a job: each thing once, in order.
+func describeWork(points []point) string {
+	var parts, tables []string
+	described := map[string]bool{}
+	flush := func() {
+		if len(tables) > 0 {
+			parts, tables = append(parts, "changes "+strings.Join(slices.Sorted(slices.Values(tables)), " and ")), nil
+		}
+	}
+	for _, p := range points {
+		part := story.QueryText(p.Operation)
+		switch {
+		case p.Transactional:
+			for _, table := range p.Writes {
+				if !described[table] {
+					tables, described[table] = append(tables, table), true
+				}
+			}
+			continue
+		case p.To == scenario.MailName:
+			part = p.Call.Does
+		case p.Kind == history.ServiceCall:
+			part = fmt.Sprintf("calls %s at %s", p.Label(), p.Server)
+		}
+		if !described[part] {
+			flush()
+			parts, described[part] = append(parts, part), true
+		}
+	}
+	flush()
+	return cmp.Or(strings.Join(parts, ", then "), "saves its work")
 }

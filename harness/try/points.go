@@ -1,160 +1,162 @@
 package try
 
 import (
-	"cmp"
-	"fmt"
-	"regexp"
 	"slices"
+	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/step"
 )
 
-// point is an event at which a fault can hurt: a call with an effect, or a write.
+// place is a kind of point.
+type place int
+
+const (
+	atCall        place = 1 << iota // a call that changes something at a service
+	atWrite                         // a write or a COMMIT that lasts
+	inTransaction                   // a write that a crash would roll back
+	atJob                           // no event, but the way in which jobs arrive
+)
+
+// point is where a fault can hurt: an operation of the clean run, and how a scenario gets there.
 type point struct {
-	worker        string
-	event         string // as a scenario names it: "stripe.pay", "commit" or "update orders"
-	label         string // for display: POST /v1/payment_intents
-	nth           int    // of the worker's events with this name, from 1
-	isCall        bool   // a call to a service; otherwise a write
-	verb          string
-	server        string // the other side, such as Redis
-	transactional bool   // see history.Operation
-	inTransaction bool   // inside a transaction, which a fault rolls back
+	*history.Operation
+	place place
+	event string // as a scenario names it: "stripe.pay", "commit" or "update orders"
+	nth   int    // of the worker's events with this name, from 1
+
+	before int             // how many of the job's steps come before the breakpoint
+	pauses []time.Duration // the time that must pass then, in one piece for each timer
+	// dullness is higher for a point that is less likely to show something new.
+	dullness int
 }
 
-// changesAtOnce reports whether the point is a write that needs no COMMIT.
-func (p point) changesAtOnce() bool { return !p.isCall && !p.transactional }
+// isChange reports whether an operation may have changed something.
+func isChange(op *history.Operation) bool {
+	return op.Kind != history.Exit && op.Replied() && !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
+}
 
-// maxPointsPerEvent limits the points for each event name: more would show nothing new.
-const maxPointsPerEvent = 2
+func isServiceChange(op *history.Operation) bool {
+	return op.Kind == history.ServiceCall && isChange(op)
+}
 
-// points returns the points of a run in order, except at heartbeats.
-func (r *observation) points(heartbeats map[string]bool) []point {
-	var points []point
-	counts := map[string]int{}
-	for _, e := range r.result.History.Replies() {
-		if e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync() || e.Kind == history.Exit || e.Kind == history.PeerCall {
+// change is an operation that may have changed something. For a COMMIT, the shape is that of its whole transaction.
+type change struct {
+	*history.Operation
+	shape string
+}
+
+// changesOf returns the calls and writes of a run, without the heartbeats and their COMMITs.
+func changesOf(h history.History, heartbeats map[string]bool) (changes []change) {
+	type transaction struct {
+		shape string
+		beats bool // it has a heartbeat
+	}
+	open := map[uint32]transaction{} // by session
+	for _, e := range h.Replies() {
+		earlier, shape := open[e.Session], judge.ShapeOf(e.Operation)
+		if !e.InTransaction {
+			delete(open, e.Session)
+		}
+		switch {
+		case !isChange(e.Operation) || e.Kind == history.PeerCall || e.RollsBack:
+			continue
+		case e.Has(history.CommitName) && (earlier.shape != "" || !earlier.beats && !heartbeats[shape]):
+			changes = append(changes, change{e.Operation, earlier.shape + shape})
+		case e.Has(history.CommitName):
+		case heartbeats[shape]:
+			earlier.beats = true
+		default:
+			changes, earlier.shape = append(changes, change{e.Operation, shape}), earlier.shape+shape
+		}
+		if e.InTransaction {
+			open[e.Session] = earlier
+		}
+	}
+	return changes
+}
+
+// maxPointsPerShape limits the points for a call or a write that is repeated: more would show nothing new.
+const maxPointsPerShape = 2
+
+// pointsOf returns the points of the clean run, in order.
+func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
+	heartbeats, startUp := judge.Heartbeats(without.restart), map[string]bool{}
+	for _, each := range changesOf(without.start, heartbeats) {
+		startUp[each.shape] = t.job.isAdded()
+	}
+	opening := &script{job: t.job}
+	opening.open(1)
+	seen, last := map[string]int{}, time.Duration(0)
+	var pauses []time.Duration
+	for _, each := range changesOf(t.withoutSenders(clean), heartbeats) {
+		if gap := each.Request.At - last; gap > 2*step.FirstStretch {
+			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
+		}
+		last = each.Request.At
+		p := point{Operation: each.Operation, place: atWrite, pauses: pauses}
+		if p.event, p.nth = eventOf(clean, each.Operation); p.Kind == history.ServiceCall {
+			p.place, each.shape = atCall, p.event
+		} else if p.Reply.InTransaction {
+			p.place = inTransaction
+		}
+		why := p.reach(clean, opening.steps, t.system.loaded())
+		if why != "" && seen[each.shape] == 0 {
+			t.notTested = append(t.notTested, "faults "+why)
+		}
+		if seen[each.shape]++; why != "" || seen[each.shape] > maxPointsPerShape {
 			continue
 		}
-		p := point{
-			worker: e.Worker, event: nameOfEvent(e), label: e.Label(), verb: mainCommand(e.Operation).Verb,
-			isCall: e.Kind == history.ServiceCall, server: e.Server, transactional: e.Transactional,
-			inTransaction: e.InTransaction,
+		if p.dullness = seen[each.shape] - 1; p.Kind == history.Query && p.Access == history.Unknown &&
+			len(p.Writes) == 0 && !p.Has(history.CommitName) || startUp[each.shape] {
+			p.dullness += maxPointsPerShape // it may only make tables, or read
 		}
-		if len(e.Names) > 0 {
-			p.nth = e.Nth(p.event)
-		} else {
-			counts[e.Worker+" "+p.event]++
-			p.nth = counts[e.Worker+" "+p.event]
-		}
-		harmful := p.event == history.CommitName || e.MayChange()
-		if harmful && !heartbeats[workerAndLabel(e.Operation)] && p.nth <= maxPointsPerEvent {
-			points = append(points, p)
-		}
+		points = append(points, p)
 	}
 	return points
 }
 
-// nameOfEvent is the name of an event in a scenario.
-func nameOfEvent(e history.Event) string {
-	if len(e.Names) > 0 {
-		return e.Names[0]
+// eventOf returns the name and the number by which a breakpoint finds an operation.
+func eventOf(h history.History, op *history.Operation) (name string, nth int) {
+	if len(op.Names) > 0 {
+		return op.Names[0], op.At(history.Reply).Nth(op.Names[0])
 	}
-	return mainCommand(e.Operation).Label()
-}
-
-// mainCommand picks one statement from a batch: the first with an object.
-func mainCommand(op *history.Operation) history.Command {
 	commands := op.Commands()
-	return commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
-}
-
-// plannedFault is a type of fault at one point.
-type plannedFault struct {
-	point
-	faultType
-}
-
-// eventsAfter returns the events of the worker's first incarnation after the fault, except idle and failed ones. It
-// also omits the session that got the fault: its other events come before the fault in some runs, and after in others.
-func (f plannedFault) eventsAfter(all []history.Event) []history.Event {
-	events := slices.DeleteFunc(slices.Clone(all), func(e history.Event) bool {
-		return e.Worker != f.worker || e.Incarnation != 1 || e.Idle || e.FailedOrAwaitsSync()
-	})
-	count := 0
-	for i, e := range events {
-		if e.Phase == f.phase && nameOfEvent(e) == f.event {
-			count++
-		}
-		if count == f.nth {
-			return slices.DeleteFunc(events[i+1:], func(next history.Event) bool {
-				return next.Session != 0 && next.Session == e.Session
-			})
+	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
+	for _, other := range h.Of(op.WorkerID).Operations {
+		if other.Replied() && other.Reply.Sequence <= op.Reply.Sequence && !other.Reply.Idle &&
+			slices.Contains(other.Commands(), main) {
+			nth++
 		}
 	}
-	return nil
+	return main.Label(), nth
 }
 
-// isRepeatedNext reports whether the same request came again right after the fault. If so, a client library retried it
-// without the worker's knowledge. The SMTP commands that lead up to a mail, such as EHLO, are skipped.
-func (f plannedFault) isRepeatedNext(all []history.Event) bool {
-	for _, e := range f.eventsAfter(all) {
-		if e.Kind != history.ServiceCall || e.Access != history.Configures {
-			return nameOfEvent(e) == f.event && e.Phase == history.Request
-		}
+// reach finds the place among the job's steps for the point's breakpoint: before the step that waits while it comes. If
+// there is none, reach says where the point is.
+func (p *point) reach(clean history.History, steps []scenario.Step, system *scenario.System) (why string) {
+	if p.Incarnation > 1 {
+		return "in later runs of " + p.Worker
 	}
-	return false
-}
-
-func (f plannedFault) rank() int {
-	if f.isCall {
-		return f.callRank
-	}
-	return f.writeRank
-}
-
-// String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
-func (f plannedFault) String() string {
-	where := f.worker
-	if f.event != "" {
-		where += ", at " + f.event
-	}
-	if f.isCall {
-		where = f.worker + ", at " + f.label
-	}
-	if f.nth > 1 {
-		where += fmt.Sprintf(" (occurrence %d)", f.nth)
-	}
-	return where + ": " + f.faultText()
-}
-
-// planFaults returns the faults to try at each point, the most harmful first. Within a transaction, only a second
-// worker is tried: any other fault just rolls it back.
-func planFaults(points []point) []plannedFault {
-	var all []plannedFault
-	for _, each := range points {
-		for _, faultType := range faultTypes() {
-			if !each.inTransaction || faultType.twoWorkers {
-				all = append(all, plannedFault{each, faultType})
+	p.before = len(slices.DeleteFunc(slices.Clone(clean.Steps), func(s history.Step) bool {
+		return s.After >= p.Request.Sequence
+	})) - 1
+	if p.before < len(steps) {
+		p.pauses = nil
+		if start := step.StartOf(steps[p.before].Action); start != nil && nameOf(start) == p.Worker {
+			if program, _ := system.Programs.Get(start.Program.Value); program.Ready != nil {
+				return "before " + p.Worker + " is ready"
 			}
 		}
+		if steps[p.before].Kind == "send" {
+			return "while a send step waits for its reply (run a program such as curl instead)"
+		}
 	}
-	slices.SortStableFunc(all, func(a, b plannedFault) int {
-		return cmp.Or(cmp.Compare(a.redundancy(), b.redundancy()), cmp.Compare(a.rank(), b.rank()))
-	})
-	return all
-}
-
-// schemaVerb matches the verbs that make tables. A program that starts with an empty database sends hundreds.
-var schemaVerb = regexp.MustCompile(`^(create|alter|drop|comment|grant|revoke|do|set)`)
-
-// redundancy is higher for a fault that is unlikely to show anything new. Such faults are tried later.
-func (f plannedFault) redundancy() int {
-	switch {
-	case !f.isCall && schemaVerb.MatchString(f.verb):
-		return 2
-	case f.nth > 1:
-		return 1
+	for p.before < len(steps) && (steps[p.before].Kind == "start" || steps[p.before].Kind == "sql") {
+		p.before++
 	}
-	return 0
+	p.before = min(p.before, len(steps))
+	return ""
 }

@@ -2,150 +2,283 @@ package try
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
 )
 
-// reportFinding reports a finding at once, and writes a scenario for it. Outcomes with the same finding are reported
-// once.
-func (t *trial) reportFinding(o *outcome) error {
-	if o.kind == noProblem || o.kind == inconclusive || t.findings[o.findingKey()] != nil {
+// reporter turns outcomes into a Report. One goroutine at a time adds them.
+type reporter struct {
+	*trial
+	Report
+	folder   *folder
+	pictures []report.Result // a run of each finding
+	harmless *outcome        // the first fault that showed nothing
+}
+
+// add reports what a fault has shown.
+func (r *reporter) add(ctx context.Context, o *outcome) error {
+	isFault := o.name != noFault.name
+	for _, d := range r.causes(o) {
+		if o.doubt != "" {
+			break
+		}
+		name := r.nameOf(o, d)
+		at := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Name == name })
+		if at < 0 {
+			if err := r.confirm(ctx, o, d, name); err != nil || o.doubt != "" {
+				if ctx.Err() != nil || err != nil {
+					return err
+				}
+				break
+			}
+			at = len(r.Findings) - 1
+		}
+		if isFault {
+			r.Findings[at].Faults++
+		}
+	}
+	if isFault {
+		r.Tried++
+	}
+	if o.doubt != "" {
+		what := strings.Replace(o.planned.String(), ": ", ", ", 1) // the command splits at the first colon
+		r.Inconclusive = append(r.Inconclusive, what+": "+o.doubt)
 		return nil
 	}
-	result := o.observation.result
-	result.History = t.withoutHeartbeats(result.History)
-	why, fix := t.explain(o)
-	hide := t.secrets.Conceal
-	result.Conceal(hide)
-	finding := &Finding{
-		Headline: t.headline(o), Summary: hide(o.summary), Why: hide(why), Fix: hide(fix),
-		Story: t.concealAll(story.Text(t.story(o, &result))),
+	if isFault {
+		r.Judged++
 	}
-	t.findings[o.findingKey()] = finding
-	var err error
-	finding.File, err = t.writeScenario(o,
-		fmt.Sprintf("# %s: %s. This test fails whenever the worker has this bug.\n", finding.Headline, finding.Summary))
-	t.Found(*finding)
-	result.Scenario, result.Title = t.scenarioName(o), finding.Headline+", "+finding.Summary
-	result.System, result.File, result.Verdict = t.system.name, finding.File, check.Fail
+	r.NotTested = append(r.NotTested, o.notTested)
+	for _, d := range o.differences {
+		if d.Kind == judge.Note {
+			r.Notes = append(r.Notes, d.Text)
+		}
+	}
+	if r.harmless == nil && isFault && (len(o.differences) == 0 || o.differences[0].Kind == judge.Note) {
+		r.harmless = o
+	}
+	return nil
+}
+
+// causes returns the differences of a run that are findings of their own: each call that went wrong, or else the worst of
+// the others, which usually follow from one cause. It notes those that the user has accepted.
+func (r *reporter) causes(o *outcome) (causes []judge.Difference) {
+	for _, d := range o.differences {
+		reason, accepted := r.system.loaded().Accept.Get(r.nameOf(o, d))
+		switch {
+		case d.Kind == judge.Note || o.doubt != "":
+		case accepted:
+			r.Notes = append(r.Notes, fmt.Sprintf("you accept %s (%s): %s", r.nameOf(o, d), d.Text, reason))
+			r.folder.remove(r.nameOf(o, d))
+			if d.Call == nil {
+				return causes
+			}
+		case d.Kind == judge.WontStart && len(causes) == 0:
+			return []judge.Difference{d}
+		case len(causes) == 0 || d.Call != nil && !slices.ContainsFunc(causes, func(c judge.Difference) bool {
+			return c.Subject == d.Subject
+		}):
+			causes = append(causes, d)
+		}
+	}
+	return causes
+}
+
+var notInNames = regexp.MustCompile(`[^A-Za-z0-9]+`)
+
+// nameFrom makes a name for a file or for YAML from any text. The separator replaces all but letters and digits.
+func nameFrom(text, separator string) string {
+	return strings.Trim(notInNames.ReplaceAllString(text, separator), separator)
+}
+
+// nameOf is the name of a finding, and of its scenario. It is the same for all faults with one cause, and in the next try.
+func (r *reporter) nameOf(o *outcome, d judge.Difference) string {
+	subject := d.Subject
+	if place, object, _ := strings.Cut(subject, "."); d.Call == nil && object != "" {
+		if _, isStore := r.system.loaded().StoreOf(text(place)); isStore {
+			subject = object + "-" + strings.TrimPrefix(d.Field, "value")
+		}
+	}
+	return nameFrom(r.system.conceal(subject)+"-"+d.Kind.String()+r.explain(o, d).suffix, "-")
+}
+
+// confirm runs the scenario of a new finding as it will be saved. If that fails in the same way, it is reported at once.
+// Otherwise the outcome gets a doubt.
+func (r *reporter) confirm(ctx context.Context, o *outcome, d judge.Difference, name string) error {
+	again, err := r.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
+		printed := r.system.print(r.test(o, d, name, false))
+		return scenario.LoadText(step.All(), r.folder.fileOf(name), []byte(printed), system)
+	})
+	if err != nil {
+		return err
+	}
+	second := r.judge(ctx, o.planned, again)
+	if !slices.ContainsFunc(second.differences, func(other judge.Difference) bool {
+		return other.Kind == d.Kind && other.Subject == d.Subject
+	}) {
+		o.doubt = cmp.Or(second.doubt, fmt.Sprintf("one run ended with %s (%s), and the next did not. "+
+			"It may depend on timing", d.Headline(), d.Text))
+		return nil
+	}
+	if !again.failsACheck() {
+		r.NotTested = append(r.NotTested, name+" by its saved scenario, whose checks don't show it")
+	}
+	hide, advice, result := r.system.conceal, r.explain(o, d), o.Result
+	result.History = r.withoutHeartbeats(result.History)
+	result.Conceal(hide)
+	finding := Finding{
+		Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
+		Story: story.Text(storyOf(result, d)), difference: d,
+	}
+	comment := fmt.Sprintf("# %s: %s. This test fails whenever the worker has this bug.\n"+
+		"# To accept it instead, add to system.yaml:  accept: {%s: YOUR REASON}\n", finding.Headline, finding.Summary, name)
+	if finding.File, err = r.folder.save(name, comment, func(name string) string {
+		return r.system.print(r.test(o, d, name, true))
+	}); err != nil {
+		return err
+	}
+	r.Findings = append(r.Findings, finding)
+	r.Found(finding)
+	result.Scenario, result.Title = name, finding.Headline+", "+finding.Summary
+	result.File, result.Verdict = finding.File, check.Fail
 	failed := check.Line{Verdict: check.Fail, Title: finding.Summary}
 	result.Entries = []report.Entry{{Kind: report.Check, At: finding.File, Line: failed}}
-	t.findingRuns = append(t.findingRuns, result)
-	return err
+	r.pictures = append(r.pictures, result)
+	return nil
+}
+
+// test returns the scenario that checks for a finding. With guards, it also fails after the usual wrong fixes:
+//
+//   - It has a second case, in which the worker is killed before its request arrives. That loses a job that is marked as
+//     done too early.
+//   - A second job follows. That is lost if all jobs have the same key.
+//
+// A key that contains the hour needs no guard: see startOfRuns.
+func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
+	guards = guards && d.Kind == judge.Twice && o.at != atJob
+	phase, expected := string(o.phase), r.normFor(o.planned).Expectations(o.History, d)
+	if o.name == noFault.name {
+		expected = []judge.Expectation{d.Expectation}
+	}
+	call, isCall := r.system.loaded().Call(d.Subject)
+	bothPhases := guards && o.name == killed && o.phase == history.Reply &&
+		!(isCall && call.Key == nil && isReadyMade(serviceOf(d.Subject)) && o.event == d.Subject) // twice or never
+	if bothPhases {
+		phase = "${matrix.phase}"
+	}
+	checks := checksOf(expected)
+	if d.Kind == judge.WontStart || d.Shape == judge.Hangs || len(checks) == 0 {
+		checks = append([]scenario.Step{endingCheck(r.clean(), cmp.Or(d.Subject, o.Worker))}, checks...)
+	}
+	var second []judge.Expectation
+	if guards && r.twoJobs != nil && r.job.isMarked() {
+		second = r.norm.SecondJob(r.twoJobs.History, expected)
+	}
+	s := r.scenarioOf(func(s *script) {
+		if o.write(s, phase); len(second) > 0 {
+			s.settle()
+			s.addAll(checks)
+			s.open(2)
+			checks = checksOf(second)
+		}
+	})
+	if bothPhases {
+		s.Matrix.Set("phase", []yaml.Value{{Data: string(history.Reply)}, {Data: string(history.Request)}})
+	}
+	promise := map[judge.Kind]string{judge.Twice: "1 JOB is done once", judge.WontStart: "the worker starts again"}[d.Kind]
+	s.Title = strings.Replace(cmp.Or(promise, "1 JOB is done in the end"), "JOB", r.job.noun, 1) +
+		", although the worker " + o.words
+	s.ID, s.SystemName, s.Expect = text(name), text(r.system.loaded().Name.Value), checks
+	return s
 }
 
 // withoutHeartbeats returns a run's history with its heartbeats marked as idle, so that the story omits them. They are
 // not removed, because a step may refer to one.
-func (t *trial) withoutHeartbeats(h history.History) history.History {
-	programs, heartbeats := map[string]string{}, t.noJobRun.heartbeats()
-	for _, worker := range h.Workers {
-		programs[worker.Worker] = worker.Program
+func (r *reporter) withoutHeartbeats(h history.History) history.History {
+	work := map[int]bool{}
+	for _, each := range changesOf(r.withoutSenders(h), judge.Heartbeats(r.norm.Restart)) {
+		work[each.ID] = true
 	}
 	return h.Edit(func(op *history.Operation) {
-		if heartbeats[programs[op.Worker]+" "+op.Label()] {
+		if isChange(op) && !work[op.ID] && op.Fault == "" && op.Kind != history.PeerCall {
 			op.Request.Idle, op.Reply.Idle = true, true
 		}
 	})
 }
 
-// story is the story of a run. Its main lines are those that show the finding.
-func (t *trial) story(o *outcome, result *report.Result) []story.Line {
-	at := slices.IndexFunc(t.facts, func(f fact) bool { return f.name == o.subject })
+// storyOf tells a run. Its main lines are those that show the finding.
+func storyOf(result report.Result, d judge.Difference) []story.Line {
+	_, object, _ := strings.Cut(d.Subject, ".")
 	isMain := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
-		isMain[e.Sequence] = e.Has(o.subject) || at >= 0 && slices.Contains(e.Writes, t.facts[at].table)
+		isMain[e.Sequence] = e.Has(d.Subject) || slices.Contains(e.Writes, object)
 	}
 	lines := result.Story()
 	for i, each := range lines {
-		lines[i].Main = slices.ContainsFunc(each.Events, func(sequence int) bool { return isMain[sequence] })
+		lines[i].Main = each.Main || slices.ContainsFunc(each.Events, func(sequence int) bool { return isMain[sequence] })
 	}
 	return lines
 }
 
-// writePictures writes a page with a picture of each finding, and returns its file.
-func (t *trial) writePictures() (string, error) {
-	name := filepath.Join(t.Folder, "report.html")
-	if len(t.findingRuns) == 0 {
+// finish completes the report, and draws the findings.
+func (r *reporter) finish(took time.Duration) (Report, error) {
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return judge.Compare(a.difference, b.difference) })
+	for _, op := range r.clean().Operations {
+		if op.Call != nil && r.system.makesUp(op) {
+			r.MadeUp = append(r.MadeUp, labelOf(op)+" at "+op.Server)
+		}
+	}
+	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.norm.Compared(), r.norm.SetAside()
+	r.NotTested, r.Inconclusive = append(r.notTested, r.NotTested...), append(r.doubts, r.Inconclusive...)
+	for _, list := range []*[]string{&r.Compared, &r.SetAside, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive} {
+		var unique []string
+		for _, each := range *list {
+			if each = r.system.conceal(each); each != "" && !slices.Contains(unique, each) {
+				unique = append(unique, each)
+			}
+		}
+		*list = unique
+	}
+	var err error
+	if r.harmless != nil && r.folder.isEmpty() {
+		_, err = r.folder.save(nameFrom(r.job.noun, "-"), "# `try` found no problem here. Keep this test to catch one later.\n",
+			func(name string) string { return r.system.print(r.test(r.harmless, judge.Difference{}, name, false)) })
+	}
+	err = errors.Join(err, r.draw(took))
+	return r.Report, err
+}
+
+// draw writes a page with a picture of each finding.
+func (r *reporter) draw(took time.Duration) error {
+	name := filepath.Join(r.Folder, "report.html")
+	if len(r.pictures) == 0 {
 		_ = os.Remove(name) // if an earlier try wrote one, it shows findings that are gone
-		return "", nil
+		return nil
 	}
 	file, err := os.Create(name)
 	if err != nil {
-		return "", fmt.Errorf("draw the findings: %w", err)
+		return fmt.Errorf("draw the findings: %w", err)
 	}
-	page := report.NewHTML(file, report.Options{Rerun: t.Rerun})
-	for _, each := range t.findingRuns {
+	page := report.NewHTML(file, report.Options{Rerun: r.Rerun})
+	for _, each := range r.pictures {
 		page.Result(each)
 	}
-	return name, errors.Join(page.Close(report.End{Took: clock.Since(t.started)}), file.Close())
-}
-
-// report sums up all outcomes, the worst first.
-func (t *trial) report(all []*outcome) (Report, error) {
-	r := Report{Tried: len(all), Findings: []Finding{}, Repeats: map[string]int{}}
-	r.NotTested = t.concealAll(slices.Concat(t.system.ignored, t.notTested))
-	slices.SortStableFunc(all, func(a, b *outcome) int { return cmp.Compare(a.kind, b.kind) })
-	var findings []*Finding
-	for _, each := range all {
-		switch each.kind {
-		case noProblem:
-			t.countRepeats(each, r.Repeats)
-		case inconclusive:
-			what := strings.Replace(each.plannedFault.String(), ": ", ", ", 1) // the CLI splits at the first colon
-			r.Inconclusive = append(r.Inconclusive, t.secrets.Conceal(what+": "+each.reason))
-		default:
-			finding := t.findings[each.findingKey()]
-			if finding.Faults++; finding.Faults == 1 {
-				findings = append(findings, finding)
-			}
-		}
-	}
-	for _, each := range findings {
-		r.Findings = append(r.Findings, *each)
-	}
-	if files, _ := filepath.Glob(t.fileOf("*")); len(files) == 1 && len(all) > 0 { // only system.yaml
-		_, err := t.writeScenario(all[0], "# `try` found no problem here. Keep this test to catch one later.\n")
-		return r, err
-	}
-	return r, nil
-}
-
-// writeScenario writes the scenario of an outcome, and returns its file. If a file of that name exists and must not be
-// replaced, the new name gets a number.
-func (t *trial) writeScenario(o *outcome, comment string) (string, error) {
-	for number := 1; ; number++ {
-		name := t.scenarioName(o)
-		if number > 1 {
-			name = fmt.Sprintf("%s-%d", name, number)
-		}
-		file := t.fileOf(name)
-		text := signed(comment, t.scenarioText(name, t.title(o), o.plannedFault, o.then, o.baseline.expected))
-		if old, err := os.ReadFile(file); err == nil && string(old) != text && !t.mayReplace(file, old, text) {
-			continue
-		}
-		t.written[file] = true
-		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-			return file, fmt.Errorf("write the findings: %w", err)
-		}
-		return file, nil
-	}
-}
-
-// countRepeats adds 1 for each service that got a call again with the same key.
-func (t *trial) countRepeats(o *outcome, counts map[string]int) {
-	for service, calls := range o.observation.calls {
-		if slices.ContainsFunc(calls, func(op *history.Operation) bool { return op.Call.Replayed }) {
-			counts[t.secrets.Conceal(t.loadedSystem().ServiceName(service))]++
-		}
-	}
+	r.Picture = name
+	return errors.Join(page.Close(report.End{Took: took}), file.Close())
 }

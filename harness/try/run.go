@@ -3,6 +3,7 @@ package try
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,206 +15,165 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
-	"lostreply/harness/step"
-	"lostreply/harness/store/postgres"
-	"lostreply/harness/store/redis"
 )
 
-// observation is what happened in one run of the workers, and what it left behind.
+// observation is what happened in one run. Its secrets are not concealed.
 type observation struct {
-	result   report.Result
-	complete bool // all steps ran, and all fields below were read
-
-	calls        map[string][]*history.Operation // by service; unlike in result, their secrets are not concealed
-	exactlyOnce  bool                            // a call that is repeated with the same key may count again
-	refusedCalls []run.RefusedConnection         // calls to services that have no fake yet
-	whyNoFake    string                          // why one of these services can't have a fake
-
-	columns []column
-	tables  map[string]check.Table // of PostgreSQL, and the keys of Redis
-	keys    []redis.Key            // of Redis
-
-	commits        int                            // how often the --job command committed in its last run
-	listening      []string                       // workers that listen on a port
-	pollConditions map[string]postgres.Conditions // for each label, the values that its statement looks for
+	report.Result
+	complete bool // all steps ran
+	refused  []run.RefusedConnection
 }
 
-// maxRows bounds how many rows of a table are read.
-const maxRows = 1000
+// probe is a step with which try looks into a run. It is in no file, and in no history.
+type probe func(ctx context.Context, fx *run.Fixture) error
 
-// observe runs a scenario, and reads the final state.
-func (t *trial) observe(ctx context.Context, s *scenario.Scenario) observation {
-	r := observation{exactlyOnce: t.ExactlyOnce}
-	hooks := harness.Hooks{KeepSecrets: true, End: func(ctx context.Context, on *run.Fixture) error {
-		r.calls = map[string][]*history.Operation{}
-		for _, service := range s.System.Services.Names() {
-			r.calls[service] = on.History().Calls(service)
-		}
-		database := on.Stores.Get(yaml.Text{}).(*postgres.Database)
-		r.refusedCalls, r.pollConditions = on.RefusedConnections(), database.PollConditions()
-		for _, worker := range on.Workers() {
-			if len(worker.Ports()) > 0 {
-				r.listening = append(r.listening, worker.Name)
-			}
-		}
-		rows, err := on.Stores.Rows(ctx, columnsSQL)
+const probeKind = "probe"
+
+func (p probe) step() scenario.Step { return scenario.Step{Kind: probeKind, Action: &p} }
+
+func (*probe) Doc() string         { return "" }
+func (*probe) Plan(*scenario.Plan) {}
+
+func (p *probe) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+	return nil, (*p)(ctx, fx)
+}
+
+// maxNewCalls bounds how often a run is repeated because a program made a call for which there was no fake.
+const maxNewCalls = 40
+
+// run runs a scenario. A call for which there is no fake is refused, which no real service would do. So run then adds a
+// fake, and starts over with a new scenario from build.
+func (t *trial) run(ctx context.Context, build func(*scenario.System) (*scenario.Scenario, error)) (*observation, error) {
+	for range maxNewCalls {
+		system := t.system.loaded()
+		s, err := build(system)
 		if err != nil {
-			return err
+			return nil, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
 		}
-		r.columns, r.tables = columnsOf(rows), map[string]check.Table{}
-		for _, table := range tablesOf(r.columns) {
-			r.tables[table], err = on.Stores.Rows(ctx, fmt.Sprintf("select * from %s limit %d", table, maxRows))
-			if err != nil {
-				return err
-			}
+		r := t.runOnce(ctx, s)
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
 		}
-		if server, ok := on.Stores.Get(yaml.Text{Value: "redis"}).(*redis.Store); ok {
-			if r.keys, err = server.Keys(ctx, maxRows); err != nil {
-				return err
-			}
+		if err := t.system.addCalls(r, t.say); err != nil {
+			return nil, err
 		}
-		for _, key := range r.keys {
-			r.tables[key.Name] = key.Value
+		if t.system.loaded() == system {
+			return r, nil
 		}
-		r.complete = true
+	}
+	return nil, needsInputf("your worker makes more than %d different calls, which is too many for `try`", maxNewCalls)
+}
+
+// runValue is run for a scenario that is in no file. The function change may be nil.
+func (t *trial) runValue(ctx context.Context, write func(*script), change func(*scenario.Scenario)) (*observation, error) {
+	return t.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
+		s := t.scenarioOf(write)
+		if s.System, s.File = system, system.File; change != nil {
+			change(s)
+		}
+		s.Prepare()
+		return s, nil
+	})
+}
+
+// errUnknownCall ends a run: from then on, the worker would only react to the refusal.
+var errUnknownCall = errors.New("a worker made a call for which there is no fake")
+
+func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation {
+	r := &observation{}
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	var fixture *run.Fixture
+	watch := probe(func(_ context.Context, fx *run.Fixture) error {
+		fixture = fx
+		unknown, release := fx.UntilUnknownCall(ctx)
+		context.AfterFunc(unknown, func() { stop(errUnknownCall); release() })
 		return nil
-	}}
-	r.result = harness.RunScenario(ctx, t.shared, s, hooks)
-	r.commits = jobCommits(r.result.History.Replies())
-	r.result.History = r.result.History.Where(func(op *history.Operation) bool { return op.Worker != jobProgram })
+	})
+	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
+	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true,
+		End: func(context.Context, *run.Fixture) error { r.complete = true; return nil }})
+	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
+	if fixture != nil {
+		r.refused = fixture.RefusedConnections()
+	}
 	return r
 }
 
-// runWithoutFault runs the programs without a fault until they have nothing more to do.
-func (t *trial) runWithoutFault(ctx context.Context, work job, programs ...program) observation {
-	s := &scenario.Scenario{
-		ID: yaml.Text{Value: "watch"}, Title: "without a fault", System: t.loadedSystem(), File: t.loadedSystem().File,
-		Deadline: stepTimeout, DiscoveryOnly: true, Quiet: quiet,
-	}
-	add := func(kind string, action scenario.Action) {
-		s.Steps = append(s.Steps, scenario.Step{Kind: kind, Action: action})
-	}
-	for _, text := range work.sql {
-		add("sql", &step.SQL{Run: text})
-	}
-	addJob := &step.Run{Program: yaml.Text{Value: jobProgram}}
-	if work.command && !work.sendsRequest {
-		add("run", addJob)
-	}
-	var names scenario.Names
-	for _, each := range programs {
-		name := yaml.Text{Value: each.name}
-		names = append(names, name)
-		add("start", &step.Start{Program: name})
-	}
-	if work.command && work.sendsRequest && len(programs) > 0 {
-		add("run", addJob)
-	}
-	if len(names) > 0 {
-		add("wait", untilRest(names))
-	}
-	if work.seeded {
-		var secondNames scenario.Names
-		for _, name := range names {
-			as := yaml.Text{Value: secondWorker(name.Value)}
-			secondNames = append(secondNames, as)
-			add("start", &step.Start{Program: name, As: scenario.Names{as}})
-		}
-		add("wait", untilRest(secondNames))
-	}
-	s.Prepare()
-	return t.observe(ctx, s)
-}
-
-func untilRest(names scenario.Names) *step.Wait {
-	return &step.Wait{Worker: names, Rest: true, Recording: true, StopAtUnknownCall: true}
-}
-
-// problem says why a run did not finish; empty if it did.
+// problem says why a run proves nothing; empty if it does. A worker that has ended by itself is for the judge.
 func (r *observation) problem() string {
-	if why := cmp.Or(r.result.Skipped, r.whyNoFake); why != "" {
-		return why
+	for _, op := range r.History.Operations {
+		if op.Call != nil && op.Call.Violation != "" {
+			return fmt.Sprintf("%s at %s: %s", op.Label(), op.Server, op.Call.Violation)
+		}
 	}
-	if r.complete {
-		return ""
+	if len(r.refused) > 0 {
+		return fmt.Sprintf("a worker called %s, which has no fake", r.refused[0])
 	}
-	for _, entry := range r.result.Entries {
-		if entry.Kind == report.Inconclusive {
+	for _, entry := range r.Entries {
+		if entry.Kind == report.Inconclusive && (!entry.WorkerEnded || !r.complete) {
 			return strings.Join(append([]string{entry.Text}, entry.Context...), "\n")
 		}
 	}
-	return "the run had no result"
-}
-
-// firstFailure is a program that ended with an error, and its last lines; empty if none did.
-func (r *observation) firstFailure() (name string, lines []string) {
-	for _, worker := range r.result.History.Workers {
-		if !worker.StillRunning() && !worker.Succeeded() {
-			return worker.Worker, append(worker.Printed(), "it ended: "+worker.Ending)
-		}
-	}
-	return "", nil
-}
-
-// jobOutput is what the command of --job printed: it may say why it added no job.
-func (r *observation) jobOutput() string {
-	for _, worker := range r.result.History.Workers {
-		if worker.Worker == jobProgram {
-			return "\nYour command printed:\n" + strings.Join(worker.Printed()[1:], "\n")
-		}
+	if !r.complete {
+		return cmp.Or(r.Skipped, "the run had no result")
 	}
 	return ""
 }
 
-// callsWithEffect returns a run's distinct calls that have an effect. Getting an access token (RFC 6749, section 3.2)
-// does not count: every start of a worker may need a new one.
-func (r *observation) callsWithEffect() []string {
-	var calls []string
-	for _, op := range r.result.History.Operations {
-		hasEffect := op.Kind == history.ServiceCall && op.MayChange() && !strings.HasSuffix(op.Object, "/token")
-		if hasEffect && len(op.Names) > 0 && !slices.Contains(calls, op.Names[0]) {
-			calls = append(calls, op.Names[0])
+// failsACheck reports whether a check of the scenario has failed.
+func (r *observation) failsACheck() bool {
+	return slices.ContainsFunc(r.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
+}
+
+// lastLines returns what the first start of each of the programs has printed last, with a new line before it.
+func lastLines(h history.History, wanted func(history.Worker) bool) string {
+	var lines []string
+	for _, worker := range h.Workers {
+		if worker.Incarnation == 1 && len(worker.LastLines) > 0 && wanted(worker) {
+			lines = append(lines, worker.Printed()...)
 		}
 	}
-	return calls
+	return strings.Join(append([]string{""}, lines...), "\n")
 }
 
-// countsRepeats reports whether a call counts again if it is repeated with the same key. Ready-made services are known
-// to honour keys.
-func (r *observation) countsRepeats(service string) bool {
-	return r.exactlyOnce && !isReadyMade(service)
+// cut is a moment in a run.
+type cut struct {
+	events       int
+	transactions map[string]int // the last one, by store
 }
 
-// accepted returns the calls of a name that the service accepted, without repeats that do not count.
-func (r *observation) accepted(name string) []*history.Operation {
-	service, call, _ := strings.Cut(name, ".")
-	repeats := r.countsRepeats(service)
-	return slices.DeleteFunc(slices.Clone(r.calls[service]), func(op *history.Operation) bool {
-		return op.Call.Name != call || !op.Call.Accepted || op.Call.Replayed && !repeats
-	})
-}
-
-// effects is how often a call was accepted.
-func (r *observation) effects(name string) int { return len(r.accepted(name)) }
-
-// crashed returns the workers whose last incarnation exited with an error.
-func (r *observation) crashed() []string {
-	last := map[string]history.Worker{}
-	for _, worker := range r.result.History.Workers {
-		last[worker.Worker] = worker
-	}
-	maps.DeleteFunc(last, func(_ string, worker history.Worker) bool { return !worker.Crashed() })
-	return slices.Sorted(maps.Keys(last))
-}
-
-// ended returns the workers that have exited with status 0.
-func (r *observation) ended() []string {
-	var names []string
-	for _, worker := range r.result.History.Workers {
-		if worker.Succeeded() && worker.Worker != jobProgram {
-			names = append(names, worker.Worker)
+// probe returns the step that sets the moment.
+func (c *cut) probe() scenario.Step {
+	return probe(func(ctx context.Context, fx *run.Fixture) error {
+		*c = cut{events: fx.Recorded(), transactions: map[string]int{}}
+		effects := fx.History().Effects
+		for _, store := range fx.System().Stores() {
+			known, _ := fx.Stores.Effects(ctx, store.Name) // the history will say what is missing
+			effects = slices.Concat(effects, known)
 		}
-	}
-	return names
+		for _, e := range effects {
+			c.transactions[e.Place] = e.Transaction
+		}
+		return nil
+	}).step()
 }
+
+// split returns the parts of a history before and after the moment. Files are known only at the end.
+func (c *cut) split(h history.History) (before, after history.History) {
+	part := func(first bool) history.History {
+		p := h.Where(func(op *history.Operation) bool {
+			return max(op.Request.Sequence, op.Reply.Sequence) <= c.events == first
+		})
+		p.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
+			return e.Transaction <= c.transactions[e.Place] != first
+		})
+		p.Workers = slices.DeleteFunc(slices.Clone(h.Workers), func(w history.Worker) bool {
+			return w.After < c.events != first // each start has at least the event of its exit
+		})
+		return p
+	}
+	return part(true), part(false)
+}
+
+func sortedKeys[M ~map[string]V, V any](m M) []string { return slices.Sorted(maps.Keys(m)) }

@@ -13,55 +13,49 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/history"
 	"lostreply/harness/run"
-	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
-	"lostreply/harness/store/redis"
+	"lostreply/harness/scenario/yaml"
 )
 
-// addNewServices adds the services and calls that a run used, and that system.yaml does not list yet. If anything
-// changes, loadedSystem returns a new pointer, so callers can tell. Several runs may call this at the same time.
-func (t *trial) addNewServices(r *observation) error {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	old := t.system.text()
-	for _, call := range r.refusedCalls {
-		address := net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
-		t.warnUnsupported(call, address)
-		readyMade := scenario.ReadyMadeAt(call.Host, call.Port)
-		switch {
-		case readyMade != "" && call.Distrust == "":
-			t.serviceNamed(readyMade, "")
-		case call.Store == redis.Kind:
-			t.system.redis = true
-		case call.Distrust != "":
-			return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s",
-				address, call.Distrust)
-		case call.Installs() != "":
-			return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
-				"Run `%s` first, and try again", call.Host, call.Installs())
-		case call.Request.Verb == "": // it does not speak HTTP
-			if !slices.Contains(t.system.ignored, address) { // it was refused, and will be again
-				t.system.ignored = append(t.system.ignored, address)
+// addCalls adds the stores, services and calls that a run has used, and that system.yaml does not list yet.
+func (s *system) addCalls(r *observation, say func(string, ...any)) error {
+	var warnings []string
+	err := s.change(func() error {
+		for _, call := range r.refused {
+			place := scenario.Place{Host: call.Host, Port: call.Port}
+			switch {
+			case call.Distrust != "":
+				return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s", place, call.Distrust)
+			case call.Installs() != "":
+				return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
+					"Run `%s` first, and try again", call.Host, call.Installs())
+			case call.Store != nil:
+				s.described.AddStore(call.Store.Name)
+			case call.Request.Verb != "":
+				s.addCall(s.serviceAt(call), call.Request)
+			case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
+				s.described.Ignore = append(s.described.Ignore, place)
 			}
-		default:
-			s := t.serviceNamed(nameFrom(t.secrets.Conceal(serviceNameOf(call)), "_"), hostOf(call))
-			s.add(call.Request.Verb, call.Request.Object, call.Key, t.Answers, t.secrets)
-		}
-	}
-	for i := range t.system.services {
-		s := &t.system.services[i]
-		for _, record := range r.calls[s.name] {
-			if isUnknown(record) || t.Answers[readLabel(record)] != "" {
-				s.add(record.Verb, record.Object, record.Call.KeyHeader, t.Answers, t.secrets)
+			first, _, _ := strings.Cut(call.Host, ".")
+			if name := cmp.Or(unsupported[strconv.Itoa(int(call.Port))], unsupported[first]); name != "" {
+				warnings = append(warnings, name+" at "+place.String())
 			}
 		}
-		s.findRefs(r.calls[s.name])
-	}
-	if t.system.text() == old {
+		for _, op := range r.History.Operations {
+			if op.Call == nil || op.Call.Outcome == history.Incomplete || op.Verb == "" {
+				continue
+			}
+			if op.Call.Kind == history.StrayCall || op.Call.Kind == history.ReadCall && s.Answers[labelOf(op)] != "" {
+				s.addCall(op.To, op.Command)
+			}
+		}
+		s.addRefs(r.History)
 		return nil
+	})
+	for _, each := range warnings {
+		say("your worker connects to %s, which `try` can't run.\n"+
+			"       If its jobs come from there, write a scenario: see \"Other protocols\" in docs/LIMITS.md", each)
 	}
-	var err error
-	t.loaded, err = t.system.save(t.Folder, t.secrets)
 	return err
 }
 
@@ -71,31 +65,155 @@ var unsupported = map[string]string{
 	"3306": "MySQL", "27017": "MongoDB", "sqs": "Amazon SQS", "pubsub": "Google Pub/Sub",
 }
 
-// warnUnsupported warns if a worker connects to an unsupported server. The worker may not need it, so try goes on.
-func (t *trial) warnUnsupported(call run.RefusedConnection, address string) {
-	first, _, _ := strings.Cut(call.Host, ".")
-	name := cmp.Or(unsupported[strconv.Itoa(int(call.Port))], unsupported[first])
-	if name != "" && !slices.Contains(t.system.ignored, address) {
-		t.say("your worker connects to %s at %s, which `try` can't run.\n"+
-			"       If its jobs come from there, write a scenario: see \"Other protocols\" in docs/LIMITS.md", name, address)
+// serviceAt returns the name of the service at the host of a call, and adds it if it is new: partner for
+// api.partner.example, unless another host has that name.
+func (s *system) serviceAt(call run.RefusedConnection) string {
+	place := scenario.Place{Host: call.Host}
+	if call.Port != 80 && call.Port != 443 {
+		place.Port = call.Port
 	}
+	for _, each := range s.described.Services.Entries {
+		if slices.Contains(each.Value.Host, place) {
+			return each.Name
+		}
+	}
+	name, parts := place.String(), strings.Split(call.Host, ".")
+	if net.ParseIP(call.Host) == nil && len(parts) > 1 && !slices.Contains(s.described.Services.Names(), parts[len(parts)-2]) {
+		name = parts[len(parts)-2]
+	}
+	name = nameFrom(s.secrets.Conceal(name), "_")
+	s.described.Services.Set(name, scenario.Service{Host: scenario.Places{place}})
+	return name
 }
 
-// serviceNamed returns the service with a name, and adds it if it is new.
-func (t *trial) serviceNamed(name, host string) *service {
-	at := slices.IndexFunc(t.system.services, func(s service) bool { return s.name == name })
-	if at < 0 {
-		at = len(t.system.services)
-		t.system.services = append(t.system.services, service{name: name, host: host})
-	}
-	return &t.system.services[at]
-}
-
-// idInPath matches an id in a path: it differs from call to call.
-var idInPath = regexp.MustCompile(`/(\d+|[0-9a-fA-F]{8}-[0-9a-fA-F-]{27}|[A-Za-z]+[_-][A-Za-z0-9]{6,})(/|$)`)
+// idInPath matches a part of a path that differs from job to job: one with an @, or with a digit unless it is a version.
+var (
+	idInPath = regexp.MustCompile(`[@\d]`)
+	version  = regexp.MustCompile(`^(v\d[\w.]*|\d+\.\d+|\d{4}-\d\d(-\d\d)?|[a-z]+2)$`)
+)
 
 // pathPattern turns /charges/17 into /charges/{id}.
-func pathPattern(path string) string { return idInPath.ReplaceAllString(path, "/{id}$2") }
+func pathPattern(path string) string {
+	parts, ids := strings.Split(path, "/"), 0
+	for i, part := range parts {
+		if idInPath.MatchString(part) && !version.MatchString(part) {
+			ids++
+			parts[i] = "{id" + strings.TrimPrefix(strconv.Itoa(ids), "1") + "}"
+		}
+	}
+	return strings.Join(parts, "/")
+}
+
+// labelOf returns a call as --answer names it: GET /charges/{id}.
+func labelOf(op *history.Operation) string { return op.Verb + " " + pathPattern(op.Object) }
+
+// readingPath matches the paths of POSTs that only read: those of logins, searches and language models.
+var readingPath = regexp.MustCompile(`(/token|/_?search|/completions|/embeddings|/moderations|/v1/responses|` +
+	`/api/(chat|generate)|:(stream)?[gG]enerateContent|/model/.*/(invoke|converse))$`)
+
+// addCall adds a call to a service, unless the service has it.
+func (s *system) addCall(name string, request history.Command) {
+	service, _ := s.described.Services.Get(name)
+	if findCall(service, request) >= 0 {
+		return
+	}
+	var call scenario.Call
+	path := pathPattern(request.Object)
+	paths := map[string]*scenario.Strings{
+		http.MethodGet: &call.Get, http.MethodPost: &call.Post, http.MethodPut: &call.Put, http.MethodPatch: &call.Patch,
+		http.MethodDelete: &call.Delete,
+	}[request.Verb]
+	if paths == nil { // a HEAD needs no call, and any other method can have none
+		paths = new(scenario.Strings)
+	}
+	if s.secrets.Conceal(request.Object) != request.Object {
+		path = request.Object // as a whole, it gets a placeholder
+	}
+	*paths = scenario.Strings{path}
+	if method, _ := call.Method(); method == "" {
+		return
+	}
+	if body := cmp.Or(s.Answers[request.Verb+" "+path], s.Answers[request.Label()]); body != "" {
+		call.Answer = &scenario.Answer{Body: yaml.Value{Data: body}}
+	}
+	isModel := len(service.Host) > 0 && service.Host[0].Host == "api.anthropic.com"
+	if call.Reads = !call.IsRead() && (isModel || readingPath.MatchString(path)); !call.IsRead() && !isReadyMade(name) {
+		// Nothing is known about a key that comes again with another body, so the worker gets the benefit of the doubt.
+		call.Key = &scenario.Key{Header: scenario.AnyKey, Reused: http.StatusOK}
+		if s.ExactlyOnce {
+			call.Key = &scenario.Key{Header: scenario.AnyKey, Replays: new(false)}
+		}
+	}
+	base := fakes.CallNameFor(strings.TrimSuffix(path, "/{id}"))
+	if base == "NAME" || !strings.Contains(strings.ToLower(s.secrets.Conceal(path)), base) {
+		base = strings.ToLower(request.Verb)
+	}
+	callName := base
+	for number := 2; slices.Contains(service.Calls.Names(), callName); number++ {
+		callName = fmt.Sprint(base, "_", number)
+	}
+	service.Calls.Set(callName, call)
+	s.described.Services.Set(name, service)
+}
+
+// findCall returns the index of a request's call among those of a service, or -1.
+func findCall(service scenario.Service, request history.Command) int {
+	return slices.IndexFunc(service.Calls.Entries, func(each yaml.Entry[scenario.Call]) bool {
+		method, paths := each.Value.Method()
+		return method == request.Verb && pathPattern(paths[0]) == pathPattern(request.Object) ||
+			method == request.Verb && paths[0] == pathPattern(request.Object)
+	})
+}
+
+// addRefs finds the field that links a read with an answer to a call, so that the fake can count the effects for ${count}.
+func (s *system) addRefs(h history.History) {
+	for _, read := range h.Operations {
+		if read.Call == nil || read.Call.Kind != history.ReadCall || s.Answers[labelOf(read)] == "" {
+			continue
+		}
+		service, _ := s.described.Services.Get(read.To)
+		for _, write := range h.Calls(read.To) {
+			if write.Call.Kind != history.RequestCall {
+				continue
+			}
+			readField, writeField := sharedField(read, write)
+			if r, w := findCall(service, read.Command), findCall(service, write.Command); readField != "" && r >= 0 && w >= 0 {
+				calls := service.Calls.Entries
+				calls[r].Value.Ref, calls[w].Value.Ref = cmp.Or(calls[r].Value.Ref, readField), cmp.Or(calls[w].Value.Ref, writeField)
+			}
+		}
+	}
+}
+
+// isAbout reports whether a read asks about a call's effect. The path can show that: GET /charges is about POST
+// /charges. So can a shared field: GET /sent?tag=receipt-7 is about a POST with the field Tag: receipt-7. At ready-made
+// services only the path counts, because unrelated calls there often share a field, such as the customer.
+func isAbout(read, call *history.Operation) bool {
+	readField, _ := sharedField(read, call)
+	return read.Object == call.Object || strings.HasPrefix(read.Object, call.Object+"/") ||
+		readField != "" && !isReadyMade(call.To)
+}
+
+// commonValue matches values that many fields have: small numbers, and words such as "paid".
+var commonValue = regexp.MustCompile(`^(\d{0,5}|[A-Za-z]*)$`)
+
+// sharedField finds a value in a read's query string that is also a field of the call. For a common value, the names
+// must match too. It returns the value's name in the read and in the call; both are empty if there is none.
+func sharedField(read, call *history.Operation) (readField, callField string) {
+	for _, readField := range sortedKeys(read.Call.Fields) {
+		value := fmt.Sprint(read.Call.Fields[readField])
+		if slices.Contains(strings.Split(read.Object, "/"), value) { // GET /customers/c-7 is about the customer
+			continue
+		}
+		for _, callField := range sortedKeys(call.Call.Fields) {
+			if fmt.Sprint(call.Call.Fields[callField]) == value &&
+				(strings.EqualFold(readField, callField) || !commonValue.MatchString(value)) {
+				return readField, callField
+			}
+		}
+	}
+	return "", ""
+}
 
 // serviceOf returns stripe for the call stripe.pay.
 func serviceOf(call string) string {
@@ -105,72 +223,23 @@ func serviceOf(call string) string {
 
 func isReadyMade(service string) bool { return slices.Contains(scenario.ReadyMadeNames(), service) }
 
-// defaultKeyHeader is the header in which most services expect an idempotency key:
-// https://datatracker.ietf.org/doc/draft-ietf-httpapi-idempotency-key-header.
-const defaultKeyHeader = "Idempotency-Key"
-
-// add adds a call to a service, unless the service has it.
-func (s *service) add(method, path, key string, answers map[string]string, secrets *secret.Set) {
-	if s.find(method, path) != nil {
-		return
-	}
-	if key == "" && method != http.MethodGet && method != http.MethodHead {
-		key = defaultKeyHeader // the worker may send a key in later calls
-	}
-	name := fakes.CallNameFor(path)
-	if last := path[strings.LastIndex(path, "/")+1:]; !strings.HasSuffix(secrets.Conceal(path), last) {
-		name = strings.ToLower(method) // the path ends with a secret
-	}
-	added := call{name: name, method: method, path: pathPattern(path), key: key}
-	added.answer = cmp.Or(answers[method+" "+added.path], answers[method+" "+path])
-	for number := 2; slices.ContainsFunc(s.calls, func(c call) bool { return c.name == added.name }); number++ {
-		added.name = fmt.Sprintf("%s_%d", name, number)
-	}
-	s.calls = append(s.calls, added)
+// madeUp returns the services of which nothing is known but the calls that were seen.
+func (s *system) madeUp() []string {
+	return slices.DeleteFunc(s.loaded().Services.Names(), func(name string) bool {
+		return s.Scenario != nil || isReadyMade(name)
+	})
 }
 
-// find returns a call of the service, or nil.
-func (s *service) find(method, path string) *call {
-	path = pathPattern(path)
-	at := slices.IndexFunc(s.calls, func(c call) bool { return c.method == method && c.path == path })
-	if at < 0 {
-		return nil
-	}
-	return &s.calls[at]
+// makesUp reports whether lostreply has made up the reply to a call.
+func (s *system) makesUp(op *history.Operation) bool {
+	call, _ := s.loaded().Call(scenario.CallName(op.To, op.Call.Name))
+	return call.Answer == nil && !isReadyMade(op.To)
 }
 
-// findRefs finds the field that links reads to calls, so that the fake can count the matching effects for ${count}.
-func (s *service) findRefs(records []*history.Operation) {
-	isRead := func(r *history.Operation) bool { return r.Call.Kind == history.ReadCall }
-	others := slices.DeleteFunc(slices.Clone(records), isRead) // few, even if the worker polls
-	for _, read := range records {
-		for _, record := range others {
-			readField, callField := sharedField(read, record)
-			readCall, writeCall := s.find(read.Verb, read.Object), s.find(record.Verb, record.Object)
-			if isRead(read) && readField != "" && readCall != nil && writeCall != nil {
-				readCall.ref, writeCall.ref = cmp.Or(readCall.ref, readField), cmp.Or(writeCall.ref, callField)
-			}
-		}
-	}
-}
-
-func hostOf(call run.RefusedConnection) string {
-	if call.Port == 80 || call.Port == 443 {
-		return call.Host
-	}
-	return net.JoinHostPort(call.Host, strconv.Itoa(int(call.Port)))
-}
-
-// serviceNameOf is the word that names a service in system.yaml: partner for api.partner.example.
-func serviceNameOf(call run.RefusedConnection) string {
-	parts := strings.Split(call.Host, ".")
-	if net.ParseIP(call.Host) != nil || len(parts) == 1 {
-		return hostOf(call)
-	}
-	return parts[len(parts)-2]
-}
-
-// isUnknown reports whether a fake did not know a call. A call that was cut off by a crash does not count.
-func isUnknown(call *history.Operation) bool {
-	return call.Call.Kind == history.StrayCall && call.Call.Outcome != history.Incomplete
+// unavoidable returns the calls of ready-made services that offer no way to avoid a repeat.
+func (s *system) unavoidable() []string {
+	return slices.DeleteFunc(s.loaded().CallNames(), func(name string) bool {
+		call, _ := s.loaded().Call(name)
+		return s.ExactlyOnce || call.Key != nil || !isReadyMade(serviceOf(name))
+	})
 }

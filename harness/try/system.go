@@ -2,212 +2,202 @@ package try
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+	"sync"
 
-	"go.yaml.in/yaml/v3"
+	plainyaml "go.yaml.in/yaml/v3"
 
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
-// system is the content of system.yaml.
+// system is the system.yaml of a try. It grows when the workers call something new. Several runs use it at once.
+//
+// try works with real values. The secrets are removed from each text when it is written or printed.
 type system struct {
-	name     string
-	workDir  string // the folder in which the programs run, relative to the file
-	programs []program
-	setup    bool // there is a program that makes the tables
-	redis    bool // the programs use Redis
-	services []service
-	ignored  []string // addresses without a fake
-	facts    []factEntry
+	Options
+	folder *folder
+
+	mutex     sync.Mutex
+	described scenario.System  // what the file says; empty if it is the user's
+	text      string           // the file
+	current   *scenario.System // the file, loaded
+	secrets   *secret.Set
 }
 
-// program is a program in system.yaml.
-type program struct {
-	name, command string
-	compose       string // FILE:SERVICE, relative to system.yaml; then there is no command
-	listens       bool   // it listens on a port, and is ready when it does
-}
-
-// service is a service that the programs call. Without calls, it is one that lostreply knows, such as Stripe.
-type service struct {
-	name, host string
-	calls      []call
-}
-
-type call struct {
-	name, method, path, key string
-	ref                     string // the field that names what the call is about; empty if unknown
-	answer                  string // the body, as JSON; if empty, the fake echoes the request's fields
-}
-
-// factEntry is a fact as system.yaml has it. Its source is "sql: …" or "redis: …".
-type factEntry struct{ name, source string }
-
-func (s *system) text() string {
-	var text strings.Builder
-	write := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
-	write("%s\nsystem: %s\n\nprograms:", generatedHeader, scalar(s.name))
-	for _, each := range s.programs {
-		extra := ""
-		if each.listens {
-			extra = ", ready: {listens: true}, host: " + scalar(each.name)
+// newSystem describes the programs. Their services are not known yet, so it has all that are ready made.
+func newSystem(o Options, j job, f *folder) (*system, error) {
+	s := &system{Options: o, folder: f}
+	if o.Scenario != nil {
+		s.current, s.secrets = o.Scenario.System, o.Scenario.Secrets()
+		return s, nil
+	}
+	variables := scenario.NewVariables()
+	if err := variables.AddFolder("."); err != nil {
+		return nil, err
+	}
+	public, err := os.Getwd()
+	workDir, relErr := relativeTo(f.path, ".")
+	if err = cmp.Or(err, relErr); err != nil {
+		return nil, fmt.Errorf("locate the worker's folder: %w", err)
+	}
+	s.described.Name = text(nameFrom(filepath.Base(public), "-"))
+	programOf := func(command string) scenario.Program {
+		return scenario.Program{Command: commandList(command), Folder: text(workDir)}
+	}
+	var main scenario.Database
+	if o.Setup != "" {
+		main.Setup = []yaml.Text{text(setupProgram)}
+		s.described.Programs.Set(setupProgram, programOf(o.Setup))
+	}
+	s.described.Databases.Set("main", main)
+	for _, each := range o.Programs {
+		program := programOf(each.Command)
+		if public += " " + each.Name; each.Compose != "" {
+			if err := variables.AddCompose(each.Compose); err != nil {
+				return nil, fmt.Errorf("--compose %s: %w", each.Compose, err)
+			}
+			if program.Command, program.Compose = nil, text(each.Compose); !filepath.IsAbs(each.Compose) {
+				program.Compose.Value = filepath.Join(workDir, each.Compose)
+			}
 		}
-		start := "command: " + commandList(each.command)
-		if each.compose != "" {
-			start = "compose: " + quoted(each.compose)
+		s.described.Programs.Set(each.Name, program)
+	}
+	if j.command != "" { // its exit status is ignored: a client such as curl fails if the worker crashes during a request
+		program := programOf(strings.ReplaceAll(j.command, jobNumber, "${args.n}") + " || true")
+		if strings.Contains(j.command, jobNumber) {
+			program.Args.Set("n", scenario.Argument{Type: "integer", Default: &yaml.Value{Data: int64(1)}})
 		}
-		write("  %s: {%s, folder: %s%s}", each.name, start, scalar(s.workDir), extra)
+		s.described.Programs.Set(jobProgram, program)
 	}
-	write("\ndatabases:\n  # Created for each scenario. Your programs' database connections are redirected to it.")
-	if s.setup {
-		write("  main: {setup: [setup]}")
-	} else {
-		write("  main: {}")
+	for _, name := range scenario.ReadyMadeNames() {
+		s.described.Services.Set(name, scenario.Service{})
 	}
-	if s.redis {
-		write("redis: {}")
+	var old struct{ Accept map[string]string }
+	if err := plainyaml.Unmarshal(f.oldSystem, &old); err != nil {
+		return nil, fmt.Errorf("%s: %w", f.systemFile(), err)
 	}
-	if len(s.services) > 0 {
-		write("\n# The services that were called. Each is a fake here: nothing reaches the real one.\nservices:")
+	for _, name := range sortedKeys(old.Accept) {
+		s.described.Accept.Set(name, old.Accept[name])
 	}
-	for _, each := range s.services {
-		each.write(write)
-	}
-	if len(s.ignored) > 0 {
-		write("\n# Called, but without a fake: not tested.\nignore: [%s]", strings.Join(s.ignored, ", "))
-	}
-	if len(s.facts) > 0 {
-		write("\n# The queries that the scenarios check.\nfacts:")
-	}
-	for _, each := range s.facts {
-		write("  %s: {%s}", each.name, each.source)
-	}
-	return text.String()
-}
-
-func (s *service) write(write func(format string, arguments ...any)) {
-	if len(s.calls) == 0 {
-		write("  %s: {}", s.name)
-		return
-	}
-	write("  %s:", s.name)
-	if s.host != "" { // lostreply knows where its ready-made services are
-		write("    host: %s", scalar(s.host))
-	}
-	write("    calls:")
-	for _, each := range s.calls {
-		extra := ""
-		if each.key != "" {
-			extra += ", key: " + scalar(each.key)
-		}
-		if each.ref != "" {
-			extra += ", ref: " + scalar(each.ref)
-		}
-		if each.answer != "" {
-			extra += ", answer: {body: " + scalar(each.answer) + "}"
-		}
-		write("      %s: {%s: %s%s}", each.name, strings.ToLower(each.method), scalar(each.path), extra)
-	}
-}
-
-// save writes system.yaml, and loads it as any other command does.
-func (s *system) save(folder string, secrets *secret.Set) (*scenario.System, error) {
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return nil, fmt.Errorf("make the folder: %w", err)
-	}
-	text := withPlaceholders(s.text(), secrets)
-	if err := os.WriteFile(filepath.Join(folder, scenario.SystemFile), []byte(text), 0o644); err != nil {
-		return nil, fmt.Errorf("write system.yaml: %w", err)
-	}
-	return scenario.LoadSystem(folder)
+	s.described.Ignore, s.secrets = slices.Clone(o.Ignore), variables.Secrets().Except(public)
+	return s, s.change(func() error { return nil })
 }
 
 // simpleCommand matches a command that needs no shell.
 var simpleCommand = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)
 
-// commandList formats a command as a YAML list: its words, or a shell and the whole command.
-func commandList(command string) string {
-	list := []string{"sh", "-c", command}
+// commandList returns the words of a command, or a shell and the whole command.
+func commandList(command string) (list []yaml.Text) {
+	words := []string{"sh", "-c", command}
 	if simpleCommand.MatchString(command) {
-		list = strings.Fields(command)
+		words = strings.Fields(command)
 	}
-	for i, word := range list {
-		list[i] = scalar(word)
+	for _, word := range words {
+		list = append(list, text(word))
 	}
-	return "[" + strings.Join(list, ", ") + "]"
+	return list
 }
 
-// quoted formats a YAML string, which stays a string even if it looks like a number.
-func quoted(text string) string {
-	encoded, err := json.Marshal(text) // a JSON string is valid YAML
-	if err != nil {
-		panic(err)
-	}
-	return string(encoded)
+// loaded returns the system as it is known now. After each change, it returns a new pointer.
+func (s *system) loaded() *scenario.System {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.current
 }
 
-// scalar formats a string for a YAML list or mapping on one line.
-func scalar(text string) string {
-	node := &yaml.Node{}
-	node.SetString(text)
-	if strings.ContainsAny(text, ",[]{}#&*!|>%@`\n") {
-		node.Style = yaml.DoubleQuotedStyle
+// change calls edit. If that has changed the description, it writes system.yaml, and loads it as any other command does.
+func (s *system) change(edit func() error) error {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.Scenario != nil {
+		return nil
 	}
-	encoded, err := yaml.Marshal(node)
-	if err != nil {
-		panic(err) // encoding a string can't fail
+	if err := edit(); err != nil {
+		return err
 	}
-	return strings.TrimSuffix(string(encoded), "\n")
-}
-
-// loadedSystem is the system as it is known now. It is replaced when the workers call a new service.
-func (t *trial) loadedSystem() *scenario.System {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	return t.loaded
-}
-
-// saveSystem writes system.yaml, and loads it.
-func (t *trial) saveSystem() (err error) {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	t.loaded, err = t.system.save(t.Folder, t.secrets)
+	text := generatedHeader + "\n# It keeps only what you add under `accept`.\n" + withPlaceholders(s.described, s.secrets)
+	if text == s.text {
+		return nil
+	}
+	if err := os.WriteFile(s.folder.systemFile(), []byte(text), 0o644); err != nil {
+		return fmt.Errorf("write system.yaml: %w", err)
+	}
+	loaded, err := scenario.LoadSystem(s.folder.path)
+	if err == nil {
+		s.text, s.current = text, loaded
+	}
 	return err
 }
 
-// initSystem fills in the system from the options.
-func (t *trial) initSystem() error {
-	workDir, err := os.Getwd()
-	folder, absErr := filepath.Abs(t.Folder)
-	if err = cmp.Or(err, absErr); err == nil {
-		t.system.workDir, err = filepath.Rel(folder, workDir)
-	}
-	if err != nil {
-		return fmt.Errorf("locate the worker's folder: %w", err)
-	}
-	t.system.name = nameFrom(filepath.Base(workDir), "-")
-	if t.Setup != "" {
-		t.system.setup = true
-		t.system.programs = append(t.system.programs, program{name: setupProgram, command: t.Setup})
-	}
-	for _, each := range t.Programs {
-		if each.Compose != "" && !filepath.IsAbs(each.Compose) {
-			each.Compose = filepath.Join(t.system.workDir, each.Compose)
+// addServers lets the --job command call these programs by their names.
+func (s *system) addServers(programs []string) error {
+	return s.change(func() error {
+		for _, name := range programs {
+			program, _ := s.described.Programs.Get(name)
+			program.Ready, program.Host = &scenario.Ready{Listens: true}, scenario.Places{{Host: name}}
+			s.described.Programs.Set(name, program)
 		}
-		t.system.programs = append(t.system.programs, program{name: each.Name, command: each.Command, compose: each.Compose})
+		return nil
+	})
+}
+
+// publish makes the names of tables and columns public, even if a variable has such a name as its value.
+func (s *system) publish(h history.History) {
+	names := map[string]bool{}
+	for _, op := range h.Operations {
+		if op.Transactional {
+			names[op.Object] = true
+		}
 	}
-	for _, each := range t.Jobs {
-		t.parseJob(each)
-		t.jobNoun = "job"
+	for _, e := range h.Effects {
+		if row, ok := e.After.(map[string]any); ok && e.Kind == history.RowEffect {
+			names[e.Object+" "+strings.Join(sortedKeys(row), " ")] = true
+		}
 	}
-	for _, name := range scenario.ReadyMadeNames() {
-		t.system.services = append(t.system.services, service{name: name})
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.secrets = s.secrets.Except(strings.Join(sortedKeys(names), " "))
+}
+
+func (s *system) conceal(text string) string {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.secrets.Conceal(text)
+}
+
+// print returns the file of a scenario.
+func (s *system) print(value *scenario.Scenario) string {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return withPlaceholders(value, s.secrets)
+}
+
+// withPlaceholders returns a YAML file with placeholders instead of secrets. Loading it gives the same values.
+func withPlaceholders(value any, secrets *secret.Set) string {
+	node := yaml.Encode(value)
+	refer(node, secrets)
+	return yaml.Print(node)
+}
+
+// refer puts placeholders into a node. One for a number must have no quotes, which YAML allows only in block style.
+func refer(node *yaml.Node, secrets *secret.Set) (needsBlock bool) {
+	if text := secrets.Refer(node.Value); text != node.Value {
+		needsBlock = node.ShortTag() == "!!int"
+		node.Value, node.Tag, node.Style = text, "!!str", plainyaml.DoubleQuotedStyle
 	}
-	return nil
+	for _, inner := range node.Content {
+		needsBlock = refer(inner, secrets) || needsBlock
+	}
+	if needsBlock {
+		node.Style = 0
+	}
+	return needsBlock
 }

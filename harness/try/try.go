@@ -1,29 +1,28 @@
 // Package try finds out by itself what a worker does, and what goes wrong after a crash or a lost reply. For each
-// finding it writes a scenario, which fails until the worker is fixed.
+// finding it writes a scenario, which fails until the worker is fixed. Package judge gives the verdicts; this one makes
+// the runs that it needs.
 //
 // Start reading at Run. Its stages are in these files:
 //
-//   - learn.go and job.go run the worker, add a fake for each service that it calls, and give it a job
-//   - baseline.go and facts.go learn what a run without a fault leaves behind
-//   - points.go and faults.go choose the faults; scenario.go turns each into a scenario, and inject.go runs them
-//   - judge.go compares each run with the baseline; leases.go lets time pass if work is left
-//   - report.go and explain.go describe the findings; secrets.go keeps secrets out of all that is written
+//   - learn.go runs the experiments without a fault, and job.go says how the workers get a job
+//   - faults.go lists the faults, and points.go finds where they apply
+//   - script.go turns an experiment or a fault into a scenario, and run.go runs it
+//   - system.go describes the programs, and adds a fake for each service that they call
+//   - inject.go tries the faults; report.go, advice.go and files.go describe and save what they have shown
 package try
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
+	"lostreply/harness/clock"
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
-	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 )
 
@@ -31,14 +30,19 @@ import (
 type Options struct {
 	// Programs are the workers, in the order in which they are started.
 	Programs []Program
+	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs, Setup,
+	// Jobs, Answers and Ignore are then empty.
+	Scenario *scenario.Scenario
 	// Setup is the command that makes the tables, such as 'npm run migrate'. It is empty if the worker makes them.
 	Setup string
-	// Jobs are SQL or a command that gives the worker something to do. Without any, Run finds out by itself.
+	// Jobs are SQL or commands that together give the worker one job. In them, ${n} is the number of the job. Without
+	// any, Run finds out by itself.
 	Jobs []string
 	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x".
 	Answers map[string]string
-	// ExactlyOnce counts a replay as a second call, because the real service may ignore idempotency keys. It does not
-	// apply to ready-made services, which are known to honour keys.
+	// Ignore are addresses that the job may call in vain.
+	Ignore scenario.Places
+	// ExactlyOnce makes every repeated call a finding, unless a ready-made service is known to ignore it.
 	ExactlyOnce bool
 	// MaxFaults limits the number of faults; 0 means no limit.
 	MaxFaults int
@@ -52,9 +56,9 @@ type Options struct {
 	Rerun report.Rerun
 	// Say is called with each thing that Run has found out about the worker.
 	Say func(text string)
-	// Found is called for each finding as soon as it is confirmed. Finding.Faults is still 0 then.
+	// Found is called for each finding as soon as it is confirmed. Finding.Faults is not known yet then.
 	Found func(Finding)
-	// Progress is called after each fault, and never twice at the same time. `activity` is a short text to show.
+	// Progress is called after each fault. `activity` is a short text to show.
 	Progress func(done, planned int, activity string)
 }
 
@@ -67,149 +71,115 @@ type Program struct {
 
 // Finding is one thing that goes wrong, with all faults that lead to it.
 type Finding struct {
+	Name     string   `json:"name"`          // stripe-pay-twice; `accept` in system.yaml takes it
 	Headline string   `json:"headline"`      // CHARGED TWICE
 	Summary  string   `json:"summary"`       // 1 order, 2 charges
 	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
 	Why      string   `json:"why,omitempty"` // empty if no rule applies
 	Fix      string   `json:"fix,omitempty"`
-	Faults   int      `json:"faults"` // how many faults end like this
+	Faults   int      `json:"faults"` // how many faults end like this; 0 if it needs none
 	File     string   `json:"file"`   // the scenario that shows it
+
+	difference judge.Difference
 }
 
 // Report is the result of Run.
 type Report struct {
-	// Tried is how many of the Planned faults were tried: fewer after an interruption.
-	Tried    int       `json:"tried"`
-	Planned  int       `json:"planned"`
+	// Tried is how many of the Planned faults were tried: fewer after an interruption. Judged is how many of those had
+	// a verdict.
+	Tried   int `json:"tried"`
+	Planned int `json:"planned"`
+	Judged  int `json:"judged"`
+	// Findings has those about money first.
 	Findings []Finding `json:"findings"`
 	// Picture is the file of the page that shows the findings; empty without any.
 	Picture string `json:"picture,omitempty"`
-	// Repeats counts, by service, the faults after which a call was repeated with the same key and took effect once.
-	Repeats map[string]int `json:"repeats,omitempty"`
+	// Compared are the calls, tables and keys by which runs were compared. SetAside is what else differs between runs.
+	Compared []string `json:"compared"`
+	SetAside []string `json:"set_aside,omitempty"`
+	// MadeUp are the calls whose replies lostreply has made up.
+	MadeUp []string `json:"made_up,omitempty"`
+	// Notes are differences that do no harm, and findings that the user has accepted.
+	Notes []string `json:"notes,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
 	NotTested []string `json:"not_tested,omitempty"`
-	// Inconclusive lists the faults that proved nothing, each with the reason.
+	// Inconclusive lists what has proved nothing, each as "WHAT: REASON".
 	Inconclusive []string `json:"inconclusive,omitempty"`
 }
 
-// trial is the state of one call of Run.
+// NeedsInput is the error of Run when it can't find something out by itself. Its text says what the caller must add.
+type NeedsInput struct{ error }
+
+func needsInputf(format string, arguments ...any) error {
+	return NeedsInput{fmt.Errorf(format, arguments...)}
+}
+
+// trial is what is known about the programs during one call of Run.
 type trial struct {
 	Options
-	started time.Time
+	shared *run.Shared
+	system *system
+	date   time.Time // at which runs start; zero if the clock is real
+	job    job
 
-	shared  *run.Shared
-	system  system           // what system.yaml says
-	loaded  *scenario.System // the same, as scenarios use it
-	secrets *secret.Set      // what no file and no message may contain; only learn changes it
-	mutex   sync.Mutex       // for system, loaded and baselines
+	norm      *judge.Norm
+	twoJobs   *observation // a run with two jobs and no fault; nil if there can be none
+	points    []point
+	notTested []string
+	doubts    []string // why no fault can be fully judged
 
-	job         job
-	jobTable    string   // the table that the worker polls; empty if it polls elsewhere, or --job adds the job
-	jobNoun     string   // what messages call a job: order, letter, job, run
-	commits     int      // how often the --job command commits; the last commit makes the job visible
-	cronWorkers []string // workers that do what is due and exit; restarted after the clock moves
-
-	beforeNoJobRun observation     // the database before noJobRun's workers start; see also learnHeartbeats
-	noJobRun       observation     // shows the heartbeats
-	beforeJobRun   observation     // the database with the job, before any worker starts
-	jobRun         observation     // shows what the workers do with the job
-	facts          []fact          // the values that show whether the work was done
-	heartbeatCalls map[string]bool // calls that occur without a job, or whose number varies; they are not compared
-	baseline       baseline        // the final state without a fault
-
-	baselines   map[extras]func() (baseline, error) // for runs with more workers, jobs or time
-	findings    map[string]*Finding                 // by outcome.findingKey
-	notTested   []string
-	written     map[string]bool // the scenario files that this trial has written
-	findingRuns []report.Result // a run of each finding
-
+	refusals sync.Map // by call, a func() history.History: see refused
 }
 
-func (t *trial) say(format string, arguments ...any) {
-	t.Say(t.secrets.Conceal(fmt.Sprintf(format, arguments...)))
-}
-
-// workers returns the programs under test: all except those of --setup and --job.
-func (t *trial) workers() []program {
-	return slices.DeleteFunc(slices.Clone(t.system.programs), func(p program) bool {
-		return p.name == setupProgram || p.name == jobProgram
-	})
-}
-
-func (t *trial) fileOf(name string) string { return filepath.Join(t.Folder, name+".yaml") }
+// startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes back
+// on another day. That shows a key that contains the hour or the date.
+const startOfRuns = 23*time.Hour + 50*time.Minute
 
 // Run tries a worker. Its error is NeedsInput if the caller must supply more options.
 func Run(ctx context.Context, shared *run.Shared, options Options) (result Report, err error) {
-	t := &trial{
-		Options: options, started: time.Now(), shared: shared, heartbeatCalls: map[string]bool{},
-		baselines: map[extras]func() (baseline, error){},
-		findings:  map[string]*Finding{}, written: map[string]bool{},
+	started := clock.Now()
+	t := &trial{Options: options, shared: shared}
+	if shared.WhyRealClock(ctx) == "" {
+		t.date = started.UTC().Truncate(24 * time.Hour).Add(startOfRuns)
 	}
-	if err := checkFolder(t.Folder); err != nil {
+	folder, err := openFolder(t.Folder, t.Scenario, t.Shards > 0)
+	if err != nil {
 		return Report{}, NeedsInput{err}
-	}
-	if err := t.findSecrets(); err != nil {
-		return Report{}, NeedsInput{err}
-	}
-	if err := t.initSystem(); err != nil {
-		return Report{}, err
-	}
-	old, _ := os.ReadFile(filepath.Join(t.Folder, scenario.SystemFile))
-	if err = t.saveSystem(); err != nil {
-		return Report{}, err
 	}
 	defer func() {
 		if err != nil {
-			t.restoreFolder(old)
+			folder.restore()
 		}
-		if errors.As(err, new(NeedsInput)) {
-			err = NeedsInput{errors.New(t.secrets.Conceal(err.Error()))}
+		if errors.As(err, new(NeedsInput)) && t.system != nil {
+			err = NeedsInput{errors.New(t.system.conceal(err.Error()))}
 		}
 	}()
+	if t.job, err = newJob(options); err != nil {
+		return Report{}, NeedsInput{err}
+	}
+	if t.system, err = newSystem(options, t.job, folder); err != nil {
+		return Report{}, NeedsInput{err}
+	}
 	if err := t.learn(ctx); err != nil {
 		return Report{}, err
 	}
-	points := t.jobRun.points(t.noJobRun.heartbeats())
-	if len(points) == 0 {
-		hint := ""
-		if hosts := t.hosts(); hosts != "" {
-			hint = "\nA --job command can send requests to " + hosts
-		}
-		return Report{}, needsInputf("your worker ignored the job. Add one that it handles: --job \"insert into …\"%s%s",
-			hint, t.jobRun.jobOutput())
-	}
-	t.say("it %s", t.describeWork())
-	if err := t.learnBaseline(ctx); err != nil {
-		return Report{}, err
-	}
-	if err := t.removeStaleScenarios(); err != nil {
-		return Report{}, err
-	}
-	if hosts := t.hosts(); hosts != "" && !t.job.command {
-		t.notTested = append(t.notTested, "requests to "+hosts+" (--job 'curl …' sends one)")
-	}
-	planned, err := t.plan(ctx, points)
+	removed, err := folder.removeStale(t.system.loaded())
 	if err != nil {
 		return Report{}, err
 	}
-	outcomes, err := t.injectAll(ctx, planned)
-	if err != nil {
+	for _, file := range removed {
+		t.say("removed %s, which names what your worker no longer has", file)
+	}
+	r := &reporter{trial: t, folder: folder}
+	if err := r.tryAll(ctx, t.plan()); err != nil {
 		return Report{}, err
 	}
-	result, err = t.report(outcomes)
-	result.Planned = len(planned)
-	picture, drawErr := t.writePictures()
-	result.Picture = picture
-	return result, errors.Join(err, drawErr)
+	return r.finish(clock.Since(started))
 }
 
-// hosts returns the addresses to which a job can send requests; empty if no program listens.
-func (t *trial) hosts() string {
-	var hosts []string
-	for _, each := range t.system.programs {
-		if each.listens {
-			hosts = append(hosts, "http://"+each.name)
-		}
-	}
-	return strings.Join(hosts, " and ")
+func (t *trial) say(format string, arguments ...any) {
+	t.Say(t.system.conceal(fmt.Sprintf(format, arguments...)))
 }
+
+// clean returns the first run with one job and no fault.
+func (t *trial) clean() history.History { return t.norm.Clean[0] }

@@ -4,7 +4,6 @@ select format('%s%I', case when n.nspname = 'public' then '' else quote_ident(n.
        y.typcategory::text as category,
        format_type(c.atttypid, null) as type,
        c.attnotnull and not c.atthasdef and c.attidentity = '' and c.attgenerated = '' as needed,
-       exists (select from pg_constraint k where k.conrelid = t.oid and k.contype = 'p' and c.attnum = any (k.conkey)) as key,
        (select e.enumlabel from pg_enum e where e.enumtypid = c.atttypid order by e.enumsortorder limit 1) as label,
        (select substring(pg_get_constraintdef(k.oid) from '''([^'']*)''') from pg_constraint k
          where k.conrelid = t.oid and k.contype = 'c' and k.conkey = array[c.attnum] limit 1) as allowed,

@@ -1,0 +1,194 @@
+package try
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+)
+
+// evidence is what a rule may ask about a finding.
+type evidence struct {
+	*outcome
+	judge.Difference
+	calls       []*history.Operation // the subject's calls that were accepted
+	honoursKeys bool                 // its service is known to ignore a repeat with the same key
+	unavoidable bool                 // it is known to have no keys
+	requests    bool                 // the job is a request to a worker
+}
+
+// rule explains a finding. It can't change a verdict. In its texts, JOB stands for the job's noun, and SERVICE for the
+// service.
+type rule struct {
+	fits     func(e evidence) bool
+	why, fix string
+	// suffix ends the finding's name. Findings that end alike, but need different fixes, have different ones.
+	suffix string
+}
+
+// rules has the advice. The first that fits is given; without one, there is none.
+var rules = []rule{
+	{
+		fits: func(e evidence) bool { return e.Shape == judge.Merged && e.sameKeys(true) },
+		why:  "both JOBs have the same key, so SERVICE takes the second for a repeat",
+		fix:  "build the key from the JOB's id", suffix: "-two-jobs",
+	},
+	{fits: func(e evidence) bool { return e.name == noFault.name }, suffix: "-two-jobs"},
+	{
+		fits: func(e evidence) bool { return e.name == lateCommit },
+		why:  "a job gets its id before it is committed, and the worker looks only for higher ids than it has seen",
+		fix:  "look for all unfinished jobs, whatever their id", suffix: "-" + lateCommit,
+	},
+	{
+		fits: func(e evidence) bool { return e.Shape == judge.Elsewhere },
+		why:  "without a reply, the worker can't know whether SERVICE has done it, but it turns to another service",
+		fix:  "repeat the call with the same key until SERVICE replies", suffix: "-elsewhere",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && e.name == lostReply && e.isRepeatedAtOnce() },
+		why:  "the reply was lost, and the worker or its library repeated the request at once",
+		fix:  "repeat only idempotent requests: give it a key, or look for a setting or a newer version", suffix: "-at-once",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.twice() && e.name == secondWorker && !e.honoursKeys && e.sameKeys(false)
+		},
+		why:    "both workers took the same JOB",
+		fix:    "claim it in one statement that only one worker can win, such as select … for update skip locked",
+		suffix: "-two-workers",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && e.unavoidable && e.event == e.Subject },
+		why:  "SERVICE can't detect a repeat, so after a crash the call is made twice or never",
+		fix:  "if twice is worse than never, mark it as done before the call; if not, accept this finding",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && e.unavoidable },
+		why:  "the worker goes on after the call without saving that it was made, so it starts over",
+		fix:  "save each call as done before the next step",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && len(e.calls) > 1 && e.sameKeys(false) && e.honoursKeys },
+		why:  "the call has no idempotency key, so SERVICE can't detect the repeat",
+		fix:  "send a key built from the JOB's id",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && len(e.calls) > 1 && e.sameKeys(false) },
+		why:  "nothing tells SERVICE that it is the same call",
+		fix:  "if it takes idempotency keys, build one from the JOB's id; if not, ask it whether the call succeeded before you retry",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && e.sameKeys(true) },
+		why:  "the call was repeated with the same key, but here that counts as a second one",
+		fix:  "ask SERVICE whether the call succeeded before you retry",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && len(e.calls) > 1 },
+		why:  "each attempt has its own key, so SERVICE takes the repeat for a new call",
+		fix:  "build the key from the JOB's id, so each attempt sends the same one",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.twice() && e.name == killed && e.Transactional && e.Difference.Call == nil
+		},
+		why: "the change and the mark that the JOB is done are committed separately",
+		fix: "make both in one transaction",
+	},
+	{
+		fits: func(e evidence) bool { return e.Shape == judge.Failed && e.name == lostReply && e.place == atCall },
+		why:  "the worker takes a call without a reply for one that failed",
+		fix:  "repeat it with the same key, or park the JOB in a state of its own", suffix: "-as-failed",
+	},
+	{
+		fits: func(e evidence) bool { return e.Shape == judge.Failed && e.name == cutOff },
+		why:  "the worker gives up after one error that would have passed",
+		fix:  "retry later, and give up only if the service refuses the call",
+	},
+	{
+		fits: func(e evidence) bool { return e.lostCall() && e.name == cutOff && e.event == e.Subject && !e.requests },
+		why:  "the call failed, and the worker never repeats it",
+		fix:  "save the JOB as done only if the call succeeds, and otherwise retry later",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.Difference.Kind == judge.Lost && e.place == atWrite && !e.Transactional && e.Blocking
+		},
+		why: "the store removed the job when it handed it out, and the worker never got it",
+		fix: "use a queue that keeps a job until it is done",
+	},
+	{
+		fits: func(e evidence) bool { return e.lostCall() && e.name == killed },
+		why:  "the JOB counts as done, and nothing that lasts shows that the call is still pending",
+		fix:  "save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards",
+	},
+	{
+		fits: func(e evidence) bool { return e.Shape == judge.Midway && e.name == killed },
+		why:  "the JOB is marked before the work is done, and nothing picks it up if the worker dies",
+		fix:  "find jobs that stay in this state too long, and retry them if that is safe",
+	},
+}
+
+// explain returns the rule for a finding, with its texts filled in.
+func (t *trial) explain(o *outcome, d judge.Difference) rule {
+	call, _ := t.system.loaded().Call(d.Subject)
+	readyMade := isReadyMade(serviceOf(d.Subject))
+	e := evidence{
+		outcome: o, Difference: d, honoursKeys: readyMade && call.Key != nil, unavoidable: readyMade && call.Key == nil,
+		requests: t.job.requests,
+	}
+	service := ""
+	if d.Call != nil {
+		service = d.Call.Server
+		e.calls = slices.DeleteFunc(o.History.Calls(d.Subject), func(op *history.Operation) bool {
+			return !op.Call.Accepted && d.Shape != judge.Merged
+		})
+	}
+	at := slices.IndexFunc(rules, func(r rule) bool { return r.fits(e) })
+	if at < 0 {
+		return rule{}
+	}
+	// A restart is a new run, so the advice must be about the items that a run works on.
+	fill := strings.NewReplacer("JOB", strings.Replace(t.job.noun, "run", "job", 1), "SERVICE", service)
+	return rule{why: fill.Replace(rules[at].why), fix: fill.Replace(rules[at].fix), suffix: rules[at].suffix}
+}
+
+func (e evidence) twice() bool { return e.Difference.Kind == judge.Twice }
+
+func (e evidence) lostCall() bool { return e.Difference.Kind == judge.Lost && e.Difference.Call != nil }
+
+// sameKeys reports whether two calls have the same key, if given is true. Otherwise it reports whether none has a key.
+func (e evidence) sameKeys(given bool) bool {
+	keys := map[string]int{}
+	for _, op := range e.calls {
+		if keys[op.Call.Key]++; op.Call.Key != "" && keys[op.Call.Key] > 1 {
+			return given
+		}
+	}
+	return !given && keys[""] == len(e.calls)
+}
+
+// isRepeatedAtOnce reports whether the request whose reply was lost is the next change of the same worker, and comes
+// before the first pause. The session that got the fault is left out: what it does next varies.
+func (e evidence) isRepeatedAtOnce() bool {
+	at := slices.IndexFunc(e.History.Operations, func(op *history.Operation) bool { return op.Fault != "" })
+	if at < 0 || e.Difference.Call != nil && e.event != e.Subject {
+		return false
+	}
+	hit := e.History.Operations[at]
+	for _, op := range e.History.Of(hit.WorkerID).Operations {
+		switch {
+		case op.ID <= hit.ID || op.Session != 0 && op.Session == hit.Session || op.To == scenario.MailName && !op.MayChange():
+		case op.Label() == hit.Label():
+			return op.Request.At-hit.Request.At < atOnce
+		case !op.Reply.Idle && op.Reply.ErrorCode == "" && op.Access != history.Configures:
+			return false
+		}
+	}
+	return false
+}
+
+// atOnce is longer than a library waits before it repeats a request.
+const atOnce = 10 * time.Second

@@ -1,0 +1,183 @@
+package try
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
+)
+
+// script collects the steps of a scenario.
+type script struct {
+	job   job
+	steps []scenario.Step
+	later []scenario.Step // what is left of the job's steps after a fault
+	extra scenario.Names  // workers beside the job's that are started again if they end
+}
+
+// add adds a copy of a step. Planning changes a step, so scenarios can't share one.
+func (s *script) add(kind string, action scenario.Action) {
+	copied := reflect.New(reflect.TypeOf(action).Elem())
+	copied.Elem().Set(reflect.ValueOf(action).Elem())
+	s.steps = append(s.steps, scenario.Step{Kind: kind, Action: copied.Interface().(scenario.Action)})
+}
+
+func (s *script) addAll(steps []scenario.Step) {
+	for _, each := range steps {
+		s.add(each.Kind, each.Action)
+	}
+}
+
+// rest lets the workers do what they can do soon.
+func (s *script) rest() {
+	if len(s.steps) == 0 || s.steps[len(s.steps)-1].Kind != "wait" {
+		s.add("wait", &step.Wait{Rest: true, Quiet: step.FirstStretch})
+	}
+}
+
+func (s *script) pause(length time.Duration) {
+	s.add("advance", &step.Advance{By: length, Pause: true})
+}
+
+func (s *script) startWorkers() {
+	for _, worker := range s.job.workers {
+		s.add("start", worker)
+	}
+}
+
+// sender returns the step that starts the --job command for the nth job.
+func (s *script) sender(n int) *step.Start {
+	start := &step.Start{Program: text(jobProgram)}
+	if n > 1 {
+		start.As = scenario.Names{text(fmt.Sprint(jobProgram, "-", n))}
+	}
+	if n > 1 && (job{command: s.job.command}).isMarked() {
+		start.Args.Set("n", yaml.Value{Data: int64(n)})
+	}
+	return start
+}
+
+// open adds the jobs with these numbers, and starts the workers.
+func (s *script) open(jobs ...int) {
+	if s.job.steps != nil {
+		s.addAll(s.job.steps)
+		return
+	}
+	for _, n := range jobs {
+		if s.job.sql[n-1] != "" {
+			s.add("sql", &step.SQL{Run: s.job.sql[n-1]})
+		}
+		if start := s.sender(n); s.job.command != "" && !s.job.requests {
+			s.add("run", &step.Run{Program: start.Program, As: start.As, Args: start.Args})
+		}
+	}
+	s.startWorkers()
+	for i, n := range jobs {
+		if i > 0 && s.job.requests {
+			s.rest()
+		}
+		if s.job.requests {
+			s.add("start", s.sender(n))
+		}
+	}
+}
+
+// openTwo gives the workers two jobs.
+func (s *script) openTwo() {
+	if !s.job.once {
+		s.open(1, 2)
+		return
+	}
+	s.open(1)
+	s.settle()
+	s.startWorkers()
+}
+
+// holdAt adds the steps of the job up to a point, and holds the worker there.
+func (s *script) holdAt(p point, phase string) {
+	whole := &script{job: s.job}
+	whole.open(1)
+	s.steps, s.later = slices.Clone(whole.steps[:p.before]), whole.steps[p.before:]
+	for _, length := range p.pauses {
+		s.rest()
+		s.pause(length)
+	}
+	breakpoint := &step.Breakpoint{Worker: scenario.Names{text(p.Worker)}, Event: text(p.event), Phase: phase}
+	if p.nth > 1 {
+		breakpoint.Nth = p.nth
+	}
+	s.add("breakpoint", breakpoint)
+}
+
+// startOf returns the step that has started a worker.
+func (s *script) startOf(worker string) step.Start {
+	at := slices.IndexFunc(s.steps, func(each scenario.Step) bool {
+		return each.Kind == "start" && nameOf(each.Action.(*step.Start)) == worker
+	})
+	return *s.steps[at].Action.(*step.Start)
+}
+
+// settle adds what is left of the job, and lets a day pass.
+func (s *script) settle() {
+	s.addAll(s.later)
+	s.later = nil
+	if last := len(s.steps) - 1; s.steps[last].Kind == "wait" { // it begins with that
+		s.steps = s.steps[:last]
+	}
+	settle := &step.Settle{Once: s.job.once}
+	for _, worker := range s.job.workers {
+		settle.Worker = append(settle.Worker, text(nameOf(worker)))
+	}
+	settle.Worker, s.extra = append(settle.Worker, s.extra...), nil
+	s.add("settle", settle)
+}
+
+// checksOf returns a check for each expectation.
+func checksOf(all []judge.Expectation) (checks []scenario.Step) {
+	for _, each := range all {
+		check := &step.Check{}
+		check.Effects, check.Count = text(each.Group), &scenario.Count{Amount: scenario.Amount{Min: int64(each.Count)}}
+		if !each.OrMore {
+			check.Count.Max = &check.Count.Min
+		}
+		for _, name := range sortedKeys(each.With) {
+			check.With.Set(name, each.With[name])
+		}
+		checks = append(checks, scenario.Step{Kind: "check", Action: check})
+	}
+	return checks
+}
+
+// endingCheck checks that a worker's last start ends as in the clean run.
+func endingCheck(clean history.History, worker string) scenario.Step {
+	check := &step.Check{Title: worker + " runs until the test ends it"}
+	check.Worker, check.Ended = scenario.Names{text(worker)}, &scenario.Ended{Signal: "KILL"}
+	if slices.ContainsFunc(clean.Workers, func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() }) {
+		check.Title, check.Ended = "", &scenario.Ended{Exit: new(0)}
+	}
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// watchdog bounds each step in real time. A busy machine must not cause a verdict.
+const watchdog = 2 * time.Minute
+
+// scenarioOf returns a scenario with the steps that write adds, and a day for the workers to finish.
+func (t *trial) scenarioOf(write func(*script)) *scenario.Scenario {
+	s := &script{job: t.job}
+	write(s)
+	s.settle()
+	result := &scenario.Scenario{ID: text("tried"), Title: "what is left", Deadline: watchdog, Steps: s.steps}
+	if t.Scenario != nil {
+		result.Clock, result.Services = t.Scenario.Clock, t.Scenario.Services
+	}
+	if result.Clock.Start.IsZero() {
+		result.Clock.Start = t.date
+	}
+	return result
+}
