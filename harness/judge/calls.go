@@ -2,7 +2,6 @@ package judge
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -22,14 +21,15 @@ func (n *Norm) callsOf(all groups) (calls []*Record) {
 // compareCalls gives each call of the clean run a partner in the run. What is left over is missing, or is too much.
 func (h *hearing) compareCalls() {
 	wanted, extra := h.callsOf(h.clean), h.withoutUndone(h.callsOf(h.got))
+	wanted, extra = unmatched(wanted, extra, h.equal, nil)
 	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
-		return want.Group == got.Group && len(h.differingFields(want, got)) == 0
+		return want.Group == got.Group && h.copied(got) == nil && len(h.differingFields(want, got)) == 0
 	}, nil)
 	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
-		return want.Group == got.Group && h.original(got, true) == nil && h.resembles(want, got)
+		return want.Group == got.Group && h.copied(got) == nil && h.resembles(want, got)
 	}, h.compareBodies)
 	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
-		return len(h.clean[got.Group]) == 0 && h.carriesJob(want) && h.replaces(want, got)
+		return len(h.clean[got.Group]) == 0 && h.replaces(want, got)
 	}, func(want, got *Record) {
 		h.note(got.Group, "%s has done the %s instead of %s", got.call.Server, nounOf(want.call), want.call.Server)
 	})
@@ -38,7 +38,7 @@ func (h *hearing) compareCalls() {
 	}
 	excused := false
 	for _, got := range extra {
-		original := h.original(got, false)
+		original := h.original(got)
 		switch {
 		case original == nil:
 			h.note(got.Group, "only after a fault, it calls %s at %s", got.call.Label(), got.call.Server)
@@ -103,34 +103,7 @@ func (h *hearing) withoutUndone(calls []*Record) []*Record {
 
 // differingFields returns the fields of a call of the clean run that another call has with other values.
 func (n *Norm) differingFields(want, got *Record) []string {
-	return slices.DeleteFunc(keysOf(want.Final()), func(name string) bool {
-		return n.agree(want, name, n.value(want, want.Final(), name), n.value(got, got.Final(), name))
-	})
-}
-
-var digits = regexp.MustCompile(`\d+`)
-
-// agree reports whether two values of a field mean the same. After a fault, a sequence may have skipped a few numbers,
-// and a call may say which attempt it is: ch_2 agrees with ch_1.
-func (n *Norm) agree(r *Record, name, want, got string) bool {
-	const largestGap = 3
-	if want == got {
-		return true
-	}
-	a, aIsNumber := number(want)
-	if b, bIsNumber := number(got); aIsNumber && bIsNumber {
-		full := nameOf(r, name)
-		counts := r.call != nil && (counterWords.ends(full) || timeWords.ends(full))
-		return a == b || counts || r.moves(name) == 0 && isID(r, name, want) && b > a && !stateWords.ends(full)
-	}
-	if digits.ReplaceAllString(want, "#") != digits.ReplaceAllString(got, "#") {
-		return false
-	}
-	return slices.EqualFunc(digits.FindAllString(want, -1), digits.FindAllString(got, -1), func(want, got string) bool {
-		a, _ := number(want)
-		b, _ := number(got)
-		return a == b || a < b && b <= a+largestGap && a > 0 && !n.isAmount(want)
-	})
+	return slices.DeleteFunc(keysOf(want.Final()), func(name string) bool { return n.agree(want, got, name) })
 }
 
 // resembles reports whether a call is meant as a call of the clean run, and not as something else at the same address,
@@ -143,24 +116,19 @@ func (n *Norm) resembles(want, got *Record) bool {
 	return n.carriesJob(got) || 2*len(differing) < len(want.Final())-1 || len(differing) == 0
 }
 
-// replaces reports whether a call of another kind has the same amount or recipient as a call of the clean run.
+// replaces reports whether a call of another kind has the same amount, recipient or key as a call of the clean run.
 func (n *Norm) replaces(want, got *Record) bool {
 	if n.carriesAmount(got) {
 		return n.carriesAmount(want)
 	}
-	return n.carriesJob(got) && n.carriesJob(want)
+	return n.carriesJob(got) && n.carriesJob(want) || got.call.Call.Key != "" && got.call.Call.Key == want.call.Call.Key
 }
 
-// original returns the call of the clean run that a call repeats, or nil. Unless exactly is set, its body may differ, and
-// it may go to another service.
-func (h *hearing) original(got *Record, exactly bool) *Record {
-	for _, want := range h.clean[got.Group] {
-		if len(h.differingFields(want, got)) == 0 {
-			return want
-		}
-	}
-	if exactly {
-		return nil
+// original returns the call of the clean run that a call repeats, or nil. Its body may differ, and it may go to another
+// service.
+func (h *hearing) original(got *Record) *Record {
+	if want := h.copied(got); want != nil {
+		return want
 	}
 	for _, want := range h.clean[got.Group] {
 		if h.resembles(want, got) {
@@ -248,7 +216,7 @@ func (h *hearing) wasInFlight(want *Record) bool {
 			return false
 		case e.Kind == history.ServiceCall && e.MayChange():
 			return slices.ContainsFunc(h.got[want.Group], func(got *Record) bool {
-				return got.call.ID == e.ID && h.original(got, false) == want
+				return got.call.ID == e.ID && h.original(got) == want
 			})
 		}
 	}

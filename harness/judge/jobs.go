@@ -33,7 +33,7 @@ func (n *Norm) JudgeTwoJobs(run history.History, marks []string) []Difference {
 			continue
 		}
 		marked := func(r *Record) bool { return mentionsAny(r, marks) }
-		left, _ := unmatched(one, two, func(want, got *Record) bool { return len(n.differingFields(want, got)) == 0 }, nil)
+		left, _ := unmatched(one, two, n.equal, nil)
 		unchanged := len(left) == 0 // a batch of two would differ from a batch of one
 		ignored := job.call != nil && slices.ContainsFunc(run.Calls(group), func(op *history.Operation) bool {
 			return op.Call.Key != "" && (op.Call.Replayed || !op.Call.Accepted)

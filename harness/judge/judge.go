@@ -157,8 +157,8 @@ func (h *hearing) conclude() {
 		return len(h.midway) == 0 && failedWords.in(o.name) && !logWords.ends(o.name) && (unfinished || h.neverHeard())
 	})
 	waiting := find(func(o ownState) bool { return unfinished && waitingWords.in(o.name) })
-	// After a kill or a broken connection, a program can't know whether its call was made.
-	inDoubt := h.fault != nil && len(h.callsOf(h.clean)) > 0
+	// After a kill, a broken connection or beside a slow worker, a program can't know whether its call was made.
+	inDoubt := len(h.callsOf(h.clean)) > 0
 	switch {
 	case unfinished && h.senderKnows():
 		h.note("", "the sender of the %s got no success, and has to repeat its request", h.Noun)

@@ -12,7 +12,7 @@ import (
 var (
 	// A number of this name that is one or two too high counts attempts.
 	counterWords = words(`attempts? tries try retr(y|ies|ied) fail(s|ed|ures?)? errors? version revision generation ` +
-		`deliveries runs starts (lock|lease|claim|rescue|stall)(e?d|s)?`)
+		`(lock|lease|claim|rescue|stall)(e?d|s)?`)
 	// A number of this name measures time, so it is no amount.
 	timeWords = words(`duration elapsed latency took delay backoff timeout ttl ms millis seconds secs at time`)
 	// A number of this name comes from a sequence, which skips numbers after a rollback. So it is no amount.
@@ -29,8 +29,9 @@ var (
 	streamWords = words(`events? stats? metrics?`)
 
 	// A state or a place of this name says that a job has failed, that a human must decide, or that it will be retried.
-	failedWords  = words(`fail(ed|ures?)? error(ed)? dead dlq cancell?ed abandoned rejected discarded dropped archived`)
-	parkedWords  = words(`unknown uncertain unclear unconfirmed review manual doubt reconcil[a-z]*`)
+	failedWords = words(`fail(ed|ures?)? error(ed)? dead dlq cancell?ed abandoned rejected discarded dropped archived`)
+	parkedWords = words(`unknown uncertain unclear unconfirmed review manual doubt parked hold attention ambiguous ` +
+		`indeterminate (reconcil|investigat)[a-z]*`)
 	waitingWords = words(`retr(y|ying|ies|yable) delayed scheduled? later pending`)
 	// Unlike "cancelled", these are never the purpose of a job.
 	brokenWords = words(`fail(ed|ure)? error(ed)? dead`)

@@ -145,6 +145,61 @@ func (n *Norm) value(r *Record, state State, name string) string {
 	return strings.Join(append([]string{isSet}, found...), " with ")
 }
 
+// equal reports whether two records end with the same values, apart from their own ids. For a record that existed
+// before, only those fields count that one of the runs has changed.
+func (n *Norm) equal(want, got *Record) bool {
+	if want.Group != got.Group || want.added != got.added || (want.Final() == nil) != (got.Final() == nil) {
+		return false
+	}
+	for _, state := range []State{want.Final(), got.Final()} {
+		for name := range state {
+			if n.value(want, want.Final(), name) != n.value(got, got.Final(), name) && !isOwnID(want, got, name) &&
+				(want.added || want.moves(name)+got.moves(name) > 0) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func isOwnID(want, got *Record, name string) bool {
+	return want.id != "" && want.Final()[name] == want.id && got.Final()[name] == got.id
+}
+
+// copied returns the record of the clean run that another is equal to, or nil.
+func (n *Norm) copied(got *Record) *Record {
+	at := slices.IndexFunc(n.clean[got.Group], func(want *Record) bool { return n.equal(want, got) })
+	if at < 0 {
+		return nil
+	}
+	return n.clean[got.Group][at]
+}
+
+var digits = regexp.MustCompile(`\d+`)
+
+// agree reports whether the last values of a field mean the same. After a fault, a sequence may have skipped numbers,
+// and a call may say which attempt it is: ch_2 agrees with ch_1.
+func (n *Norm) agree(want, got *Record, name string) bool {
+	const largestGap = 3
+	wanted, value, full := n.value(want, want.Final(), name), n.value(got, got.Final(), name), nameOf(want, name)
+	a, aIsNumber := number(wanted)
+	b, bIsNumber := number(value)
+	switch {
+	case wanted == value || isOwnID(want, got, name):
+		return true
+	case aIsNumber && bIsNumber:
+		counts := want.call != nil && (counterWords.ends(full) || timeWords.ends(full))
+		return a == b || counts || b > a && idWords.ends(full) && !stateWords.ends(full) && got.moves(name) <= want.moves(name)
+	case digits.ReplaceAllString(wanted, "#") != digits.ReplaceAllString(value, "#"):
+		return false
+	}
+	return slices.EqualFunc(digits.FindAllString(wanted, -1), digits.FindAllString(value, -1), func(want, got string) bool {
+		a, _ := number(want)
+		b, _ := number(got)
+		return a == b || a < b && b <= a+largestGap && a > 0 && !n.isAmount(want)
+	})
+}
+
 // isWhole reports whether a field has the same value in each clean run.
 func (n *Norm) isWhole(r *Record, name string) bool {
 	return n.views[field{r.Group, name}] == whole && !n.background.moves(r, name)

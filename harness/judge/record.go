@@ -26,8 +26,10 @@ type Record struct {
 	added  bool    // it did not exist before the run
 	states []State // if it was not added, the first is the state before the run
 	call   *history.Operation
-	// beside counts, for each state, the other elements of its key that changed at the same moment.
+	// For a field of a hash, beside counts for each change the other fields that changed with it, and key counts all
+	// changes of the hash.
 	beside []int
+	key    *int
 }
 
 // State has the fields of a record as texts. Nested fields are named a.b. A null or an empty text is left out. The
@@ -63,7 +65,9 @@ const (
 // Records returns what a run has changed. Calls that only read are left out, and so is a PUT or DELETE that repeats
 // the one before it.
 func Records(h history.History) []*Record {
-	b := builder{byID: map[string]*Record{}, byState: map[string][]*Record{}, lastWrite: map[string]string{}}
+	b := builder{
+		byID: map[string]*Record{}, byState: map[string][]*Record{}, lastWrite: map[string]string{}, keys: map[string]*int{},
+	}
 	operations := map[int]*history.Operation{}
 	for _, op := range h.Operations {
 		operations[op.ID] = op
@@ -75,9 +79,9 @@ func Records(h history.History) []*Record {
 		case history.KeyEffect:
 			b.addKey(e)
 		case history.FileEffect:
-			b.add(e, withoutIDs(e.Object), e.Object, e.Before, e.After, 0)
+			b.add(e, withoutIDs(e.Object), e.Object, e.Before, e.After)
 		default:
-			b.add(e, e.Object, e.ID, e.Before, e.After, 0)
+			b.add(e, e.Object, e.ID, e.Before, e.After)
 		}
 	}
 	return b.records
@@ -89,9 +93,10 @@ type builder struct {
 	byID      map[string]*Record
 	byState   map[string][]*Record // for targets without an id: those that are in a state now
 	lastWrite map[string]string    // by URL, the last call that changed it
+	keys      map[string]*int      // see Record.key
 }
 
-func (b *builder) add(e history.Effect, object, id string, before, after any, beside int) {
+func (b *builder) add(e history.Effect, object, id string, before, after any) *Record {
 	target := e.Place + "\x00" + e.Object + "\x00"
 	record := b.byID[target+id]
 	if same := b.byState[target+asJSON(before)]; id == "" && before != nil && len(same) > 0 {
@@ -100,15 +105,16 @@ func (b *builder) add(e history.Effect, object, id string, before, after any, be
 	if record == nil {
 		record = &Record{Group: e.Place + "." + object, kind: e.Kind, object: object, id: id, added: before == nil}
 		if b.records = append(b.records, record); before != nil {
-			record.states, record.beside = []State{stateOf(before)}, []int{0}
+			record.states = []State{stateOf(before)}
 		}
 	}
-	record.states, record.beside = append(record.states, stateOf(after)), append(record.beside, beside)
+	record.states = append(record.states, stateOf(after))
 	if id != "" {
 		b.byID[target+id] = record
 	} else if after != nil {
 		b.byState[target+asJSON(after)] = append(b.byState[target+asJSON(after)], record)
 	}
+	return record
 }
 
 // addKey adds a record for each element of a collection that has changed, or one for a key with a plain value.
@@ -123,18 +129,23 @@ func (b *builder) addKey(e history.Effect) {
 		changed := slices.DeleteFunc(keysOf(oldFields, newFields), func(name string) bool {
 			return asJSON(oldFields[name]) == asJSON(newFields[name])
 		})
+		if b.keys[e.Object] == nil {
+			b.keys[e.Object] = new(int)
+		}
+		*b.keys[e.Object]++
 		for _, name := range changed {
-			b.add(e, key+"["+withoutIDs(name)+"]", e.Object+" "+name, oldFields[name], newFields[name], len(changed)-1)
+			r := b.add(e, key+"["+withoutIDs(name)+"]", e.Object+" "+name, oldFields[name], newFields[name])
+			r.beside, r.key = append(r.beside, len(changed)-1), b.keys[e.Object]
 		}
 	case wasList || isList:
 		for _, item := range without(oldItems, newItems) {
-			b.add(e, key, "", item, nil, 0)
+			b.add(e, key, "", item, nil)
 		}
 		for _, item := range without(newItems, oldItems) {
-			b.add(e, key, "", nil, item, 0)
+			b.add(e, key, "", nil, item)
 		}
 	default:
-		b.add(e, key, e.Object, e.Before, e.After, 0)
+		b.add(e, key, e.Object, e.Before, e.After)
 	}
 }
 
@@ -168,7 +179,7 @@ func (b *builder) addCall(e history.Effect, op *history.Operation) {
 	state.add(bodyField, content["body"])
 	b.records = append(b.records, &Record{
 		Group: e.Place + "." + e.Object, kind: e.Kind, object: e.Object, added: true, states: []State{state},
-		beside: []int{0}, call: op,
+		call: op,
 	})
 }
 

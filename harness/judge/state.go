@@ -18,12 +18,8 @@ func (h *hearing) compareStores() {
 			continue
 		}
 		wanted, got := lasting(h.clean[group]), lasting(h.got[group])
-		for _, sameID := range []bool{true, false} { // the same id first, so that one change is not told as two
-			wanted, got = unmatched(wanted, got, func(want, got *Record) bool {
-				return (!sameID || want.id == got.id) && want.added == got.added && len(h.changedFields(want, got)) == 0 &&
-					(want.Final() == nil) == (got.Final() == nil)
-			}, nil)
-		}
+		wanted, got = unmatched(wanted, got, func(want, got *Record) bool { return want.id == got.id && h.equal(want, got) }, nil)
+		wanted, got = unmatched(wanted, got, h.equal, nil)
 		switch {
 		case len(wanted)+len(got) == 0:
 		case all[0].kind == history.FileEffect:
@@ -40,8 +36,7 @@ func (h *hearing) compareStores() {
 // that one of the runs has changed.
 func (n *Norm) changedFields(want, got *Record) []string {
 	return slices.DeleteFunc(keysOf(want.Final(), got.Final()), func(name string) bool {
-		return !want.added && want.moves(name)+got.moves(name) == 0 ||
-			n.agree(want, name, n.value(want, want.Final(), name), n.value(got, got.Final(), name))
+		return !want.added && want.moves(name)+got.moves(name) == 0 || n.agree(want, got, name)
 	})
 }
 
@@ -50,10 +45,13 @@ func (h *hearing) compareGroup(group string, wanted, got []*Record) {
 	for len(wanted) > 0 && len(got) > 0 {
 		want := wanted[0]
 		distance := func(r *Record) int {
-			if r.added != want.added || r.Final() == nil && want.Final() != nil {
+			switch {
+			case r.added != want.added || r.Final() == nil && want.Final() != nil || r.added && h.copied(r) != nil:
 				return math.MaxInt
+			case r.id == want.id:
+				return 2 * len(h.changedFields(want, r))
 			}
-			return len(h.changedFields(want, r))
+			return 2*len(h.changedFields(want, r)) + 1
 		}
 		nearest := slices.MinFunc(got, func(a, b *Record) int { return distance(a) - distance(b) })
 		if wanted = wanted[1:]; distance(nearest) == math.MaxInt {
@@ -110,7 +108,7 @@ func (h *hearing) addMissing(want *Record) {
 		return
 	}
 	untouched := *want
-	untouched.states, untouched.beside = want.states[:1], want.beside[:1]
+	untouched.states = want.states[:1]
 	h.compareRecords(want, &untouched)
 }
 
@@ -284,7 +282,7 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 	switch {
 	case isCode && h.isResult(want, got, name):
 		h.addState(want, got, d)
-	case timeWords.ends(full) || !h.isWhole(want, name) ||
+	case timeWords.ends(full) && step != excess || !h.isWhole(want, name) ||
 		!byAmount && (counterWords.in(full) || bookkeepingWords.ends(full)) && (math.Abs(step) <= 1 || math.Abs(excess) == 1),
 		math.Abs(step) == 1 && movesWithClaim(want, name):
 		h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, name))
@@ -304,15 +302,19 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 // movesWithClaim reports whether a number moves only when its record is claimed: together with another field, and before
 // the last change. It then counts claims, whatever its name is.
 func movesWithClaim(r *Record, name string) bool {
-	if len(r.states) == 1 || r.states[0][name] == r.Final()[name] {
-		return r.added && r.kind == history.KeyEffect && r.beside[0] > 0 && r.Final()[name] == "1"
+	if r.kind == history.KeyEffect && name == valueField { // the other fields of a hash are records of their own
+		const addedClaimedAndDone = 3
+		return r.key != nil && *r.key >= addedClaimedAndDone && !slices.Contains(r.beside, 0)
+	}
+	if r.moves(name) == 0 {
+		return false
 	}
 	for i := 1; i < len(r.states); i++ {
 		state, before := r.states[i], r.states[i-1]
 		claims := slices.ContainsFunc(keysOf(state), func(other string) bool {
 			return other != name && state[other] != before[other] && state[other] != r.Final()[other]
 		})
-		if state[name] != before[name] && !claims && r.beside[i] == 0 {
+		if state[name] != before[name] && !claims {
 			return false
 		}
 	}

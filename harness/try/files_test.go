@@ -1,17 +1,24 @@
 package try
 
-import "testing"
+import (
+	"path/filepath"
+	"testing"
+)
 
 func TestScenarioForAnotherCrashIsNotReplaced(t *testing.T) {
 	t.Parallel()
-	of := func(event string) string {
-		return signed("# DONE TWICE\n", "steps:\n  - breakpoint: {worker: w, event: "+event+"}\n")
-	}
-	next := &trial{}
-	if next.mayReplace("twice.yaml", []byte(of("mail.send")), of("COMMIT")) {
-		t.Error("a later try replaces the test of another crash")
-	}
-	if !next.mayReplace("twice.yaml", []byte(of("mail.send")), of("mail.send")+"# new\n") {
-		t.Error("a later try does not replace the test of the same crash")
+	path := t.TempDir()
+	for _, each := range []struct{ event, comment, want string }{
+		{"mail.send", "# first\n", "twice.yaml"},
+		{"commit", "# another crash\n", "twice-2.yaml"},
+		{"mail.send", "# the same crash\n", "twice.yaml"},
+	} {
+		nextTry := &folder{path: path, written: map[string]bool{}}
+		file, err := nextTry.save("twice", each.comment, func(string) string {
+			return "steps:\n  - breakpoint: {worker: w, event: " + each.event + "}\n"
+		})
+		if err != nil || filepath.Base(file) != each.want {
+			t.Errorf("%sis saved as %s (error: %v), want %s", each.comment, file, err, each.want)
+		}
 	}
 }

@@ -1,0 +1,330 @@
+package judge
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"lostreply/harness/history"
+)
+
+// historyOf makes a history from lines. DATE stands for a value that differs in each run.
+//
+//	TABLE ID {JSON}        sets these fields of a row; an id with * has existed before, with the fields after |
+//	TABLE ID gone          removes it
+//	redis KEY JSON         sets a key
+//	POST SERVICE.CALL {…}  is a call that takes effect; so are PUT and DELETE
+//	READ, REPLAY           are calls that do not
+//	fault                  kills the worker at the last reply
+//	start, crash, exit     begin and end an incarnation of the worker
+//	request STATUS         is a request of the job's sender
+func historyOf(t *testing.T, date, script string) history.History {
+	t.Helper()
+	var h history.History
+	values, sequence, worker := map[string]any{}, 0, history.WorkerID{Worker: "worker", Incarnation: 1}
+	h.Workers = []history.Worker{{WorkerID: worker, Program: "worker"}}
+	parse := func(text string) any {
+		value, err := history.Plain(json.RawMessage(text))
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		return value
+	}
+	add := func(op history.Operation) *history.Operation {
+		op.ID, op.WorkerID, sequence = len(h.Operations)+1, worker, sequence+2
+		op.Request.Sequence, op.Reply.Sequence = sequence-1, sequence
+		h.Operations = append(h.Operations, &op)
+		return &op
+	}
+	for _, line := range strings.Split(strings.ReplaceAll(script, "DATE", date), ";") {
+		words := append(strings.SplitN(strings.TrimSpace(line), " ", 3), "", "")
+		switch first, second, rest := words[0], words[1], words[2]; first {
+		case "":
+		case "fault":
+			h.Operations[len(h.Operations)-1].Fault = "kill"
+		case "start":
+			worker.Incarnation++
+			h.Workers = append(h.Workers, history.Worker{WorkerID: worker, Program: "worker", After: sequence})
+		case "crash", "exit":
+			h.Workers[len(h.Workers)-1].Ending = map[string]string{"crash": "exit 1", "exit": "exit 0"}[first]
+		case "request":
+			op := add(history.Operation{Kind: history.PeerCall})
+			op.Worker = "job"
+			_, _ = fmt.Sscan(second, &op.Status)
+		case "POST", "PUT", "DELETE", "READ", "REPLAY":
+			service, name, _ := strings.Cut(second, ".")
+			op := add(history.Operation{
+				Kind: history.ServiceCall, To: service, Server: service, Names: []string{second}, Access: history.Changes,
+				Command: history.Command{Verb: first, Object: "/" + name}, Call: &history.Call{Name: name, Accepted: true},
+			})
+			op.Call.ID, op.Call.Replayed = fmt.Sprint("ch_", len(h.Calls(second))), first == "REPLAY"
+			if first == "READ" {
+				op.Access = history.Reads
+			}
+			if op.Call.Replayed {
+				op.Call.Key = "key"
+				continue
+			}
+			h.Effects = append(h.Effects, history.Effect{Place: service, Kind: history.CallEffect, Object: name, Operation: op.ID,
+				After: map[string]any{"method": first, "path": op.Object, "fields": parse(rest)}})
+		case "redis":
+			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "set"}})
+			h.Effects = append(h.Effects, history.Effect{
+				Place: "redis", Kind: history.KeyEffect, Object: second, Before: values[second], After: parse(rest),
+			})
+			values[second] = parse(rest)
+		default:
+			id := strings.TrimSuffix(second, "*")
+			rest, old, existed := strings.Cut(rest, "|")
+			if existed {
+				values[first+id] = parse(old)
+			}
+			e := history.Effect{Place: "main", Kind: history.RowEffect, Object: first, ID: id, Before: values[first+id]}
+			if rest != "gone" {
+				row := map[string]any{"id": json.Number(id)}
+				before, _ := e.Before.(map[string]any)
+				if before != nil {
+					before["id"] = row["id"]
+				}
+				for _, fields := range []map[string]any{before, parse(rest).(map[string]any)} {
+					for name, value := range fields {
+						row[name] = value
+					}
+				}
+				e.After = row
+			}
+			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "write", Object: first}})
+			h.Effects, values[first+id] = append(h.Effects, e), e.After
+		}
+	}
+	return h
+}
+
+func normOf(t *testing.T, idle, clean string) *Norm {
+	t.Helper()
+	return Learn(Experiments{
+		Start: historyOf(t, "2026-01-01", idle), Restart: historyOf(t, "2026-01-02", idle),
+		Clean: [2]history.History{historyOf(t, "2026-01-01", clean), historyOf(t, "2027-02-03", clean)},
+		Noun:  "order", Senders: []string{"job"}, Unavoidable: []string{"smtp.send"},
+	})
+}
+
+// verdict has the findings, or else "note", or else nothing.
+func verdict(all []Difference) string {
+	var findings []string
+	for _, d := range all {
+		if d.Kind != Note {
+			findings = append(findings, d.Headline()+": "+d.Text)
+		}
+	}
+	if len(findings) == 0 && len(all) > 0 {
+		return "note"
+	}
+	return strings.Join(findings, "; ")
+}
+
+const (
+	due     = `orders 1 {"status": "due", "made": "DATE"};`
+	claim   = `orders 1 {"status": "taken"};`
+	paid    = `orders 1 {"status": "paid"};`
+	charge  = `POST stripe.charge {"amount": 4900};`
+	mail    = `POST smtp.send {"to": "ann@example.com", "from": "shop@example.com", "subject": "receipt", "text": "thanks"};`
+	payment = `lease_payments 1 {"order_id": 1, "cents": 4900};`
+)
+
+func TestVerdicts(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ idle, clean, run, refused, want string }{
+		"nothing differs but the date": {clean: due + charge + paid, run: due + charge + paid},
+
+		"a call twice": {clean: due + charge + paid, run: due + charge + "fault;" + charge + paid, want: "DONE TWICE: 1 order, 2 calls"},
+		"a call never": {clean: due + paid + charge, run: due + paid + "fault", want: "LOST: 1 order, no call to stripe"},
+		"the same key": {clean: charge, run: charge + "fault; REPLAY stripe.charge {}", want: "note"},
+		"the same PUT": {clean: `PUT crm.user {"a": 1}`, run: `PUT crm.user {"a": 1}; fault; PUT crm.user {"a": 1}`},
+		"a read twice": {clean: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
+		"another body": {clean: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0, and not 4900"},
+		"a later id":   {clean: `POST crm.note {"invoice_id": 1, "text": "for ch_1"}`, run: `POST crm.note {"invoice_id": 2, "text": "for ch_2"}`},
+		"a dated text": {
+			clean: charge + `POST crm.note {"text": "DATE: 49.00 paid"}`, run: charge + `POST crm.note {"text": "DATE: 0.00 paid"}`,
+			want: "WRONG: the call to crm has text 2026-05-05: 0.00 paid, and not 2026-01-01: 49.00 paid",
+		},
+		"one of two jobs twice": {
+			clean: `POST a.b {"ref": "o-1"}; POST a.b {"ref": "o-2"}`, run: `POST a.b {"ref": "o-2"}; POST a.b {"ref": "o-2"}`,
+			want: "DONE TWICE: one call is made twice, and another never; LOST: one call is made twice, and another never",
+		},
+		"also at another service": {
+			clean: charge, run: charge + `fault; POST adyen.pay {"amount": {"value": "49.00"}}`,
+			want: "DONE TWICE: 1 order, 1 call at stripe and one at adyen",
+		},
+		"only at another service": {clean: charge, run: `POST adyen.pay {"amount": 4900}`, want: "note"},
+		"an error tracker":        {clean: charge, run: charge + `fault; POST sentry.event {"order": 1}`, want: "note"},
+		"an alert by mail": {
+			clean: mail, want: "note",
+			run: mail + `POST smtp.send {"to": "ops@example.com", "from": "shop@example.com", "subject": "alert", "text": "down"}`,
+		},
+		"a refund": {
+			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + paid,
+			want: "LOST: 1 order, and its call is undone",
+		},
+		"a mail in flight": {clean: due + mail + paid, run: due + mail + "fault; start;" + mail + paid, want: "note"},
+		"a mail before the last write": {
+			clean: due + mail + claim + paid, run: due + mail + claim + "fault; start;" + mail + paid,
+			want: "DONE TWICE: 1 order, 2 calls",
+		},
+		"a mail before the last call": {
+			clean: mail + charge, run: mail + charge + "fault; start;" + mail, want: "DONE TWICE: 1 order, 2 calls",
+		},
+		"a mail in flight beside a charge": {
+			clean: charge + mail, run: charge + mail + "fault; start;" + charge + mail, want: "DONE TWICE: 1 order, 2 calls",
+		},
+
+		"a row twice, whatever its name": {
+			clean: due + payment + paid, run: due + payment + strings.Replace(payment, " 1 ", " 2 ", 1) + paid,
+			want: "DONE TWICE: 2 rows in lease_payments, and not 1",
+		},
+		"a log with the amount": {
+			clean: `payment_log 1 {"cents": 4900}`, run: `payment_log 1 {"cents": 4900}; payment_log 2 {"cents": 4900}`,
+			want: "DONE TWICE: 2 rows in payment_log, and not 1",
+		},
+		"a log":                {clean: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "note"},
+		"a row after an error": {clean: charge, run: charge + `oops 1 {"text": "reset"}`, want: "note"},
+		"a skipped id":         {clean: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
+		"a row never":          {clean: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments, and not 1"},
+		"a balance twice": {
+			clean: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
+			run:   `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,
+			want:  "DONE TWICE: wallets.data.balance is 198, and not 149",
+		},
+		"a balance never": {
+			clean: due + paid + `wallets 7* {"balance": 149}|{"balance": 100}`, run: due + paid,
+			want: "LOST: wallets.balance is 100, and not 149",
+		},
+		"an upsert of one twice": {
+			clean: `wallets 1 {"credits": 1}`, run: `wallets 1 {"credits": 1}; wallets 1 {"credits": 2}`,
+			want: "DONE TWICE: wallets.credits is 2, and not 1",
+		},
+		"a field of a hash twice": {
+			clean: `redis stock {"a": "1", "b": "x"}`, run: `redis stock {"a": "1", "b": "x"}; redis stock {"a": "2", "b": "x"}`,
+			want: "DONE TWICE: stock[a] is 2, and not 1",
+		},
+		"an item twice": {clean: `redis jobs ["a"]`, run: `redis jobs ["a"]; redis jobs ["a", "a"]`, want: "DONE TWICE: 2 items in jobs, and not 1"},
+		"a counter of claims, whatever its name": {
+			clean: `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"s": "paid"}`,
+			run:   `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"n": 2}; orders 1 {"s": "paid"}`,
+			want:  "note",
+		},
+		"the last error": {clean: due + paid, run: due + `orders 1 {"problem": "reset"};` + paid, want: "note"},
+
+		"a counter of starts": {
+			idle:  `app 1* {"n": 1}|{"n": 0}`,
+			clean: `app 1* {"n": 1}|{"n": 0};` + charge, run: `app 1* {"n": 1}|{"n": 0}; app 1 {"n": 2};` + charge,
+		},
+		"a table with heartbeats and money": {
+			idle:  `events 1 {"kind": "alive", "at": "DATE"}`,
+			clean: `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "paid"}`,
+			run:   `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "x"}; events 3 {"kind": "paid"}; events 4 {"kind": "paid"}`,
+			want:  "DONE TWICE: 2 rows in events, and not 1",
+		},
+
+		"stuck":             {clean: due + claim + charge + paid, run: due + claim + "fault", want: "STUCK: orders.status stays taken"},
+		"left in the queue": {clean: due + charge + "orders 1 gone", run: due + "fault", want: "STUCK: the job stays in orders"},
+		"failed, but charged": {
+			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "failed"}`,
+			want: "LOST: 1 call arrived, and orders.status is failed",
+		},
+		"failed in other words": {
+			clean: due + charge + paid, run: due + `fault; orders 1 {"status": "kaputt"}`,
+			refused: due + `orders 1 {"status": "kaputt"}`, want: "LOST: no call arrived, and orders.status is kaputt",
+		},
+		"parked in other words": {
+			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "unklar"}`,
+			refused: due + `orders 1 {"status": "kaputt"}`, want: "note",
+		},
+		"parked after two charges": {
+			clean: due + charge + paid, run: due + charge + charge + `orders 1 {"status": "unknown"}`,
+			want: "DONE TWICE: 1 order, 2 calls",
+		},
+		"a dead letter, but charged": {
+			clean: due + charge + "orders 1 gone", run: due + charge + `fault; orders 1 gone; dead_letters 1 {"job": 1}`,
+			want: "LOST: 1 call arrived, and it adds to dead_letters",
+		},
+		"done, with an error and no call": {
+			clean: due + charge + paid, run: due + `fault; oops 1 {"text": "reset"};` + paid, want: "LOST: 1 order, no call to stripe",
+		},
+
+		"accepted, and lost":      {clean: "request 202;" + charge, run: "request 202", want: "LOST: 1 order, no call to stripe"},
+		"not accepted, and gone":  {clean: "request 202;" + due + charge, run: "request 0", want: "note"},
+		"not accepted, half done": {clean: "request 202;" + due + charge, run: "request 0;" + due, want: "LOST: 1 order, no call to stripe"},
+
+		"no start":              {clean: charge, run: charge + "fault; start; crash; start; crash", want: "WON'T START: every later start fails with an error"},
+		"no start, fault or no": {clean: charge + "exit; start; crash", run: charge + "fault; start; crash; start; crash"},
+		"no exit":               {clean: charge + "exit", run: charge + "fault", want: "STUCK: the worker hangs and never exits"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			norm, run := normOf(t, c.idle, c.clean), historyOf(t, "2026-05-05", c.run)
+			found := norm.Judge(run, historyOf(t, "2026-01-01", c.refused))
+			if got := verdict(found); got != c.want {
+				t.Errorf("got %q, want %q\n%+v", got, c.want, found)
+			}
+			for _, d := range found {
+				if e := d.Expectation; d.Kind != Note && e.Group != "" && (e.holds(Records(run)) || !e.holds(Records(norm.Clean[1]))) {
+					t.Errorf("%+v does not tell the run from a clean one", e)
+				}
+			}
+		})
+	}
+}
+
+func TestTwoJobs(t *testing.T) {
+	t.Parallel()
+	const second = `POST stripe.charge {"amount": 5300};`
+	for name, c := range map[string]struct{ clean, run, want string }{
+		"a charge each":        {charge, charge + second, ""},
+		"one key for both":     {charge, charge + "REPLAY stripe.charge {}", "LOST: 2 orders, 1 call"},
+		"only the first":       {charge, charge, "LOST: 2 orders, 1 call"},
+		"only the last":        {charge, second, "LOST: 2 orders, 1 call"},
+		"the first again":      {charge, charge + charge + second, "DONE TWICE: 2 orders, 3 calls"},
+		"their sum":            {charge, `POST stripe.charge {"amount": 10200}`, "note"},
+		"a batch":              {`POST bank.pay {"all": [4900]}`, `POST bank.pay {"all": [4900, 5300]}`, "note"},
+		"one ping for both":    {`POST cdn.purge {}`, `POST cdn.purge {}`, "note"},
+		"one row for both":     {payment, payment, "LOST: 2 orders, 1 row in lease_payments"},
+		"one balance for both": {`wallets 1 {"balance": 4900}`, `wallets 1 {"balance": 4900}; wallets 1 {"balance": 10200}`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			got := verdict(normOf(t, "", c.clean).JudgeTwoJobs(historyOf(t, "2026-05-05", c.run), []string{"4900"}))
+			if got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestWhatIsSetAsideIsListed(t *testing.T) {
+	t.Parallel()
+	const alive = `workers 1 {"at": "DATE"};`
+	norm := normOf(t, alive, alive+due+charge+`job_log 1 {"line": "a"};`+paid)
+	want := []string{"what also changes without a job: workers", "values that differ in each run: orders.made", "logs: job_log"}
+	if got := norm.SetAside(); !slices.Equal(got, want) {
+		t.Errorf("set aside: %q, want %q", got, want)
+	}
+	if got, want := norm.Compared(), []string{"POST /charge at stripe", "orders"}; !slices.Equal(got, want) {
+		t.Errorf("compared: %q, want %q", got, want)
+	}
+}
+
+func TestFailedCleanRun(t *testing.T) {
+	t.Parallel()
+	for clean, want := range map[string]string{
+		due + `orders 1 {"status": "FAILED"}`:    "sets orders.status to FAILED",
+		`redis bull:mail:failed {"1": "17"}`:     "puts the job into bull:mail:failed",
+		due + `orders 1 {"status": "cancelled"}`: "",
+	} {
+		if got := normOf(t, "", clean).Failed(); got != want {
+			t.Errorf("%s: got %q, want %q", clean, got, want)
+		}
+	}
+}

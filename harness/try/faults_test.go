@@ -1,0 +1,29 @@
+package try
+
+import (
+	"slices"
+	"testing"
+
+	"lostreply/harness/history"
+)
+
+func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
+	t.Parallel()
+	var all []planned
+	for _, f := range faults {
+		for _, event := range []string{"update jobs", "insert orders"} {
+			all = append(all, planned{f, point{Operation: &history.Operation{}, event: event}})
+		}
+	}
+	tried := 0
+	for shard := 1; shard <= 2; shard++ {
+		slices.Reverse(all)
+		part := Options{Shard: shard, Shards: 2}.inShard(all)
+		if tried += len(part); len(part) == 0 {
+			t.Errorf("shard %d has no fault", shard)
+		}
+	}
+	if tried != len(all) {
+		t.Errorf("the shards try %d of %d faults", tried, len(all))
+	}
+}
