@@ -30,8 +30,7 @@ func (*Settle) Doc() string {
 	return "Let almost a day pass, start workers again that have ended, and then kill all."
 }
 
-// extraTime leaves the deadline to each of the waits and starts that the step consists of.
-func (*Settle) extraTime() time.Duration { return time.Hour }
+func (*Settle) hasOwnDeadline() bool { return true }
 
 // Plan finds out how the workers were started, and marks all as ended.
 func (s *Settle) Plan(p *scenario.Plan) {
@@ -139,7 +138,7 @@ func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 // after no earlier pause, or any change by a worker that has ended again.
 func (s settling) pause(ctx context.Context, length time.Duration, restarts bool) (news bool, err error) {
 	before := s.fx.Recorded()
-	if _, err := Do(ctx, s.fx, scenario.Step{Kind: "advance", Action: &Advance{By: length, Pause: true}}); err != nil {
+	if err := s.fx.Advance(ctx, length, true); err != nil {
 		return false, err
 	}
 	if restarts {
@@ -165,7 +164,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 // has failed too.
 func (s settling) stretch(ctx context.Context, quiet time.Duration) error {
 	for {
-		if _, err := Do(ctx, s.fx, scenario.Step{Kind: "wait", Action: &Wait{Rest: true, Quiet: quiet}}); err != nil {
+		if err := s.fx.AwaitRest(ctx, nil, quiet); err != nil {
 			return err
 		}
 		restarted, err := s.restart(ctx, func(w history.Worker) bool {

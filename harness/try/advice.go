@@ -182,7 +182,7 @@ func (e evidence) isRepeatedAtOnce() bool {
 		switch {
 		case op.ID <= hit.ID || op.Session != 0 && op.Session == hit.Session || op.To == scenario.MailName && !op.MayChange():
 		case op.Label() == hit.Label():
-			return op.Request.At-hit.Request.At < atOnce
+			return op.Request.Time-hit.Request.Time < atOnce
 		case !op.Reply.Idle && op.Reply.ErrorCode == "" && op.Access != history.Configures:
 			return false
 		}

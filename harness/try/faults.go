@@ -82,7 +82,7 @@ func overtake(s *script, p point) {
 	if s.add("start", &second); s.job.once { // its run is a job too, which must be done in the end
 		s.extra = second.As
 	}
-	s.rest()
+	s.add("wait", &step.Wait{Rest: true}) // while an event is held, that lets too little time pass to expire a lease
 	s.add("release", &step.Release{HeldEvent: step.HeldEvent{Target: target(p)}})
 }
 

@@ -92,10 +92,10 @@ func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
 	seen, last := map[string]int{}, time.Duration(0)
 	var pauses []time.Duration
 	for _, each := range changesOf(t.withoutSenders(clean), heartbeats) {
-		if gap := each.Request.At - last; gap > 2*step.FirstStretch {
+		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
 			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
 		}
-		last = each.Request.At
+		last = each.Request.Time
 		p := point{Operation: each.Operation, place: atWrite, pauses: pauses}
 		if p.event, p.nth = eventOf(clean, each.Operation); p.Kind == history.ServiceCall {
 			p.place, each.shape = atCall, p.event

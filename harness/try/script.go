@@ -167,14 +167,19 @@ func endingCheck(clean history.History, worker string) scenario.Step {
 // watchdog bounds each step in real time. A busy machine must not cause a verdict.
 const watchdog = 2 * time.Minute
 
+// patience is how much virtual time may pass while a breakpoint waits. Longer waits of the clean run are pauses before it.
+const patience = 5 * time.Minute
+
 // scenarioOf returns a scenario with the steps that write adds, and a day for the workers to finish.
 func (t *trial) scenarioOf(write func(*script)) *scenario.Scenario {
 	s := &script{job: t.job}
 	write(s)
 	s.settle()
-	result := &scenario.Scenario{ID: text("tried"), Title: "what is left", Deadline: watchdog, Steps: s.steps}
+	result := &scenario.Scenario{
+		ID: text("tried"), Title: "what is left", Deadline: watchdog, Patience: patience, Steps: s.steps,
+	}
 	if t.Scenario != nil {
-		result.Clock, result.Services = t.Scenario.Clock, t.Scenario.Services
+		result.Clock, result.Services = t.Scenario.ClockOf(), t.Scenario.Services
 	}
 	if result.Clock.Start.IsZero() {
 		result.Clock.Start = t.date

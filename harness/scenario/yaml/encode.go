@@ -48,8 +48,7 @@ func encode(v reflect.Value) *Node {
 	case interface{ node() *Node }:
 		return value.node()
 	case time.Duration:
-		text := strings.Replace(value.String(), "m0s", "m", 1)
-		return textNode(strings.Replace(text, "h0m", "h", 1))
+		return textNode(strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(value.String()))
 	case time.Time:
 		return &Node{Kind: yaml.ScalarNode, Value: value.Format(time.RFC3339)}
 	case json.Number:

@@ -1,0 +1,13 @@
+import http.client, json, os, time, psycopg
+def call(host, path, body=None, key=None, method="POST", header="Idempotency-Key"):
+    c = http.client.HTTPSConnection(host, timeout=20)
+    c.request(method, path, body and json.dumps(body), {"Content-Type": "application/json", **({header: key} if key else {})})
+    reply = c.getresponse()
+    if reply.status >= 400: raise OSError(reply.status)
+    return json.loads(reply.read() or "{}")
+db = psycopg.connect(os.environ["DATABASE_URL"], autocommit=True)
+while not time.sleep(0.2):
+    for (id,) in db.execute("select id from orders where status = 'due'").fetchall():
+        try: call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")
+        except OSError: continue  # Stripe may have charged: the next round asks again, with the same key
+        db.execute("update orders set status = 'paid' where id = %s", [id])

@@ -1,0 +1,18 @@
+import http.client, json, os, time, psycopg
+def call(host, path, body=None, key=None, method="POST", header="Idempotency-Key"):
+    c = http.client.HTTPSConnection(host, timeout=20)
+    c.request(method, path, body and json.dumps(body), {"Content-Type": "application/json", **({header: key} if key else {})})
+    reply = c.getresponse()
+    if reply.status >= 400: raise OSError(reply.status)
+    return json.loads(reply.read() or "{}")
+db = psycopg.connect(os.environ["DATABASE_URL"], autocommit=True)
+while not time.sleep(0.2):
+    for (id,) in db.execute("select id from orders where status = 'due'").fetchall():
+        with db.transaction():
+            (owed,) = db.execute("select owed from orders where id = %s for update", [id]).fetchone()
+            if owed is None:
+                (owed,) = db.execute("select balance from sellers for update").fetchone()
+                db.execute("update sellers set balance = 0")
+                db.execute("update orders set owed = %s where id = %s", [owed, id])
+        call("api.bank.example", "/payouts", {"amount": owed}, f"order-{id}")
+        db.execute("update orders set status = 'paid' where id = %s", [id])
