@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"path"
 	"slices"
 	"strings"
 
@@ -23,7 +24,7 @@ func (h *hearing) compareStores() {
 		switch {
 		case len(wanted)+len(got) == 0:
 		case all[0].kind == history.FileEffect:
-			h.note(group, "the file %s differs", all[0].object)
+			h.note(group, "the file %s differs", path.Base(all[0].object))
 		case len(h.clean[group]) > 0 && h.isLog(h.clean[group]):
 			h.note(group, "the log %s differs", all[0].object)
 		default:

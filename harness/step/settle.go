@@ -84,11 +84,11 @@ var pauses = []struct {
 }
 
 const (
-	// FirstStretch is how long the workers must be quiet before the first pause. A pause would expire the lease of a
-	// worker that is still at its job.
-	FirstStretch = 15 * time.Second
+	// FirstStretch is how long the workers must be quiet before the first pause. A worker may still be at its job then, so
+	// that pause is shorter than leases are.
+	FirstStretch = 6 * time.Second
 	// laterStretch lets the workers act on the timers that a pause has made due.
-	laterStretch = 3 * time.Second
+	laterStretch = 2 * time.Second
 	// New work may lead to more, so it is followed by an extraPause, at most maxExtraPauses times.
 	extraPause     = 2 * time.Minute
 	maxExtraPauses = 6

@@ -139,7 +139,7 @@ func live(ctx context.Context, database *pgx.Conn, how string) error {
 }
 
 func pause() {
-	timer := time.NewTimer(20 * time.Millisecond)
+	timer := time.NewTimer(500 * time.Millisecond)
 	defer timer.Stop()
 	<-timer.C
 }
