@@ -188,7 +188,11 @@ func TestVerdicts(t *testing.T) {
 			clean: `payment_log 1 {"cents": 4900}`, run: `payment_log 1 {"cents": 4900}; payment_log 2 {"cents": 4900}`,
 			want: "DONE TWICE: 2 rows in payment_log, and not 1",
 		},
-		"a log":                {clean: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "note"},
+		"a log": {clean: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "note"},
+		"a log by another name": {
+			clean: charge + `diary 1 {"line": "attempt 1"}`, want: "note",
+			run: charge + `diary 1 {"line": "attempt 1"}; diary 2 {"line": "attempt 2"}`,
+		},
 		"a row after an error": {clean: charge, run: charge + `oops 1 {"text": "reset"}`, want: "note"},
 		"a skipped id":         {clean: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
 		"a row never":          {clean: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments, and not 1"},

@@ -383,7 +383,7 @@ func (n *Norm) Compared() []string {
 		switch r := n.clean[group][0]; {
 		case n.unstable[group] || r.kind == history.FileEffect:
 		case r.call != nil:
-			calls = append(calls, fmt.Sprintf("%s at %s", withoutIDsInPath(r.call), r.call.Server))
+			calls = append(calls, describeCall(r.call))
 		case !n.isLog(n.clean[group]):
 			key, _, _ := strings.Cut(r.object, "[")
 			others = append(others, key)
@@ -392,12 +392,11 @@ func (n *Norm) Compared() []string {
 	return append(calls, slices.Compact(others)...)
 }
 
-// withoutIDsInPath is the label of a call, without what only one job has.
-func withoutIDsInPath(op *history.Operation) string {
-	if op.Story != "" {
-		return "the mail"
+func describeCall(op *history.Operation) string {
+	if op.Story != "" { // it has no method and path
+		return "each " + nounOf(op)
 	}
-	return op.Label()
+	return op.Label() + " at " + op.Server
 }
 
 // SetAside lists what is not compared, each with the reason.

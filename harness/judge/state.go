@@ -122,7 +122,7 @@ func (h *hearing) addExtra(r *Record) {
 			return !isNumber && !bookkeepingWords.in(name) && want.Final()[name] != ""
 		})
 	}
-	if at := slices.IndexFunc(clean, isCopy); at >= 0 {
+	if at := slices.IndexFunc(clean, isCopy); at >= 0 && !h.countsAttempts(clean[at], r) {
 		h.add(h.aboutCount(Twice, clean[at]))
 		return
 	}
@@ -141,6 +141,14 @@ func (h *hearing) addExtra(r *Record) {
 		own.Money = slices.ContainsFunc(h.amountsOf(r), func(amount float64) bool { return h.amounts[amount] })
 	}
 	h.own = append(h.own, own)
+}
+
+// countsAttempts reports whether a record has no amount, and differs from another by saying which attempt it is.
+func (n *Norm) countsAttempts(want, got *Record) bool {
+	return len(n.amountsOf(want)) == 0 && slices.ContainsFunc(keysOf(got.Final()), func(name string) bool {
+		value := got.Final()[name]
+		return n.isWhole(got, name) && value != want.Final()[name] && (counterWords.ends(name) || counterWords.in(value))
+	})
 }
 
 // isResult reports whether the clean run decides a field's value. Other fields are as the job was added, or empty.

@@ -48,10 +48,10 @@ func (r Rejected) Error() string { return string(r) }
 // Sampler is a Store with Sessions that can make up a job for a program that polls it. The scenario must be
 // DiscoveryOnly.
 type Sampler interface {
-	// Sample returns statements that add something to an object, such as a table, which the polls with this label would
+	// Sample returns statements that add something to an object, such as a table, which the polls so far would
 	// find. Each nth, from 1, gives other values: amounts are a little higher. The result is empty if there is no such
 	// object.
-	Sample(ctx context.Context, object, label string, nth int) (string, error)
+	Sample(ctx context.Context, object string, nth int) (string, error)
 }
 
 // Locks is a Store in which one session can wait for another.

@@ -144,9 +144,9 @@ func (j job) withoutSenders(programs []string) job {
 
 // poll is a request with which the workers may look for work.
 type poll struct {
-	store, object, label string
-	empty                bool // it found nothing
-	count                int
+	store, object string
+	empty         bool // it found nothing
+	count         int
 }
 
 // pollsOf returns what the workers ask for when they have no job: first what finds nothing, then the most frequent.
@@ -160,10 +160,10 @@ func pollsOf(restart history.History) []poll {
 			for _, object := range append([]string{command.Object}, op.Writes...) {
 				at := slices.IndexFunc(polls, func(p poll) bool { return p.object == object && p.store == op.To })
 				if at < 0 {
-					at, polls = len(polls), append(polls, poll{store: op.To, object: object, label: command.Label()})
+					at, polls = len(polls), append(polls, poll{store: op.To, object: object})
 				}
 				if op.Reply.Idle && !polls[at].empty {
-					polls[at].empty, polls[at].label, polls[at].count = true, command.Label(), 0
+					polls[at].empty, polls[at].count = true, 0
 				}
 				polls[at].count++
 			}

@@ -112,7 +112,7 @@ func (t *trial) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll) (g
 		guess := t.job
 		guess.guessed, guess.noun = strings.TrimPrefix(each.object, "public."), rowNoun(each.object)
 		for i := 0; ok && i < len(guess.sql) && err == nil; i++ {
-			guess.sql[i], err = sampler.Sample(ctx, each.object, each.label, i+1)
+			guess.sql[i], err = sampler.Sample(ctx, each.object, i+1)
 		}
 		if guess.isAdded() && len(guesses) < maxGuesses {
 			guesses = append(guesses, guess)

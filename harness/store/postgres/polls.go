@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"cmp"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -51,20 +52,20 @@ func (s *statements) noteBound(bound []wire.BoundParam) {
 	}
 }
 
-// PollConditions returns the values by which the workers have filtered rows, by the label of the statement. If several
-// statements have the same label, the most frequent one counts. Bound values are known only if the scenario is
+// pollConditions returns the values by which the workers have filtered the rows of a table. If they do so in several
+// ways, the one counts that fits best, and then the most frequent one. Bound values are known only if the scenario is
 // DiscoveryOnly.
-func (s *statements) PollConditions() map[string]Conditions {
+func (s *statements) pollConditions(table string, fit func(Conditions) int) Conditions {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	mostFrequent, conditions := map[string]*rowFilter{}, map[string]Conditions{}
+	best, names := &rowFilter{}, regexp.MustCompile(`\b`+regexp.QuoteMeta(table)+`\b`)
 	for statement, filter := range s.filters {
-		other := mostFrequent[statement.Label()]
-		if other == nil || cmp.Or(cmp.Compare(filter.count, other.count), cmp.Compare(other.order, filter.order)) > 0 {
-			mostFrequent[statement.Label()], conditions[statement.Label()] = filter, filter.conditions
+		if names.MatchString(statement.Text) &&
+			cmp.Or(fit(filter.conditions)-fit(best.conditions), filter.count-best.count, best.order-filter.order) > 0 {
+			best = filter
 		}
 	}
-	return conditions
+	return best.conditions
 }
 
 // noteConditions notes which values a statement filters by. If parameter is empty, it notes the values in the

@@ -17,7 +17,7 @@ import (
 var columnsSQL string
 
 // Sample returns statements that add a row to a table: see store.Sampler.
-func (d *Database) Sample(ctx context.Context, object, label string, nth int) (string, error) {
+func (d *Database) Sample(ctx context.Context, object string, nth int) (string, error) {
 	rows, err := d.Query(ctx, columnsSQL)
 	if err != nil {
 		return "", err
@@ -29,7 +29,9 @@ func (d *Database) Sample(ctx context.Context, object, label string, nth int) (s
 	}}
 	for _, each := range s.columns { // labels have no quotes, and ORMs put "public." before the name
 		if strings.ReplaceAll(each.table, `"`, "") == strings.TrimPrefix(object, "public.") {
-			statements := strings.Join(s.insert(each.table, d.PollConditions()[label]), "; ")
+			name := object[strings.LastIndex(object, ".")+1:]
+			wanted := d.pollConditions(name, func(c Conditions) int { return s.defaultsIn(each.table, c) })
+			statements := strings.Join(s.insert(each.table, wanted), "; ")
 			return statements, err
 		}
 	}
@@ -42,6 +44,7 @@ type sampled struct {
 	category, typeName   string // pg_type.typcategory, and the type's name
 	needed               bool   // an INSERT must give it a value
 	allowed              string // a value that its type or its CHECK allows; empty if they name none
+	byDefault            string // the SQL of its default
 	parent, parentColumn string // the table and column that it refers to
 }
 
@@ -55,7 +58,7 @@ func samplesOf(rows check.Table) []sampled {
 		needed, _ := row[4].(bool)
 		columns[i] = sampled{
 			table: text(0), name: text(1), category: text(2), typeName: text(3), needed: needed,
-			allowed: cmp.Or(text(5), text(6)), parent: text(7), parentColumn: text(8),
+			allowed: cmp.Or(text(5), text(6)), parent: text(7), parentColumn: text(8), byDefault: text(9),
 		}
 	}
 	return columns
@@ -67,6 +70,18 @@ type sampler struct {
 	nth     int
 	hasRows func(table string) bool
 	above   []string // the tables that wait for this row, because they refer to it
+}
+
+// defaultsIn counts the conditions that a row meets by default. A poll for new jobs has some, and one for abandoned jobs
+// has none.
+func (s sampler) defaultsIn(table string, conditions Conditions) (count int) {
+	for _, each := range s.columns {
+		value, has := conditions[strings.Trim(each.name, `"`)]
+		if has && each.table == table && (each.byDefault == value || strings.HasPrefix(each.byDefault, literal(value))) {
+			count++
+		}
+	}
+	return count
 }
 
 // setByWorker matches columns that a poll looks at, and that the worker fills itself.

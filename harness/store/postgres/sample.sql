@@ -12,7 +12,8 @@ select format('%s%I', case when n.nspname = 'public' then '' else quote_ident(n.
          where k.conrelid = t.oid and k.contype = 'f' and k.conkey[1] = c.attnum limit 1) as parent,
        (select quote_ident(r.attname) from pg_constraint k join pg_attribute r on r.attrelid = k.confrelid
            and r.attnum = k.confkey[1]
-         where k.conrelid = t.oid and k.contype = 'f' and k.conkey[1] = c.attnum limit 1) as parent_column
+         where k.conrelid = t.oid and k.contype = 'f' and k.conkey[1] = c.attnum limit 1) as parent_column,
+       (select pg_get_expr(d.adbin, d.adrelid) from pg_attrdef d where d.adrelid = t.oid and d.adnum = c.attnum) as by_default
   from pg_class t
   join pg_namespace n on n.oid = t.relnamespace
   join pg_attribute c on c.attrelid = t.oid and c.attnum > 0 and not c.attisdropped
