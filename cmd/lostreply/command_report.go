@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"lostreply/harness/check"
@@ -33,15 +34,16 @@ func (c *reportCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if len(chosen.scenarios) != 1 || c.Runs < 1 {
+	inAnotherFile := func(s *scenario.Scenario) bool { return s.File != chosen.scenarios[0].File }
+	if len(chosen.scenarios) == 0 || slices.ContainsFunc(chosen.scenarios, inAnotherFile) || c.Runs < 1 {
 		return usageError{errors.New("name exactly one scenario file, and set --runs to 1 or more")}
 	}
-	s := chosen.scenarios[0]
+	s := chosen.scenarios[0] // of a matrix, the first case
 	if c.Variant != "" {
 		s.Variant.Value = c.Variant
 	}
 	var failed []report.Result
-	chosen.scenarios = repeatEach(chosen.scenarios, c.Runs)
+	chosen.scenarios = repeatEach(chosen.scenarios[:1], c.Runs)
 	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) {
 		if r.Verdict == check.Fail {
 			failed = append(failed, r)
@@ -58,7 +60,7 @@ func (c *reportCommand) Run(ctx context.Context) error {
 	}
 	page.Failures, page.Runs = len(failed), c.Runs
 	if c.Out == "" {
-		c.Out = report.FileName(s.Name()) + ".md"
+		c.Out = report.FileName(s.ID.Value) + ".md"
 	}
 	if err := os.WriteFile(c.Out, []byte(page.Markdown()), 0o644); err != nil {
 		return usageError{fmt.Errorf("write the report: %w", err)}
