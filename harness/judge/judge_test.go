@@ -226,7 +226,7 @@ func TestVerdicts(t *testing.T) {
 			clean: `app 1* {"n": 1}|{"n": 0};` + charge, run: `app 1* {"n": 1}|{"n": 0}; app 1 {"n": 2};` + charge,
 		},
 		"a table with heartbeats and money": {
-			idle:  `events 1 {"kind": "alive", "at": "DATE"}`,
+			idle:  `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "DATE"}`,
 			clean: `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "paid"}`,
 			run:   `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "x"}; events 3 {"kind": "paid"}; events 4 {"kind": "paid"}`,
 			want:  "DONE TWICE: 2 rows in events, and not 1",

@@ -330,6 +330,9 @@ func (t *trial) runAgain(ctx context.Context) (history.History, error) {
 		return t.checkRun(again)
 	})
 	why := "put " + jobNumber + " into --job"
+	if !t.job.isAdded() {
+		why = "there is no --job"
+	}
 	if t.job.isAdded() || t.job.once {
 		group.Go(func() error {
 			two, err := t.runValue(ctx, (*script).openTwo, nil)

@@ -94,7 +94,8 @@ func (s sampler) insert(table string, wanted Conditions) []string {
 	s.above = append(slices.Clone(s.above), table)
 	for _, each := range s.columns {
 		value, isWanted := wanted[strings.Trim(each.name, `"`)]
-		isWanted = isWanted && (each.needed || !setByWorker.MatchString(each.name))
+		isWanted = isWanted && (each.needed || !setByWorker.MatchString(each.name)) &&
+			!strings.HasPrefix(each.byDefault, "nextval(") // two jobs can't have one number
 		switch {
 		case each.table != table || !isWanted && !each.needed:
 			continue
