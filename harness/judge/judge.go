@@ -88,7 +88,8 @@ func Compare(a, b Difference) int {
 			d.Kind != Note, true}, true)
 	}
 	first := func(is bool) int { return slices.Index([]bool{is, true}, true) }
-	return cmp.Or(rank(a)-rank(b), int(a.Kind-b.Kind), first(a.Money)-first(b.Money))
+	return cmp.Or(rank(a)-rank(b), int(a.Kind-b.Kind), first(a.Money)-first(b.Money),
+		strings.Count(a.Subject, "[")-strings.Count(b.Subject, "[")) // a whole key says more than a field
 }
 
 // hearing is the comparison of one run with the norm.

@@ -402,13 +402,19 @@ func describeCall(op *history.Operation) string {
 // SetAside lists what is not compared, each with the reason.
 func (n *Norm) SetAside() []string {
 	var anyway, varying, logs, uneven []string
-	name := func(group string) string { return strings.TrimPrefix(group, n.mainPlace()+".") }
+	name := func(group string) string { // for a store, the table or the key is enough
+		isCall := func(op *history.Operation) bool { return op.Has(group) }
+		if place, object, _ := strings.Cut(group, "."); place != "/" && !n.reference.Any(isCall) && !n.Restart.Any(isCall) {
+			return object
+		}
+		return group
+	}
 	for _, group := range keysOf(n.background.added) {
 		anyway = append(anyway, name(group))
 	}
 	for each, changes := range n.background.changed {
 		if changes {
-			anyway = append(anyway, strings.TrimSuffix(name(each.group)+"."+each.name, "."))
+			anyway = append(anyway, fieldName(name(each.group), each.name))
 		}
 	}
 	for _, group := range keysOf(n.clean) {
@@ -418,11 +424,12 @@ func (n *Norm) SetAside() []string {
 		case n.unstable[group]:
 			uneven = append(uneven, name(group))
 		case records[0].call == nil && n.isLog(records):
-			logs = append(logs, name(group))
+			key, _, _ := strings.Cut(name(group), "[")
+			logs = append(logs, key)
 		default:
 			for _, each := range fieldsOf(lasting(records)) {
 				if n.views[field{group, each}] != whole {
-					varying = append(varying, name(group)+"."+each)
+					varying = append(varying, fieldName(name(group), each))
 				}
 			}
 		}
@@ -443,18 +450,11 @@ func (n *Norm) SetAside() []string {
 	return lines
 }
 
-// mainPlace is the store that messages need not name: the only one with rows.
-func (n *Norm) mainPlace() string {
-	places := map[string]bool{}
-	for _, e := range slices.Concat(n.reference.Effects, n.Restart.Effects) {
-		if e.Kind == history.RowEffect {
-			places[e.Place] = true
-		}
+func fieldName(object, field string) string {
+	if field == "" || field == valueField {
+		return object
 	}
-	if len(places) != 1 {
-		return ""
-	}
-	return slices.Collect(maps.Keys(places))[0]
+	return object + "." + field
 }
 
 // UnevenCalls returns the calls that two clean runs made a different number of times. No fault can be judged by them.
@@ -503,9 +503,4 @@ var stateWord = regexp.MustCompile(`^([A-Za-z][A-Za-z_ -]{0,30}|\d)$`)
 func isWord(value string) bool { return stateWord.MatchString(value) }
 
 // describe names a field in a message: orders.status.
-func describe(r *Record, name string) string {
-	if r.kind == history.KeyEffect && name == valueField {
-		return r.object
-	}
-	return r.object + "." + name
-}
+func describe(r *Record, name string) string { return fieldName(r.object, name) }

@@ -42,6 +42,20 @@ func (r *Record) Final() State { return r.states[len(r.states)-1] }
 // IsCall reports whether the record is a call.
 func (r *Record) IsCall() bool { return r.call != nil }
 
+// timestamp matches a date, or a number as large as a Unix time.
+var timestamp = regexp.MustCompile(`^(\d{4}-\d\d-\d\d|\d{10})`)
+
+// Lasts reports whether the record ends otherwise than it began, apart from times.
+func (r *Record) Lasts() bool {
+	first, last := r.states[0], r.Final()
+	if r.added || last == nil {
+		return !r.isTransient()
+	}
+	return slices.ContainsFunc(keysOf(first, last), func(name string) bool {
+		return first[name] != last[name] && !(timestamp.MatchString(first[name]) && timestamp.MatchString(last[name]))
+	})
+}
+
 // isTransient reports whether the run has left nothing of the record, like a job that passed through a queue.
 func (r *Record) isTransient() bool { return r.added && r.Final() == nil }
 

@@ -26,7 +26,8 @@ func (h *hearing) compareStores() {
 		case all[0].kind == history.FileEffect:
 			h.note(group, "the file %s differs", path.Base(all[0].object))
 		case len(h.clean[group]) > 0 && h.isLog(h.clean[group]):
-			h.note(group, "the log %s differs", all[0].object)
+			key, _, _ := strings.Cut(all[0].object, "[")
+			h.note(group, "the log %s differs", key)
 		default:
 			h.compareGroup(group, wanted, got)
 		}

@@ -155,6 +155,15 @@ func (st *Stores) Effects(ctx context.Context, name string) ([]history.Effect, e
 	return st.byName[name].Effects(ctx, 0)
 }
 
+// AllEffects returns the effects that are known in all stores so far.
+func (st *Stores) AllEffects(ctx context.Context) (all []history.Effect) {
+	for _, name := range slices.Sorted(maps.Keys(st.byName)) {
+		known, _ := st.Effects(ctx, name) // the history will say what is missing
+		all = append(all, known...)
+	}
+	return all
+}
+
 func (st *Stores) close(ctx context.Context) error {
 	var failures []error
 	for _, name := range slices.Sorted(maps.Keys(st.byName)) {

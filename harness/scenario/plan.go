@@ -637,8 +637,10 @@ func (s *Scenario) WorkerIDs() []history.WorkerID {
 // Breakpoints returns all breakpoints of the scenario, in the order of its steps.
 func (s *Scenario) Breakpoints() []*Breakpoint { return s.planned.breakpoints }
 
-// ReadsEffects returns true if a check reads the effects in a store.
-func (s *Scenario) ReadsEffects() bool { return s.planned.readsEffects }
+// ReadsEffects returns true if a step reads the effects in a store.
+func (s *Scenario) ReadsEffects() bool {
+	return s.planned.readsEffects || slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Kind == "settle" })
+}
 
 // Uses returns true if a step names the event.
 func (s *Scenario) Uses(event string) bool { return s.planned.events[event] }

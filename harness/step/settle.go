@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -134,12 +135,16 @@ func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	return nil, nil
 }
 
-// pause lets time pass at once, and then lets the workers run. It reports whether they did new work: a change that came
-// after no earlier pause, or any change by a worker that has ended again.
+// pause lets time pass at once, and then lets the workers run. It reports whether they did new work. For a worker that
+// keeps running, that is a change that came after no earlier pause. For one that ends, it is any lasting effect.
 func (s settling) pause(ctx context.Context, length time.Duration, restarts bool) (news bool, err error) {
-	before := s.fx.Recorded()
+	before, starts := s.fx.Recorded(), len(s.fx.Workers())
 	if err := s.fx.Advance(ctx, length, true); err != nil {
 		return false, err
+	}
+	var known map[string]int
+	if restarts && slices.ContainsFunc(s.fx.Workers(), func(w *run.Worker) bool { return w.Describe(false).Succeeded() }) {
+		_, known = s.effects(ctx, nil)
 	}
 	if restarts {
 		_, err = s.restart(ctx, func(w history.Worker) bool { return !s.Once || !w.Succeeded() })
@@ -148,16 +153,26 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		err = s.stretch(ctx, laterStretch)
 	}
 	for _, op := range s.fx.History().Operations {
-		changes := op.MayChange() && op.Kind != history.Exit && !op.Reply.Idle && op.Reply.ErrorCode == ""
-		if !changes || op.Reply.Sequence <= before {
-			continue
+		changes := op.MayChange() && op.Reply.Sequence > before && !op.Reply.Idle && op.Reply.ErrorCode == ""
+		if worker, _ := s.fx.Worker(op.Worker); changes && worker != nil && !worker.HasEnded() {
+			news, s.seen[op.Label()] = news || !s.seen[op.Label()], true
 		}
-		worker, unknown := s.fx.Worker(op.Worker)
-		writes := op.Access == history.Changes || len(op.Writes) > 0 || op.Has(history.CommitName)
-		news = news || !s.seen[op.Label()] || writes && unknown == nil && worker.Describe(false).Succeeded()
-		s.seen[op.Label()] = true
+	}
+	if known != nil && len(s.fx.Workers()) > starts {
+		since, _ := s.effects(ctx, known)
+		news = news || slices.ContainsFunc(judge.Records(since), (*judge.Record).Lasts)
 	}
 	return news, err
+}
+
+// effects returns the history with the effects after the known transactions, and the last transaction of each place.
+func (s settling) effects(ctx context.Context, known map[string]int) (since history.History, last map[string]int) {
+	since, last = s.fx.History(), map[string]int{}
+	since.Effects = slices.DeleteFunc(slices.Concat(since.Effects, s.fx.Stores.AllEffects(ctx)), func(e history.Effect) bool {
+		last[e.Place] = e.Transaction
+		return e.Transaction <= known[e.Place]
+	})
+	return since, last
 }
 
 // stretch lets the workers run until they are quiet. One that has failed is started again at once, unless its last start

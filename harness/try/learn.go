@@ -30,6 +30,11 @@ type idle struct {
 	ignored        int      // how many addresses they call in vain
 }
 
+// exits reports whether all workers end by themselves, as cron jobs do.
+func (i idle) exits() bool {
+	return !slices.ContainsFunc(i.start.Workers, func(w history.Worker) bool { return w.Incarnation == 1 && !w.Succeeded() })
+}
+
 // learn makes the experiments without a fault. It stops if they can't be trusted.
 func (t *trial) learn(ctx context.Context) error {
 	without, err := t.runIdle(ctx)
@@ -54,6 +59,9 @@ func (t *trial) learn(ctx context.Context) error {
 	e := judge.Experiments{
 		Start: without.start, Restart: without.restart, Noun: t.job.noun, Senders: t.job.senders, Seeded: !t.job.isAdded(),
 	}
+	if t.job.isAdded() || !without.exits() { // otherwise a start is the job, with all that it does
+		t.heartbeats = judge.Heartbeats(without.restart)
+	}
 	e.Clean[0], t.points = clean.History, t.pointsOf(clean.History, without)
 	t.say("it %s", describeWork(t.points))
 	if e.Clean[1], err = t.runAgain(ctx); err != nil {
@@ -64,8 +72,11 @@ func (t *trial) learn(ctx context.Context) error {
 	return t.distrust()
 }
 
-// maxGuesses is how many of the polled tables are tried.
-const maxGuesses = 3
+const (
+	maxGuesses = 3 // how many of the polled tables are tried
+	// maxCronReads is about how often a cron job is started in a day.
+	maxCronReads = 10
+)
 
 // runIdle runs the workers without a job, twice over.
 func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
@@ -114,7 +125,8 @@ func (t *trial) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll) (g
 		for i := 0; ok && i < len(guess.sql) && err == nil; i++ {
 			guess.sql[i], err = sampler.Sample(ctx, each.object, i+1)
 		}
-		if guess.isAdded() && len(guesses) < maxGuesses {
+		// A cron job reads many tables. Only one in which it finds nothing can be that of its jobs.
+		if guess.isAdded() && len(guesses) < maxGuesses && (each.empty || each.count > maxCronReads) {
 			guesses = append(guesses, guess)
 		}
 	}
@@ -144,9 +156,7 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 	if t.job.isAdded() {
 		return t.runClean(ctx, *without)
 	}
-	exits := !slices.ContainsFunc(without.start.Workers, func(w history.Worker) bool {
-		return w.Incarnation == 1 && !w.Succeeded()
-	})
+	exits := without.exits()
 	hasWork := len(changesOf(without.start, judge.Heartbeats(without.restart))) > 0
 	var problem error
 	for _, guess := range without.guesses {

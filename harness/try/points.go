@@ -83,15 +83,15 @@ const maxPointsPerShape = 2
 
 // pointsOf returns the points of the clean run, in order.
 func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
-	heartbeats, startUp := judge.Heartbeats(without.restart), map[string]bool{}
-	for _, each := range changesOf(without.start, heartbeats) {
+	startUp := map[string]bool{}
+	for _, each := range changesOf(without.start, t.heartbeats) {
 		startUp[each.shape] = t.job.isAdded()
 	}
 	opening := &script{job: t.job}
 	opening.open(1)
 	seen, last := map[string]int{}, time.Duration(0)
 	var pauses []time.Duration
-	for _, each := range changesOf(t.withoutSenders(clean), heartbeats) {
+	for _, each := range changesOf(t.withoutSenders(clean), t.heartbeats) {
 		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
 			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
 		}

@@ -140,7 +140,7 @@ func (r *reporter) confirm(ctx context.Context, o *outcome, d judge.Difference, 
 		r.NotTested = append(r.NotTested, name+" by its saved scenario, whose checks don't show it")
 	}
 	hide, advice, result := r.system.conceal, r.explain(o, d), o.Result
-	result.History = r.withoutHeartbeats(result.History)
+	result.History = r.forStory(result.History, d)
 	result.Conceal(hide)
 	finding := Finding{
 		Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
@@ -208,14 +208,21 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 	return s
 }
 
-// withoutHeartbeats returns a run's history with its heartbeats marked as idle, so that the story omits them. They are
-// not removed, because a step may refer to one.
-func (r *reporter) withoutHeartbeats(h history.History) history.History {
-	work := map[int]bool{}
-	for _, each := range changesOf(r.withoutSenders(h), judge.Heartbeats(r.norm.Restart)) {
+// forStory returns a run's history without what would distract from a finding. Heartbeats are marked as idle, and not
+// removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
+func (r *reporter) forStory(h history.History, d judge.Difference) history.History {
+	work, showsExit := map[int]bool{}, d.Kind == judge.WontStart
+	for _, each := range changesOf(r.withoutSenders(h), r.heartbeats) {
 		work[each.ID] = true
 	}
-	return h.Edit(func(op *history.Operation) {
+	return h.Where(func(op *history.Operation) bool {
+		if op.Kind != history.Exit || op.Incarnation == 1 {
+			return true
+		}
+		stays := showsExit
+		showsExit = false
+		return stays
+	}).Edit(func(op *history.Operation) {
 		if isChange(op) && !work[op.ID] && op.Fault == "" && op.Kind != history.PeerCall {
 			op.Request.Idle, op.Reply.Idle = true, true
 		}

@@ -147,12 +147,7 @@ type cut struct {
 func (c *cut) probe() scenario.Step {
 	return probe(func(ctx context.Context, fx *run.Fixture) error {
 		*c = cut{events: fx.Recorded(), transactions: map[string]int{}}
-		effects := fx.History().Effects
-		for _, store := range fx.System().Stores() {
-			known, _ := fx.Stores.Effects(ctx, store.Name) // the history will say what is missing
-			effects = slices.Concat(effects, known)
-		}
-		for _, e := range effects {
+		for _, e := range slices.Concat(fx.History().Effects, fx.Stores.AllEffects(ctx)) {
 			c.transactions[e.Place] = e.Transaction
 		}
 		return nil

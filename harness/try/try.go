@@ -122,11 +122,12 @@ type trial struct {
 	date   time.Time // at which runs start; zero if the clock is real
 	job    job
 
-	norm      *judge.Norm
-	twoJobs   *observation // a run with two jobs and no fault; nil if there can be none
-	points    []point
-	notTested []string
-	doubts    []string // why no fault can be fully judged
+	norm       *judge.Norm
+	twoJobs    *observation    // a run with two jobs and no fault; nil if there can be none
+	heartbeats map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
+	points     []point
+	notTested  []string
+	doubts     []string // why no fault can be fully judged
 
 	refusals sync.Map // by call, a func() history.History: see refused
 }
