@@ -86,6 +86,9 @@ func (t *trial) normFor(p planned) *judge.Norm {
 func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
 	o := &outcome{planned: p, observation: r}
 	if o.doubt, _, _ = strings.Cut(r.problem(), "\n"); o.doubt != "" {
+		if p.name == lateCommit && len(r.History.Workers) == 0 { // the second job waits for a lock of the first
+			o.doubt, o.notTested = "", "two jobs that commit in reverse order, which can't be added"
+		}
 		return o
 	}
 	if p.name == noFault.name {

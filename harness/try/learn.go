@@ -258,11 +258,7 @@ func (t *trial) runClean(ctx context.Context, without idle) (*observation, error
 			"takes any password with the login PLAIN. If the job lacks an address, give one with --job",
 			lastLines(r.History, everyone))
 	}
-	heartbeats, before := judge.Heartbeats(without.restart), 0
-	if t.job.isAdded() {
-		before = len(changesOf(without.start, heartbeats))
-	}
-	if len(changesOf(t.withoutSenders(r.History), heartbeats)) <= before {
+	if !t.tookJob(r.History, without) {
 		hint := ""
 		if len(without.listening) > 0 {
 			hint = "\nA --job command can send requests to " + hostsOf(without.listening)
@@ -271,6 +267,18 @@ func (t *trial) runClean(ctx context.Context, without idle) (*observation, error
 			"--job \"insert into …\"%s%s", hint, lastLines(r.History, everyone))}}
 	}
 	return r, nil
+}
+
+// tookJob reports whether the workers have changed something more often than they do without the job.
+func (t *trial) tookJob(h history.History, without idle) bool {
+	heartbeats, anyway := judge.Heartbeats(without.restart), map[string]int{}
+	for _, each := range changesOf(without.start, heartbeats) {
+		anyway[each.shape]++
+	}
+	return slices.ContainsFunc(changesOf(t.withoutSenders(h), heartbeats), func(each change) bool {
+		anyway[each.shape]--
+		return anyway[each.shape] < 0 || !t.job.isAdded()
+	})
 }
 
 func (t *trial) withoutSenders(h history.History) history.History {

@@ -70,7 +70,7 @@ func (r *reporter) add(ctx context.Context, o *outcome) error {
 			r.Notes = append(r.Notes, d.Text)
 		}
 	}
-	if r.harmless == nil && isFault && (len(o.differences) == 0 || o.differences[0].Kind == judge.Note) {
+	if r.harmless == nil && isFault && o.notTested == "" && (len(o.differences) == 0 || o.differences[0].Kind == judge.Note) {
 		r.harmless = o
 	}
 	return nil
