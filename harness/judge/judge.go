@@ -131,7 +131,13 @@ func (n *Norm) Judge(run, refused history.History) []Difference {
 	h.conclude()
 	h.comparePrograms()
 	slices.SortStableFunc(h.found, Compare)
-	return slices.CompactFunc(h.found, func(a, b Difference) bool { return a.Kind == b.Kind && a.Text == b.Text })
+	seen := map[string]bool{}
+	return slices.DeleteFunc(h.found, func(d Difference) bool {
+		key := fmt.Sprint(d.Kind, d.Subject, d.Text)
+		repeats := seen[key]
+		seen[key] = true
+		return repeats
+	})
 }
 
 func (h *hearing) add(d Difference) { h.found = append(h.found, d) }
@@ -151,12 +157,11 @@ func (h *hearing) conclude() {
 	state := find(func(o ownState) bool { return o.isState })
 	unfinished := state != nil || len(h.missing)+len(h.midway) > 0
 	parked := find(func(o ownState) bool { return parkedWords.in(o.name) })
-	failed := find(func(o ownState) bool {
-		if o.isState {
-			return o.asRefused || failedWords.in(o.name)
-		}
-		return len(h.midway) == 0 && failedWords.in(o.name) && !logWords.ends(o.name) && (unfinished || h.neverHeard())
-	})
+	failed := cmp.Or(
+		find(func(o ownState) bool { return o.isState && (o.asRefused || failedWords.in(o.name)) }),
+		find(func(o ownState) bool {
+			return len(h.midway) == 0 && failedWords.in(o.name) && !logWords.ends(o.name) && (unfinished || h.neverHeard())
+		}))
 	waiting := find(func(o ownState) bool { return unfinished && waitingWords.in(o.name) })
 	// After a kill, a broken connection or beside a slow worker, a program can't know whether its call was made.
 	inDoubt := len(h.callsOf(h.clean)) > 0

@@ -192,11 +192,15 @@ func (h *hearing) compareRecords(want, got *Record) {
 		}
 		_, wantsNumber := number(wanted)
 		_, isNumber := number(value)
+		column, _, isPart := strings.Cut(name, ".")
 		switch {
+		case isPart && !slices.ContainsFunc(fieldsOf([]*Record{want}), func(f string) bool { return strings.HasPrefix(f, column+".") }):
+			d.Field, d.Text = column, "it sets "+describe(want, column)
+			h.own = append(h.own, ownState{Difference: d, name: column})
 		case (wantsNumber || wanted == "") && (isNumber || value == "") && (wantsNumber || isNumber):
 			h.compareNumbers(want, got, d)
 		case !h.isResult(want, got, name):
-			d.Text = fmt.Sprintf("%s is %s", describe(want, name), shown(withoutIDs(value)))
+			d.Text = "it sets " + describe(want, name)
 			h.own = append(h.own, ownState{Difference: d, name: name})
 		case hasState && (bookkeepingWords.in(nameOf(want, name)) || wanted == "" && !isWord(got.Final()[name])):
 			h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, name))

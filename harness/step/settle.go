@@ -19,9 +19,10 @@ import (
 //
 // A day of polls would take too long. So the workers run only for short stretches, with growing pauses between them.
 type Settle struct {
-	At     yaml.Position  `key:"-"`
-	Worker scenario.Names `key:"worker,required" doc:"The workers that are started again when they have ended."`
-	Once   bool           `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
+	At       yaml.Position  `key:"-"`
+	Worker   scenario.Names `key:"worker,required" doc:"The workers that are started again when they have ended."`
+	Once     bool           `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
+	Thorough bool           `key:"thorough" doc:"End with many short pauses, for a worker that acts only at every tenth tick of a timer."`
 
 	arguments map[string]yaml.Map[yaml.Value] // by worker
 }
@@ -75,13 +76,14 @@ func StartOf(action scenario.Action) *Start {
 }
 
 // pauses are the gaps between the stretches in which the workers run. A start costs more than a stretch, so workers that
-// have ended are started again only after some. With the extra pauses, all add up to less than 22 h 45 min.
+// have ended are started again only after some. With the extra pauses and the thorough ones, all add up to
+// less than 22 h 45 min.
 var pauses = []struct {
 	length   time.Duration
 	restarts bool
 }{
 	{20 * time.Second, false}, {6 * time.Minute, true}, {65 * time.Minute, false}, {5 * time.Hour, false},
-	{16 * time.Hour, true}, {extraPause, false},
+	{15*time.Hour + 40*time.Minute, true}, {extraPause, false},
 }
 
 const (
@@ -93,6 +95,8 @@ const (
 	// New work may lead to more, so it is followed by an extraPause, at most maxExtraPauses times.
 	extraPause     = 2 * time.Minute
 	maxExtraPauses = 6
+	// A pause of any length is only one tick for a timer. So Settle.Thorough adds this many of a minute each.
+	thoroughPauses = 24
 )
 
 // settling is one use of the step.
@@ -121,6 +125,14 @@ func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 			news, err = state.pause(ctx, extraPause, pause.restarts)
 		}
 		if err != nil {
+			return nil, err
+		}
+	}
+	for i := 0; s.Thorough && i < thoroughPauses; i++ {
+		if err := fx.Advance(ctx, time.Minute, true); err != nil {
+			return nil, err
+		}
+		if err := fx.AwaitRest(ctx, nil, laterStretch/2); err != nil {
 			return nil, err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
 
@@ -22,6 +23,7 @@ type outcome struct {
 	differences []judge.Difference
 	doubt       string // why the run proves nothing; empty if it does
 	notTested   string
+	hadMoreTime bool // it replaces a run that has left work unfinished
 }
 
 // tryAll runs every fault. It reports them in order, so that the output is the same each time.
@@ -88,6 +90,9 @@ func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
 	if o.doubt, _, _ = strings.Cut(r.problem(), "\n"); o.doubt != "" {
 		if p.name == lateCommit && len(r.History.Workers) == 0 { // the second job waits for a lock of the first
 			o.doubt, o.notTested = "", "two jobs that commit in reverse order, which can't be added"
+		}
+		if p.routine && !slices.ContainsFunc(r.Entries, func(e report.Entry) bool { return e.Kind == report.Held }) {
+			o.doubt, o.notTested = "", "faults at "+p.event+", which comes only in some runs"
 		}
 		return o
 	}

@@ -388,7 +388,7 @@ func (t *trial) distrust() error {
 	}
 	for _, place := range sortedKeys(clean.Incomplete) {
 		unseen := slices.ContainsFunc(t.points, func(p point) bool {
-			return p.To == place && slices.ContainsFunc(p.Writes, func(table string) bool {
+			return p.To == place && !p.routine && slices.ContainsFunc(p.Writes, func(table string) bool {
 				return !slices.ContainsFunc(clean.Effects, func(e history.Effect) bool { return strings.HasSuffix(table, e.Object) })
 			})
 		})

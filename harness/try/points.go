@@ -16,6 +16,7 @@ type place int
 const (
 	atCall        place = 1 << iota // a call that changes something at a service
 	atWrite                         // a write or a COMMIT that lasts
+	atRoutine                       // a write that lasts, and that the workers make without the job too
 	inTransaction                   // a write that a crash would roll back
 	atJob                           // no event, but the way in which jobs arrive
 )
@@ -27,8 +28,9 @@ type point struct {
 	event string // as a scenario names it: "stripe.pay", "commit" or "update orders"
 	nth   int    // of the worker's events with this name, from 1
 
-	before int             // how many of the job's steps come before the breakpoint
-	pauses []time.Duration // the time that must pass then, in one piece for each timer
+	before  int             // how many of the job's steps come before the breakpoint
+	pauses  []time.Duration // the time that must pass then, in one piece for each timer
+	routine bool            // the workers do it without the job too
 	// dullness is higher for a point that is less likely to show something new.
 	dullness int
 }
@@ -83,24 +85,40 @@ const maxPointsPerShape = 2
 
 // pointsOf returns the points of the clean run, in order.
 func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
-	startUp := map[string]bool{}
-	for _, each := range changesOf(without.start, t.heartbeats) {
-		startUp[each.shape] = t.job.isAdded()
+	changes, anyway := changesOf(t.withoutSenders(clean), t.heartbeats), without.restart
+	if t.job.isAdded() {
+		anyway = without.start
+	}
+	routine := map[string]int{} // by shape: how much more often it comes without the job
+	for _, each := range changesOf(anyway, t.heartbeats) {
+		routine[each.shape]++
+	}
+	for _, each := range changes {
+		if _, comesAnyway := routine[each.shape]; comesAnyway && t.job.isAdded() {
+			routine[each.shape]--
+		}
 	}
 	opening := &script{job: t.job}
 	opening.open(1)
 	seen, last := map[string]int{}, time.Duration(0)
 	var pauses []time.Duration
-	for _, each := range changesOf(t.withoutSenders(clean), t.heartbeats) {
+	for _, each := range changes {
+		excess, comesAnyway := routine[each.shape]
+		isRoutine := comesAnyway && excess >= 0
+		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
+			continue
+		}
 		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
 			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
 		}
 		last = each.Request.Time
-		p := point{Operation: each.Operation, place: atWrite, pauses: pauses}
+		p := point{Operation: each.Operation, place: atWrite, pauses: pauses, routine: isRoutine}
 		if p.event, p.nth = eventOf(clean, each.Operation); p.Kind == history.ServiceCall {
 			p.place, each.shape = atCall, p.event
 		} else if p.Reply.InTransaction {
 			p.place = inTransaction
+		} else if isRoutine {
+			p.place = atRoutine
 		}
 		why := p.reach(clean, opening.steps, t.system.loaded())
 		if why != "" && seen[each.shape] == 0 {
@@ -110,7 +128,7 @@ func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
 			continue
 		}
 		if p.dullness = seen[each.shape] - 1; p.Kind == history.Query && p.Access == history.Unknown &&
-			len(p.Writes) == 0 && !p.Has(history.CommitName) || startUp[each.shape] {
+			len(p.Writes) == 0 && !p.Has(history.CommitName) || isRoutine {
 			p.dullness += maxPointsPerShape // it may only make tables, or read
 		}
 		points = append(points, p)

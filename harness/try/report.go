@@ -35,22 +35,18 @@ type reporter struct {
 func (r *reporter) add(ctx context.Context, o *outcome) error {
 	isFault := o.name != noFault.name
 	for _, d := range r.causes(o) {
-		if o.doubt != "" {
-			break
-		}
 		name := r.nameOf(o, d)
-		at := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Name == name })
-		if at < 0 {
-			if err := r.confirm(ctx, o, d, name); err != nil || o.doubt != "" {
-				if ctx.Err() != nil || err != nil {
-					return err
-				}
-				break
+		if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Name == name }) {
+			instead, err := r.confirm(ctx, o, d, name)
+			if err != nil {
+				return err
 			}
-			at = len(r.Findings) - 1
+			if instead != nil {
+				return r.add(ctx, instead)
+			}
 		}
 		if isFault {
-			r.Findings[at].Faults++
+			r.Findings[slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Name == name })].Faults++
 		}
 	}
 	if isFault {
@@ -119,23 +115,31 @@ func (r *reporter) nameOf(o *outcome, d judge.Difference) string {
 }
 
 // confirm runs the scenario of a new finding as it will be saved. If that fails in the same way, it is reported at once.
-// Otherwise the outcome gets a doubt.
-func (r *reporter) confirm(ctx context.Context, o *outcome, d judge.Difference, name string) error {
+// Otherwise it returns the outcome that counts instead.
+func (r *reporter) confirm(ctx context.Context, o *outcome, d judge.Difference, name string) (*outcome, error) {
 	again, err := r.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
 		printed := r.system.print(r.test(o, d, name, false))
 		return scenario.LoadText(step.All(), r.folder.fileOf(name), []byte(printed), system)
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	second := r.judge(ctx, o.planned, again)
-	if !slices.ContainsFunc(second.differences, func(other judge.Difference) bool {
+	if slices.ContainsFunc(second.differences, func(other judge.Difference) bool {
 		return other.Kind == d.Kind && other.Subject == d.Subject
 	}) {
-		o.doubt = cmp.Or(second.doubt, fmt.Sprintf("one run ended with %s (%s), and the next did not. "+
-			"It may depend on timing", d.Headline(), d.Text))
-		return nil
+		return nil, r.announce(o, d, name, again)
 	}
+	// Unfinished work is confirmed with more time, in which the worker may have finished it.
+	if second.hadMoreTime = true; !isUnfinished(d) || o.hadMoreTime {
+		second.doubt = cmp.Or(second.doubt, fmt.Sprintf("one run ended with %s (%s), and the next did not. "+
+			"It may depend on timing", d.Headline(), d.Text))
+	}
+	return second, nil
+}
+
+// announce saves the scenario of a finding, and reports the finding.
+func (r *reporter) announce(o *outcome, d judge.Difference, name string, again *observation) (err error) {
 	if !again.failsACheck() {
 		r.NotTested = append(r.NotTested, name+" by its saved scenario, whose checks don't show it")
 	}
@@ -161,6 +165,11 @@ func (r *reporter) confirm(ctx context.Context, o *outcome, d judge.Difference, 
 	result.Entries = []report.Entry{{Kind: report.Check, At: finding.File, Line: failed}}
 	r.pictures = append(r.pictures, result)
 	return nil
+}
+
+// isUnfinished reports whether more time could still make a difference go away.
+func isUnfinished(d judge.Difference) bool {
+	return d.Kind == judge.Stuck || d.Kind == judge.Lost && d.Shape == judge.Plain
 }
 
 // test returns the scenario that checks for a finding. With guards, it also fails after the usual wrong fixes:
@@ -191,6 +200,7 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 		second = r.norm.SecondJob(r.twoJobs.History, expected)
 	}
 	s := r.scenarioOf(func(s *script) {
+		s.thorough = isUnfinished(d)
 		if o.write(s, phase); len(second) > 0 {
 			s.settle()
 			s.addAll(checks)
@@ -213,6 +223,9 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 func (r *reporter) forStory(h history.History, d judge.Difference) history.History {
 	work, showsExit := map[int]bool{}, d.Kind == judge.WontStart
 	for _, each := range changesOf(r.withoutSenders(h), r.heartbeats) {
+		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
+	}
+	for _, each := range changesOf(r.withoutSenders(h), judge.Heartbeats(r.norm.Restart)) {
 		work[each.ID] = true
 	}
 	return h.Where(func(op *history.Operation) bool {

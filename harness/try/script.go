@@ -15,10 +15,11 @@ import (
 
 // script collects the steps of a scenario.
 type script struct {
-	job   job
-	steps []scenario.Step
-	later []scenario.Step // what is left of the job's steps after a fault
-	extra scenario.Names  // workers beside the job's that are started again if they end
+	job      job
+	steps    []scenario.Step
+	later    []scenario.Step // what is left of the job's steps after a fault
+	thorough bool            // see step.Settle
+	extra    scenario.Names  // workers beside the job's that are started again if they end
 }
 
 // add adds a copy of a step. Planning changes a step, so scenarios can't share one.
@@ -130,7 +131,7 @@ func (s *script) settle() {
 	if last := len(s.steps) - 1; s.steps[last].Kind == "wait" { // it begins with that
 		s.steps = s.steps[:last]
 	}
-	settle := &step.Settle{Once: s.job.once}
+	settle := &step.Settle{Once: s.job.once, Thorough: s.thorough}
 	for _, worker := range s.job.workers {
 		settle.Worker = append(settle.Worker, text(nameOf(worker)))
 	}
