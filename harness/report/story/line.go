@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"lostreply/harness/history"
@@ -34,6 +35,7 @@ type Line struct {
 	Fault bool
 	// TimePasses marks that a clock was moved.
 	TimePasses bool
+	passed     time.Duration // how far
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
@@ -192,6 +194,11 @@ func condensed(all []Line) (lines []Line, omitted int) {
 			omitted++
 		}
 		lines = slices.Delete(lines, at, at+1)
+		if at > 0 && at < len(lines) && lines[at-1].TimePasses && lines[at].TimePasses { // nothing is between them now
+			lines[at].passed += lines[at-1].passed
+			lines[at].What = advanceText(lines[at].passed)
+			lines = slices.Delete(lines, at-1, at)
+		}
 	}
 	return lines, omitted
 }

@@ -84,7 +84,7 @@ func QueryText(op *history.Operation) string {
 // add adds a line, and before it one for the time that has passed.
 func (t *teller) add(line Line) {
 	if passed := t.timePassed(); passed > 0 {
-		t.lines = append(t.lines, Line{Step: "advance", What: advanceText(passed), TimePasses: true})
+		t.lines = append(t.lines, Line{Step: "advance", What: advanceText(passed), TimePasses: true, passed: passed})
 	}
 	t.lines, t.lineTime, t.advanced = append(t.lines, line), t.now, 0
 }
