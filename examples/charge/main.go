@@ -25,7 +25,7 @@ func main() {
 		_, err = database.Exec(ctx, `create table orders (id serial primary key, amount_cents integer not null,
 			status text not null default 'pending')`)
 	} else {
-		for ; err == nil; time.Sleep(20 * time.Millisecond) {
+		for ; err == nil; time.Sleep(500 * time.Millisecond) {
 			err = pgx.BeginFunc(ctx, database, work)
 		}
 	}
