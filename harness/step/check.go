@@ -146,7 +146,11 @@ func evaluate(ctx context.Context, fx *run.Fixture, step *Check) ([]check.Line, 
 		}
 		expectation.Requires = &check.RequiredRows{Name: step.Of.Value, Table: existing}
 	}
-	return check.Compare(subjectName(&step.Subject), table, expectation), nil
+	name := subjectName(&step.Subject)
+	if step.Effects.Value != "" { // the name has values, and reports take titles for public
+		name = fx.Scenario().Secrets().Conceal(name)
+	}
+	return check.Compare(name, table, expectation), nil
 }
 
 func subjectName(subject *scenario.Subject) string {
