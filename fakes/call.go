@@ -175,8 +175,8 @@ func KeyHeader(r *http.Request) string {
 
 // These match the names under which services expect an idempotency key. X-Request-Id is not one: it is for tracing.
 var (
-	keyHeader = regexp.MustCompile(`(?i)idempoten|dedup|^(PayPal-Request-Id|Repeatability-Request-Id|X-Amzn-Client-Token|` +
-		`X-Reference-Id|X-Unique-Transaction-Id|Nats-Msg-Id|Webhook-Id|Svix-Id|X-Line-Retry-Key)$`)
+	keyHeader = regexp.MustCompile(`(?i)idempoten|dedup|^(PayPal-Request-Id|Repeatability-Request-Id|` +
+		`X-Amzn-Client-Token|X-Reference-Id|X-Unique-Transaction-Id|Nats-Msg-Id|Webhook-Id|Svix-Id|X-Line-Retry-Key)$`)
 	keyField = regexp.MustCompile(`(?i)idempoten|dedup|^(client_?(request_?)?token|request_?id|sender_batch_id|` +
 		`customerTransactionId|\$?insert_id)$`)
 )

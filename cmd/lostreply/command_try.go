@@ -121,7 +121,8 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 		return o, err
 	}
 	if c.Setup != "" || len(c.Compose)+len(c.Job)+len(c.Answer)+len(c.Ignore) > 0 {
-		return o, errors.New("a scenario brings its own system and job: leave --setup, --job, --answer, --ignore and --compose out")
+		return o, errors.New("a scenario brings its own system and job: " +
+			"leave --setup, --job, --answer, --ignore and --compose out")
 	}
 	suite, err := scenario.Load(step.All(), c.Commands[0])
 	if err != nil {

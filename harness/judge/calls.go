@@ -145,7 +145,8 @@ func (h *hearing) original(got *Record) *Record {
 
 func (h *hearing) compareBodies(want, got *Record) {
 	differing := h.differingFields(want, got)
-	name := differing[max(0, slices.IndexFunc(differing, func(name string) bool { return h.isAmount(want.Final()[name]) }))]
+	isAmount := func(name string) bool { return h.isAmount(want.Final()[name]) }
+	name := differing[max(0, slices.IndexFunc(differing, isAmount))]
 	d := h.aboutCall(Wrong, want)
 	d.Field, d.Expectation = name, h.expectationOf(want, name)
 	d.Text = fmt.Sprintf("the %s to %s has %s %s, and not %s", nounOf(want.call), want.call.Server,

@@ -19,7 +19,9 @@ func (n *Norm) JudgeTwoJobs(run history.History, marks []string) []Difference {
 			continue
 		}
 		job, e := one[len(one)-1], n.twice(one[len(one)-1])
-		d := Difference{Kind: Lost, Shape: Merged, Subject: group, Call: job.call, Money: n.carriesAmount(job), Expectation: e}
+		d := Difference{
+			Kind: Lost, Shape: Merged, Subject: group, Call: job.call, Money: n.carriesAmount(job), Expectation: e,
+		}
 		noun := "row in " + job.object
 		if job.call != nil {
 			noun = nounOf(job.call)
@@ -57,8 +59,8 @@ func (n *Norm) twice(r *Record) Expectation {
 	return e
 }
 
-// SecondJob returns what a second job adds to the expectations about calls and rows, as far as a run with two jobs bears
-// that out.
+// SecondJob returns what a second job adds to the expectations about calls and rows, as far as a run with two jobs
+// bears that out.
 func (n *Norm) SecondJob(run history.History, first []Expectation) (second []Expectation) {
 	for _, each := range first {
 		records := n.clean[each.Group]

@@ -274,7 +274,8 @@ func (n *Norm) Expectations(run history.History, finding Difference) []Expectati
 		case r.call != nil:
 			e.OrMore = slices.Contains(n.Unavoidable, group) || len(e.Matching(records)) > e.Count
 			calls = append(calls, e)
-		case r.kind == history.RowEffect && !n.isLog(n.clean[group]) && e.holds(records) && len(n.once[group]) < len(n.clean[group]):
+		case r.kind == history.RowEffect && !n.isLog(n.clean[group]) && e.holds(records) &&
+			len(n.once[group]) < len(n.clean[group]):
 			others = append(others, e)
 		}
 	}

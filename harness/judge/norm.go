@@ -89,8 +89,8 @@ func (n *Norm) results(h history.History) groups {
 	return grouped(slices.DeleteFunc(Records(h), n.background.has))
 }
 
-// learnViews gives each field the widest view in which the two clean runs agree. A field that is not whole gets the view
-// first, or a later one.
+// learnViews gives each field the widest view in which the two clean runs agree. A field that is not whole gets the
+// view first, or a later one.
 func (n *Norm) learnViews(other groups, first view) {
 	for group, records := range n.clean {
 		for _, name := range fieldsOf(slices.Concat(records, other[group])) {
@@ -189,11 +189,13 @@ func (n *Norm) agree(want, got *Record, name string) bool {
 		return true
 	case aIsNumber && bIsNumber:
 		counts := want.call != nil && (counterWords.ends(full) || timeWords.ends(full))
-		return a == b || counts || b > a && idWords.ends(full) && !stateWords.ends(full) && got.moves(name) <= want.moves(name)
+		return a == b || counts ||
+			b > a && idWords.ends(full) && !stateWords.ends(full) && got.moves(name) <= want.moves(name)
 	case digits.ReplaceAllString(wanted, "#") != digits.ReplaceAllString(value, "#"):
 		return false
 	}
-	return slices.EqualFunc(digits.FindAllString(wanted, -1), digits.FindAllString(value, -1), func(want, got string) bool {
+	wantedNumbers, numbers := digits.FindAllString(wanted, -1), digits.FindAllString(value, -1)
+	return slices.EqualFunc(wantedNumbers, numbers, func(want, got string) bool {
 		a, _ := number(want)
 		b, _ := number(got)
 		return a == b || a < b && b <= a+largestGap && a > 0 && !n.isAmount(want)

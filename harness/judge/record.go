@@ -183,8 +183,8 @@ func (b *builder) addCall(e history.Effect, op *history.Operation) {
 		return
 	}
 	url, whole := fmt.Sprint(e.Place, " ", content["path"]), asJSON(content)
-	repeats := b.lastWrite[url] == whole
-	if b.lastWrite[url] = whole; repeats && (op.Verb == http.MethodPut || op.Verb == http.MethodDelete) { // RFC 9110, 9.2.2
+	repeats := b.lastWrite[url] == whole && (op.Verb == http.MethodPut || op.Verb == http.MethodDelete) // RFC 9110, 9.2.2
+	if b.lastWrite[url] = whole; repeats {
 		return
 	}
 	state := State{}
@@ -254,7 +254,8 @@ func keysOf[M ~map[string]V, V any](all ...M) []string {
 }
 
 // idInName matches a UUID, or words with a digit in them.
-var idInName = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z]*\d[a-z\d]*([-.][a-z]*\d[a-z\d]*)*`)
+var idInName = regexp.MustCompile(
+	`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z]*\d[a-z\d]*([-.][a-z]*\d[a-z\d]*)*`)
 
 // withoutIDs turns job:17 into job:#.
 func withoutIDs(name string) string { return idInName.ReplaceAllString(name, "#") }

@@ -19,7 +19,8 @@ func (h *hearing) compareStores() {
 			continue
 		}
 		wanted, got := lasting(h.clean[group]), lasting(h.got[group])
-		wanted, got = unmatched(wanted, got, func(want, got *Record) bool { return want.id == got.id && h.equal(want, got) }, nil)
+		same := func(want, got *Record) bool { return want.id == got.id && h.equal(want, got) }
+		wanted, got = unmatched(wanted, got, same, nil)
 		wanted, got = unmatched(wanted, got, h.equal, nil)
 		switch {
 		case len(wanted)+len(got) == 0:
@@ -193,8 +194,9 @@ func (h *hearing) compareRecords(want, got *Record) {
 		_, wantsNumber := number(wanted)
 		_, isNumber := number(value)
 		column, _, isPart := strings.Cut(name, ".")
+		inColumn := func(field string) bool { return strings.HasPrefix(field, column+".") }
 		switch {
-		case isPart && !slices.ContainsFunc(fieldsOf([]*Record{want}), func(f string) bool { return strings.HasPrefix(f, column+".") }):
+		case isPart && !slices.ContainsFunc(fieldsOf([]*Record{want}), inColumn): // such as an error, as JSON
 			d.Field, d.Text = column, "it sets "+describe(want, column)
 			h.own = append(h.own, ownState{Difference: d, name: column})
 		case (wantsNumber || wanted == "") && (isNumber || value == "") && (wantsNumber || isNumber):
@@ -261,7 +263,8 @@ func (h *hearing) compareLeftover(want, got *Record) {
 		if !isWord(value) || plainNumber.MatchString(value) || bookkeepingWords.in(name) || !h.isWhole(want, name) {
 			continue
 		}
-		if known := valuesOf([]*Record{want}, name); h.background.added[want.Group] != nil && len(known) == 1 && known[value] {
+		known := valuesOf([]*Record{want}, name)
+		if h.background.added[want.Group] != nil && len(known) == 1 && known[value] {
 			d.Expectation.With[name] = value
 		} else if !known[value] && len(known) > 0 && got.moves(name) > 0 {
 			own := d
@@ -313,8 +316,8 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 	}
 }
 
-// movesWithClaim reports whether a number moves only when its record is claimed: together with another field, and before
-// the last change. It then counts claims, whatever its name is.
+// movesWithClaim reports whether a number moves only when its record is claimed: together with another field, and
+// before the last change. It then counts claims, whatever its name is.
 func movesWithClaim(r *Record, name string) bool {
 	if r.kind == history.KeyEffect && name == valueField { // the other fields of a hash are records of their own
 		const addedClaimedAndDone = 3

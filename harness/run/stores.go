@@ -146,8 +146,8 @@ func (st *Stores) readEffects(ctx context.Context) (found []history.Effect) {
 	return found
 }
 
-// Effects returns the effects in a store so far. It returns none if there is no such store. After an error, there may be
-// more.
+// Effects returns the effects in a store so far. It returns none if there is no such store. After an error, there may
+// be more.
 func (st *Stores) Effects(ctx context.Context, name string) ([]history.Effect, error) {
 	if st.byName[name] == nil {
 		return nil, nil

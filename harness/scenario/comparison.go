@@ -171,7 +171,8 @@ func validateEffects(p *Plan, name yaml.Text) {
 	}
 	p.result.readsEffects = true
 	if _, isStore := p.System.StoreOf(yaml.Text{Value: place}); !isStore || place == "" || object == "" {
-		p.Problemf(name.At, "%q is neither a call nor in a store: write SERVICE.CALL, DATABASE.TABLE or redis.KEY", name.Value)
+		p.Problemf(name.At, "%q is neither a call nor in a store: write SERVICE.CALL, DATABASE.TABLE or redis.KEY",
+			name.Value)
 	}
 }
 

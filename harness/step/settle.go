@@ -75,9 +75,9 @@ func StartOf(action scenario.Action) *Start {
 	return nil
 }
 
-// pauses are the gaps between the stretches in which the workers run. A start costs more than a stretch, so workers that
-// have ended are started again only after some. With the extra pauses and the thorough ones, all add up to
-// less than 22 h 45 min.
+// pauses are the gaps between the stretches in which the workers run. A start costs more than a stretch, so workers
+// that have ended are started again only after some. With the extra pauses and the thorough ones, all add up to less
+// than 22 h 45 min.
 var pauses = []struct {
 	length   time.Duration
 	restarts bool
@@ -180,15 +180,16 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 // effects returns the history with the effects after the known transactions, and the last transaction of each place.
 func (s settling) effects(ctx context.Context, known map[string]int) (since history.History, last map[string]int) {
 	since, last = s.fx.History(), map[string]int{}
-	since.Effects = slices.DeleteFunc(slices.Concat(since.Effects, s.fx.Stores.AllEffects(ctx)), func(e history.Effect) bool {
+	all := slices.Concat(since.Effects, s.fx.Stores.AllEffects(ctx))
+	since.Effects = slices.DeleteFunc(all, func(e history.Effect) bool {
 		last[e.Place] = e.Transaction
 		return e.Transaction <= known[e.Place]
 	})
 	return since, last
 }
 
-// stretch lets the workers run until they are quiet. One that has failed is started again at once, unless its last start
-// has failed too.
+// stretch lets the workers run until they are quiet. One that has failed is started again at once, unless its last
+// start has failed too.
 func (s settling) stretch(ctx context.Context, quiet time.Duration) error {
 	for {
 		if err := s.fx.AwaitRest(ctx, nil, quiet); err != nil {

@@ -78,7 +78,8 @@ var rules = []rule{
 	{
 		fits: func(e evidence) bool { return e.twice() && len(e.calls) > 1 && e.sameKeys(false) },
 		why:  "nothing tells SERVICE that it is the same call",
-		fix:  "if it takes idempotency keys, build one from the JOB's id; if not, ask it whether the call succeeded before you retry",
+		fix: "if it takes idempotency keys, build one from the JOB's id; if not, " +
+			"ask it whether the call succeeded before you retry",
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.sameKeys(true) },

@@ -42,7 +42,8 @@ var faults = []fault{
 	{secondWorker, atCall, history.Request, overtake, "is slow here, and a second worker starts"},
 	{lostReply, atWrite, history.Reply, sever, "loses its connection, and does not hear that this is saved"},
 	{killed, atWrite | atRoutine, history.Reply, kill(0), "is killed before it hears that this is saved"},
-	{secondWorker, atWrite | atRoutine | inTransaction, history.Request, overtake, "is slow here, and a second worker starts"},
+	{secondWorker, atWrite | atRoutine | inTransaction, history.Request, overtake,
+		"is slow here, and a second worker starts"},
 	{killed, atCall, history.Request, kill(0), "is killed before this arrives"},
 	{cutOff, atCall, history.Request, sever, "loses its connection before this arrives"},
 	{cutOff, atWrite, history.Request, sever, "loses its connection before this is saved"},
@@ -88,8 +89,8 @@ func overtake(s *script, p point) {
 
 func secondOf(worker string) string { return worker + "-2" }
 
-// commitLate adds two jobs, and commits the second before the first. A worker that looks only for higher ids than it has
-// seen never finds the first job.
+// commitLate adds two jobs, and commits the second before the first. A worker that looks only for higher ids than it
+// has seen never finds the first job.
 func commitLate(s *script, p point) {
 	const session = "early"
 	if s.job.command == "" {
@@ -98,7 +99,8 @@ func commitLate(s *script, p point) {
 	} else {
 		s.add("start", s.sender(1))
 		s.add("breakpoint", &step.Breakpoint{
-			Worker: scenario.Names{text(jobProgram)}, Event: text(history.CommitName), Nth: p.nth, Phase: string(history.Request),
+			Worker: scenario.Names{text(jobProgram)}, Event: text(history.CommitName), Nth: p.nth,
+			Phase: string(history.Request),
 		})
 		s.add("start", s.sender(2))
 		s.rest()

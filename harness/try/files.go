@@ -13,8 +13,8 @@ import (
 	"lostreply/harness/step"
 )
 
-// folder is where try writes. The user may have written files there, or changed files that try wrote. Those stay as they
-// are.
+// folder is where try writes. The user may have written files there, or changed files that try wrote. Those stay as
+// they are.
 type folder struct {
 	path      string
 	oldSystem []byte          // the system.yaml of an earlier try; nil if there is none
@@ -145,7 +145,8 @@ func (f *folder) removeStale(system *scenario.System) (removed []string, err err
 		if err != nil || !isOurs(text) {
 			continue
 		}
-		if s, err := scenario.LoadText(step.All(), file, text, system); err == nil && s.SystemName.Value == system.Name.Value {
+		s, err := scenario.LoadText(step.All(), file, text, system)
+		if err == nil && s.SystemName.Value == system.Name.Value {
 			continue
 		}
 		if err := os.Remove(file); err != nil {

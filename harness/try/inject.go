@@ -134,8 +134,8 @@ func (t *trial) callNear(p planned) string {
 }
 
 // guessedReply looks for a read with which the worker may ask a service whether the work is already done. The fake had
-// to guess the reply, and the worker may have acted on the guess. A read counts if the clean run does not have it, or if
-// it is about the call that went wrong. The result is advice for the user; empty if there is no such read.
+// to guess the reply, and the worker may have acted on the guess. A read counts if the clean run does not have it, or
+// if it is about the call that went wrong. The result is advice for the user; empty if there is no such read.
 func (t *trial) guessedReply(h history.History, d judge.Difference) string {
 	for _, read := range h.Operations {
 		if read.Call == nil || read.Call.Kind != history.ReadCall || read.To == scenario.MailName || t.Scenario != nil ||

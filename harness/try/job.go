@@ -65,8 +65,8 @@ func newJob(o Options) (job, error) {
 	return j, nil
 }
 
-// jobOf takes the steps of a scenario as the job. Checks are left out. No step waits for something particular, because a
-// fault may keep that from happening: each waits for rest instead.
+// jobOf takes the steps of a scenario as the job. Checks are left out. No step waits for something particular, because
+// a fault may keep that from happening: each waits for rest instead.
 func jobOf(s *scenario.Scenario) (job, error) {
 	j, w, names := job{noun: "job"}, &script{}, map[string]int{}
 	for _, each := range s.Steps {
@@ -181,8 +181,8 @@ func compareBools(a, b bool) int {
 	return slices.Index([]bool{false, true}, a) - slices.Index([]bool{false, true}, b)
 }
 
-// libraryJobs has the --job for libraries that keep jobs in tables of their own, by the start of the table's name. A row
-// that lostreply makes up would name no task that the worker knows.
+// libraryJobs has the --job for libraries that keep jobs in tables of their own, by the start of the table's name. A
+// row that lostreply makes up would name no task that the worker knows.
 var libraryJobs = map[string]string{
 	"graphile_worker": `"select graphile_worker.add_job('TASK', '{}')"`,
 	"pgboss":          `"insert into pgboss.job (name, data) values ('QUEUE', '{}')"`,

@@ -32,7 +32,9 @@ type idle struct {
 
 // exits reports whether all workers end by themselves, as cron jobs do.
 func (i idle) exits() bool {
-	return !slices.ContainsFunc(i.start.Workers, func(w history.Worker) bool { return w.Incarnation == 1 && !w.Succeeded() })
+	return !slices.ContainsFunc(i.start.Workers, func(w history.Worker) bool {
+		return w.Incarnation == 1 && !w.Succeeded()
+	})
 }
 
 // learn makes the experiments without a fault. It stops if they can't be trusted.
@@ -165,7 +167,8 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 			break
 		}
 		if flag := libraryJob(guess.guessed); flag != "" {
-			return nil, needsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s", guess.guessed, flag)
+			return nil, needsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s",
+				guess.guessed, flag)
 		}
 		given := t.job
 		t.job = guess
@@ -191,14 +194,15 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 	return t.runClean(ctx, *without)
 }
 
-// leavesJobs rejects a cron job that does only some of the setup's jobs in a day of runs. After a crash and a restart, it
-// would have done one more, which looks like duplicate work.
+// leavesJobs rejects a cron job that does only some of the setup's jobs in a day of runs. After a crash and a restart,
+// it would have done one more, which looks like duplicate work.
 func leavesJobs(without idle) error {
 	isUpdate := func(e history.Effect) bool { return e.Kind == history.RowEffect && e.Before != nil && e.ID != "" }
 	for _, later := range without.restart.Effects {
 		same := func(e history.Effect) bool { return e.Object == later.Object && e.ID == later.ID }
 		other := func(e history.Effect) bool { return isUpdate(e) && e.Object == later.Object }
-		if isUpdate(later) && !slices.ContainsFunc(without.start.Effects, same) && slices.ContainsFunc(without.start.Effects, other) {
+		if isUpdate(later) && !slices.ContainsFunc(without.start.Effects, same) &&
+			slices.ContainsFunc(without.start.Effects, other) {
 			return needsInputf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
 				"Give a --setup that adds no jobs: lostreply then adds one", later.Object)
 		}
@@ -389,7 +393,9 @@ func (t *trial) distrust() error {
 	for _, place := range sortedKeys(clean.Incomplete) {
 		unseen := slices.ContainsFunc(t.points, func(p point) bool {
 			return p.To == place && !p.routine && slices.ContainsFunc(p.Writes, func(table string) bool {
-				return !slices.ContainsFunc(clean.Effects, func(e history.Effect) bool { return strings.HasSuffix(table, e.Object) })
+				return !slices.ContainsFunc(clean.Effects, func(e history.Effect) bool {
+					return strings.HasSuffix(table, e.Object)
+				})
 			})
 		})
 		if unseen {
@@ -407,7 +413,8 @@ func (t *trial) distrust() error {
 	return nil
 }
 
-// maxRefusals is how often a service refuses a call for good. A worker that retries without a pause would stop the clock.
+// maxRefusals is how often a service refuses a call for good. A worker that retries without a pause would stop the
+// clock.
 const maxRefusals = 20
 
 // refused returns a run in which a service refuses a call for good. It shows what a job looks like that has failed.

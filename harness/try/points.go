@@ -100,6 +100,7 @@ func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
 	}
 	opening := &script{job: t.job}
 	opening.open(1)
+	opening.dropLastRest()
 	seen, last := map[string]int{}, time.Duration(0)
 	var pauses []time.Duration
 	for _, each := range changes {

@@ -66,14 +66,15 @@ func (r *reporter) add(ctx context.Context, o *outcome) error {
 			r.Notes = append(r.Notes, d.Text)
 		}
 	}
-	if r.harmless == nil && isFault && o.notTested == "" && (len(o.differences) == 0 || o.differences[0].Kind == judge.Note) {
+	if r.harmless == nil && isFault && o.notTested == "" &&
+		(len(o.differences) == 0 || o.differences[0].Kind == judge.Note) {
 		r.harmless = o
 	}
 	return nil
 }
 
-// causes returns the differences of a run that are findings of their own: each call that went wrong, or else the worst of
-// the others, which usually follow from one cause. It notes those that the user has accepted.
+// causes returns the differences of a run that are findings of their own: each call that went wrong, or else the worst
+// of the others, which usually follow from one cause. It notes those that the user has accepted.
 func (r *reporter) causes(o *outcome) (causes []judge.Difference) {
 	for _, d := range o.differences {
 		reason, accepted := r.system.loaded().Accept.Get(r.nameOf(o, d))
@@ -103,7 +104,8 @@ func nameFrom(text, separator string) string {
 	return strings.Trim(notInNames.ReplaceAllString(text, separator), separator)
 }
 
-// nameOf is the name of a finding, and of its scenario. It is the same for all faults with one cause, and in the next try.
+// nameOf is the name of a finding, and of its scenario. It is the same for all faults with one cause, and in the next
+// try.
 func (r *reporter) nameOf(o *outcome, d judge.Difference) string {
 	subject := d.Subject
 	if place, object, _ := strings.Cut(subject, "."); d.Call == nil && object != "" {
@@ -114,8 +116,8 @@ func (r *reporter) nameOf(o *outcome, d judge.Difference) string {
 	return nameFrom(r.system.conceal(subject)+"-"+d.Kind.String()+r.explain(o, d).suffix, "-")
 }
 
-// confirm runs the scenario of a new finding as it will be saved. If that fails in the same way, it is reported at once.
-// Otherwise it returns the outcome that counts instead.
+// confirm runs the scenario of a new finding as it will be saved. If that fails in the same way, it is reported at
+// once. Otherwise it returns the outcome that counts instead.
 func (r *reporter) confirm(ctx context.Context, o *outcome, d judge.Difference, name string) (*outcome, error) {
 	again, err := r.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
 		printed := r.system.print(r.test(o, d, name, false))
@@ -174,9 +176,12 @@ func isUnfinished(d judge.Difference) bool {
 
 // test returns the scenario that checks for a finding. With guards, it also fails after the usual wrong fixes:
 //
-//   - It has a second case, in which the worker is killed before its request arrives. That loses a job that is marked as
-//     done too early.
-//   - A second job follows. That is lost if all jobs have the same key.
+//   - It has a second case, in which the worker is killed before its request arrives. That loses a job that is marked
+//
+// as
+//
+//	  done too early.
+//	- A second job follows. That is lost if all jobs have the same key.
 //
 // A key that contains the hour needs no guard: see startOfRuns.
 func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
@@ -277,7 +282,8 @@ func (r *reporter) finish(took time.Duration) (Report, error) {
 	}
 	var err error
 	if r.harmless != nil && r.folder.isEmpty() {
-		_, err = r.folder.save(nameFrom(r.job.noun, "-"), "# `try` found no problem here. Keep this test to catch one later.\n",
+		_, err = r.folder.save(nameFrom(r.job.noun, "-"),
+			"# `try` found no problem here. Keep this test to catch one later.\n",
 			func(name string) string { return r.system.print(r.test(r.harmless, judge.Difference{}, name, false)) })
 	}
 	err = errors.Join(err, r.draw(took))

@@ -43,7 +43,9 @@ const maxNewCalls = 40
 
 // run runs a scenario. A call for which there is no fake is refused, which no real service would do. So run then adds a
 // fake, and starts over with a new scenario from build.
-func (t *trial) run(ctx context.Context, build func(*scenario.System) (*scenario.Scenario, error)) (*observation, error) {
+func (t *trial) run(
+	ctx context.Context, build func(*scenario.System) (*scenario.Scenario, error),
+) (*observation, error) {
 	for range maxNewCalls {
 		system := t.system.loaded()
 		s, err := build(system)
@@ -65,7 +67,9 @@ func (t *trial) run(ctx context.Context, build func(*scenario.System) (*scenario
 }
 
 // runValue is run for a scenario that is in no file. The function change may be nil.
-func (t *trial) runValue(ctx context.Context, write func(*script), change func(*scenario.Scenario)) (*observation, error) {
+func (t *trial) runValue(
+	ctx context.Context, write func(*script), change func(*scenario.Scenario),
+) (*observation, error) {
 	return t.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
 		s := t.scenarioOf(write)
 		if s.System, s.File = system, system.File; change != nil {

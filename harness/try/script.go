@@ -124,13 +124,18 @@ func (s *script) startOf(worker string) step.Start {
 	return *s.steps[at].Action.(*step.Start)
 }
 
+// dropLastRest removes a wait before settle, which begins with one.
+func (s *script) dropLastRest() {
+	if last := len(s.steps) - 1; s.steps[last].Kind == "wait" {
+		s.steps = s.steps[:last]
+	}
+}
+
 // settle adds what is left of the job, and lets a day pass.
 func (s *script) settle() {
 	s.addAll(s.later)
 	s.later = nil
-	if last := len(s.steps) - 1; s.steps[last].Kind == "wait" { // it begins with that
-		s.steps = s.steps[:last]
-	}
+	s.dropLastRest()
 	settle := &step.Settle{Once: s.job.once, Thorough: s.thorough}
 	for _, worker := range s.job.workers {
 		settle.Worker = append(settle.Worker, text(nameOf(worker)))
@@ -168,7 +173,8 @@ func endingCheck(clean history.History, worker string) scenario.Step {
 // watchdog bounds each step in real time. A busy machine must not cause a verdict.
 const watchdog = 2 * time.Minute
 
-// patience is how much virtual time may pass while a breakpoint waits. Longer waits of the clean run are pauses before it.
+// patience is how much virtual time may pass while a breakpoint waits. Longer waits of the clean run are pauses before
+// it.
 const patience = 5 * time.Minute
 
 // scenarioOf returns a scenario with the steps that write adds, and a day for the workers to finish.

@@ -25,7 +25,8 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			place := scenario.Place{Host: call.Host, Port: call.Port}
 			switch {
 			case call.Distrust != "":
-				return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s", place, call.Distrust)
+				return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s",
+					place, call.Distrust)
 			case call.Installs() != "":
 				return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
 					"Run `%s` first, and try again", call.Host, call.Installs())
@@ -78,7 +79,8 @@ func (s *system) serviceAt(call run.RefusedConnection) string {
 		}
 	}
 	name, parts := place.String(), strings.Split(call.Host, ".")
-	if net.ParseIP(call.Host) == nil && len(parts) > 1 && !slices.Contains(s.described.Services.Names(), parts[len(parts)-2]) {
+	if net.ParseIP(call.Host) == nil && len(parts) > 1 &&
+		!slices.Contains(s.described.Services.Names(), parts[len(parts)-2]) {
 		name = parts[len(parts)-2]
 	}
 	name = nameFrom(s.secrets.Conceal(name), "_")
@@ -86,7 +88,8 @@ func (s *system) serviceAt(call run.RefusedConnection) string {
 	return name
 }
 
-// idInPath matches a part of a path that differs from job to job: one with an @, or with a digit unless it is a version.
+// idInPath matches a part of a path that differs from job to job: one with an @, or with a digit unless it is a
+// version.
 var (
 	idInPath = regexp.MustCompile(`[@\d]`)
 	version  = regexp.MustCompile(`^(v\d[\w.]*|\d+\.\d+|\d{4}-\d\d(-\d\d)?|[a-z]+2)$`)
@@ -165,7 +168,8 @@ func findCall(service scenario.Service, request history.Command) int {
 	})
 }
 
-// addRefs finds the field that links a read with an answer to a call, so that the fake can count the effects for ${count}.
+// addRefs finds the field that links a read with an answer to a call, so that the fake can count the effects for
+// ${count}.
 func (s *system) addRefs(h history.History) {
 	for _, read := range h.Operations {
 		if read.Call == nil || read.Call.Kind != history.ReadCall || s.Answers[labelOf(read)] == "" {
@@ -179,7 +183,8 @@ func (s *system) addRefs(h history.History) {
 			readField, writeField := sharedField(read, write)
 			if r, w := findCall(service, read.Command), findCall(service, write.Command); readField != "" && r >= 0 && w >= 0 {
 				calls := service.Calls.Entries
-				calls[r].Value.Ref, calls[w].Value.Ref = cmp.Or(calls[r].Value.Ref, readField), cmp.Or(calls[w].Value.Ref, writeField)
+				calls[r].Value.Ref = cmp.Or(calls[r].Value.Ref, readField)
+				calls[w].Value.Ref = cmp.Or(calls[w].Value.Ref, writeField)
 			}
 		}
 	}

@@ -113,7 +113,8 @@ func (s *system) loaded() *scenario.System {
 	return s.current
 }
 
-// change calls edit. If that has changed the description, it writes system.yaml, and loads it as any other command does.
+// change calls edit. If that has changed the description, it writes system.yaml, and loads it as any other command
+// does.
 func (s *system) change(edit func() error) error {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()

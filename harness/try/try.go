@@ -30,8 +30,8 @@ import (
 type Options struct {
 	// Programs are the workers, in the order in which they are started.
 	Programs []Program
-	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs, Setup,
-	// Jobs, Answers and Ignore are then empty.
+	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs,
+	// Setup, Jobs, Answers and Ignore are then empty.
 	Scenario *scenario.Scenario
 	// Setup is the command that makes the tables, such as 'npm run migrate'. It is empty if the worker makes them.
 	Setup string
@@ -132,8 +132,8 @@ type trial struct {
 	refusals sync.Map // by call, a func() history.History: see refused
 }
 
-// startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes back
-// on another day. That shows a key that contains the hour or the date.
+// startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes
+// back on another day. That shows a key that contains the hour or the date.
 const startOfRuns = 23*time.Hour + 50*time.Minute
 
 // Run tries a worker. Its error is NeedsInput if the caller must supply more options.

@@ -72,8 +72,8 @@ type sampler struct {
 	above   []string // the tables that wait for this row, because they refer to it
 }
 
-// defaultsIn counts the conditions that a row meets by default. A poll for new jobs has some, and one for abandoned jobs
-// has none.
+// defaultsIn counts the conditions that a row meets by default. A poll for new jobs has some, and one for abandoned
+// jobs has none.
 func (s sampler) defaultsIn(table string, conditions Conditions) (count int) {
 	for _, each := range s.columns {
 		value, has := conditions[strings.Trim(each.name, `"`)]
@@ -87,8 +87,8 @@ func (s sampler) defaultsIn(table string, conditions Conditions) (count int) {
 // setByWorker matches columns that a poll looks at, and that the worker fills itself.
 var setByWorker = regexp.MustCompile(`(?i)lock|lease|owner|worker|attempt|tries|retr(y|ies)`)
 
-// insert returns the statements that add a row to a table. If the row must refer to a table that is empty, they first add
-// a row there. wanted has the values that the poll looks for.
+// insert returns the statements that add a row to a table. If the row must refer to a table that is empty, they first
+// add a row there. wanted has the values that the poll looks for.
 func (s sampler) insert(table string, wanted Conditions) []string {
 	var statements, names, values []string
 	s.above = append(slices.Clone(s.above), table)
