@@ -199,15 +199,6 @@ func (st *Stores) Fact(ctx context.Context, name string, fresh bool) (check.Tabl
 	return table, err
 }
 
-// Rows runs a query in the system's only database: in the snapshot if there is one. The query can't write.
-func (st *Stores) Rows(ctx context.Context, sql string) (check.Table, error) {
-	name := st.system.OnlyDatabase()
-	if snapshot := st.moment[name]; snapshot != nil {
-		return snapshot.Query(ctx, sql)
-	}
-	return st.byName[name].Query(ctx, sql)
-}
-
 // InSnapshot calls judge. Until judge returns, all facts are from the same moment, even if workers go on.
 func (st *Stores) InSnapshot(ctx context.Context, judge func() error) error {
 	moment, err := store.TakeMoment(ctx, st.byName)

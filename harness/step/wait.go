@@ -24,15 +24,6 @@ type Wait struct {
 	Rest   bool           `key:"rest" doc:"Wait until the run is at rest: nothing is pending, or no new effect has come for a while."`
 	Quiet  time.Duration  `key:"quiet" min:"1" doc:"With rest: how long that is. Default: the scenario's."`
 
-	// The next fields are not keys. The command `try` sets them, together with Rest.
-
-	// Recording lets the step pass even if a worker does not come to rest, or ends with an error. The caller only wants
-	// to see what the workers did.
-	Recording bool `key:"-"`
-	// StopAtUnknownCall ends the wait at a call for which there is no fake yet. lostreply refuses such a call, so from
-	// then on the worker would only react to the refusal.
-	StopAtUnknownCall bool `key:"-"`
-
 	send  *Send
 	grace time.Duration
 }
@@ -129,15 +120,7 @@ func (s *Wait) rest(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	if len(workers) == 0 {
 		workers = slices.DeleteFunc(fx.Workers(), (*run.Worker).HasEnded)
 	}
-	if s.StopAtUnknownCall {
-		var stop context.CancelFunc
-		ctx, stop = fx.UntilUnknownCall(ctx)
-		defer stop()
-	}
 	err = fx.AwaitRest(ctx, workers, s.Quiet)
-	if s.Recording {
-		return nil, nil
-	}
 	var entries []report.Entry
 	for _, worker := range workers {
 		if worker.HasEnded() && !worker.MayFail() {
