@@ -54,7 +54,8 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.twice() && e.name == secondWorker && !e.honoursKeys && e.sameKeys(false)
+			return e.twice() && e.name == secondWorker && !e.honoursKeys &&
+				(e.sameKeys(false) || e.sameKeys(true))
 		},
 		why:    "both workers took the same JOB",
 		fix:    "claim it in one statement that only one worker can win, such as select … for update skip locked",
