@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/history"
 )
 
-// historyOf makes a history from lines. DATE stands for a value that differs in each run.
+// historyOf makes a history from lines. DATE and the digit DAY differ in each run.
 //
 //	TABLE ID {JSON}        sets these fields of a row; an id with * has existed before, with the fields after |
 //	TABLE ID gone          removes it
@@ -38,7 +38,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 		h.Operations = append(h.Operations, &op)
 		return &op
 	}
-	for _, line := range strings.Split(strings.ReplaceAll(script, "DATE", date), ";") {
+	for _, line := range strings.Split(strings.NewReplacer("DATE", date, "DAY", date[len(date)-1:]).Replace(script), ";") {
 		words := append(strings.SplitN(strings.TrimSpace(line), " ", 3), "", "")
 		switch first, second, rest := words[0], words[1], words[2]; first {
 		case "":
@@ -200,6 +200,19 @@ func TestVerdicts(t *testing.T) {
 			clean: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
 			run:   `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,
 			want:  "DONE TWICE: wallets.data.balance is 198, and not 149",
+		},
+		"a balance that depends on the date, twice": {
+			clean: `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
+			run:   `wallets 7* {"balance": 1DAY0}|{"balance": 100}; wallets 7 {"balance": 200}`,
+			want:  "DONE TWICE: wallets.balance moves 2 times, and not 1",
+		},
+		"a refund less its fee, only after a fault": {
+			clean: charge, run: charge + `fault; wallets 7* {"balance": 4970}|{"balance": 100}`, want: "WRONG: it changes wallets",
+		},
+		"a small amount at another service": {
+			clean: `POST mollie.pay {"amount": {"value": "9.99"}}`,
+			run:   `POST mollie.pay {"amount": {"value": "9.99"}}; fault; POST stripe.charge {"amount": 999}`,
+			want:  "DONE TWICE: 1 order, 1 call at mollie and one at stripe",
 		},
 		"a balance never": {
 			clean: due + paid + `wallets 7* {"balance": 149}|{"balance": 100}`, run: due + paid,

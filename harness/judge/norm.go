@@ -271,7 +271,9 @@ func isID(r *Record, name, value string) bool { return value == r.id || idWords.
 // isAmount reports whether a text is one of the job's amounts, in the same unit or in hundredths.
 func (n *Norm) isAmount(text string) bool {
 	value, ok := number(strings.TrimPrefix(text, "-"))
-	return ok && (n.amounts[value] || n.amounts[math.Round(value*100)] || value >= 1000 && n.amounts[value/100])
+	units := value / 100 // a small whole number of these is everywhere, but 9.99 is not
+	return ok && (n.amounts[value] || n.amounts[math.Round(value*100)] ||
+		(value >= 1000 || units != math.Trunc(units)) && n.amounts[units])
 }
 
 // carriesAmount reports whether a record was added with one of the job's amounts.

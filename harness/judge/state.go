@@ -19,6 +19,7 @@ func (h *hearing) compareStores() {
 			continue
 		}
 		wanted, got := lasting(h.clean[group]), lasting(h.got[group])
+		h.compareVaryingMoves(wanted, got)
 		same := func(want, got *Record) bool { return want.id == got.id && h.equal(want, got) }
 		wanted, got = unmatched(wanted, got, same, nil)
 		wanted, got = unmatched(wanted, got, h.equal, nil)
@@ -31,6 +32,34 @@ func (h *hearing) compareStores() {
 			h.note(group, "the log %s differs", key)
 		default:
 			h.compareGroup(group, wanted, got)
+		}
+	}
+}
+
+// compareVaryingMoves judges the numbers whose value differs between clean runs, such as a balance that gets a prorated
+// refund. How far such a number must move is not known, but how often is.
+func (h *hearing) compareVaryingMoves(wanted, got []*Record) {
+	const unixTime = 1e9
+	for _, want := range wanted {
+		at := slices.IndexFunc(got, func(r *Record) bool { return !want.added && !r.added && r.id == want.id })
+		for _, name := range keysOf(want.Final()) {
+			value, isNumber := number(want.Final()[name])
+			full, moves := nameOf(want, name), want.moves(name)
+			if at < 0 || !isNumber || value > unixTime || moves == 0 || got[at].moves(name) <= moves ||
+				h.isWhole(want, name) || h.background.moves(want, name) ||
+				timeWords.ends(full) || idWords.ends(full) || counterWords.in(full) || bookkeepingWords.in(full) {
+				continue
+			}
+			from, _ := number(want.states[0][name])
+			last, _ := number(got[at].Final()[name])
+			if math.Abs(last-from) < 1.5*math.Abs(value-from) { // it was moved back, or is set and not added to
+				continue
+			}
+			h.add(Difference{
+				Kind: Twice, Subject: want.Group, Field: name, Money: true,
+				Text:        fmt.Sprintf("%s moves %d times, and not %d", describe(want, name), got[at].moves(name), moves),
+				Expectation: Expectation{Group: want.Group, With: State{name: got[at].Final()[name]}},
+			})
 		}
 	}
 }
@@ -140,7 +169,11 @@ func (h *hearing) addExtra(r *Record) {
 	}}
 	if !r.added {
 		own.Text = "it changes " + key
-		own.Money = slices.ContainsFunc(h.amountsOf(r), func(amount float64) bool { return h.amounts[amount] })
+		// A part of an amount is money too, such as a refund less its fee.
+		largest := slices.Max(append(slices.Collect(maps.Keys(h.amounts)), 0))
+		own.Money = slices.ContainsFunc(h.amountsOf(r), func(amount float64) bool {
+			return h.amounts[amount] || amount > largest/2 && amount < largest
+		})
 	}
 	h.own = append(h.own, own)
 }
