@@ -35,8 +35,9 @@ type call struct {
 	grpc       bool
 	procedure  protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
 	raw        history.RawText
-	structured bool // the fields have all that the body says
-	rejection  int  // the status of the reply to a violation
+	parameters map[string]any // of the URL
+	structured bool           // the fields have all that the body says
+	rejection  int            // the status of the reply to a violation
 }
 
 // isIncomplete reports whether the connection ended in the middle of the call. That is not a violation: the worker may
@@ -75,6 +76,7 @@ func (s *Service) read(r *http.Request) call {
 		return call
 	}
 	call.Fields, call.structured = fieldsOf(r, call.Body)
+	call.parameters = formFields(r.URL.RawQuery)
 	s.match(&call)
 	switch {
 	case err != nil:

@@ -26,6 +26,7 @@ type reply struct {
 	// if the whole body is sent.
 	truncate *int
 	stall    *int
+	recalled bool // see history.Call
 }
 
 // refusal makes the reply to a call that is refused: JSON with an explanation. The explanation is inside an object
@@ -36,6 +37,15 @@ func refusal(status int, explanation string) reply {
 	}
 	body := map[string]any{"error": map[string]any{"message": explanation}}
 	return reply{status: status, body: append(mustMarshal(body), '\n')}
+}
+
+// keyRefusal is a refusal because of a call's idempotency key. SDKs tell it from other errors by its type and its code.
+func keyRefusal(status int, code, explanation string) reply {
+	details := map[string]any{"type": "idempotency_error", "message": explanation}
+	if code != "" {
+		details["code"] = code
+	}
+	return reply{status: status, body: append(mustMarshal(map[string]any{"error": details}), '\n')}
 }
 
 func mustMarshal(value any) []byte {
@@ -68,8 +78,11 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 		return reply{noReply: noReply}
 	}
 	values := s.placeholdersFor(call, accepted)
-	result := reply{status: http.StatusOK, headers: map[string]string{}}
-	fields := s.defaultFields(call, accepted)
+	fields, recalled := s.recall(call)
+	if fields == nil {
+		fields = s.defaultFields(call, accepted)
+	}
+	result := reply{status: http.StatusOK, headers: map[string]string{}, recalled: recalled}
 	if call.grpc {
 		call.dropUnknownFields(fields)
 	}
@@ -96,7 +109,7 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 	}
 	if result.body == nil {
 		result.body = mustMarshal(fields)
-		s.saveReply(accepted, fields)
+		s.saveReply(call, accepted, fields, values)
 	}
 	return result
 }
@@ -118,9 +131,21 @@ func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
 	if call.Kind == history.ReadCall { // a read changes nothing, so the stored fields win over the call's
 		older, newer = newer, older
 	}
-	maps.Copy(fields, older)
-	maps.Copy(fields, newer)
-	return fields
+	return merge(merge(fields, older), newer)
+}
+
+// merge returns the fields of both objects. Inner objects are merged too: an update of one field of metadata keeps the
+// others.
+func merge(older, newer map[string]any) map[string]any {
+	merged := maps.Clone(older)
+	for name, value := range newer {
+		before, wasObject := merged[name].(map[string]any)
+		if after, isObject := value.(map[string]any); wasObject && isObject {
+			value = merge(before, after)
+		}
+		merged[name] = value
+	}
+	return merged
 }
 
 // idOf returns the id in the fields of a call, or an empty string.

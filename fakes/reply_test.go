@@ -116,7 +116,8 @@ func TestAKeyThatIsUsedForAnotherRequestIsRefused(t *testing.T) {
 		}
 		expectReply(t, charge(`{"sum":1,"to":"a"}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`)
 		expectReply(t, charge(`{"sum":2,"to":"a"}`), status,
-			`{"error":{"message":"the key k1 was used before, for another request"}}`+"\n")
+			`{"error":{"message":"the key k1 was used before, for another request",`+
+				`"type":"idempotency_error"}}`+"\n")
 		expectReply(t, charge(`{"to":"a", "sum":1}`), 200, `{"id":"pay-msg-0001","sum":1,"to":"a"}`) // reordered fields
 		expectCounts(t, s.Counts(), counts{Requests: 3, Acceptances: 2, Effects: 1})
 	}

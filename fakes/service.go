@@ -27,6 +27,7 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"time"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -57,6 +58,7 @@ type Service struct {
 	acceptances       map[string]acceptance          // by idempotency key
 	idsByRef          map[string][]string
 	objects           map[string]map[string]any // the fields of the last reply, by id
+	collections       map[string][]listed       // by their path, the oldest first
 	servers           map[history.WorkerID]*Server
 	closed            bool
 }
@@ -78,7 +80,8 @@ func New(name string, definition scenario.Service, script Script, gate *fault.Ga
 		arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{},
 		used:    map[*scenario.ScriptEntry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
-		objects: map[string]map[string]any{}, servers: map[history.WorkerID]*Server{},
+		objects: map[string]map[string]any{}, collections: map[string][]listed{},
+		servers: map[history.WorkerID]*Server{},
 	}
 	for _, entry := range definition.Calls.Entries {
 		method, _ := entry.Value.Method()
@@ -153,18 +156,20 @@ type acceptance struct {
 	id          string
 	key         string         // its key in Service.acceptances; empty for none
 	request     string         // the whole call, to compare it with later calls that have the same key
+	operation   int            // the ID of the first call
+	date        time.Time      // when that was accepted
 	replyFields map[string]any // the fields of the first reply, which a replay gets again
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 }
 
 // accept carries out a call, and records its effect under the ID of its operation. If the call has a known idempotency
-// key, it is a replay: it gets the first acceptance again, and nothing new is done. If that key came with a different
-// request before, accept returns the status of a refusal instead.
+// key, it is a replay: it gets the first acceptance again, and nothing new is done. If that key is in use, or came with
+// a different request before, accept returns a refusal instead.
 //
-// The key's setting `reused` is that status. If it is 2xx, the different request is not refused, but counts as a
+// The key's setting `reused` is the status for a different request. If it is 2xx, that is not refused, but counts as a
 // replay. That is how Web Push works: a message with a known Topic replaces the first one, so the user still sees one
 // message.
-func (s *Service) accept(operation int, call call) (accepted acceptance, refusalStatus int) {
+func (s *Service) accept(operation int, call call) (accepted acceptance, refused *reply) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	request, key := call.method+" "+call.path+" "+string(mustMarshal(call.Fields)), ""
@@ -176,12 +181,19 @@ func (s *Service) accept(operation int, call call) (accepted acceptance, refusal
 			key += " " + call.path // only a message to the same receiver is replaced
 		}
 		accepted, accepted.replayed = s.acceptances[key]
-		if accepted.replayed && accepted.request != request && !replaces {
-			return acceptance{}, reused
+		switch settings := call.definition.Key; {
+		case !accepted.replayed:
+		case settings.Expires > 0 && s.gate.Date().Sub(accepted.date) >= settings.Expires:
+			accepted.replayed = false
+		case settings.InUse != 0 && s.gate.Holds(accepted.operation):
+			return acceptance{}, new(keyRefusal(settings.InUse, "idempotency_key_in_use",
+				"the key "+call.Key+" is in use by a request that is still in progress"))
+		case accepted.request != request && !replaces:
+			return acceptance{}, new(keyRefusal(reused, "", "the key "+call.Key+" was used before, for another request"))
 		}
 	}
 	if !accepted.replayed {
-		accepted = acceptance{id: idOf(call), key: key, request: request}
+		accepted = acceptance{id: idOf(call), key: key, request: request, operation: operation, date: s.gate.Date()}
 		if accepted.id == "" {
 			accepted.id = s.newID(call)
 		}
@@ -197,7 +209,7 @@ func (s *Service) accept(operation int, call call) (accepted acceptance, refusal
 			Transaction: s.effects, Operation: operation,
 		})
 	}
-	return accepted, 0
+	return accepted, nil
 }
 
 // content is all that a call says, as a plain JSON value.
@@ -220,13 +232,13 @@ func (s *Service) newID(call call) string {
 }
 
 // saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.
-func (s *Service) saveReply(accepted acceptance, fields map[string]any) {
+func (s *Service) saveReply(call call, accepted acceptance, fields map[string]any, values placeholders) {
 	if accepted.id == "" || accepted.replayed {
 		return
 	}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.objects[accepted.id] = fields
+	s.remember(call, accepted.id, fields, values)
 	if accepted.key != "" {
 		accepted.replyFields = fields
 		s.acceptances[accepted.key] = accepted

@@ -40,7 +40,7 @@ func (c *serviceCall) run() connAction {
 	reply, accepted := c.process()
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
-		call.Reply, call.Violation = string(reply.body), c.call.Violation
+		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})
 	c.decision.ReportApplied()
 	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}
@@ -123,9 +123,9 @@ func (c *serviceCall) process() (reply, acceptance) {
 		return refusal(c.call.rejection, c.call.Violation), accepted
 	}
 	if c.call.Kind == history.RequestCall && (c.entry == nil || c.entry.Accept == nil || *c.entry.Accept) {
-		var refusalStatus int
-		if accepted, refusalStatus = service.accept(c.op.ID, c.call); refusalStatus != 0 {
-			return refusal(refusalStatus, "the key "+c.call.Key+" was used before, for another request"), accepted
+		var refused *reply
+		if accepted, refused = service.accept(c.op.ID, c.call); refused != nil {
+			return *refused, accepted
 		}
 	}
 	reply := service.makeReply(c.call, c.entry, accepted)

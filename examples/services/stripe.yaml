@@ -11,7 +11,7 @@ steps:
         - refunded succeeded pi_1
         - repeated succeeded true
         - refused 400
-        - found ann@example.com 7 0
+        - found ann@example.com 7 2
 expect:
   - check: {journal: stripe, field: call, column: [customer, payment_intent, confirm, refund, pay, pay, pay, read, list, search]}
   - check: {journal: stripe.pay, count: {requests: 3, effects: 1}}

@@ -5,7 +5,7 @@ matrix: {language: [go, node, python]}
 steps:
   - sql: {run: "insert into job (cents) values (1999)"}
   - start: {program: "${matrix.language}", as: [late, idle]}
-  - breakpoint: {worker: [late, idle], event: stripe.pay, phase: reply} # late is whichever gets the job
+  - breakpoint: {worker: [late, idle], event: stripe.pay, phase: request} # late is whichever gets the job
   - wait: {worker: idle}
   - advance: {by: 31s}
   - run: {program: "${matrix.language}", as: next, prints: "CLAIMED job=1 attempt=2"}
@@ -15,5 +15,5 @@ expect:
   - check: {worker: idle, line: NOTHING}
   - check: {fact: job, row: {state: done, attempt: 2, leased: false}}
   - check: {fact: payments, field: attempt, column: [2]}
-  - check: {journal: stripe, field: worker, column: [late, next]}
+  - check: {journal: stripe, field: worker, column: [next, late]}
   - check: {journal: stripe, count: {requests: 2, effects: 1}}

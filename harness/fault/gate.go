@@ -41,6 +41,8 @@ type Gate struct {
 	// nil. Set them before the first event.
 	Now           func() time.Duration
 	BeforeRequest func(*history.Operation)
+	// Start is the date from which Now counts.
+	Start time.Time
 
 	mutex    sync.Mutex
 	policy   Policy
@@ -172,6 +174,21 @@ func (g *Gate) IsHolding(worker history.WorkerID) bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	return len(g.heldEventsOf(worker)) > 0
+}
+
+// Holds reports whether the gate is holding an event of the operation with this ID.
+func (g *Gate) Holds(operation int) bool {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	return slices.ContainsFunc(g.holding, func(each *Breakpoint) bool { return each.event.ID == operation })
+}
+
+// Date returns the time of the run's clock.
+func (g *Gate) Date() time.Time {
+	if g.Now == nil {
+		return g.Start
+	}
+	return g.Start.Add(g.Now())
 }
 
 // ReleaseAll releases the held requests and replies of a worker, and returns their breakpoints.

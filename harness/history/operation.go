@@ -308,6 +308,9 @@ type Call struct {
 	// with the same key, and did nothing new.
 	Accepted bool `json:"accepted,omitempty"`
 	Replayed bool `json:"replayed,omitempty"`
+	// Recalled is true for a read whose reply shows what earlier calls have made: an object, or a list, even an empty
+	// one. The reply to any other read comes from system.yaml, or is a guess.
+	Recalled bool `json:"recalled,omitempty"`
 	// Does and Done are words for the call and its success: "charges", "charged". Both are empty if system.yaml has none.
 	Does string `json:"does,omitempty"`
 	Done string `json:"done,omitempty"`

@@ -245,7 +245,7 @@ func textOf(m *history.Message) string {
 // watchTime connects a run's timeline with its workers and its gate.
 func (fx *Fixture) watchTime() {
 	t, slow := fx.Time, &throttle{start: fx.Time.Start, workers: map[history.WorkerID]*burst{}}
-	fx.gate.Now, fx.news.start = t.Elapsed, t.Start
+	fx.gate.Now, fx.gate.Start, fx.news.start = t.Elapsed, t.Start, t.Start
 	fx.gate.Watch(func(e history.Event) (done bool) {
 		fx.news.note(e)
 		if t.clock != nil && e.Phase == history.Reply {

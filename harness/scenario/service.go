@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/bufbuild/protocompile"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -36,20 +37,22 @@ type Service struct {
 // Call is one endpoint of a service: which requests it is for, and what it answers. A call without a path changes the
 // call of the same name in a ready-made service.
 type Call struct {
-	At      yaml.Position        `key:"-"`
-	Get     Strings              `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} matches one path segment, and * the rest."`
-	Post    Strings              `key:"post" most:"method" doc:"The same, for a POST."`
-	Put     Strings              `key:"put" most:"method" doc:"The same, for a PUT."`
-	Patch   Strings              `key:"patch" most:"method" doc:"The same, for a PATCH."`
-	Delete  Strings              `key:"delete" most:"method" doc:"The same, for a DELETE."`
-	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
-	Headers Strings              `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
-	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
-	Ref     string               `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
-	ID      string               `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
-	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
-	Says    Strings              `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
-	Reads   bool                 `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
+	At      yaml.Position                  `key:"-"`
+	Get     Strings                        `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} matches one path segment, and * the rest."`
+	Post    Strings                        `key:"post" most:"method" doc:"The same, for a POST."`
+	Put     Strings                        `key:"put" most:"method" doc:"The same, for a PUT."`
+	Patch   Strings                        `key:"patch" most:"method" doc:"The same, for a PATCH."`
+	Delete  Strings                        `key:"delete" most:"method" doc:"The same, for a DELETE."`
+	With    yaml.Map[yaml.Value]           `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
+	Headers Strings                        `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
+	Key     *Key                           `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
+	Ref     string                         `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
+	ID      string                         `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
+	Answer  *Answer                        `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
+	Says    Strings                        `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
+	Reads   bool                           `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
+	Lists   string                         `key:"lists" doc:"The field of the reply that lists what was POSTed to this path, such as data."`
+	Makes   yaml.Map[yaml.Map[yaml.Value]] `key:"makes" doc:"Further objects that it makes, by the path that lists them. Each has the reply's fields, and those given here."`
 }
 
 // Key says which header carries the idempotency key, and how a repeated key is treated. A file gives the header's
@@ -59,6 +62,8 @@ type Key struct {
 	Header  string        `key:"header,required" doc:"Name of the header, or any: whichever header or field services use for a key."`
 	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
 	Reused  int           `key:"reused" min:"200" max:"499" doc:"Status for a call with a known key but a different request. With 2xx, the call is a replay. Default: 422."`
+	InUse   int           `key:"in_use" min:"400" max:"499" doc:"Status for a call whose key is in use: the reply to its first call is held. Default: it is a replay."`
+	Expires time.Duration `key:"expires" doc:"A key is forgotten after this time. Default: never."`
 }
 
 // AnyKey is the Key.Header that stands for all headers and fields in which services expect a key.
@@ -540,6 +545,10 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 	if len(custom.Says) > 0 {
 		merged.Says = custom.Says
 	}
+	merged.Lists = cmp.Or(custom.Lists, merged.Lists)
+	if custom.Makes.Len() > 0 {
+		merged.Makes = custom.Makes
+	}
 	if custom.With.Len() > 0 {
 		merged.With = custom.With
 	}
@@ -592,6 +601,13 @@ func (p *problemList) validateCall(call *Call) {
 	}
 	if call.Key != nil {
 		p.validateHeader(call.Key.At, call.Key.Header)
+	}
+	for _, made := range call.Makes.Entries {
+		p.validatePath(made.At, made.Name)
+		p.validateBodyPlaceholders(yaml.Value{At: made.At, Data: made.Value}, answerPlaceholders())
+		if _, ok := made.Value.Get("id"); !ok {
+			p.addf(made.At, `makes: the object needs an id of its own, such as id: "ch_${id}"`)
+		}
 	}
 	if call.Answer != nil && call.Answer.NoReply == "" {
 		p.validateAnswer(call.Answer, answerPlaceholders())
