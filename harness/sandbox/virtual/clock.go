@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"runtime"
 	"sync"
 	"syscall"
 	"time"
@@ -99,16 +100,29 @@ func New(file *os.File, path string) (*Clock, error) {
 		return nil, errors.Join(err, c.socket.Close())
 	}
 	c.control = conn.(*net.UnixConn)
-	pid, err := syscall.ForkExec("/proc/self/exe", []string{"lostreply-clock"}, &syscall.ProcAttr{
-		Dir: "/", Env: []string{variable + "=" + path}, Files: []uintptr{0, 2, 2, uintptr(pair[1]), file.Fd()},
-		Sys: &syscall.SysProcAttr{Setpgid: true}, // so that Ctrl-C in the terminal does not end it
-	})
+	pid, err := startTracer(path, uintptr(pair[1]), file.Fd())
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("start the clock: %w", err), c.socket.Close(), conn.Close())
 	}
 	c.tracer, _ = os.FindProcess(pid) // on Unix, it never fails
 	go c.receive()
 	return c, nil
+}
+
+// tracerSlack is how late the kernel may end a sleep of the tracer's threads: see PR_SET_TIMERSLACK(2const). Only Go's
+// runtime sleeps there. It would look at the threads every 20 microseconds, which costs as much as their work.
+const tracerSlack = 10 * time.Millisecond
+
+// startTracer starts the tracer's process. That inherits the slack of the calling thread.
+func startTracer(path string, control, page uintptr) (pid int, err error) {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	_ = unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(tracerSlack), 0, 0, 0)
+	defer func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, 0, 0, 0, 0) }() // the thread's default
+	return syscall.ForkExec("/proc/self/exe", []string{"lostreply-clock"}, &syscall.ProcAttr{
+		Dir: "/", Env: []string{variable + "=" + path}, Files: []uintptr{0, 2, 2, control, page},
+		Sys: &syscall.SysProcAttr{Setpgid: true}, // so that Ctrl-C in the terminal does not end it
+	})
 }
 
 // Close ends the tracer. The kernel kills all programs that are still on the clock.
@@ -260,7 +274,7 @@ type Move struct {
 	News, Traffic bool
 	// NoWork and Stamp are what clock.Work.Idle has just said. While there still is no work and no process ends, the
 	// tracer repeats a Wake by itself, which is much quicker. It also ends a few waits of some microseconds. With those,
-	// a runtime only lets other threads go first.
+	// a runtime only lets other threads go first. Once the stamp has changed, the answer means only "ask again".
 	NoWork bool
 	Stamp  uint64
 }

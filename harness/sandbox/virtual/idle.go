@@ -19,6 +19,7 @@ type look struct {
 	// woken is that thread, until it begins its next wait. Then sleepsAgain is true: that is a good moment to look.
 	woken       *thread
 	sleepsAgain bool
+	changes     uint64 // of lostreply's work, at the last look
 }
 
 const (
@@ -54,7 +55,8 @@ func (ti *timer) latest(exact bool) int64 {
 
 // move begins a Move.
 func (tr *tracer) move(c command) {
-	tr.looking = &look{command: c, pause: shortestPause}
+	tr.serversRest = false
+	tr.looking = &look{command: c, pause: shortestPause, changes: c.Move.Stamp}
 	if c.Move.News || c.Move.Traffic {
 		tr.trafficAt = tr.page.monotonic.Load()
 	}
@@ -143,12 +145,15 @@ func (tr *tracer) lookOnce() time.Duration {
 	l.sleepsAgain = false
 	first, wasBusy := tr.firstTimer(), tr.lastBusy
 	isYield := first != nil && l.yields > 0 && first.deadline-first.set <= longestYield
+	before := l.changes
+	l.changes = tr.page.changes.Load()
+	isStale := l.changes != l.Move.Stamp // lostreply will ask again, so a look at all threads would be in vain
 	switch {
 	case l.woke:
 		l.woke = false
 		return l.pause
-	case wasBusy != nil && tr.threads[wasBusy.tid] == wasBusy && !isBlocked(wasBusy.state()),
-		isYield && first.owner.isBusy(), !isYield && !tr.allBlocked():
+	case l.changes != before, wasBusy != nil && tr.threads[wasBusy.tid] == wasBusy && !isBlocked(wasBusy.state()),
+		isYield && first.owner.isBusy(), !isStale && !isYield && !tr.allBlocked():
 		l.pause = min(l.pause*3/2, longestPause)
 		return l.pause
 	case isYield:
@@ -157,6 +162,11 @@ func (tr *tracer) lookOnce() time.Duration {
 		l.yields, l.pause, l.woken = l.yields-1, shortestPause, first.setBy
 		return l.pause
 	}
+	if isStale {
+		tr.looking = nil
+		tr.send(answer{ID: l.ID}, "")
+		return 0
+	}
 	first = tr.firstTimer() // allBlocked may have found a socket's
 	idle := Idle{Due: first != nil && first.deadline <= tr.page.monotonic.Load()}
 	for ti := range tr.armedTimers {
@@ -164,7 +174,7 @@ func (tr *tracer) lookOnce() time.Duration {
 	}
 	// A worker's last timer ends the repeats too: the run may be at rest then.
 	if !tr.hasWork(l) && l.repeats > 0 && (idle.Due || tr.page.monotonic.Load() < l.Value) && idle.Pending {
-		l.repeats, l.yields = l.repeats-1, maxYields
+		l.repeats, l.yields, tr.serversRest = l.repeats-1, maxYields, true
 		tr.wakeNext(l)
 		return tr.lookOnce()
 	}
@@ -177,16 +187,23 @@ func (tr *tracer) lookOnce() time.Duration {
 // meanwhile a late one may wake an early one and block. But then it has used CPU time.
 func (tr *tracer) allBlocked() bool {
 	for _, p := range tr.processes {
-		p.cpu = cpuTime(p.pid)
+		if p.mayRun() {
+			p.cpu = cpuTime(p.pid)
+		}
 	}
-	for _, t := range tr.threads {
-		if state := t.state(); !isBlocked(state) || state == 'S' && t.isInKernel() {
-			tr.lastBusy = t
-			return false
+	for _, hasRun := range []bool{true, false} { // the likely ones first
+		for _, t := range tr.threads {
+			if !t.mayRun() || hasRun != (t.cpu != t.idleCPU) {
+				continue
+			}
+			if state := t.state(); !isBlocked(state) || state == 'S' && t.isInKernel() {
+				tr.lastBusy = t
+				return false
+			}
 		}
 	}
 	for _, p := range tr.processes {
-		if p.cpu != cpuTime(p.pid) {
+		if p.mayRun() && p.cpu != cpuTime(p.pid) {
 			return false
 		}
 	}
@@ -203,6 +220,9 @@ func (tr *tracer) allBlocked() bool {
 	}
 	return true
 }
+
+// mayRun is false for a server that is known to be blocked: see tracer.serversRest.
+func (p *process) mayRun() bool { return p.role != Server || !p.serversRest }
 
 // state is the thread's letter in proc_pid_stat(5). A thread that is gone counts as a zombie.
 func (t *thread) state() byte {

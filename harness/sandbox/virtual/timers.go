@@ -44,6 +44,9 @@ func (ti *timer) expire(now int64) {
 		ti.set, ti.deadline = now, ti.deadline+expirations*ti.period
 	}
 	ti.owner.wakes++
+	if ti.owner.role == Server {
+		ti.owner.serversRest = false
+	}
 	ti.owner.lastBusy = ti.setBy
 	ti.fire(expirations)
 }

@@ -36,6 +36,9 @@ type tracer struct {
 	trafficAt      int64   // the monotonic time of the last Move.News or Move.Traffic
 	lastBusy       *thread // it often still is, which saves a look at all others
 	socketTimeouts bool    // a program has set one since the last reset
+	// serversRest is true if all servers were blocked earlier in this move, and none has had a timer or a stop since.
+	// Anything else can reach them only through lostreply, which then has work, and begins another move.
+	serversRest bool
 }
 
 type process struct {
@@ -72,7 +75,7 @@ func Main() {
 		return
 	}
 	runtime.LockOSThread()
-	runtime.GOMAXPROCS(2)                                 // for run and receive
+	runtime.GOMAXPROCS(3)                                 // for run and receive, and one so that neither must give way
 	signal.Ignore(unix.SIGINT, unix.SIGTERM, unix.SIGHUP) // it ends with lostreply, which needs it to clean up
 	shared, memory, err := mapPage(pageFD)
 	tr := &tracer{
@@ -216,6 +219,9 @@ func (tr *tracer) handleEvent(options int) (bool, error) {
 	tid, status, err := tr.wait4(options)
 	if tid <= 0 {
 		return false, err
+	}
+	if t := tr.threads[tid]; t == nil || t.role == Server {
+		tr.serversRest = false
 	}
 	if !status.Stopped() {
 		if tr.looking != nil && tr.processes[tid] != nil {
