@@ -27,7 +27,12 @@ func (d *Database) Listen(ctx context.Context, client store.Client) (store.Liste
 		Login:          wire.Login{Database: d.name, User: cluster.Role(d.spec.Superuser), AnyUser: d.spec.Superuser},
 		OnDatabaseName: func(name string) { d.checkName(name, client.Abort) },
 		Events:         d.namedEvents(), Ignore: d.spec.Ignore,
-		Observe: d.noteStatement, OnParams: d.noteBound,
+		Observe: func(statement wire.Statement) {
+			if d.spec.Scenario.DiscoveryOnly {
+				d.noteStatement(statement)
+			}
+		},
+		OnParams:    d.noteBound,
 		WantsParams: func() bool { return d.spec.Scenario.DiscoveryOnly },
 		Dial:        d.dial, Terminate: d.terminate, Wrote: d.wrote,
 	})

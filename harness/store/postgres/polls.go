@@ -22,6 +22,7 @@ type Conditions map[string]string
 
 // rowFilter holds the values that a statement filters by.
 type rowFilter struct {
+	equations  []sqltext.Equation
 	conditions Conditions
 	order      int // how many other statements were sent before it
 	count      int // how many times it was sent
@@ -53,7 +54,7 @@ func (s *statements) noteBound(bound []wire.BoundParam) {
 }
 
 // pollConditions returns the values by which the workers have filtered the rows of a table. If they do so in several
-// ways, the one counts that fits best, and then the most frequent one. Bound values are known only if the scenario is
+// ways, the one counts that fits best, and then the most frequent one. They are known only if the scenario is
 // DiscoveryOnly.
 func (s *statements) pollConditions(table string, fit func(Conditions) int) Conditions {
 	s.mutex.Lock()
@@ -74,10 +75,12 @@ func (s *statements) pollConditions(table string, fit func(Conditions) int) Cond
 func (s *statements) noteConditions(statement wire.Statement, parameter, value string) {
 	filter := s.filters[statement]
 	if filter == nil {
-		filter = &rowFilter{conditions: Conditions{}, order: len(s.filters), count: 1}
+		filter = &rowFilter{
+			equations: sqltext.Equations(statement.Text), conditions: Conditions{}, order: len(s.filters), count: 1,
+		}
 		s.filters[statement] = filter
 	}
-	for _, equation := range sqltext.Equations(statement.Text) {
+	for _, equation := range filter.equations {
 		switch _, known := filter.conditions[equation.Column]; {
 		case known:
 		case parameter == "" && !strings.HasPrefix(equation.Value, "$"):

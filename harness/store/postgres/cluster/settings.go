@@ -13,6 +13,7 @@ wal_writer_delay = 10s
 
 # No background work, which would make some runs slower than others.
 autovacuum = off
+bgwriter_delay = 10s
 log_checkpoints = off
 checkpoint_timeout = 1h
 max_wal_size = 256MB
