@@ -48,6 +48,7 @@ type Fixture struct {
 	services map[string]*fakes.Service
 	peers    peers
 	refusals refusals
+	refused  chan struct{} // see router.onRefused
 
 	mutex    sync.Mutex         // guards this group of fields
 	workers  []*Worker          // every incarnation of every worker
@@ -69,7 +70,7 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	fx := &Fixture{
 		scenario: s, system: s.System, shared: shared, name: shared.nameRun(s),
 		services: map[string]*fakes.Service{}, current: map[string]*Worker{},
-		remembered: map[string]check.Table{}, sentRequests: map[string]*SentRequest{},
+		remembered: map[string]check.Table{}, sentRequests: map[string]*SentRequest{}, refused: make(chan struct{}, 1),
 	}
 	for _, program := range s.System.Programs.Entries {
 		fx.peers.addresses = append(fx.peers.addresses, program.Value.Host...)

@@ -57,6 +57,7 @@ func (fx *Fixture) start(ctx context.Context, program, name string, arguments ya
 	if err != nil {
 		return nil, fmt.Errorf("start worker %s: %w", name, err)
 	}
+	routes.onRefused = fx.refused
 	worker := fx.newWorker(program, name, routes)
 	spec, err := fx.prepare(ctx, worker, &definition, arguments)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/agnivade/levenshtein"
 
@@ -52,6 +53,7 @@ type router struct {
 	storeURLs map[*store.Kind][]*url.URL // where the worker finds these listeners
 	proxy     *proxy.Listener            // for peer calls that are not HTTP
 	services  map[string]*fakes.Server   // by service, or otherPrograms
+	onRefused chan<- struct{}            // gets a value after a refusal, unless it is full or nil
 
 	mutex   sync.Mutex // guards refused
 	refused []RefusedConnection
@@ -564,6 +566,10 @@ func (r *router) refuse(refused RefusedConnection) {
 	defer r.mutex.Unlock()
 	if !r.system.Ignore.Match(refused.Host, refused.Port) && !slices.Contains(r.refused, refused) {
 		r.refused = append(r.refused, refused)
+		select {
+		case r.onRefused <- struct{}{}:
+		default:
+		}
 	}
 }
 
@@ -599,13 +605,21 @@ func (fx *Fixture) RefusedConnections() []RefusedConnection {
 // UntilUnknownCall returns a context that also ends when a worker makes a call for which there is no fake, or which the
 // fake does not know.
 func (fx *Fixture) UntilUnknownCall(ctx context.Context) (context.Context, context.CancelFunc) {
+	// The kernel does not say when it refuses a connection to localhost, and to ask it costs a millisecond.
+	const askEvery = 500 * time.Millisecond
 	ctx, stop := context.WithCancel(ctx)
+	stray := fx.gate.Watch(func(e history.Event) bool { return e.Call != nil && e.Call.Kind == history.StrayCall })
 	go func() {
 		defer stop()
-		_ = clock.Until(ctx, func(context.Context) (bool, error) {
-			isStray := func(op *history.Operation) bool { return op.Call != nil && op.Call.Kind == history.StrayCall }
-			return fx.History().Any(isStray) || len(fx.RefusedConnections()) > 0, nil
-		})
+		for ctx.Err() == nil && !isClosed(stray) && len(fx.RefusedConnections()) == 0 {
+			pause, cancel := clock.WithDeadline(ctx, askEvery)
+			select {
+			case <-pause.Done():
+			case <-stray:
+			case <-fx.refused:
+			}
+			cancel()
+		}
 	}()
 	return ctx, stop
 }
