@@ -386,8 +386,17 @@ func (t *Timeline) drive(ctx context.Context, c course) error {
 	}
 }
 
-// errBusy explains why a wait has run out of real time.
-var errBusy = errors.New("time stands still while a program is busy, or in the middle of a request")
+// whyBusy explains why a wait has run out of real time.
+func (t *Timeline) whyBusy() string {
+	const rule = "time stands still while a program is busy"
+	if _, noWork := t.work.Idle(); !noWork {
+		return rule + ": a request or a reply is on its way"
+	}
+	if busy := t.clock.Busy(); busy != "" {
+		return rule + ": " + busy
+	}
+	return rule
+}
 
 // step makes one move, and waits until the run is idle again or has arrived.
 func (t *Timeline) step(
@@ -414,7 +423,7 @@ func (t *Timeline) step(
 		case err == nil && (until == arrived || idle != nil), err != nil && cause == nil:
 			return idle, until, err
 		case errors.Is(cause, clock.ErrDeadline) && clock.Since(began) > t.scenario.StepTimeout()/2:
-			return nil, 0, fmt.Errorf("%w (%w)", cause, errBusy)
+			return nil, 0, fmt.Errorf("%w (%s)", cause, t.whyBusy())
 		case cause != nil:
 			return nil, 0, cause
 		}

@@ -17,6 +17,7 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -257,6 +258,19 @@ func (c *Clock) Lost() []string {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	return c.lost
+}
+
+// Busy names the program that keeps the current Move from ending, as in "node is running". It may be empty.
+func (c *Clock) Busy() string {
+	stat := readProc("%d/stat", int(c.page.busy.Load())) // see proc_pid_stat(5)
+	from, to := strings.IndexByte(stat, '('), strings.LastIndexByte(stat, ')')
+	switch {
+	case from < 0 || to+2 >= len(stat) || isBlocked(stat[to+2]):
+		return ""
+	case stat[to+2] == 'D':
+		return stat[from+1:to] + " waits for the disk"
+	}
+	return stat[from+1:to] + " is running"
 }
 
 // Move says how the clock may move. Its zero value moves nothing.

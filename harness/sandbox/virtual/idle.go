@@ -56,6 +56,7 @@ func (ti *timer) latest(exact bool) int64 {
 // move begins a Move.
 func (tr *tracer) move(c command) {
 	tr.serversRest = false
+	tr.page.busy.Store(0)
 	tr.looking = &look{command: c, pause: shortestPause, changes: c.Move.Stamp}
 	if c.Move.News || c.Move.Traffic {
 		tr.trafficAt = tr.page.monotonic.Load()
@@ -154,6 +155,9 @@ func (tr *tracer) lookOnce() time.Duration {
 		return l.pause
 	case l.changes != before, wasBusy != nil && tr.threads[wasBusy.tid] == wasBusy && !isBlocked(wasBusy.state()),
 		isYield && first.owner.isBusy(), !isStale && !isYield && !tr.allBlocked():
+		if tr.lastBusy != nil {
+			tr.page.busy.Store(int64(tr.lastBusy.tid))
+		}
 		l.pause = min(l.pause*3/2, longestPause)
 		return l.pause
 	case isYield:

@@ -24,6 +24,7 @@ type page struct {
 	tick      int64         // each reading adds this
 	epoch     atomic.Int64  // the date, counted from 1970, at which monotonic was 0
 	changes   atomic.Uint64 // of the clock.Work: see Reset
+	busy      atomic.Int64  // the last thread that the tracer found at work during the current move, or 0
 }
 
 // tick ends loops that wait by reading the clock. It is about what a reading really takes, so even a program that does
