@@ -94,8 +94,9 @@ func TestNoFalseJump(t *testing.T) {
 	}
 	t.Run("quiet", stress)
 	if testinput.Long() {
-		for range 4 * runtime.NumCPU() {
-			busy := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
+		// Each message then waits for a core. More loops would only make that wait longer.
+		for range runtime.NumCPU() {
+			busy := exec.CommandContext(t.Context(), "sh", "-c", "while kill -0 $PPID; do :; done") // never outlives the test
 			if err := busy.Start(); err != nil {
 				t.Fatal(err)
 			}
