@@ -12,6 +12,11 @@ linters:
         lostreply: # knows a tested program only by its system.yaml
           files: ["${config-path}/{cmd,fakes,harness}/**"]
           deny: [pkg: lostreply/dispatcher, pkg: lostreply/examples]
+        one-kind-of-store: # other code knows the interface, and the list in harness/store/all
+          files: ["${config-path}/{cmd,fakes,harness}/**", "!${config-path}/harness/store/**"]
+          list-mode: lax
+          allow: [lostreply/harness/store/all]
+          deny: [pkg: lostreply/harness/store/]
         below-a-run:
           files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,step,run}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step,

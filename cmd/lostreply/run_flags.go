@@ -17,7 +17,7 @@ import (
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
-	"lostreply/harness/store/postgres/cluster"
+	"lostreply/harness/store/all"
 	"lostreply/harness/variant/build"
 )
 
@@ -31,7 +31,7 @@ type runFlags struct {
 
 // rerun describes the command that runs a scenario again with these flags.
 func (f *runFlags) rerun() report.Rerun {
-	return report.Rerun{Command: commandName(), Variant: f.Variant, Binaries: os.Getenv(cluster.DirectoryVariable)}
+	return report.Rerun{Command: commandName(), Variant: f.Variant, Settings: all.Settings()}
 }
 
 // runScenarios runs the scenarios, and calls onResult with each result. It returns the number of these calls.

@@ -1,6 +1,6 @@
 // Package proxy is the proxy between workers and servers other than PostgreSQL. It splits their traffic into requests
 // and replies, and reports each to the gate. Read protocol.go first, then connection.go, which forwards the messages
-// and applies the faults. mysql.go is a protocol.
+// and applies the faults.
 package proxy
 
 import (
@@ -56,8 +56,8 @@ type Request struct {
 	Polls bool
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.
 	Replies int
-
-	prepares bool // it prepares a statement of MySQL
+	// Prepares says that it only prepares a statement, which later requests execute.
+	Prepares bool
 }
 
 // MaxDetail is the longest Request.Detail, in bytes.
@@ -81,14 +81,8 @@ type peer struct {
 	program string
 }
 
-// ProtocolOf chooses the protocol for a connection to another program of the system, by the first bytes that either
-// side has sent.
-func ProtocolOf(program string, first []byte, commandOf func(text string) history.Command) Protocol {
-	if mysqlGreeting.Match(first) {
-		return peer{newMySQL(commandOf), program}
-	}
-	return peer{&fallback{commandOf: commandOf}, program}
-}
+// Peer returns the protocol for a connection to another program of the system.
+func Peer(program string, speaks Protocol) Protocol { return peer{speaks, program} }
 
 // Server returns the program's name.
 func (p peer) Server() string { return p.program }
@@ -105,6 +99,11 @@ func (p peer) Request(data []byte) (Request, int, error) {
 type fallback struct {
 	commandOf   func(text string) history.Command // finds the verb and the object in a request's text
 	awaitsReply bool
+}
+
+// Fallback returns the reader for a connection whose protocol is unknown.
+func Fallback(commandOf func(text string) history.Command) Protocol {
+	return &fallback{commandOf: commandOf}
 }
 
 // Server returns "": the server is unknown.
@@ -124,8 +123,8 @@ func (f *fallback) Request(data []byte) (Request, int, error) {
 		return Request{NoEvent: true}, len(data), nil
 	}
 	f.awaitsReply = true
-	text := firstText(data)
-	return Request{Command: f.commandOf(text), Detail: detailOf(text), Replies: 1}, len(data), nil
+	text := FirstText(data)
+	return Request{Command: f.commandOf(text), Detail: DetailOf(text), Replies: 1}, len(data), nil
 }
 
 // Reply treats the server's first bytes after a request as the whole reply.
@@ -142,8 +141,8 @@ func (*fallback) Failure(string, *Request) (errorReply, substitute []byte) { ret
 // wordPattern matches a word in binary data. Numbers and keys hardly ever look like one.
 var wordPattern = regexp.MustCompile(`[a-z]{4}|[A-Z]{4}|[A-Z][a-z]{3}|([a-z]{3}|[A-Z]{3})\s`)
 
-// firstText returns the first run of printable characters that contains a word.
-func firstText(data []byte) string {
+// FirstText returns the first run of printable characters that contains a word.
+func FirstText(data []byte) string {
 	found := wordPattern.FindIndex(data)
 	if found == nil {
 		return ""
@@ -156,8 +155,8 @@ func firstText(data []byte) string {
 	return string(text)
 }
 
-// detailOf returns the beginning of a text, on one line.
-func detailOf(text string) string {
+// DetailOf returns the beginning of a text, on one line.
+func DetailOf(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
 	return text[:min(len(text), MaxDetail)]
 }

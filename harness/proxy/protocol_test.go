@@ -26,7 +26,7 @@ func lowerCase(text string) history.Command { return history.Command{Verb: strin
 
 func TestTheFirstTextIsTheLabel(t *testing.T) {
 	for _, each := range speaking {
-		speaks := proxy.ProtocolOf("shop", nil, lowerCase)
+		speaks := proxy.Peer("shop", proxy.Fallback(lowerCase))
 		asked, size, err := speaks.Request([]byte(each.sent))
 		want, onOneLine := strings.ToLower(each.want), strings.Join(strings.Fields(each.want), " ")
 		if want == "" {
@@ -40,7 +40,7 @@ func TestTheFirstTextIsTheLabel(t *testing.T) {
 }
 
 func TestARequestEndsWithItsReply(t *testing.T) {
-	speaks := proxy.ProtocolOf("shop", nil, lowerCase)
+	speaks := proxy.Peer("shop", proxy.Fallback(lowerCase))
 	greeting, _, _ := speaks.Reply([]byte("hello"), nil)
 	first, _, _ := speaks.Request([]byte("insert"))
 	more, _, _ := speaks.Request([]byte("and more"))
@@ -54,7 +54,7 @@ func TestARequestEndsWithItsReply(t *testing.T) {
 
 func TestEncryptedConnectionsAndHTTP2HaveNoEvents(t *testing.T) {
 	for _, sent := range []string{"\x16\x03\x01\x00\xf4\x01", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"} {
-		speaks := proxy.ProtocolOf("shop", nil, lowerCase)
+		speaks := proxy.Peer("shop", proxy.Fallback(lowerCase))
 		if asked, _, err := speaks.Request([]byte(sent)); err == nil {
 			t.Errorf("%q is taken for %+v", sent, asked)
 		}

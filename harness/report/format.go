@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -117,8 +119,8 @@ type Rerun struct {
 	Command string
 	// Variant is the value of --variant; empty if the flag was not given.
 	Variant string
-	// Binaries is the folder with PostgreSQL's programs, if an environment variable named one.
-	Binaries string
+	// Settings are the environment variables that have chosen the servers.
+	Settings map[string]string
 	// Repeat is how many times each scenario ran.
 	Repeat int
 	// GoTest is the name of the Go test that ran the scenario; empty if the lostreply command ran it.
@@ -141,10 +143,11 @@ func (c Rerun) CommandFor(r Result) string {
 	if strings.HasSuffix(r.Scenario, "]") {
 		flags = append(flags, "--run "+ShellWord("^"+regexp.QuoteMeta(r.Scenario)+"$"))
 	}
-	words := []string{cmp.Or(c.Command, "lostreply")}
-	if c.Binaries != "" {
-		words = []string{"LOSTREPLY_POSTGRES_BIN=" + ShellWord(c.Binaries), words[0]}
+	var words []string
+	for _, name := range slices.Sorted(maps.Keys(c.Settings)) {
+		words = append(words, name+"="+ShellWord(c.Settings[name]))
 	}
+	words = append(words, cmp.Or(c.Command, "lostreply"))
 	if len(flags) > 0 {
 		words = append(append(words, "run"), flags...)
 	}

@@ -19,7 +19,7 @@ func TestRerun(t *testing.T) {
 		{report.Rerun{}, matrixCase, `lostreply run --run '^a\[n=1\]$' 's/a b.yaml'`},
 		{report.Rerun{Variant: "v", Repeat: 3}, result,
 			"lostreply run --variant v --repeat 3 s/a.yaml"},
-		{report.Rerun{Binaries: "/opt/p g"}, result,
+		{report.Rerun{Settings: map[string]string{"LOSTREPLY_POSTGRES_BIN": "/opt/p g"}}, result,
 			"LOSTREPLY_POSTGRES_BIN='/opt/p g' lostreply s/a.yaml"},
 	} {
 		if got := each.rerun.CommandFor(each.of); got != each.want {

@@ -27,6 +27,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
+	"lostreply/harness/store/all"
 )
 
 // Launch starts a worker for each name, all at once: its first incarnation, or the next one. It returns when they are
@@ -261,7 +262,7 @@ func commandSpec(
 // environmentOf returns all environment variables of a program: the overrides, and those that it inherits.
 func environmentOf(private bool, overrides map[string]string) []string {
 	if private {
-		return process.InheritedEnvironment(overrides)
+		return process.InheritedEnvironment(overrides, all.Hides)
 	}
 	return process.Environment(overrides)
 }

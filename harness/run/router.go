@@ -30,7 +30,6 @@ import (
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
 	"lostreply/harness/store/all"
-	"lostreply/harness/store/postgres/sqltext"
 )
 
 // router has the network of one incarnation of a worker, and decides where its connections lead: to stores, fakes
@@ -248,7 +247,7 @@ func (r *router) toProgram(conn *network.Connection) bool {
 			if callerFirst {
 				first = callerSide
 			}
-			r.proxy.Serve(callerSide, calleeSide, proxy.ProtocolOf(name, first.First(), sqltext.CommandOf))
+			r.proxy.Serve(callerSide, calleeSide, all.ProtocolOf(name, first.First()))
 		}
 		return true
 	}

@@ -23,6 +23,7 @@ import (
 	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/all"
 	"lostreply/harness/variant/build"
 )
 
@@ -198,7 +199,7 @@ const networkVariable = "LOSTREPLY_NETWORK"
 
 // alpnProtocols lists the protocols that lostreply offers over TLS (RFC 7301). The first one that the client knows is
 // used. So HTTP/2 is used only if the client knows nothing else, as with gRPC.
-var alpnProtocols = []string{"http/1.1", "http/1.0", "postgresql", "h2"}
+var alpnProtocols = slices.Concat([]string{"http/1.1", "http/1.0"}, all.ALPN(), []string{"h2"})
 
 // isolation says whether the programs of a run get a sandbox. Exactly one field is set.
 type isolation struct {

@@ -31,6 +31,8 @@ type Kind struct {
 	Name string
 	// Ports are the usual ports of its servers. The first is the default.
 	Ports []uint16
+	// ALPN has the protocol's names in a TLS handshake (RFC 7301), if clients insist on one.
+	ALPN []string
 	// Recognize reports whether a client speaks the protocol, whatever address it has called. Peek waits for its first
 	// bytes.
 	Recognize func(peek func(count int) []byte) bool
@@ -42,6 +44,11 @@ type Kind struct {
 	// Environment returns the variables that every program gets. Only is the address of the program's only store of this
 	// kind, or nil. AuthorityFile is the run's certificate authority, or "" if programs trust that anyway.
 	Environment func(only *url.URL, authorityFile string) map[string]string
+	// Hides reports whether one of the user's own variables would lead a program that gets these away from its store. It
+	// may be nil.
+	Hides func(given map[string]string, name string) bool
+	// Settings are the environment variables by which the user chooses the server.
+	Settings []string
 	// Missing returns how to install the server, if this machine lacks it. Scenarios that need it are then skipped. It is
 	// nil if lostreply provides the server itself.
 	Missing func() error

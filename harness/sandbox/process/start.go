@@ -221,15 +221,12 @@ func Environment(overrides map[string]string) []string {
 // in a terminal, then optOuts, and then the overrides. It is sorted by name. It leaves out:
 //   - variables for proxies, because the worker would call the proxy and not the service
 //   - lostreply's own variables
-//   - if the overrides have a PGHOST, the user's other variables for libpq, which are about another server
-func InheritedEnvironment(overrides map[string]string) []string {
+//   - those that the overrides hide, such as the user's settings for another database
+func InheritedEnvironment(overrides map[string]string, hides func(overrides map[string]string, name string) bool) []string {
 	values := map[string]string{}
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")
-		switch {
-		case proxyVariable.MatchString(name), strings.HasPrefix(name, "LOSTREPLY_"):
-		case overrides["PGHOST"] != "" && libpqVariable.MatchString(name):
-		default:
+		if !proxyVariable.MatchString(name) && !strings.HasPrefix(name, "LOSTREPLY_") && !hides(overrides, name) {
 			values[name] = os.Getenv(name) // Getenv, because Go's test cache notices which variables it reads
 		}
 	}
@@ -251,10 +248,6 @@ func formatEnvironment(values, overrides map[string]string) []string {
 // proxyVariable matches variables such as HTTPS_PROXY, npm_config_https_proxy and CARGO_HTTP_PROXY. It must not match
 // GOPROXY, which names a source of Go modules.
 var proxyVariable = regexp.MustCompile(`(?i)(^|_)(https?|ftp|socks5?|grpc|all|no|npm_config|pip)_?proxy$`)
-
-// libpqVariable matches the variables of PostgreSQL's client library. It must not match a program's own, such as
-// PG_URL.
-var libpqVariable = regexp.MustCompile(`^PG[A-Z]+$`)
 
 // optOuts keeps tools from looking for updates and from sending telemetry. Such calls are not the worker's own. Each
 // variable is in the documentation of its tool.

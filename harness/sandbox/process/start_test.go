@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"lostreply/harness/sandbox/process"
+	"lostreply/harness/store/all"
 )
 
 func TestInheritedEnvironmentDropsDatabasesAndProxies(t *testing.T) {
@@ -19,7 +20,7 @@ func TestInheritedEnvironmentDropsDatabasesAndProxies(t *testing.T) {
 	}
 	env := process.InheritedEnvironment(map[string]string{
 		"PGHOST": "127.0.0.1", "DATABASE_URL": "postgres://test", "DO_NOT_TRACK": "as the system says",
-	})
+	}, all.Hides)
 	for _, entry := range []string{
 		"STRIPE_SECRET_KEY=sk", "SSH_AUTH_SOCK=/run/agent", "GOPROXY=off", "PG_URL=mine", "PWD=/elsewhere",
 		"PGHOST=127.0.0.1", "DATABASE_URL=postgres://test", "npm_config_update_notifier=false",
@@ -38,7 +39,7 @@ func TestInheritedEnvironmentDropsDatabasesAndProxies(t *testing.T) {
 			t.Errorf("the worker gets %s", entry)
 		}
 	}
-	if env := process.InheritedEnvironment(nil); !slices.Contains(env, "PGHOSTADDR=203.0.113.1") {
+	if env := process.InheritedEnvironment(nil, all.Hides); !slices.Contains(env, "PGHOSTADDR=203.0.113.1") {
 		t.Error("without a database of the harness's the worker does not get its own settings")
 	}
 }

@@ -2,13 +2,54 @@
 package all
 
 import (
+	"os"
+	"slices"
+
+	"lostreply/harness/proxy"
 	"lostreply/harness/store"
+	"lostreply/harness/store/mysql"
 	"lostreply/harness/store/postgres"
 	"lostreply/harness/store/redis"
+	"lostreply/harness/store/sqltext"
 )
 
 // Kinds are all kinds of stores, in the order in which they are asked whether they recognise a connection.
 var Kinds = []*store.Kind{
 	postgres.Kind,
 	redis.Kind,
+}
+
+// ProtocolOf chooses the protocol for a connection to another program of the system, by the first bytes that either
+// side has sent.
+func ProtocolOf(program string, first []byte) proxy.Protocol {
+	if mysql.Recognize(first) {
+		return proxy.Peer(program, mysql.New(sqltext.CommandOf))
+	}
+	return proxy.Peer(program, proxy.Fallback(sqltext.CommandOf))
+}
+
+// Hides reports whether a program that gets these variables must not inherit one of the user's: see store.Kind.Hides.
+func Hides(given map[string]string, name string) bool {
+	return slices.ContainsFunc(Kinds, func(kind *store.Kind) bool { return kind.Hides != nil && kind.Hides(given, name) })
+}
+
+// ALPN returns the names by which clients ask for the stores' protocols in a TLS handshake.
+func ALPN() (names []string) {
+	for _, kind := range Kinds {
+		names = append(names, kind.ALPN...)
+	}
+	return names
+}
+
+// Settings returns the values of those store.Kind.Settings that the user has set, by their names.
+func Settings() map[string]string {
+	values := map[string]string{}
+	for _, kind := range Kinds {
+		for _, name := range kind.Settings {
+			if value := os.Getenv(name); value != "" {
+				values[name] = value
+			}
+		}
+	}
+	return values
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
-	"lostreply/harness/store/postgres/sqltext"
 	"lostreply/harness/store/postgres/wire"
+	"lostreply/harness/store/sqltext"
 )
 
 // statements tracks by which values the workers' statements filter the rows of a database.

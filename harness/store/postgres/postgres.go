@@ -8,16 +8,18 @@
 //	clock.go       moves the clock, and finds workers that go by another
 //	listener.go    connects a worker, through package wire
 //
-// Package cluster finds PostgreSQL's programs and runs them. Package wire follows the protocol, and sqltext reads SQL.
+// Package cluster finds PostgreSQL's programs and runs them. Package wire follows the protocol.
 package postgres
 
 import (
 	"fmt"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
+	"lostreply/harness/store/postgres/cluster"
 	"lostreply/harness/store/postgres/wire"
 )
 
@@ -25,14 +27,23 @@ import (
 var Kind = &store.Kind{
 	Name:      scenario.PostgresKind.Name,
 	Ports:     []uint16{5432, 6432, 6543}, // the last two are those of poolers
+	ALPN:      []string{"postgresql"},
 	Recognize: func(peek func(int) []byte) bool { return wire.IsStartup(peek(wire.StartupHeaderSize)) },
 	Requested: wire.RequestedDatabase,
 	Advice: func(place string) string {
 		return fmt.Sprintf("add it to databases in system.yaml, or give one `at: %s`", place)
 	},
 	Environment: environment,
-	NewDriver:   func(host store.Host) store.Driver { return &driver{host: host, versions: map[int]*version{}} },
+	Hides: func(given map[string]string, name string) bool {
+		return given["PGHOST"] != "" && libpqVariable.MatchString(name)
+	},
+	Settings:  []string{cluster.DirectoryVariable},
+	NewDriver: func(host store.Host) store.Driver { return &driver{host: host, versions: map[int]*version{}} },
 }
+
+// libpqVariable matches the variables of PostgreSQL's client library. It must not match a program's own, such as
+// PG_URL.
+var libpqVariable = regexp.MustCompile(`^PG[A-Z]+$`)
 
 func environment(only *url.URL, authorityFile string) map[string]string {
 	variables := map[string]string{"PGSSLMODE": "disable"} // a program that asks for TLS itself still gets it

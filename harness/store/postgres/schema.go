@@ -16,7 +16,7 @@ import (
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres/cluster"
-	"lostreply/harness/store/postgres/sqltext"
+	"lostreply/harness/store/sqltext"
 )
 
 // schemaFile is an SQL file that is loaded as psql would load it: a schema, or a dump.

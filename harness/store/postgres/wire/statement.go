@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
-	"lostreply/harness/store/postgres/sqltext"
+	"lostreply/harness/store/sqltext"
 )
 
 // statement is an SQL statement, and what it means for this listener.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/store/postgres/sqltext"
+	"lostreply/harness/store/sqltext"
 )
 
 // Values in conditions count. Values that are written don't.

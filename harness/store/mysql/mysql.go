@@ -1,4 +1,6 @@
-package proxy
+// Package mysql reads the protocol of MySQL and MariaDB. lostreply does not start such a server: a system runs it as a
+// sidecar.
+package mysql
 
 import (
 	"bytes"
@@ -7,15 +9,16 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strconv"
 
 	"lostreply/harness/history"
-	"strconv"
+	"lostreply/harness/proxy"
 )
 
-// mysqlGreeting matches the start of a MySQL or MariaDB handshake.
-var mysqlGreeting = regexp.MustCompile(`(?s)^..\x00\x00\x0a\d`)
+// greeting matches the start of a MySQL or MariaDB handshake.
+var greeting = regexp.MustCompile(`(?s)^..\x00\x00\x0a\d`)
 
-// mysql reads the protocol of MySQL and MariaDB (https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html).
+// mysql reads one connection: see https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html.
 type mysql struct {
 	commandOf    func(text string) history.Command
 	prepared     map[uint32]history.Command // by id
@@ -30,7 +33,11 @@ type mysql struct {
 	inRows          bool // after the definitions, rows follow until a closing packet
 }
 
-func newMySQL(commandOf func(text string) history.Command) *mysql {
+// Recognize reports whether a connection's first bytes are the greeting of such a server.
+func Recognize(first []byte) bool { return greeting.Match(first) }
+
+// New returns the reader for one connection. CommandOf finds the verb and the object of a statement.
+func New(commandOf func(text string) history.Command) proxy.Protocol {
 	return &mysql{commandOf: commandOf, prepared: map[uint32]history.Command{}}
 }
 
@@ -74,28 +81,28 @@ func (*mysql) Server() string { return "MySQL" }
 
 // Request reads a packet. A packet with the sequence number 0 is a command. Other packets continue an earlier round
 // trip, such as the login.
-func (m *mysql) Request(data []byte) (Request, int, error) {
+func (m *mysql) Request(data []byte) (proxy.Request, int, error) {
 	if m.unreadable != nil && len(data) > 0 {
-		return Request{}, 0, m.unreadable
+		return proxy.Request{}, 0, m.unreadable
 	}
 	packet := firstPacket(data)
 	if packet == nil {
-		return Request{}, 0, nil
+		return proxy.Request{}, 0, nil
 	}
 	body := paddedBody(packet)
 	if packet[3] > 0 || len(packet) == 4 {
 		if !m.loggedIn {
 			m.noteLogin(binary.LittleEndian.Uint32(body))
 		}
-		return Request{NoEvent: true}, len(packet), nil
+		return proxy.Request{NoEvent: true}, len(packet), nil
 	}
-	req := Request{Replies: 1}
-	switch text := firstText(packet[5:]); body[0] {
+	req := proxy.Request{Replies: 1}
+	switch text := proxy.FirstText(packet[5:]); body[0] {
 	case comQuery:
-		req.Command, req.Detail = m.commandOf(text), detailOf(text)
+		req.Command, req.Detail = m.commandOf(text), proxy.DetailOf(text)
 	case comStmtPrepare:
 		m.lastPrepared = m.commandOf(text)
-		req.Command, req.NoEvent, req.prepares = m.lastPrepared, true, true // only its execution is an event
+		req.Command, req.NoEvent, req.Prepares = m.lastPrepared, true, true // only its execution is an event
 	case comStmtExecute:
 		req.Command = cmp.Or(m.prepared[binary.LittleEndian.Uint32(body[1:])], m.lastPrepared)
 	case comQuit, comStmtSendLongData, comStmtClose:
@@ -117,14 +124,14 @@ func (m *mysql) noteLogin(flags uint32) {
 }
 
 // Reply reads all packets of the reply to a command.
-func (m *mysql) Reply(data []byte, req *Request) (Reply, int, error) {
+func (m *mysql) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, error) {
 	if req == nil {
-		return Reply{}, len(data), nil
+		return proxy.Reply{}, len(data), nil
 	}
 	for {
 		packet := firstPacket(data[m.offset:])
 		if packet == nil {
-			return Reply{}, 0, nil
+			return proxy.Reply{}, 0, nil
 		}
 		m.offset += len(packet)
 		if reply, last := m.readReplyPacket(packet, req); last {
@@ -136,21 +143,21 @@ func (m *mysql) Reply(data []byte, req *Request) (Reply, int, error) {
 }
 
 // readReplyPacket reads a packet of a reply, and reports whether it is the last one.
-func (m *mysql) readReplyPacket(packet []byte, req *Request) (reply Reply, last bool) {
+func (m *mysql) readReplyPacket(packet []byte, req *proxy.Request) (reply proxy.Reply, last bool) {
 	body, size := paddedBody(packet), len(packet)-4
 	const moreResults = 8 // SERVER_MORE_RESULTS_EXISTS
 	switch first := body[0]; {
 	case m.definitionsLeft > 0:
 		m.definitionsLeft--
-		return reply, m.definitionsLeft == 0 && req.prepares
+		return reply, m.definitionsLeft == 0 && req.Prepares
 	case first == errHeader:
-		return Reply{Error: string(bytes.TrimPrefix(body[3:9], []byte("#")))}, true
+		return proxy.Reply{Error: string(bytes.TrimPrefix(body[3:9], []byte("#")))}, true
 	case m.inRows && first == eofHeader && size < 9 && !m.deprecateEOF: // EOF after the rows
 		m.inRows = false
 		return reply, body[3]&moreResults == 0
 	case m.inRows && (first != eofHeader || size >= 1<<24-1): // a row
 		return reply, false
-	case req.prepares:
+	case req.Prepares:
 		m.prepared[binary.LittleEndian.Uint32(body[1:])] = req.Command
 		for _, count := range []uint16{binary.LittleEndian.Uint16(body[5:]), binary.LittleEndian.Uint16(body[7:])} {
 			m.definitionsLeft += m.definitionPackets(int(count))
@@ -181,24 +188,24 @@ func (m *mysql) definitionPackets(columns int) int {
 // numberSize returns the size of a length-encoded integer, from its first byte.
 func numberSize(data []byte) int { return max(1, map[byte]int{0xfc: 3, 0xfd: 4, 0xfe: 9}[data[0]]) }
 
-// mysqlStates has the SQLSTATE of frequent errors, by number: a duplicate key, a deadlock, a shutdown, a read-only
+// states has the SQLSTATE of frequent errors, by number: a duplicate key, a deadlock, a shutdown, a read-only
 // transaction, an interrupted query, a syntax error and too many connections.
-var mysqlStates = map[uint16]string{
+var states = map[uint16]string{
 	1062: "23000", 1213: "40001", 1053: "08S01", 1792: "25006", 1317: "70100", 1064: "42000", 1040: "08004",
 }
 
 // Failure returns the error with this SQLSTATE or number. The server gets a ping instead of the request.
-func (*mysql) Failure(code string, _ *Request) (errorReply, substitute []byte) {
+func (*mysql) Failure(code string, _ *proxy.Request) (errorReply, substitute []byte) {
 	number, state := uint16(1105), "HY000" // an unknown error
 	if len(code) == len(state) {
 		state = code
-		for known, its := range mysqlStates {
+		for known, its := range states {
 			if its == state {
 				number = known
 			}
 		}
 	} else if given, err := strconv.ParseUint(code, 10, 16); err == nil {
-		number, state = uint16(given), cmp.Or(mysqlStates[uint16(given)], state)
+		number, state = uint16(given), cmp.Or(states[uint16(given)], state)
 	}
 	text := string(binary.LittleEndian.AppendUint16([]byte{errHeader}, number)) + "#" + state +
 		"this statement fails, as the scenario says"

@@ -1,12 +1,14 @@
-package proxy_test
+package mysql_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
+	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/proxy/proxytest"
+	"lostreply/harness/store/mysql"
 )
 
 // packets frames bodies as MySQL packets, numbered from first.
@@ -26,6 +28,15 @@ const (
 	prepared      = "\x00\x05\x00\x00\x00\x01\x00\x02\x00\x00\x00\x00" // statement 5: one column, two parameters
 )
 
+// open returns a reader that takes a whole statement for its verb.
+func open(t *testing.T) proxy.Protocol {
+	if !mysql.Recognize([]byte(mysqlGreeting)) {
+		t.Fatal("the greeting is not recognised")
+	}
+	lowerCase := func(text string) history.Command { return history.Command{Verb: strings.ToLower(text)} }
+	return proxy.Peer("shop", mysql.New(lowerCase))
+}
+
 func TestMySQLParsing(t *testing.T) {
 	login, brief := packets(1, "\x05\xa2\x3f\x00shop"), packets(1, "\x05\xa2\x3f\x01shop")
 	for _, each := range []struct{ name, sent, said, want string }{
@@ -43,7 +54,7 @@ func TestMySQLParsing(t *testing.T) {
 			packets(1, prepared, "?", "?", eof, "a", eof) + packets(1, fine), "insert jobs no-event; insert jobs"},
 	} {
 		for _, pieces := range []bool{false, true} {
-			speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), lowerCase)
+			speaks := open(t)
 			if got := proxytest.Follow(t, speaks, each.sent, each.said, pieces); got != each.want {
 				t.Errorf("%s: %s, want %s", each.name, got, each.want)
 			}
@@ -52,7 +63,7 @@ func TestMySQLParsing(t *testing.T) {
 }
 
 func TestEncryptedMySQLHasNoEvents(t *testing.T) {
-	speaks := proxy.ProtocolOf("shop", []byte(mysqlGreeting), lowerCase)
+	speaks := open(t)
 	wants := packets(1, "\x05\xaa\x3f\x00\x00\x00\x00\x01")
 	if asked, size, err := speaks.Request([]byte(wants)); size != len(wants) || !asked.NoEvent || err != nil {
 		t.Errorf("a login is %+v, %d bytes, %v", asked, size, err)
@@ -68,7 +79,7 @@ func TestAMySQLErrorHasTheNumberOfItsCode(t *testing.T) {
 		"40001": "1213#40001", "23000": "1062#23000", "1205": "1205#HY000", "1213": "1213#40001", "22003": "1105#22003",
 		"BUSY": "1105#HY000",
 	} {
-		reply, _ := proxy.ProtocolOf("shop", []byte(mysqlGreeting), lowerCase).Failure(code, nil)
+		reply, _ := open(t).Failure(code, nil)
 		if got := fmt.Sprint(int(reply[5])+int(reply[6])<<8) + string(reply[7:13]); got != want {
 			t.Errorf("%s gives the error %s, want %s", code, got, want)
 		}
