@@ -5,7 +5,8 @@
 //
 //   - record.go joins the effects of a run to records: a row, a key or a call, with each state that it went through
 //   - norm.go learns from the runs without a fault which records and fields are results of the job
-//   - calls.go and state.go compare the calls and the stores of a run with that norm
+//   - calls.go and state.go compare the calls and the stores of a run with that norm, and meters.go the numbers that
+//     also move without a job
 //   - this file puts their differences together, and jobs.go judges a run with two jobs
 package judge
 
@@ -48,6 +49,8 @@ const (
 	Midway          // the job is in neither its first nor its last state
 	Hangs           // a program that exits in a clean run goes on
 	Merged          // two jobs have only one effect
+	Carried         // a job has the amount of the one before
+	Tally           // a key that counts by one differs
 )
 
 // Difference is one way in which a run differs from the norm.
@@ -95,10 +98,11 @@ func Compare(a, b Difference) int {
 // hearing is the comparison of one run with the norm.
 type hearing struct {
 	*Norm
-	run     history.History
-	got     groups
-	refused groups             // the records of a run in which a service refuses the job; nil if there was none
-	fault   *history.Operation // the operation that a fault hit; nil if none was hit
+	run      history.History
+	got      groups
+	refused  groups             // the records of a run in which a service refuses the job; nil if there was none
+	refusals history.History    // that run
+	fault    *history.Operation // the operation that a fault hit; nil if none was hit
 
 	undoneBy string // the group of a call that undoes another, such as a refund
 
@@ -121,7 +125,7 @@ type ownState struct {
 // The history refused is that of a run in which a service refuses the job for good. It may be empty. It matters only if
 // a difference is Unsure without it.
 func (n *Norm) Judge(run, refused history.History) []Difference {
-	h := &hearing{Norm: n, run: run, got: n.results(run), refused: n.results(refused)}
+	h := &hearing{Norm: n, run: run, got: n.results(run), refused: n.results(refused), refusals: refused}
 	if at := slices.IndexFunc(run.Operations, func(op *history.Operation) bool { return op.Fault != "" }); at >= 0 {
 		h.fault = run.Operations[at]
 	}
@@ -179,6 +183,10 @@ func (h *hearing) conclude() {
 	case waiting != nil && len(h.midway) == 0:
 		waiting.Kind = Stuck
 		h.add(waiting.Difference)
+	case state != nil && inDoubt && h.canRepeat():
+		state.Kind, state.Unsure = Stuck, len(h.refused) == 0
+		state.Text += ", and nothing takes it up again"
+		h.add(state.Difference)
 	case state != nil && inDoubt:
 		state.Kind, state.Unsure = Note, len(h.refused) == 0
 		state.Text = fmt.Sprintf("after an outcome that it could not know, the %s is parked: %s", h.Noun, state.Text)

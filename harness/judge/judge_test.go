@@ -16,7 +16,7 @@ import (
 //	TABLE ID gone          removes it
 //	redis KEY JSON         sets a key
 //	POST SERVICE.CALL {…}  is a call that takes effect; so are PUT and DELETE
-//	READ, REPLAY           are calls that do not
+//	READ, REPLAY, REFUSED  are calls that do not; the field key of a call is its idempotency key
 //	fault                  kills the worker at the last reply
 //	start, crash, exit     begin and end an incarnation of the worker
 //	request STATUS         is a request of the job's sender
@@ -53,7 +53,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 			op := add(history.Operation{Kind: history.PeerCall})
 			op.Worker = "job"
 			_, _ = fmt.Sscan(second, &op.Status)
-		case "POST", "PUT", "DELETE", "READ", "REPLAY":
+		case "POST", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
 			service, name, _ := strings.Cut(second, ".")
 			op := add(history.Operation{
 				Kind: history.ServiceCall, To: service, Server: service, Names: []string{second}, Access: history.Changes,
@@ -63,6 +63,10 @@ func historyOf(t *testing.T, date, script string) history.History {
 			if first == "READ" {
 				op.Access = history.Reads
 			}
+			if op.Call.Accepted = first != "REFUSED"; !op.Call.Accepted {
+				continue
+			}
+			op.Call.Key, _ = parse(rest).(map[string]any)["key"].(string)
 			if op.Call.Replayed {
 				op.Call.Key = "key"
 				continue
@@ -126,12 +130,18 @@ func verdict(all []Difference) string {
 }
 
 const (
-	due     = `orders 1 {"status": "due", "made": "DATE"};`
-	claim   = `orders 1 {"status": "taken"};`
-	paid    = `orders 1 {"status": "paid"};`
-	charge  = `POST stripe.charge {"amount": 4900};`
-	mail    = `POST smtp.send {"to": "ann@example.com", "from": "shop@example.com", "subject": "receipt", "text": "thanks"};`
-	payment = `lease_payments 1 {"order_id": 1, "cents": 4900};`
+	due      = `orders 1 {"status": "due", "made": "DATE"};`
+	claim    = `orders 1 {"status": "taken"};`
+	paid     = `orders 1 {"status": "paid"};`
+	charge   = `POST stripe.charge {"amount": 4900};`
+	mail     = `POST smtp.send {"to": "ann@example.com", "from": "shop@example.com", "subject": "receipt", "text": "thanks"};`
+	payment  = `lease_payments 1 {"order_id": 1, "cents": 4900};`
+	keyed    = `POST stripe.charge {"amount": 4900, "key": "order-1"};`
+	refusal  = `REFUSED stripe.charge {};`
+	fee      = `wallets 7* {"balance": 988}|{"balance": 1000};`
+	counted1 = `orders 1 {"status": "due", "n": 0}; orders 1 {"n": 1};`
+	logged   = `api_log 1 {"request": {"amount": 4900}};`
+	logged2  = `api_log 2 {"request": {"amount": 4900}};`
 )
 
 func TestVerdicts(t *testing.T) {
@@ -232,6 +242,38 @@ func TestVerdicts(t *testing.T) {
 			run:   `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"n": 2}; orders 1 {"s": "paid"}`,
 			want:  "note",
 		},
+		"a counter that also counts refusals": {
+			clean: counted1 + charge + paid, run: counted1 + `orders 1 {"n": 2};` + charge + paid, refused: counted1 + refusal,
+			want: "note",
+		},
+		"a counter of successes": {
+			clean: `orders 1 {"n": 0};` + charge + `orders 1 {"n": 1};` + paid, refused: `orders 1 {"n": 0};` + refusal,
+			run:  `orders 1 {"n": 0};` + charge + `orders 1 {"n": 1}; orders 1 {"n": 2};` + paid,
+			want: "DONE TWICE: orders.n is 2, and not 1",
+		},
+		"a log of requests": {clean: logged + charge, run: logged + logged2 + charge, refused: logged + refusal, want: "note"},
+		"a log of successes": {
+			clean: charge + logged, run: charge + logged + logged2, refused: refusal,
+			want: "DONE TWICE: 2 rows in api_log, and not 1",
+		},
+		"a debit before the call": {
+			clean: `credit_log 1 {"amount": 4900};` + charge, refused: `credit_log 1 {"amount": 4900};` + refusal,
+			run:  `credit_log 1 {"amount": 4900}; credit_log 2 {"amount": 4900};` + charge,
+			want: "DONE TWICE: 2 rows in credit_log, and not 1",
+		},
+		"a balance with a fee, twice": {
+			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`,
+			run:  fee + `wallets 7 {"balance": 5888}; wallets 7 {"balance": 5876}; wallets 7 {"balance": 10776}`,
+			want: "DONE TWICE: the order moves wallets.balance by 9800, and not by 4900",
+		},
+		"a balance with a fee, never": {
+			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`, run: fee,
+			want: "LOST: the order moves wallets.balance by 0, and not by 4900",
+		},
+		"a balance with more fees": {
+			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`,
+			run: fee + `wallets 7 {"balance": 976}; wallets 7 {"balance": 5876}`,
+		},
 		"the last error": {clean: due + paid, run: due + `orders 1 {"problem": "reset"};` + paid, want: "note"},
 
 		"a counter of starts": {
@@ -258,6 +300,13 @@ func TestVerdicts(t *testing.T) {
 		"parked in other words": {
 			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "unklar"}`,
 			refused: due + `orders 1 {"status": "kaputt"}`, want: "note",
+		},
+		"set aside, although it could be repeated": {
+			clean: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "again"}`,
+			refused: due + `orders 1 {"status": "kaputt"}`, want: "STUCK: orders.status is again, and nothing takes it up again",
+		},
+		"parked for a human, although it could be repeated": {
+			clean: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "review"}`, want: "note",
 		},
 		"parked after two charges": {
 			clean: due + charge + paid, run: due + charge + charge + `orders 1 {"status": "unknown"}`,
@@ -312,11 +361,57 @@ func TestTwoJobs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := verdict(normOf(t, "", c.clean).JudgeTwoJobs(historyOf(t, "2026-05-05", c.run), []string{"4900"}))
+			got := verdict(normOf(t, "", c.clean).JudgeTwoJobs(historyOf(t, "2026-05-05", c.run), []string{"4900"},
+				func() history.History { return history.History{} }))
 			if got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
+	t.Parallel()
+	balance := func(from int, values ...int) string {
+		script := fmt.Sprintf(`wallets 7* {"balance": %d}|{"balance": %d};`, values[0], from)
+		for _, value := range values[1:] {
+			script += fmt.Sprintf(`wallets 7 {"balance": %d};`, value)
+		}
+		return script
+	}
+	then := func(amount int) string { return fmt.Sprintf(`%s POST stripe.charge {"amount": %d}`, charge, amount) }
+	const lost = "LOST: after 2 orders, wallets.balance is %d, and not 10300"
+	for name, c := range map[string]struct{ clean, together, inTurn, want string }{
+		"both at once":       {balance(100, 5000), balance(100, 10300), balance(100, 5000, 10300), ""},
+		"only the first":     {balance(100, 5000), balance(100, 5000), balance(100, 5000, 10300), fmt.Sprintf(lost, 5000)},
+		"one over the other": {balance(100, 5000), balance(100, 5000, 5400), balance(100, 5000, 10300), fmt.Sprintf(lost, 5400)},
+		"the last one stays": {balance(0, 4900), balance(0, 5300, 4900), balance(0, 4900, 5300), ""},
+		"a bonus a day":      {balance(0, 50), balance(0, 50), balance(0, 50, 100), ""},
+		"a total in memory":  {charge, then(10200), then(5300), "WRONG: the call for a second order has amount 10200, and not 5300"},
+		"a stale amount":     {charge, then(4900), then(5300), "WRONG: the call for a second order has amount 4900, and not 5300"},
+		"a total in a table": {charge, then(10200), then(10200), ""},
+		"one price":          {charge, then(4900), then(4900), ""},
+	} {
+		got := verdict(normOf(t, "", c.clean).JudgeTwoJobs(historyOf(t, "2026-05-05", c.together), []string{"4900"},
+			func() history.History { return historyOf(t, "2026-05-05", c.inTurn) }))
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestTwins(t *testing.T) {
+	t.Parallel()
+	const both = charge + `POST stripe.charge {"amount": 5300}`
+	for name, c := range map[string]struct{ twins, others, want string }{
+		"a charge each":         {charge + charge, both, ""},
+		"a key from the amount": {charge + "REPLAY stripe.charge {}", both, "LOST: 2 orders with equal amounts, 1 call"},
+		"a batch":               {`POST stripe.charge {"amount": 9800}`, `POST stripe.charge {"amount": 10200}`, ""},
+	} {
+		got := verdict(normOf(t, "", charge).JudgeTwins(historyOf(t, "2026-05-05", c.twins), historyOf(t, "2026-05-05", c.others)))
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
 	}
 }
 

@@ -43,6 +43,7 @@ type Norm struct {
 	unstable   map[string]bool // groups whose size differs between the clean runs
 	amounts    map[float64]bool
 	recipients map[string]bool
+	meters     []meter
 }
 
 // field is a field of the records of a group.
@@ -74,6 +75,7 @@ func Learn(e Experiments) *Norm {
 	n.learnViews(other, presence)
 	n.learnValues()
 	n.learnViews(other, mentions) // which needs the amounts
+	n.learnMeters()
 	return n
 }
 
@@ -249,13 +251,33 @@ func (n *Norm) amountsOf(r *Record) (amounts []float64) {
 		if before, _ := number(r.states[0][name]); !r.added {
 			value -= before
 		}
-		full := nameOf(r, name)
-		if ok && n.isWhole(r, name) && value != 0 && math.Abs(value) != 1 && !isID(r, name, text) && !timeWords.ends(full) &&
-			!counterWords.ends(full) && !strings.HasSuffix(name, lengthField) {
+		if ok && n.isWhole(r, name) && mayBeAmount(r, name, text, value) {
 			amounts = append(amounts, math.Abs(value))
 		}
 	}
 	return amounts
+}
+
+// mayBeAmount reports whether a field may have an amount, if it was added with a value or has moved by that.
+func mayBeAmount(r *Record, name, text string, value float64) bool {
+	full := nameOf(r, name)
+	return value != 0 && math.Abs(value) != 1 && !isID(r, name, text) && !timeWords.ends(full) &&
+		!counterWords.ends(full) && !strings.HasSuffix(name, lengthField)
+}
+
+// isAmountField reports whether a field of a record that lasts is among those of amountsOf.
+func (n *Norm) isAmountField(r *Record, name string) bool {
+	_, isNumber := number(r.Final()[name])
+	return isNumber && n.isWhole(r, name) && mayBeAmount(r, name, r.Final()[name], r.distance(name))
+}
+
+// isCarried reports whether the clean run adds a record with this amount.
+func (n *Norm) isCarried(amount float64) bool {
+	return slices.ContainsFunc(keysOf(n.clean), func(group string) bool {
+		return slices.ContainsFunc(n.clean[group], func(r *Record) bool {
+			return r.added && slices.ContainsFunc(n.amountsOf(r), func(own float64) bool { return near(own, math.Abs(amount)) })
+		})
+	})
 }
 
 // nameOf is the name of a field. The value of a key has the name of the key.
@@ -393,6 +415,11 @@ func (n *Norm) Compared() []string {
 			others = append(others, key)
 		}
 	}
+	for _, m := range n.meters {
+		if !slices.Contains(others, m.object) {
+			others = append(others, m.object)
+		}
+	}
 	return append(calls, slices.Compact(others)...)
 }
 
@@ -417,7 +444,8 @@ func (n *Norm) SetAside() []string {
 		anyway = append(anyway, name(group))
 	}
 	for each, changes := range n.background.changed {
-		if changes {
+		isMeter := func(m meter) bool { return changeOf(m.Record, m.name) == each }
+		if changes && !slices.ContainsFunc(n.meters, isMeter) {
 			anyway = append(anyway, fieldName(name(each.group), each.name))
 		}
 	}

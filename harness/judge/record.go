@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"net/http"
 	"regexp"
 	"slices"
@@ -67,6 +68,42 @@ func (r *Record) moves(field string) (count int) {
 		}
 	}
 	return count
+}
+
+// distance returns how far a number has moved in all; for a record that was added, from 0.
+func (r *Record) distance(field string) float64 {
+	last, _ := number(r.Final()[field])
+	if first, _ := number(r.states[0][field]); !r.added {
+		return last - first
+	}
+	return last
+}
+
+// steps returns how far a number has moved each time.
+func (r *Record) steps(field string) (steps []float64) {
+	for i, state := range r.states[1:] {
+		from, was := number(r.states[i][field])
+		if to, is := number(state[field]); was && is && to != from {
+			steps = append(steps, math.Round((to-from)/precision)*precision)
+		}
+	}
+	return steps
+}
+
+// precision is finer than any amount, and coarser than the errors of floating-point numbers.
+const precision = 1e-6
+
+func near(a, b float64) bool { return math.Abs(a-b) < precision }
+
+// in returns the same row or key in another run; nil if it is not there at the end.
+func (r *Record) in(other groups) *Record {
+	at := slices.IndexFunc(other[r.Group], func(each *Record) bool {
+		return r.id != "" && each.id == r.id && each.added == r.added && each.Final() != nil
+	})
+	if at < 0 {
+		return nil
+	}
+	return other[r.Group][at]
 }
 
 // The fields of a call beside those that it was sent with, and the only field of a plain value.

@@ -13,6 +13,7 @@ import (
 
 // compareStores compares the rows, keys and files.
 func (h *hearing) compareStores() {
+	h.compareMeters()
 	for _, group := range keysOf(h.clean, h.got) {
 		all := slices.Concat(h.clean[group], h.got[group])
 		if len(all) == 0 || all[0].call != nil || h.unstable[group] {
@@ -126,8 +127,14 @@ func (h *hearing) aboutCount(kind Kind, r *Record) Difference {
 	if d.Expectation.holds(Records(h.run)) {
 		d.Expectation = h.expectationOf(r, keysOf(r.Final())...)
 	}
+	if isTally(r) {
+		d.Shape = Tally
+	}
 	return d
 }
+
+// isTally reports whether a record is a key, or a field of one, that has counted one up.
+func isTally(r *Record) bool { return r.kind == history.KeyEffect && r.distance(valueField) == 1 }
 
 // addMissing adds a record that the clean run has changed, and this run has not.
 func (h *hearing) addMissing(want *Record) {
@@ -154,12 +161,12 @@ func (h *hearing) addExtra(r *Record) {
 		})
 	}
 	if at := slices.IndexFunc(clean, isCopy); at >= 0 && !h.countsAttempts(clean[at], r) {
-		h.add(h.aboutCount(Twice, clean[at]))
+		h.addRepeat(clean[at])
 		return
 	}
 	if at := slices.IndexFunc(clean, func(want *Record) bool { return len(h.amountsOf(want)) > 0 }); at >= 0 &&
 		r.added && len(h.amountsOf(r)) > 0 {
-		h.add(h.aboutCount(Twice, clean[at]))
+		h.addRepeat(clean[at])
 		return
 	}
 	key, _, _ := strings.Cut(r.object, "[")
@@ -176,6 +183,47 @@ func (h *hearing) addExtra(r *Record) {
 		})
 	}
 	h.own = append(h.own, own)
+}
+
+// addRepeat adds a record that is there too often. One with an amount is a log only if three things say so: its name;
+// that it quotes a request; and that it is written even if the service refuses that, so it can't be a record of money.
+func (h *hearing) addRepeat(want *Record) {
+	d, calls := h.aboutCount(Twice, want), h.callsOf(h.clean)
+	at := slices.IndexFunc(calls, func(call *Record) bool { return h.carriesAmount(call) && quotes(want, call) })
+	if at >= 0 && logWords.ends(want.object) {
+		if h.wasRefused(calls[at]) && len(lasting(h.refused[want.Group])) >= len(lasting(h.clean[want.Group])) {
+			h.note(want.Group, "the log %s differs", want.object)
+			return
+		}
+		d.Unsure = len(h.refused) == 0
+	}
+	h.add(d)
+}
+
+// quotes reports whether a record has a call's path, or has each of its fields inside a document.
+func quotes(r, call *Record) bool {
+	has := func(match func(name, value string) bool) bool {
+		return slices.ContainsFunc(keysOf(r.Final()), func(name string) bool { return match(name, r.Final()[name]) })
+	}
+	return has(func(_, value string) bool { return strings.HasSuffix(value, call.Final()[pathField]) }) ||
+		!slices.ContainsFunc(keysOf(call.Final()), func(sent string) bool {
+			return sent != pathField && !has(func(name, _ string) bool { return strings.HasSuffix(name, "."+sent) })
+		})
+}
+
+// wasRefused reports whether the run with refusals is known, and has refused a call like this one.
+func (h *hearing) wasRefused(call *Record) bool {
+	return slices.ContainsFunc(h.refusals.Calls(call.Group), func(op *history.Operation) bool { return !op.Call.Accepted })
+}
+
+// canRepeat reports whether each call of the job has a key that is the same in each run. Then a repeat is safe, and an
+// unknown outcome is no reason to park the job.
+func (n *Norm) canRepeat() bool {
+	return !slices.ContainsFunc(n.callsOf(n.clean), func(r *Record) bool {
+		return r.call.Call.Key == "" || !slices.ContainsFunc(n.Clean[1].Calls(r.Group), func(op *history.Operation) bool {
+			return op.Call.Key == r.call.Call.Key
+		})
+	})
 }
 
 // countsAttempts reports whether a record has no amount, and differs from another by saying which attempt it is.
@@ -328,7 +376,9 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 	step, excess := wanted-from, value-wanted
 	byAmount := h.amounts[math.Abs(excess)] && !isID(want, name, want.Final()[name])
 	isCode := isWord(want.Final()[name]) && isWord(got.Final()[name]) && stateWords.ends(full)
-	d.Money = math.Abs(step) > 1 && !isCode
+	if d.Money = math.Abs(step) > 1 && !isCode; isTally(want) {
+		d.Shape = Tally
+	}
 	switch {
 	case isCode && h.isResult(want, got, name):
 		h.addState(want, got, d)
@@ -339,6 +389,14 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 	case step == 0 && !h.isResult(want, got, name) && !byAmount:
 		h.note(d.Subject, "only after a fault, it changes %s", describe(want, name))
 	case step*excess > 0 && got.moves(name) > moves:
+		// A count in the job's own row, before the job is done, may be one of attempts. Then it counts refused ones too.
+		if calls := h.callsOf(h.clean); step == 1 && want.added && movesEarly(want, name) && len(calls) > 0 {
+			if refused := want.in(h.refused); refused != nil && h.wasRefused(calls[0]) && refused.moves(name) >= moves {
+				h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, name))
+				return
+			}
+			d.Unsure = len(h.refused) == 0
+		}
 		d.Kind = Twice
 		h.add(d)
 	case valuesOf([]*Record{want}, name)[got.Final()[name]] || got.Final()[name] == "":
@@ -347,6 +405,11 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 	default:
 		h.add(d)
 	}
+}
+
+// movesEarly reports whether a number has moved, but not in the last change of its record.
+func movesEarly(r *Record, name string) bool {
+	return r.moves(name) > 0 && r.states[len(r.states)-2][name] == r.Final()[name]
 }
 
 // movesWithClaim reports whether a number moves only when its record is claimed: together with another field, and

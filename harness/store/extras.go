@@ -49,10 +49,14 @@ func (r Rejected) Error() string { return string(r) }
 // DiscoveryOnly.
 type Sampler interface {
 	// Sample returns statements that add something to an object, such as a table, which the polls so far would
-	// find. Each nth, from 1, gives other values: amounts are a little higher. The result is empty if there is no such
-	// object.
+	// find. Each nth, from 1, gives other values: amounts are a little higher, except for Twin. The result is empty
+	// if there is no such object.
 	Sample(ctx context.Context, object string, nth int) (string, error)
 }
+
+// Twin is the nth of a sample that has the amounts of the first one, and other values otherwise. It is empty if the
+// object has no amount.
+const Twin = 3
 
 // Locks is a Store in which one session can wait for another.
 type Locks interface {

@@ -32,6 +32,16 @@ type rule struct {
 // rules has the advice. The first that fits is given; without one, there is none.
 var rules = []rule{
 	{
+		fits: func(e evidence) bool { return e.Shape == judge.Carried },
+		why:  "the worker keeps an amount in memory from one JOB to the next",
+		fix:  "start afresh for each JOB", suffix: "-two-jobs",
+	},
+	{
+		fits: func(e evidence) bool { return e.Shape == judge.Tally },
+		why:  "the count is changed apart from the write that marks the JOB as done",
+		fix:  "if it is only a statistic, accept this finding; if not, make both changes in one transaction",
+	},
+	{
 		fits: func(e evidence) bool { return e.Shape == judge.Merged && e.sameKeys(true) },
 		why:  "both JOBs have the same key, so SERVICE takes the second for a repeat",
 		fix:  "build the key from the JOB's id", suffix: "-two-jobs",

@@ -29,10 +29,8 @@ type outcome struct {
 // tryAll runs every fault. It reports them in order, so that the output is the same each time.
 func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 	r.Planned = len(all)
-	if r.twoJobs != nil && r.job.isMarked() && r.Shard <= 1 {
-		if err := r.add(ctx, r.judge(ctx, noFault, r.twoJobs)); err != nil {
-			return err
-		}
+	if err := r.tryPairs(ctx); err != nil {
+		return err
 	}
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.SetLimit(runtime.NumCPU() + 1 + 1) // one more than can run, and the one that reports
@@ -97,7 +95,7 @@ func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
 		return o
 	}
 	if p.name == noFault.name {
-		o.differences = t.norm.JudgeTwoJobs(r.History, t.job.marks())
+		o.differences = t.judgePair(ctx, o)
 		return o
 	}
 	o.differences = t.normFor(p).Judge(r.History, history.History{})

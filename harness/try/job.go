@@ -12,16 +12,17 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
+	"lostreply/harness/store"
 )
 
 // job says which workers there are, and how they get something to do.
 type job struct {
 	noun string // what messages call it: order, letter, job, run
 
-	sql      [2]string // the statements that add the first and the second job
-	command  string    // the program jobProgram runs it
-	requests bool      // that program sends requests to a worker, so the workers must start first
-	guessed  string    // the table for which lostreply has made up the statements
+	sql      [store.Twin]string // the statements that add the first job, the second, and for a guess the twin of the first
+	command  string             // the program jobProgram runs it
+	requests bool               // that program sends requests to a worker, so the workers must start first
+	guessed  string             // the table for which lostreply has made up the statements
 	// steps are those of the user's scenario. They replace all of the above, and start the workers too.
 	steps []scenario.Step
 
@@ -55,7 +56,7 @@ func newJob(o Options) (job, error) {
 			commands, j.senders = append(commands, each), []string{jobProgram}
 		}
 	}
-	for i := range j.sql {
+	for i := range j.sql[:2] {
 		j.sql[i] = strings.ReplaceAll(strings.Join(statements, "; "), jobNumber, strconv.Itoa(i+1))
 	}
 	j.command = strings.Join(commands, "; ")

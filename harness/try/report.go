@@ -28,6 +28,7 @@ type reporter struct {
 	Report
 	folder   *folder
 	pictures []report.Result // a run of each finding
+	accepted []string        // the names under `accept` that a run has shown
 	harmless *outcome        // the first fault that showed nothing
 }
 
@@ -83,6 +84,7 @@ func (r *reporter) causes(o *outcome) (causes []judge.Difference) {
 		case accepted:
 			r.Notes = append(r.Notes, fmt.Sprintf("you accept %s (%s): %s", r.nameOf(o, d), d.Text, reason))
 			r.folder.remove(r.nameOf(o, d))
+			r.accepted = append(r.accepted, r.nameOf(o, d))
 			if d.Call == nil {
 				return causes
 			}
@@ -95,6 +97,18 @@ func (r *reporter) causes(o *outcome) (causes []judge.Difference) {
 		}
 	}
 	return causes
+}
+
+// noteUnusedAccepts says which names under `accept` no fault has shown. It can't know that if faults were left out.
+func (r *reporter) noteUnusedAccepts() {
+	if r.Shards > 0 || r.Tried < r.Planned || r.Planned == r.MaxFaults {
+		return
+	}
+	for _, name := range r.system.loaded().Accept.Names() {
+		if !slices.Contains(r.accepted, name) {
+			r.Notes = append(r.Notes, "you accept "+name+", but nothing of that name was found: it is fixed, or misspelt")
+		}
+	}
 }
 
 var notInNames = regexp.MustCompile(`[^A-Za-z0-9]+`)
@@ -209,7 +223,7 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 		if o.write(s, phase); len(second) > 0 {
 			s.settle()
 			s.addAll(checks)
-			s.open(2)
+			s.open(r.job.follower())
 			checks = checksOf(second)
 		}
 	})
@@ -270,6 +284,7 @@ func (r *reporter) finish(took time.Duration) (Report, error) {
 		}
 	}
 	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.norm.Compared(), r.norm.SetAside()
+	r.noteUnusedAccepts()
 	r.NotTested, r.Inconclusive = append(r.notTested, r.NotTested...), append(r.doubts, r.Inconclusive...)
 	for _, list := range []*[]string{&r.Compared, &r.SetAside, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive} {
 		var unique []string

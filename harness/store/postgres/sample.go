@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/store"
 )
 
 //go:embed sample.sql
@@ -29,6 +30,11 @@ func (d *Database) Sample(ctx context.Context, object string, nth int) (string, 
 	}}
 	for _, each := range s.columns { // labels have no quotes, and ORMs put "public." before the name
 		if strings.ReplaceAll(each.table, `"`, "") == strings.TrimPrefix(object, "public.") {
+			if nth == store.Twin && !slices.ContainsFunc(s.columns, func(c sampled) bool {
+				return c.table == each.table && c.needed && c.isAmount()
+			}) {
+				break
+			}
 			name := object[strings.LastIndex(object, ".")+1:]
 			wanted := d.pollConditions(name, func(c Conditions) int { return s.defaultsIn(each.table, c) })
 			statements := strings.Join(s.insert(each.table, wanted), "; ")
@@ -131,6 +137,11 @@ var realistic = map[string][]string{
 	"country": {"DE"}, "url": {"https://example.com/"}, "locale": {"en"}, "language": {"en"}, "timezone": {"UTC"},
 }
 
+// amountName matches the numbers that two different jobs may share. Any other may be what tells them apart.
+var amountName = regexp.MustCompile(`(?i)(amount|cents|price|total|sum|cost|fee|credits|quantity)"?$`)
+
+func (c sampled) isAmount() bool { return c.category == "N" && amountName.MatchString(c.name) }
+
 // value is SQL for a value that the column accepts.
 func (c sampled) value(nth int) string {
 	switch {
@@ -143,6 +154,9 @@ func (c sampled) value(nth int) string {
 	}
 	switch c.category { // https://www.postgresql.org/docs/current/catalog-pg-type.html
 	case "N":
+		if nth == store.Twin && c.isAmount() {
+			nth = 1
+		}
 		return strconv.Itoa(4500 + 400*nth)
 	case "D":
 		return "now()"
@@ -156,7 +170,7 @@ func (c sampled) value(nth int) string {
 	name := strings.Trim(c.name, `"`)
 	for ending, values := range realistic {
 		if strings.HasSuffix(strings.ToLower(name), ending) {
-			return literal(values[(nth-1)%len(values)])
+			return literal(values[min(nth, len(values))-1])
 		}
 	}
 	return literal(fmt.Sprint(name, "-", nth))
