@@ -40,6 +40,9 @@ func (i idle) exits() bool {
 // learn makes the experiments without a fault. It stops if they can't be trusted.
 func (t *trial) learn(ctx context.Context) error {
 	without, err := t.runIdle(ctx)
+	if errors.As(err, new(NeedsInput)) && t.system.addRedis() { // a program may fail because it has no REDIS_URL
+		without, err = t.runIdle(ctx)
+	}
 	if err == nil && t.Scenario != nil {
 		without, err = t.findSenders(ctx, without)
 	}

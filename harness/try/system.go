@@ -138,6 +138,15 @@ func (s *system) change(edit func() error) error {
 	return err
 }
 
+// addRedis adds Redis before any program has connected to it. It reports whether that is new.
+func (s *system) addRedis() (added bool) {
+	err := s.change(func() error {
+		added = s.described.AddStore(scenario.RedisKind.Name)
+		return nil
+	})
+	return added && err == nil
+}
+
 // addServers lets the --job command call these programs by their names.
 func (s *system) addServers(programs []string) error {
 	return s.change(func() error {
