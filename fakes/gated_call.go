@@ -97,8 +97,15 @@ func (g *gatedCall) Fail(code string) {
 	if err != nil {
 		status = http.StatusInternalServerError
 	}
-	g.action = g.sendReply(refusal(status, "this call fails, as the scenario says"))
+	reply := refusal(status, "this call fails, as the scenario says")
+	if status == http.StatusTooManyRequests {
+		reply.headers = map[string]string{"Retry-After": retryAfter}
+	}
+	g.action = g.sendReply(reply)
 }
+
+// retryAfter is in seconds: see RFC 6585, section 4.
+const retryAfter = "10"
 
 // Blackhole keeps the connection open until the worker goes away, or the server is closed. It is also used for a worker
 // that is about to be killed. If that worker saw its connection end, it could still react before it dies.

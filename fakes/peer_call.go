@@ -27,7 +27,7 @@ func NewPeerServer(worker string, incarnation int, gate *fault.Gate) *Server {
 // lostreply. When one of the two ends, the other is closed too.
 type peer struct {
 	net.Conn
-	name   string         // the name of the calls' events; empty for none
+	route  Route
 	caller *connection    // the worker's own
 	client http.Transport // uses this connection only
 	closed atomic.Bool
@@ -59,11 +59,10 @@ func (p *peer) reclaim(finished bool) {
 }
 
 // ServePeer passes a worker's HTTP calls on to another program, and returns at once. The calls arrive on client, the
-// connection from the worker. They leave on upstream, the connection to the program. Their events get the given name,
-// unless it is empty.
-func (s *Server) ServePeer(client, upstream net.Conn, name string) {
+// connection from the worker. They leave on upstream, the connection to the program. Only a Client dials the route.
+func (s *Server) ServePeer(client, upstream net.Conn, route Route) {
 	conn := s.newConnection(client)
-	conn.peer = &peer{Conn: upstream, name: name, caller: conn}
+	conn.peer = &peer{Conn: upstream, route: route, caller: conn}
 	conns := make(chan net.Conn, 1)
 	conns <- conn.peer
 	conn.peer.client = http.Transport{
@@ -100,18 +99,42 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 			return hangUp
 		}
 	}
-	gated.op = history.Operation{
-		WorkerID: gated.server.id, Kind: history.PeerCall, To: p.name, Server: p.name,
-		Command: history.Command{Verb: r.Method, Object: r.URL.Path}, Request: history.Message{Raw: rawRequest(r, body)},
+	server := gated.server
+	gated.op = server.describePeerCall(p.route.Name, r, body)
+	var request *clientRequest // nil if it is never sent again
+	if server.Client != nil && len(body) < MaxBodyBytes && r.Header.Get("Upgrade") == "" {
+		gated.op.Sent = sentOf(r, body)
+		request = server.Client.add(gated.op, p.route, nil)
+		if reply := server.Client.awaitEarly(gated.callerCtx, request); reply != nil {
+			return gated.relayCopy(reply)
+		}
+		gated.op.Sending = request.op.Sending
 	}
-	if p.name != "" {
-		gated.op.Names = []string{p.name}
+	if p.route.Name != "" {
+		gated.op.Names = []string{p.route.Name}
 	}
 	if !gated.askGate(history.Request) {
 		return gated.action
 	}
+	action, failed := p.exchange(&gated, r, request != nil && server.Client.Resends > 0)
+	if failed {
+		return gated.relayCopy(server.resendUntilAnswered(gated.callerCtx, request, nil))
+	}
+	return action
+}
+
+// exchange forwards a request, and relays its reply. If it may fail, the worker gets nothing in place of a 5xx, of no
+// reply, or of one that takes too long.
+func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ connAction, failed bool) {
 	ctx, cancel := context.WithCancel(gated.server.ctx)
 	defer cancel()
+	stopTimeout := func() bool { return false }
+	if mayFail {
+		stopTimeout = gated.server.Client.Time.After(clientTimeout, func() {
+			p.reclaim(true)
+			cancel()
+		})
+	}
 	requestDecision := gated.decision
 	p.reclaim(false)
 	defer p.reclaim(true)
@@ -122,19 +145,23 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 		p.lend()
 	})
 	requestDecision.ReportApplied()
-	if err != nil {
-		return hangUp
+	if stopTimeout(); err != nil {
+		return hangUp, mayFail
 	}
 	defer reply.Body.Close()
-	body = nil
+	var body []byte
 	if !isStreaming(reply) {
 		reply.Body, body, _ = readAhead(reply.Body)
 	}
 	gated.op.Status, gated.op.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, body)
 	if !gated.askGate(history.Reply) {
-		return gated.action
+		return gated.action, false
 	}
-	return gated.relayReply(reply)
+	if mayFail && reply.StatusCode >= http.StatusInternalServerError {
+		gated.decision.ReportApplied()
+		return hangUp, true
+	}
+	return gated.relayReply(reply), false
 }
 
 // forward sends the request to the program unchanged, and returns when the headers of the reply have arrived. It calls

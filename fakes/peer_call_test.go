@@ -32,7 +32,7 @@ func connectToProgram(
 		if err != nil {
 			t.Error(err)
 		}
-		server.ServePeer(near, far, "billing")
+		server.ServePeer(near, far, fakes.Route{Name: "billing"})
 	})
 	if err != nil {
 		t.Fatal(err)

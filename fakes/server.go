@@ -28,6 +28,9 @@ const maxHeaderBytes = 64 << 10
 // Server handles the calls of one incarnation of a worker: those to one service, or its peer calls. It listens nowhere:
 // Serve or ServePeer gives it the worker's connections.
 type Server struct {
+	// Client is set, before the first call, if peer calls may be sent again.
+	Client *Client
+
 	service     *Service // nil for peer calls
 	description string   // the service or the programs, for messages
 	gate        *fault.Gate

@@ -106,6 +106,6 @@ func servePeer(t *testing.T, gate *fault.Gate, work *clock.Work) func(net.Conn) 
 			t.Error(err)
 			return
 		}
-		server.ServePeer(conn, network.Track(upstream, work), "push.send")
+		server.ServePeer(conn, network.Track(upstream, work), fakes.Route{Name: "push.send"})
 	}
 }

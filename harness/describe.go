@@ -22,6 +22,10 @@ func describeStep(fx *run.Fixture, s scenario.Step, r *report.Result) history.St
 	switch action := s.Action.(type) {
 	case *step.Advance:
 		described.By = action.By
+	case *step.Send:
+		if action.For.Value != "" {
+			described.Kind = "resend" // its request is an operation, and needs no line of its own
+		}
 	case *step.Database:
 		if action.Action == "restart" {
 			described.Kind = action.Action // unlike other actions on a server, a restart is not a fault

@@ -8,7 +8,7 @@ type Target interface {
 	// Release lets it go on as if nothing had happened.
 	Release()
 	// Fail drops a request, and sends the worker an error. An open transaction fails, as after a real error. The code is
-	// the protocol's own: an SQLSTATE, or an HTTP status. No step calls Fail on a reply.
+	// the protocol's own: an SQLSTATE, or an HTTP status. Only a call can fail at its reply.
 	Fail(code string)
 	Connection
 }

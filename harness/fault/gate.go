@@ -43,6 +43,9 @@ type Gate struct {
 	BeforeRequest func(*history.Operation)
 	// Start is the date from which Now counts.
 	Start time.Time
+	// Standing returns the action for a request that no step is after, such as one during an outage. It is called under
+	// the gate's lock, and may be nil.
+	Standing func(*history.Operation) Action
 
 	mutex    sync.Mutex
 	policy   Policy
@@ -102,6 +105,9 @@ func (g *Gate) Admit(op history.Operation, phase history.Phase) (*history.Operat
 	}
 	if breakpoint == nil {
 		action := g.repeatedAction(e)
+		if action.Do == nil && phase == history.Request && g.Standing != nil {
+			action = g.Standing(&op)
+		}
 		op.Fault = action.fault()
 		return g.addEvent(op, phase).Operation, nil, Decision{action: action}
 	}

@@ -53,9 +53,25 @@ type Operation struct {
 	Call *Call `json:"call,omitempty"`
 	// Status is the HTTP status with which another program has replied to a peer call.
 	Status int `json:"status,omitempty"`
-	// Fault is the step that hit it: "kill", "sever", "blackhole" or "fail". If there is a reply, the fault hit that, and
+	// Sending numbers the requests of a client, from 1: a program whose peer calls lostreply may send again. All copies of
+	// a request have the same number. It is 0 for any other operation.
+	Sending int `json:"sending,omitempty"`
+	// Sent is the exact request of a client. It may have secrets, so it is never saved.
+	Sent *Sent `json:"-"`
+	// Fault is the step that hit it, such as "kill", "sever" or "fail". If there is a reply, the fault hit that, and
 	// the other side has done the work. Otherwise it hit the request.
 	Fault string `json:"fault,omitempty"`
+}
+
+// OutageFault is the Operation.Fault of a request that an outage has refused.
+const OutageFault = "outage"
+
+// Sent is an HTTP request.
+type Sent struct {
+	URL, Body string
+	Header    map[string][]string
+	// HasKey is true if it has an idempotency key, and IsEvent if it has an event's id, as webhooks do.
+	HasKey, IsEvent bool
 }
 
 // Kind is the kind of an operation.

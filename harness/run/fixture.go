@@ -31,6 +31,7 @@ type Fixture struct {
 	Faults   Faults
 	Files    Files
 	Schedule Schedule
+	Outages  Outages
 	Time     *Timeline
 
 	scenario *scenario.Scenario
@@ -89,6 +90,7 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	}
 	fx.Schedule = Schedule{fx, fault.NewScheduler(breakpoints)}
 	fx.gate = fault.New(fx.Schedule.scheduler)
+	fx.Outages.fx, fx.gate.Standing = fx, fx.Outages.actionFor
 	for _, service := range s.System.Services.Entries {
 		script := fakes.Script{}
 		for _, call := range service.Value.Calls.Names() {

@@ -55,7 +55,8 @@ func (fx *Fixture) WhyInconclusive() []Inconclusive {
 			because(bypassedProxy(w)), unexpectedExit(w), because(proxyProblems(w)), unexplainedExit(w))
 	}
 	return slices.Concat(reasons,
-		fx.peers.unreachable(), fx.Faults.unfinishedRepeats(), fx.Time.lostTimers(), fx.refusals.ineffective())
+		fx.peers.unreachable(), fx.Faults.unfinishedRepeats(), fx.Time.lostTimers(), fx.refusals.ineffective(),
+		fx.Outages.ineffective())
 }
 
 func because(texts []string) (reasons []Inconclusive) {

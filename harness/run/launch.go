@@ -85,7 +85,10 @@ func (fx *Fixture) prepare(
 	ctx context.Context, worker *Worker, program *scenario.Program, arguments yaml.Map[yaml.Value],
 ) (process.Spec, error) {
 	client := store.Client{Worker: worker.Name, Incarnation: worker.Incarnation, Gate: fx.gate}
-	refuses := func(database string) bool { return fx.refusals.refuses(worker.currentName(), database) }
+	refuses := func(name string) bool {
+		return fx.refusals.refuses(worker.currentName(), name) ||
+			worker.Incarnation > 0 && fx.Outages.refuses(name, func(o *Outage) bool { return o.Down })
+	}
 	if err := worker.listen(fx.context, fx.Stores.byName, client, refuses, worker.values); err != nil {
 		return process.Spec{}, err
 	}
@@ -117,6 +120,9 @@ func (fx *Fixture) newWorker(program, name string, routes *router) *Worker {
 	})
 	if routes.isPrivate() {
 		worker.services[otherPrograms] = fakes.NewPeerServer(name, worker.Incarnation, fx.gate)
+		if resends := routes.resends(); resends != nil {
+			worker.services[otherPrograms].Client = &fakes.Client{Resends: *resends, Time: fx.Time, Work: fx.Time.work}
+		}
 	}
 	return worker
 }

@@ -91,6 +91,9 @@ func (p *peers) listeningPorts(r *router) []uint16 {
 // itself.
 func (p *peers) redirectedPorts(r *router) []uint16 {
 	ports := r.localPorts()
+	if r.resends() != nil { // a client waits for a program that is down
+		ports = append(ports, p.addresses.LocalPorts()...)
+	}
 	for _, other := range p.running {
 		if other != r {
 			ports = append(ports, other.listensAt.LocalPorts()...)

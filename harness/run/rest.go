@@ -271,7 +271,7 @@ func (fx *Fixture) watchTime() {
 		if delay := slow.delayOf(op); delay > 0 {
 			workers := fx.Workers()
 			if at := slices.IndexFunc(workers, func(w *Worker) bool { return w.originalID == op.WorkerID }); at >= 0 {
-				t.sleep(delay, workers[at].group.Ended())
+				t.Sleep(delay, workers[at].group.Ended())
 			}
 		}
 	}

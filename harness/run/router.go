@@ -48,6 +48,7 @@ type router struct {
 	peers     *peers
 	listensAt scenario.Places            // where the worker itself listens; the peers' mutex guards it
 	listening chan struct{}              // closed when the worker listens, or if that can't be known
+	gone      chan struct{}              // closed when the worker's processes have ended
 	listeners map[string]store.Listener  // by store
 	storeURLs map[*store.Kind][]*url.URL // where the worker finds these listeners
 	proxy     *proxy.Listener            // for peer calls that are not HTTP
@@ -84,7 +85,7 @@ func (shared *Shared) connect(
 	definition, _ := system.Programs.Get(program)
 	r := &router{time: t, shared: shared, system: system, program: program, authority: authority,
 		abort: abort, sandbox: box, network: &network.Shared{},
-		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}),
+		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}), gone: make(chan struct{}),
 		listeners: map[string]store.Listener{}, storeURLs: map[*store.Kind][]*url.URL{},
 		services: map[string]*fakes.Server{}}
 	if box == nil {
@@ -229,32 +230,63 @@ func (r *router) refuseUnknown(conn *network.Connection) bool {
 // toProgram handles connections to another program of the system: to its host name, or to the localhost port on which
 // it listens. Each request over HTTP is an event. In other protocols, everything sent before a reply is one request.
 func (r *router) toProgram(conn *network.Connection) bool {
-	callees, inSystem := r.peers.listeningAt(conn.Host, conn.Port)
-	for _, callee := range callees {
-		server, err := r.dial(callee, conn.Host, conn.Port)
-		if err != nil {
-			continue // this program doesn't listen there
-		}
-		callerSide, calleeSide, callerFirst := network.AwaitFirst(conn, server)
-		httpProxy := r.services[otherPrograms] // nil for a setup program
-		switch name := r.system.PeerEventName(callee.program); {
-		case httpProxy != nil && callerFirst && fakes.IsHTTP(callerSide.Peek):
-			httpProxy.ServePeer(callerSide, calleeSide, name)
-		case httpProxy == nil || name == "":
-			network.Join(callerSide, calleeSide)
-		default:
-			first := calleeSide
-			if callerFirst {
-				first = callerSide
-			}
-			r.proxy.Serve(callerSide, calleeSide, all.ProtocolOf(name, first.First()))
-		}
+	_, inSystem := r.peers.listeningAt(conn.Host, conn.Port)
+	if !inSystem {
+		return false
+	}
+	server, program := r.dialProgram(conn.Host, conn.Port, r.gone)
+	if server == nil {
+		conn.Reset()
 		return true
 	}
-	if inSystem {
-		conn.Reset()
+	callerSide, calleeSide, callerFirst := network.AwaitFirst(conn, server)
+	httpProxy := r.services[otherPrograms] // nil for a setup program
+	switch name := r.system.PeerEventName(program); {
+	case httpProxy != nil && callerFirst && fakes.IsHTTP(callerSide.Peek):
+		httpProxy.ServePeer(callerSide, calleeSide, r.routeTo(program, conn.Host, conn.Port))
+	case httpProxy == nil || name == "":
+		network.Join(callerSide, calleeSide)
+	default:
+		first := calleeSide
+		if callerFirst {
+			first = callerSide
+		}
+		r.proxy.Serve(callerSide, calleeSide, all.ProtocolOf(name, first.First()))
 	}
-	return inSystem
+	return true
+}
+
+func (r *router) routeTo(program, host string, port uint16) fakes.Route {
+	return fakes.Route{Name: r.system.PeerEventName(program), Dial: func(abort <-chan struct{}) net.Conn {
+		server, _ := r.dialProgram(host, port, abort)
+		return server
+	}}
+}
+
+// resends is that of the worker's program: see scenario.Program.
+func (r *router) resends() *int {
+	program, _ := r.system.Programs.Get(r.program)
+	return program.Resends
+}
+
+// redialDelay is the pause of a client whose connection was refused.
+const redialDelay = time.Second
+
+// dialProgram connects to the program that listens on an address. It returns nil if none does. A client that resends
+// tries until abort is closed: the program may be restarting.
+func (r *router) dialProgram(host string, port uint16, abort <-chan struct{}) (_ net.Conn, program string) {
+	for {
+		callees, _ := r.peers.listeningAt(host, port)
+		for _, callee := range callees {
+			if server, err := r.dial(callee, host, port); err == nil { // otherwise this program doesn't listen there
+				return server, callee.program
+			}
+		}
+		if resends := r.resends(); resends == nil || *resends == 0 || isClosed(abort) {
+			return nil, ""
+		}
+		r.time.Sleep(redialDelay, abort)
+	}
 }
 
 // dial connects to another program. As with a Kubernetes Service, port 80 leads to the program's only port, if it

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -49,6 +50,47 @@ func Send(ctx context.Context, worker *Worker, request *http.Request) (*SentRequ
 			Hints: worker.LastActivity()}
 	}
 	return sent, nil
+}
+
+// SendEarly sends a request to a worker for a client, and returns at once: see fakes.Server.SendEarly. Its error is
+// Inconclusive.
+func SendEarly(ctx context.Context, client, worker *Worker, request *http.Request) error {
+	var err error
+	if request.URL.Host == "" {
+		var port string
+		port, err = worker.httpPort(ctx)
+		request.Host = "localhost:" + port
+	}
+	address := &url.URL{Host: request.Host}
+	port, portErr := strconv.ParseUint(cmp.Or(address.Port(), "80"), 10, 16)
+	if err = cmp.Or(err, portErr, client.requireClient()); err != nil {
+		return Inconclusive{Reason: fmt.Sprintf("%s was not sent: %v", labelOf(request), err), Hints: worker.LastLines()}
+	}
+	host := "localhost"
+	if definition, _ := worker.system.Programs.Get(worker.Program); definition.Host.Match(address.Hostname(), uint16(port)) {
+		host = address.Hostname()
+	}
+	client.services[otherPrograms].SendEarly(request, client.routeTo(worker.Program, host, uint16(port)))
+	return nil
+}
+
+// Resend sends a copy of a client's last request, and returns at once. Its error is Inconclusive.
+func Resend(client *Worker) error {
+	err := client.requireClient()
+	if err == nil {
+		err = client.services[otherPrograms].Resend()
+	}
+	if err != nil {
+		return Inconclusive{Reason: fmt.Sprintf("nothing was sent again for worker %s: %v", client.Name, err)}
+	}
+	return nil
+}
+
+func (w *Worker) requireClient() error {
+	if !w.isPrivate() {
+		return errors.New("lostreply sees calls between programs only in a sandbox")
+	}
+	return nil
 }
 
 func labelOf(request *http.Request) string { return request.Method + " " + request.URL.Path }

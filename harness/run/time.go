@@ -477,9 +477,9 @@ func (q *question) await(over <-chan struct{}) (*virtual.Idle, error) {
 	return nil, nil
 }
 
-// after calls ring when a length of time has passed, unless ctx ends first. On a virtual clock, time stands still until
+// After calls ring when a length of time has passed, unless ctx ends first. On a virtual clock, time stands still until
 // ring returns. The result stop cancels the alarm, and reports whether that was in time.
-func (t *Timeline) after(length time.Duration, ring func()) (stop func() bool) {
+func (t *Timeline) After(length time.Duration, ring func()) (stop func() bool) {
 	if t.clock == nil {
 		timer, cancel := clock.WithDeadline(context.Background(), length)
 		stop := context.AfterFunc(timer, ring)
@@ -513,10 +513,10 @@ func (t *Timeline) firstAlarm() *alarm {
 	return t.alarms[0]
 }
 
-// sleep keeps a task of lostreply waiting for a length of time, or until the channel is closed.
-func (t *Timeline) sleep(length time.Duration, abort <-chan struct{}) {
+// Sleep keeps a task of lostreply waiting for a length of time, or until the channel is closed.
+func (t *Timeline) Sleep(length time.Duration, abort <-chan struct{}) {
 	rung := make(chan struct{})
-	stop := t.after(length, func() {
+	stop := t.After(length, func() {
 		t.work.Begin()
 		close(rung)
 	})
@@ -542,9 +542,17 @@ func (t *Timeline) lostTimers() (reasons []Inconclusive) {
 	return reasons
 }
 
+// Pass waits for a length of time, also if the clock is real. Its error is Inconclusive.
+func (fx *Fixture) Pass(ctx context.Context, length time.Duration) error {
+	return asInconclusive(fx.Time.pass(ctx, length, false))
+}
+
 // Advance lets a length of time pass for all programs and stores. With a pause, it passes at once, as for a suspended
 // machine. In real time, only the stores' clocks move.
 func (fx *Fixture) Advance(ctx context.Context, by time.Duration, pause bool) error {
+	if fx.Time.clock == nil {
+		fx.Outages.shorten(by)
+	}
 	if err := fx.Stores.advance(ctx, by); err != nil || fx.Time.clock == nil {
 		return err
 	}

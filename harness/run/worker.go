@@ -48,6 +48,7 @@ type Worker struct {
 // ended, so it holds no locks any more.
 func (w *Worker) watch(ctx context.Context) {
 	<-w.group.Ended()
+	close(w.gone)
 	w.closeErr = errors.Join(w.closeListeners(ctx), w.finishCalls(ctx))
 	w.disconnect()
 	w.time.work.Begin() // see isEnding
@@ -249,7 +250,7 @@ func (w *Worker) Terminate(ctx context.Context, grace time.Duration) error {
 		return err
 	}
 	w.terminated = true
-	stop := w.time.after(grace, func() {
+	stop := w.time.After(grace, func() {
 		if !isClosed(w.group.Ended()) {
 			w.fixture.gate.MarkDead(w.originalID)
 			_ = w.group.KillIfAlive(w.fixture.context) // if that fails, the worker keeps running, and the scenario shows it

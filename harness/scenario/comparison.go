@@ -12,12 +12,13 @@ import (
 
 // Subject says what a check looks at.
 type Subject struct {
-	Fact    yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
-	Journal yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
-	Effects yaml.Text `key:"effects" one:"subject" min:"1" doc:"What the run has added or changed in a table, a key or at a call, as it is now: main.orders, redis.balances[ann], stripe.pay. In a key's name, # stands for an id."`
-	Worker  Names     `key:"worker" one:"subject" doc:"A worker."`
-	File    yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, beside system.yaml, and then in the folders of the programs."`
-	Field   string    `key:"field" doc:"The column to compare. Default: the only one."`
+	Fact     yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
+	Journal  yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
+	Effects  yaml.Text `key:"effects" one:"subject" min:"1" doc:"What the run has added or changed in a table, a key or at a call, as it is now: main.orders, redis.balances[ann], stripe.pay. In a key's name, # stands for an id."`
+	Requests yaml.Text `key:"requests" one:"subject" min:"1" doc:"A worker's HTTP requests to other programs. Columns: request, and outcome (acknowledged, refused or unanswered)."`
+	Worker   Names     `key:"worker" one:"subject" doc:"A worker."`
+	File     yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, beside system.yaml, and then in the folders of the programs."`
+	Field    string    `key:"field" doc:"The column to compare. Default: the only one."`
 	// With is for Effects.
 	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, and an empty text is no value."`
 }
@@ -55,6 +56,8 @@ func (s *Subject) kind() string {
 		return "a journal"
 	case s.Effects.Value != "":
 		return "effects"
+	case s.Requests.Value != "":
+		return "requests"
 	case len(s.Worker) > 0:
 		return "a worker"
 	case s.File.Value != "":
@@ -147,6 +150,9 @@ func validateSubject(p *Plan, subject *Subject) {
 	}
 	if subject.Journal.Value != "" {
 		p.problems.mustBeOneOf("service", subject.Journal, slices.Concat(p.System.Services.Names(), p.System.CallNames()))
+	}
+	if subject.Requests.Value != "" {
+		p.startedWorker(subject.Requests)
 	}
 	if subject.Effects.Value != "" {
 		validateEffects(p, subject.Effects)

@@ -77,6 +77,7 @@ type Program struct {
 	Ready     *Ready              `key:"ready" doc:"What the start step waits for. Default: nothing; for a sidecar, an open port."`
 	Container *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
 	Host      Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
+	Resends   *int                `key:"resends" min:"0" doc:"It is a client: after no reply or a 5xx, lostreply sends its HTTP request to another program again, at most this often."`
 	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
 
 	// ComposeEnv has the variables of the Compose service. Env wins over them.
@@ -417,13 +418,15 @@ type StoreKind struct {
 	Fields []string
 	// SQL is true if its requests are SQL statements. Standby is true if a second server can take over.
 	SQL, Standby bool
+	// ReadOnly and Deadlock are its codes for these errors. Deadlock is empty if it has no transactions that wait.
+	ReadOnly, Deadlock string
 }
 
 // The kinds of stores.
 var (
 	PostgresKind = &StoreKind{Name: "PostgreSQL", Noun: "the database", SQL: true, Standby: true,
-		Fields: []string{"host", "name", "password", "port", "url", "user"}}
-	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Fields: []string{"host", "port", "url"}}
+		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"}}
+	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", ReadOnly: "READONLY", Fields: []string{"host", "port", "url"}}
 )
 
 // redisName is the name of the system's Redis.

@@ -37,7 +37,7 @@ type Check struct {
 
 // Doc is the step's line in the reference.
 func (*Check) Doc() string {
-	return "Compare a fact, a journal, effects, a worker's exit or a file with what is expected."
+	return "Compare a fact, a journal, effects, requests, a worker's exit or a file with what is expected."
 }
 
 func (s *Check) extraTime() time.Duration { return s.Within }
@@ -163,6 +163,8 @@ func subjectName(subject *scenario.Subject) string {
 		return fmt.Sprintf("%s effects with %s", subject.Effects.Value, wantedEffects(subject).With)
 	case subject.Effects.Value != "":
 		return subject.Effects.Value + " effects"
+	case subject.Requests.Value != "":
+		return "requests of " + subject.Requests.Value
 	case subject.File.Value != "":
 		return subject.File.Value
 	default:
@@ -179,6 +181,12 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 		return fakes.Journal(fx.History().Calls(subject.Journal.Value)), nil
 	case subject.Effects.Value != "":
 		return readEffects(ctx, fx, wantedEffects(subject))
+	case subject.Requests.Value != "":
+		table := check.Table{Columns: []string{"request", "outcome"}}
+		for _, s := range fx.History().Sendings(func(id history.WorkerID) bool { return id.Worker == subject.Requests.Value }) {
+			table.Rows = append(table.Rows, []any{s[0].Label(), s.Outcome()})
+		}
+		return table, nil
 	default:
 		table, err := fx.Files.Read(subject.File.Value)
 		if errors.Is(err, fs.ErrNotExist) {

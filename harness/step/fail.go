@@ -3,6 +3,7 @@ package step
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -14,28 +15,37 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Fail replies to a held request with an error. The other side never gets the request.
+// Fail replies to a held request with an error. The other side never gets the request. A call can also fail at its
+// reply: the service has then done the work.
 type Fail struct {
 	Fault
 	SQLState string `key:"sqlstate" one:"error" pattern:"^[0-9A-Z]{5}$" doc:"A PostgreSQL or MySQL error, such as 40001."`
 	Code     string `key:"code" one:"error" pattern:"^[A-Za-z0-9_]+$" doc:"The error code of any other server: one word, such as Redis's READONLY or MySQL's \"1205\"."`
 	// Status is checked by Plan.
-	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE."`
+	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE. 429 comes with Retry-After: 10."`
 }
 
 // Doc is the step's line in the reference.
 func (*Fail) Doc() string {
-	return "Reply to a held request with an error, instead of forwarding it."
+	return "Reply with an error: to a held request, instead of forwarding it; or in place of a call's held reply."
 }
 
-// Plan checks that the event is held at its request, and that the error fits it.
+// StoryText is the error.
+func (s *Fail) StoryText() string {
+	if s.Status != 0 {
+		return fmt.Sprint(s.Status.Value())
+	}
+	return cmp.Or(s.SQLState, s.Code)
+}
+
+// Plan checks that the error fits the held event.
 func (s *Fail) Plan(p *scenario.Plan) {
 	s.HeldEvent.Plan(p)
 	if s.breakpoint == nil {
 		return
 	}
-	if s.breakpoint.Address.Phase == history.Reply {
-		p.Problemf(s.At, "fail works only on a request: use phase: request in the breakpoint")
+	if s.breakpoint.Address.Phase == history.Reply && !s.isCall(p.System) {
+		p.Problemf(s.At, "a query can fail only at its request: use phase: request in the breakpoint")
 	}
 	if s.Status != 0 && !s.Status.IsGRPC() && (s.Status < 400 || s.Status > 599) {
 		p.Problemf(s.At, "status %d is not an error: expected one from 400 to 599", s.Status)

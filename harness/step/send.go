@@ -1,6 +1,7 @@
 package step
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -41,7 +42,8 @@ type Send struct {
 	Times   int              `key:"times" min:"1" doc:"Send it this many times, one after the other. Default: 1."`
 	Status  int              `key:"status" min:"100" max:"599" doc:"The status of the reply. Default: any 2xx."`
 	Replies scenario.Strings `key:"replies" doc:"Parts of the reply's body."`
-	As      yaml.Text        `key:"as" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
+	For     yaml.Text        `key:"for" most:"later" doc:"A client that is yet to make this request; it then gets this reply, if that is a success. The step does not wait."`
+	As      yaml.Text        `key:"as" most:"later" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
 
 	method string
 	target *url.URL
@@ -56,15 +58,24 @@ func (s *Send) TargetWorker() string { return s.To.Value }
 // StoryText returns the request's method and path.
 func (s *Send) StoryText() string { return s.method + " " + s.target.Path }
 
+// SetTarget sets the key for a method. A method that has none is sent as a GET.
+func (s *Send) SetTarget(method, target string) {
+	*cmp.Or(s.targets()[method], &s.Get) = yaml.Text{Value: target}
+}
+
+func (s *Send) targets() map[string]*yaml.Text {
+	return map[string]*yaml.Text{
+		http.MethodPost: &s.Post, http.MethodGet: &s.Get, http.MethodPut: &s.Put, http.MethodPatch: &s.Patch,
+		http.MethodDelete: &s.Delete,
+	}
+}
+
 // Plan finds out the request's method and URL, and checks that the worker can reply.
 func (s *Send) Plan(p *scenario.Plan) {
-	for method, target := range map[string]yaml.Text{
-		http.MethodPost: s.Post, http.MethodGet: s.Get, http.MethodPut: s.Put, http.MethodPatch: s.Patch,
-		http.MethodDelete: s.Delete,
-	} {
-		if target.At != (yaml.Position{}) {
+	for method, target := range s.targets() {
+		if *target != (yaml.Text{}) {
 			s.method = method
-			s.parseURL(p, target)
+			s.parseURL(p, *target)
 		}
 	}
 	if s.Sign != nil {
@@ -76,8 +87,15 @@ func (s *Send) Plan(p *scenario.Plan) {
 		p.CountCheck(true)
 	}
 	p.MustNotBeScheduled(s.To)
-	s.register(p)
-	s.lint(p)
+	if s.For.Value == "" {
+		s.register(p)
+		s.lint(p)
+		return
+	}
+	p.LiveWorker(s.To)
+	if planClient(p, s.For); s.Times > 1 || s.Status != 0 || len(s.Replies) > 0 {
+		p.Problemf(s.At, "worker %s gets the reply: leave times, status and replies out", s.For.Value)
+	}
 }
 
 // lint warns if this step waits for the reply, and the next step is a breakpoint for the same worker. Breakpoints are
@@ -181,6 +199,13 @@ func (s *Send) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) 
 		request, err := s.request(fx.Time.Now())
 		if err != nil {
 			return entries, err
+		}
+		if s.For.Value != "" {
+			client, err := fx.Worker(s.For.Value)
+			if err != nil {
+				return nil, err
+			}
+			return nil, run.SendEarly(ctx, client, worker, request)
 		}
 		sent, err := run.Send(ctx, worker, request)
 		if err != nil {

@@ -19,10 +19,15 @@ import (
 //
 // A day of polls would take too long. So the workers run only for short stretches, with growing pauses between them.
 type Settle struct {
-	At       yaml.Position  `key:"-"`
-	Worker   scenario.Names `key:"worker,required" doc:"The workers that are started again when they have ended."`
-	Once     bool           `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
-	Thorough bool           `key:"thorough" doc:"End with many short pauses, for a worker that acts only at every tenth tick of a timer."`
+	Supervised
+	Once     bool `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
+	Thorough bool `key:"thorough" doc:"End with many short pauses, for a worker that acts only at every tenth tick of a timer."`
+}
+
+// Supervised are the workers that a step starts again.
+type Supervised struct {
+	At     yaml.Position  `key:"-"`
+	Worker scenario.Names `key:"worker,required" doc:"The workers that are started again when they have ended."`
 
 	arguments map[string]yaml.Map[yaml.Value] // by worker
 }
@@ -32,13 +37,13 @@ func (*Settle) Doc() string {
 	return "Let almost a day pass, start workers again that have ended, and then kill all."
 }
 
-func (*Settle) hasOwnDeadline() bool { return true }
+func (*Supervised) hasOwnDeadline() bool { return true }
 
-// Plan finds out how the workers were started, and marks all as ended.
-func (s *Settle) Plan(p *scenario.Plan) {
+// plan finds out how the workers were started before a step.
+func (s *Supervised) plan(p *scenario.Plan, step scenario.Action) {
 	s.arguments = map[string]yaml.Map[yaml.Value]{}
 	for _, earlier := range p.Scenario.Steps {
-		if earlier.Action == scenario.Action(s) {
+		if earlier.Action == step {
 			break
 		}
 		if start := StartOf(earlier.Action); start != nil {
@@ -52,16 +57,21 @@ func (s *Settle) Plan(p *scenario.Plan) {
 			p.LiveWorker(name) // which reports it
 		}
 	}
+	*scenario.State[hasSettled](p) = true
+}
+
+// Plan marks all workers as ended.
+func (s *Settle) Plan(p *scenario.Plan) {
+	s.plan(p, s)
 	for _, name := range p.WorkerNames() {
 		if worker := p.Worker(name); len(worker.Held) > 0 || worker.Stopped || worker.Scheduled && worker.Alive {
 			p.Problemf(s.At, "worker %s can't go on: release, continue or kill it first", name)
 		}
 		p.MarkKilled(name)
 	}
-	*scenario.State[hasSettled](p) = true
 }
 
-// hasSettled is true after a settle step. The plan no longer knows then how often each worker was started.
+// hasSettled is true after a step that starts workers again. The plan no longer knows then how often each worker was started.
 type hasSettled bool
 
 // StartOf returns what a start or run step starts. It returns nil for any other step.
@@ -101,21 +111,28 @@ const (
 
 // settling is one use of the step.
 type settling struct {
-	*Settle
+	*Supervised
+	once bool // see Settle
 	fx   *run.Fixture
 	seen map[string]bool // the labels of the changes that came after a pause
 }
 
 // Do lets the time pass.
 func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	state := settling{s, fx, map[string]bool{}}
+	state := settling{&s.Supervised, s.Once, fx, map[string]bool{}}
 	if err := state.stretch(ctx, FirstStretch); err != nil {
 		return nil, err
 	}
+	if err := state.outlastOutages(ctx); err != nil {
+		return nil, err
+	}
 	var pending time.Duration
-	extras := 0
+	extras, spent := 0, fx.Time.Elapsed()
 	for _, pause := range pauses {
-		pending += pause.length
+		// Hours that a fault has taken count, so that no key expires. After a whole day, this is the next job.
+		if pending += pause.length; pause.length > maxTakeover && spent < maxTakeover {
+			pending -= spent
+		}
 		runs := slices.ContainsFunc(fx.Workers(), func(w *run.Worker) bool { return !w.HasEnded() })
 		if !runs && !pause.restarts {
 			continue
@@ -147,6 +164,24 @@ func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	return nil, nil
 }
 
+// outlastOutages lets the time of an outage pass in growing pauses, so that workers use up their attempts as they would.
+// A start costs much, so workers that have crashed are started again only after every third.
+func (s settling) outlastOutages(ctx context.Context) error {
+	for i, length := 1, 5*time.Second; s.fx.Outages.Left() > 0; i, length = i+1, 2*length {
+		err := s.fx.Advance(ctx, min(length, s.fx.Outages.Left()), true)
+		if err == nil {
+			_, err = s.restart(ctx, func(w history.Worker) bool { return w.Succeeded() && !s.once || !w.Succeeded() && i%3 == 0 })
+		}
+		if err == nil {
+			err = s.stretch(ctx, laterStretch)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // pause lets time pass at once, and then lets the workers run. It reports whether they did new work. For a worker that
 // keeps running, that is a change that came after no earlier pause. For one that ends, it is any lasting effect.
 func (s settling) pause(ctx context.Context, length time.Duration, restarts bool) (news bool, err error) {
@@ -159,7 +194,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		_, known = s.effects(ctx, nil)
 	}
 	if restarts {
-		_, err = s.restart(ctx, func(w history.Worker) bool { return !s.Once || !w.Succeeded() })
+		_, err = s.restart(ctx, func(w history.Worker) bool { return !s.once || !w.Succeeded() })
 	}
 	if err == nil {
 		err = s.stretch(ctx, laterStretch)

@@ -20,10 +20,12 @@ func (t *teller) addSteps(sequence int) {
 		switch step.Kind {
 		case "advance":
 			t.advanced += step.By
-		case "database":
+		case "database", "outage":
 			line.What, line.Fault = step.Text, true
 		case "restart": // of a server
 			line.What = step.Text
+		case "release":
+			line = t.late[step.Event]
 		case "sql":
 			line.What = "the test: " + step.Text
 		case "send":
@@ -130,7 +132,8 @@ var wordings = map[string]stepWording{
 		save:  texts{reply: "is slow to hear that this is saved: others go on"},
 	},
 	"terminate": {plain: "told to end (SIGTERM)"},
-	"fail":      {plain: "gets an error"},
+	"fail":      {plain: "gets an error", other: texts{reply: "gets an error, although this is done"}},
+	"delay":     {plain: "the connection is slow to open"},
 	"stop":      {plain: "is stopped (SIGSTOP)"},
 	"continue":  {plain: "goes on"},
 	"signal":    {plain: "gets a signal"},
@@ -155,7 +158,7 @@ func (w stepWording) textAt(e history.Event, canLoseChanges bool) string {
 // refers to the line above. So if the request has no line of its own, addStepAt adds that first.
 func (t *teller) addStepAt(e history.Event, step history.Step) {
 	wording, known := wordings[step.Kind]
-	if !known {
+	if !known || e.Sending > 0 && step.Kind == "release" { // the lines of a client show in which order it was served
 		return
 	}
 	lostRequest, lostReply := wording.loses && e.Phase == history.Request, wording.loses && e.Phase == history.Reply
@@ -174,6 +177,12 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 	}
 	line := noteLine(e, wording.textAt(e, canLoseChanges))
 	line.Step, line.Fault = step.Kind, true
+	switch {
+	case step.Kind == "fail" && step.Text != "":
+		line.What = strings.Replace(line.What, "an error", "error "+step.Text, 1)
+	case step.Kind == "delay" && e.Fault != "":
+		line.What += ", and the worker ends before this arrives"
+	}
 	if lostReply {
 		line.To, line.Database = request.To, request.Database
 		t.lostReplies[request.What] = true
@@ -186,7 +195,7 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 func (t *teller) heldRequest(e history.Event, canLoseChanges bool) (line Line, hasLine bool) {
 	isReply := e.Phase == history.Reply
 	switch {
-	case e.Kind == history.Exit:
+	case e.Kind == history.Exit, e.Sending > 0:
 		return Line{}, true
 	case e.Kind == history.PeerCall:
 		return noteLine(e, "calls "+e.Names[0]), false

@@ -22,7 +22,7 @@ func Tell(h history.History) []Line {
 	t := teller{
 		realTime: h.RealTime, workers: h.Workers, events: h.Events(), steps: h.Steps, stepAt: map[int]history.Step{},
 		known: map[string]*history.Call{}, accepted: map[string]bool{}, lostReplies: map[string]bool{},
-		unsaved: map[history.WorkerID]changes{}, refused: map[history.WorkerID]bool{},
+		unsaved: map[history.WorkerID]changes{}, refused: map[history.WorkerID]bool{}, late: map[int]Line{},
 	}
 	for _, step := range h.Steps {
 		if step.Event != 0 {
@@ -50,6 +50,7 @@ type teller struct {
 	lines   []Line
 
 	steps  []history.Step       // the steps that addSteps has not reached yet
+	late   map[int]Line         // the line of a client's held request, by the event's sequence number
 	stepAt map[int]history.Step // the step that acted on a held event, by the event's sequence number
 
 	realTime      bool          // how long something took is then no part of the story
@@ -61,6 +62,8 @@ type teller struct {
 	lostReplies map[string]bool              // the texts of requests whose reply was lost
 	unsaved     map[history.WorkerID]changes // what each worker has written since its last COMMIT
 	saved       changes                      // the changes in the last line, if Line.saved() is true for it
+	savedBy     uint32                       // their session
+	hasClient   bool                         // there has been a request of a client
 	refused     map[history.WorkerID]bool    // workers that got an error from a database
 }
 
@@ -93,6 +96,8 @@ func (t *teller) add(line Line) {
 func (t *teller) addEvent(e history.Event) {
 	switch {
 	case e.Idle: // an empty poll
+	case e.Sending > 0:
+		t.addSending(e)
 	case e.Kind == history.PeerCall: // a call to another tested program, whose own events tell what it did
 	case e.Kind == history.ServiceCall:
 		t.addCall(e)
@@ -106,6 +111,30 @@ func (t *teller) addEvent(e history.Event) {
 	if step, held := t.stepAt[e.Sequence]; held {
 		t.addStepAt(e, step)
 	}
+}
+
+// addSending adds the line of a client's request, with what the client was told. If a step has held the request, the
+// line comes when that goes on.
+func (t *teller) addSending(e history.Event) {
+	release, held := t.stepAt[e.Request.Sequence]
+	if e.Phase == history.Reply {
+		return
+	}
+	line, id := noteLine(e, "sends "+e.Label()), fmt.Sprint(e.WorkerID, " ", e.Sending)
+	if t.accepted[id] {
+		line.What += " again"
+	}
+	if t.accepted[id], t.hasClient, line.Main = true, true, true; e.Replied() {
+		line.What += fmt.Sprint(", and is told ", e.Status)
+	} else {
+		line.What += ", and gets no reply"
+	}
+	if held && release.Kind == "release" {
+		line.What = strings.Replace(line.What, ",", " late,", 1)
+		t.late[e.Sequence] = line
+		return
+	}
+	t.add(line)
 }
 
 // addExit adds the line of a worker that crashed by itself. The line is marked as a fault only if no fault came before:
@@ -143,6 +172,10 @@ func (t *teller) addCall(e history.Event) {
 	atRequest, delayed := e.Phase == history.Request, held && e.Replied()
 	switch {
 	case !e.MayChange():
+	case e.Fault == history.OutageFault:
+		line := t.callLine(e)
+		line.Refused = "it is down"
+		t.add(line)
 	case atRequest && (e.Call == nil || len(e.Names) == 0):
 		line := t.callLine(e)
 		line.RequestLost = e.Call == nil
@@ -275,13 +308,18 @@ func (t *teller) addSaved(e history.Event) {
 	}
 	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
 	written.events = slices.Compact(append(written.events, e.Sequence))
+	done := "saved"
 	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID == id &&
 		t.timePassed() == 0 {
-		t.lines, written = t.lines[:last], t.saved.concat(written)
+		if t.hasClient && e.Session != t.savedBy && written.String() == t.saved.String() {
+			done += " again" // for another request
+		} else {
+			t.lines, written = t.lines[:last], t.saved.concat(written)
+		}
 	}
-	t.saved = written
+	t.saved, t.savedBy = written, e.Session
 	line := arrowLine(e, "saves "+written.String())
-	line.Done, line.Events = "saved", written.events
+	line.Done, line.Events = done, written.events
 	t.add(line)
 }
 

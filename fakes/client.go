@@ -1,0 +1,237 @@
+package fakes
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/history"
+)
+
+// Client sends a worker's peer calls again, as client libraries, browsers and senders of webhooks do. The worker sees
+// only the last reply. Each copy is an operation of the worker, but only the first has a name.
+type Client struct {
+	// Resends is how often a request is sent again after no reply or a 5xx.
+	Resends int
+	Time    Timer
+	Work    *clock.Work
+
+	mutex    sync.Mutex
+	requests []*clientRequest // see history.Operation.Sending
+	last     *clientRequest   // that the worker has made
+}
+
+// Timer is the time of a run.
+type Timer interface {
+	// After calls ring when a length of time has passed, unless stop is called first.
+	After(length time.Duration, ring func()) (stop func() bool)
+	// Sleep keeps a task of clock.Work waiting, or until abort is closed.
+	Sleep(length time.Duration, abort <-chan struct{})
+}
+
+// Route leads to another program.
+type Route struct {
+	// Name is the name of the events of calls to it; empty for none.
+	Name string
+	// Dial connects to it. While the program is down, Dial waits as Timer.Sleep does. It returns nil if abort is closed
+	// first.
+	Dial func(abort <-chan struct{}) net.Conn
+}
+
+const (
+	// clientTimeout is how long a client waits for a reply. Senders of webhooks wait between 5 and 30 s.
+	clientTimeout = 30 * time.Second
+	// firstResendDelay is doubled for each further copy.
+	firstResendDelay = time.Second
+)
+
+// clientRequest is a request that may be sent several times.
+type clientRequest struct {
+	op    history.Operation // without its outcome
+	route Route
+	early *earlyReply // nil unless it was sent before the worker made it
+}
+
+// earlyReply is the outcome of a request that was sent early.
+type earlyReply struct {
+	claimed bool          // the worker has made the request. The Client's mutex guards it
+	known   chan struct{} // closed when success is valid
+	success *clientReply  // nil after an error
+}
+
+// awaitEarly returns the reply to a request that was sent early and has succeeded, or nil.
+func (c *Client) awaitEarly(ctx context.Context, request *clientRequest) *clientReply {
+	for request.early != nil && ctx.Err() == nil {
+		select {
+		case <-request.early.known:
+			return request.early.success
+		default: // a channel could not hand the task over
+			c.Time.Sleep(firstResendDelay, ctx.Done())
+		}
+	}
+	return nil
+}
+
+// clientReply is a whole reply.
+type clientReply struct {
+	*http.Response
+	body []byte
+}
+
+// describePeerCall returns the operation of a peer call.
+func (s *Server) describePeerCall(name string, r *http.Request, body []byte) history.Operation {
+	return history.Operation{
+		WorkerID: s.id, Kind: history.PeerCall, To: name, Server: name,
+		Command: history.Command{Verb: r.Method, Object: r.URL.Path}, Request: history.Message{Raw: rawRequest(r, body)},
+	}
+}
+
+// These match the names under which senders of webhooks put an event's id.
+var (
+	eventHeader = regexp.MustCompile(`(?i)(webhook|svix|event|message|transmission|\bce)-id$|-delivery(-id)?$|-event-uuid$`)
+	eventField  = regexp.MustCompile(`(?i)^((event|webhook|notification|delivery|message)_?)?(id|uuid)$`)
+)
+
+func sentOf(r *http.Request, body []byte) *history.Sent {
+	sent := &history.Sent{URL: "http://" + r.Host + r.URL.RequestURI(), Header: r.Header.Clone(), Body: string(body)}
+	var fields map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(body))
+	decoder.UseNumber()
+	_ = decoder.Decode(&fields) // any other body has no fields
+	for name := range fields {
+		sent.IsEvent = sent.IsEvent || eventField.MatchString(name) && r.Method == http.MethodPost
+	}
+	for name := range r.Header {
+		sent.IsEvent = sent.IsEvent || eventHeader.MatchString(name)
+	}
+	sent.HasKey = anyKey(r, fields) != ""
+	return sent
+}
+
+// add numbers a request. If the same one was sent early, it returns that.
+func (c *Client) add(op history.Operation, route Route, early *earlyReply) *clientRequest {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	at := slices.IndexFunc(c.requests, func(r *clientRequest) bool {
+		return r.early != nil && !r.early.claimed &&
+			r.op.Verb == op.Verb && r.op.Object == op.Object && r.op.Sent.Body == op.Sent.Body
+	})
+	if op.Sending = len(c.requests) + 1; at >= 0 && early == nil {
+		op.Sending, c.requests[at].early.claimed = at+1, true
+		c.last = &clientRequest{op, route, c.requests[at].early}
+		return c.last
+	}
+	request := &clientRequest{op, route, early}
+	if c.requests = append(c.requests, request); early == nil {
+		c.last = request
+	}
+	return request
+}
+
+// ErrNothingSent is the error of Server.Resend if there is no request.
+var ErrNothingSent = errors.New("it has sent no HTTP request to another program")
+
+// Resend sends a copy of the worker's last request, and returns at once. The server must have a Client.
+func (s *Server) Resend() error {
+	s.Client.mutex.Lock()
+	defer s.Client.mutex.Unlock()
+	request := s.Client.last
+	if request == nil {
+		return ErrNothingSent
+	}
+	s.Client.beside(func() { s.resendUntilAnswered(s.ctx, request, s.sendCopy(s.ctx, request)) })
+	return nil
+}
+
+// SendEarly sends a request for the worker, and returns at once. If it succeeds, and the worker later makes the same
+// request, the worker gets that reply. The server must have a Client.
+func (s *Server) SendEarly(r *http.Request, route Route) {
+	body, _ := io.ReadAll(r.Body) // it is in memory
+	op := s.describePeerCall(route.Name, r, body)
+	op.Sent = sentOf(r, body)
+	request := s.Client.add(op, route, &earlyReply{known: make(chan struct{})})
+	s.Client.beside(func() {
+		defer close(request.early.known)
+		if reply := s.sendCopy(s.ctx, request); reply != nil && reply.StatusCode < http.StatusBadRequest {
+			request.early.success = reply
+		}
+	})
+}
+
+// beside runs a task while the worker goes on.
+func (c *Client) beside(task func()) {
+	c.Work.Begin()
+	go func() {
+		defer c.Work.End()
+		task()
+	}()
+}
+
+// resendUntilAnswered takes the reply to a request, or nil, and returns the last one. The caller is a task of Work.
+func (s *Server) resendUntilAnswered(ctx context.Context, request *clientRequest, reply *clientReply) *clientReply {
+	for i := 0; i < s.Client.Resends && (reply == nil || reply.StatusCode >= http.StatusInternalServerError); i++ {
+		if s.Client.Time.Sleep(firstResendDelay<<i, ctx.Done()); ctx.Err() != nil {
+			break
+		}
+		reply = s.sendCopy(ctx, request)
+	}
+	return reply
+}
+
+// sendCopy sends a request over a new connection, and returns nil if no reply comes.
+func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientReply {
+	c, sent := s.Client, request.op.Sent
+	conn := request.route.Dial(ctx.Done())
+	if conn == nil {
+		return nil
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	op, _, decision := s.gate.Admit(request.op, history.Request) // without a name, it is never held
+	r, err := http.NewRequest(op.Verb, sent.URL, bytes.NewReader([]byte(sent.Body)))
+	if decision.Abandoned || err != nil {
+		return nil
+	}
+	r.Header, r.Close = http.Header(sent.Header).Clone(), true
+	r.Header.Del("Expect")
+	stop := c.Time.After(clientTimeout, func() {
+		c.Work.Begin()
+		_ = conn.Close()
+	})
+	_ = r.Write(conn) // the program may reply without reading all
+	c.Work.End()      // the connection counts instead
+	reply := &clientReply{}
+	if reply.Response, err = http.ReadResponse(bufio.NewReader(conn), r); err == nil {
+		reply.body, err = io.ReadAll(io.LimitReader(reply.Body, MaxBodyBytes))
+	}
+	if stop() {
+		c.Work.Begin()
+	}
+	if err != nil {
+		return nil
+	}
+	replied := *op
+	replied.Status, replied.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, reply.body)
+	s.gate.Admit(replied, history.Reply)
+	return reply
+}
+
+// relayCopy gives the worker the reply to a copy of its request, and closes its connection.
+func (g *gatedCall) relayCopy(reply *clientReply) connAction {
+	if reply == nil {
+		return hangUp
+	}
+	whole := *reply.Response
+	whole.Body, whole.Close = io.NopCloser(bytes.NewReader(reply.body)), true
+	return g.relayReply(&whole)
+}

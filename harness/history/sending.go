@@ -1,0 +1,45 @@
+package history
+
+import (
+	"net/http"
+	"slices"
+)
+
+// Sending is one request of a worker to another program, with all its copies. Only a client's request has several: see
+// Operation.Sending.
+type Sending []*Operation
+
+// What a worker has been told about a request.
+const (
+	Acknowledged = "acknowledged" // a copy has succeeded
+	Refused      = "refused"      // it was sent once, and got a 4xx
+	Unanswered   = "unanswered"   // it may have been done, or not
+)
+
+// Sendings returns the HTTP requests of some workers to other programs, in the order of their first copies.
+func (h History) Sendings(of func(WorkerID) bool) (all []Sending) {
+	for _, op := range h.Operations {
+		if op.Kind != PeerCall || op.Opaque || !of(op.WorkerID) {
+			continue
+		}
+		at := slices.IndexFunc(all, func(s Sending) bool {
+			return op.Sending > 0 && s[0].Sending == op.Sending && s[0].WorkerID == op.WorkerID
+		})
+		if at < 0 {
+			at, all = len(all), append(all, nil)
+		}
+		all[at] = append(all[at], op)
+	}
+	return all
+}
+
+// Outcome is Acknowledged, Refused or Unanswered. A 4xx for a later copy, such as 409, says nothing about the first.
+func (s Sending) Outcome() string {
+	switch {
+	case slices.ContainsFunc(s, func(op *Operation) bool { return op.Status > 0 && op.Status < http.StatusBadRequest }):
+		return Acknowledged
+	case len(s) == 1 && s[0].Status > 0 && s[0].Status < http.StatusInternalServerError:
+		return Refused
+	}
+	return Unanswered
+}
