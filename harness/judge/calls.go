@@ -36,7 +36,7 @@ func (h *hearing) compareCalls() {
 	for _, want := range wanted {
 		h.missing = append(h.missing, h.aboutCall(Lost, want))
 	}
-	excused := false
+	excused := map[*Record]int{}
 	for _, got := range extra {
 		original := h.original(got)
 		switch {
@@ -48,8 +48,8 @@ func (h *hearing) compareCalls() {
 			d.Text = fmt.Sprintf("1 %s, %s at %s and one at %s", h.Noun, counted(len(h.got[original.Group]),
 				nounOf(original.call)), original.call.Server, got.call.Server)
 			h.add(d)
-		case !excused && slices.Contains(h.Unavoidable, got.Group) && h.wasInFlight(original):
-			excused = true
+		case slices.Contains(h.Unavoidable, got.Group) && excused[original] < h.timesInFlight(original):
+			excused[original]++
 			h.note(got.Group, "a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once "+
 				"makes this a finding)", nounOf(got.call), got.call.Server)
 		default:
@@ -198,30 +198,43 @@ func (h *hearing) arrived() string {
 	if len(wanted) == 0 {
 		return "it is not done"
 	}
-	at := max(0, slices.IndexFunc(wanted, func(r *Record) bool { return h.fault != nil && h.fault.Has(r.Group) }))
+	at := max(0, slices.IndexFunc(wanted, func(r *Record) bool { return len(h.faults) > 0 && h.faults[0].Has(r.Group) }))
 	return counted(len(h.got[wanted[at].Group]), nounOf(wanted[at].call)) + " arrived"
 }
 
-// wasInFlight reports whether a call like this one of the clean run was in flight when the fault came. A call is in
-// flight until its worker's next write commits, or its next changing call begins.
-func (h *hearing) wasInFlight(want *Record) bool {
-	if h.fault == nil {
-		return false
-	}
-	last := max(h.fault.Request.Sequence, h.fault.Reply.Sequence)
+// timesInFlight counts the faults that came while a call like this one of the clean run was in flight.
+func (h *hearing) timesInFlight(want *Record) (count int) {
 	heartbeats := Heartbeats(h.Restart)
-	for _, e := range slices.Backward(h.run.Of(h.fault.WorkerID).Events()) {
-		switch {
-		case e.Sequence > last || heartbeats[ShapeOf(e.Operation)]:
-		case e.Kind == history.Query && e.Phase == history.Reply && saves(e):
-			return false
-		case e.Kind == history.ServiceCall && e.MayChange():
-			return slices.ContainsFunc(h.got[want.Group], func(got *Record) bool {
-				return got.call.ID == e.ID && h.original(got) == want
-			})
+	for _, fault := range h.faults {
+		call := h.inFlight(fault, heartbeats)
+		if call != nil && slices.ContainsFunc(h.got[want.Group], func(got *Record) bool {
+			return got.call.ID == call.ID && h.original(got) == want
+		}) {
+			count++
 		}
 	}
-	return false
+	return count
+}
+
+// inFlight returns the call that was in flight at a fault, or nil. A call is in flight until its worker's next write
+// commits, or its next changing call begins. For a worker that is frozen after a write, it is the next call: no check
+// can come late enough to stop that.
+func (h *hearing) inFlight(fault *history.Operation, heartbeats map[string]bool) *history.Operation {
+	events, last := h.run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
+	isFrozen := fault.Fault == "" && fault.Kind == history.Query
+	if !isFrozen {
+		slices.Reverse(events)
+	}
+	for _, e := range events {
+		switch {
+		case e.Sequence > last != isFrozen || heartbeats[ShapeOf(e.Operation)]:
+		case e.Kind == history.Query && e.Phase == history.Reply && saves(e) && !isFrozen:
+			return nil
+		case e.Kind == history.ServiceCall && e.MayChange():
+			return e.Operation
+		}
+	}
+	return nil
 }
 
 // saves reports whether a query has made a lasting change by the time of its reply.
@@ -232,8 +245,8 @@ func saves(e history.Event) bool {
 
 // neverHeard reports whether the fault hit a call, and no repeat of that call has succeeded.
 func (h *hearing) neverHeard() bool {
-	return h.fault != nil && h.fault.Kind == history.ServiceCall && !h.run.Any(func(op *history.Operation) bool {
-		return op.ID > h.fault.ID && op.Label() == h.fault.Label() && op.Call != nil && op.Call.Accepted
+	return len(h.faults) > 0 && h.faults[0].Kind == history.ServiceCall && !h.run.Any(func(op *history.Operation) bool {
+		return op.ID > h.faults[0].ID && op.Label() == h.faults[0].Label() && op.Call != nil && op.Call.Accepted
 	})
 }
 

@@ -8,6 +8,7 @@
 //   - calls.go and state.go compare the calls and the stores of a run with that norm, and meters.go the numbers that
 //     also move without a job
 //   - this file puts their differences together, and jobs.go judges a run with two jobs
+//   - requests.go has the rules for a sender without a success, and order.go those for races
 package judge
 
 import (
@@ -15,7 +16,9 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 )
@@ -51,6 +54,8 @@ const (
 	Merged          // two jobs have only one effect
 	Carried         // a job has the amount of the one before
 	Tally           // a key that counts by one differs
+	Refused         // a client was told that its request is refused
+	Shared          // two records have a value that each should have for itself
 )
 
 // Difference is one way in which a run differs from the norm.
@@ -100,9 +105,11 @@ type hearing struct {
 	*Norm
 	run      history.History
 	got      groups
-	refused  groups             // the records of a run in which a service refuses the job; nil if there was none
-	refusals history.History    // that run
-	fault    *history.Operation // the operation that a fault hit; nil if none was hit
+	refused  groups               // the records of a run in which a service refuses the job; nil if there was none
+	refusals history.History      // that run
+	faults   []*history.Operation // the operations that were hit, in order
+	// reordered means that no work was interrupted. So a value that the clean run only passes through is wrong.
+	reordered bool
 
 	undoneBy string // the group of a call that undoes another, such as a refund
 
@@ -125,10 +132,11 @@ type ownState struct {
 // The history refused is that of a run in which a service refuses the job for good. It may be empty. It matters only if
 // a difference is Unsure without it.
 func (n *Norm) Judge(run, refused history.History) []Difference {
-	h := &hearing{Norm: n, run: run, got: n.results(run), refused: n.results(refused), refusals: refused}
-	if at := slices.IndexFunc(run.Operations, func(op *history.Operation) bool { return op.Fault != "" }); at >= 0 {
-		h.fault = run.Operations[at]
-	}
+	return n.hear(&hearing{run: run, refused: n.results(refused), refusals: refused})
+}
+
+func (n *Norm) hear(h *hearing) []Difference {
+	h.Norm, h.got, h.faults = n, n.results(h.run), faultsOf(h.run)
 	h.compareCalls()
 	h.compareReads()
 	h.compareStores()
@@ -141,6 +149,24 @@ func (n *Norm) Judge(run, refused history.History) []Difference {
 		repeats := seen[key]
 		seen[key] = true
 		return repeats
+	})
+}
+
+// faultsOf returns the operations that a fault has hit. That includes one at which a worker was stopped, or kept so long
+// that a lease may have expired.
+func faultsOf(run history.History) []*history.Operation {
+	const long = 30 * time.Second
+	return run.Where(func(op *history.Operation) bool {
+		return op.Fault != "" || slices.ContainsFunc(run.Steps, func(s history.Step) bool {
+			return s.Event != 0 && s.Event == op.Reply.Sequence && (s.Kind == "stop" || s.Time-op.Reply.Time > long)
+		})
+	}).Operations
+}
+
+// hasStep reports whether the run has a step of a kind whose text begins like this.
+func (h *hearing) hasStep(kind, text string) bool {
+	return slices.ContainsFunc(h.run.Steps, func(s history.Step) bool {
+		return s.Kind == kind && strings.HasPrefix(s.Text, text)
 	})
 }
 
@@ -168,13 +194,28 @@ func (h *hearing) conclude() {
 		}))
 	waiting := find(func(o ownState) bool { return unfinished && waitingWords.in(o.name) })
 	// After a kill, a broken connection or beside a slow worker, a program can't know whether its call was made.
-	inDoubt := len(h.callsOf(h.clean)) > 0
-	switch {
+	// After "too many requests", it can.
+	wasLimited := h.hasStep("fail", strconv.Itoa(http.StatusTooManyRequests))
+	inDoubt := len(h.callsOf(h.clean)) > 0 && !wasLimited && !h.reordered
+	if wasLimited && parked == nil {
+		failed = cmp.Or(failed, state)
+	}
+	switch refused, isRefused := h.refusedButDone(); {
+	case isRefused:
+		h.add(refused)
 	case unfinished && h.senderKnows():
-		h.note("", "the sender of the %s got no success, and has to repeat its request", h.Noun)
+		h.note("", "if its sender has no success, the %s may not be done", h.Noun)
 	case parked != nil && unfinished && inDoubt:
 		h.note(parked.Subject, "after an outcome that it could not know, the %s is parked: %s", h.Noun, parked.Text)
+	case parked != nil && unfinished && wasLimited:
+		parked.Kind = Stuck
+		h.add(parked.Difference)
+	case failed != nil && h.hasStep("outage", "") && h.leftover(true) == nil:
+		h.note(failed.Subject, "it gives up during an outage, before anything is done: %s", failed.Text)
 	case failed != nil:
+		if failed.Field != "" && failed.isState && h.leftover(true) != nil { // to park the job is a fix too
+			failed.Expectation = Expectation{Group: failed.Subject, With: State{failed.Field: failed.name}}
+		}
 		failed.Kind, failed.Shape, failed.Text = Lost, Failed, h.arrived()+", and "+failed.Text
 		if failed.Expectation.Group == "" {
 			failed.Expectation = Expectation{Group: failed.Subject}
@@ -205,30 +246,6 @@ func (h *hearing) conclude() {
 			}
 		}
 	}
-}
-
-// senderKnows reports whether the job's sender was told that it has failed, and nothing of the failed request is left.
-// If a job has several requests, it is not known which effects belong to which.
-func (h *hearing) senderKnows() bool {
-	requests := func(of history.History) (all, succeeded int) {
-		for _, op := range of.Operations {
-			if op.Kind == history.PeerCall && slices.Contains(h.Senders, programOf(of, op.Worker)) {
-				if all++; op.Status > 0 && op.Status < http.StatusBadRequest {
-					succeeded++
-				}
-			}
-		}
-		return all, succeeded
-	}
-	all, wanted := requests(h.reference)
-	if _, succeeded := requests(h.run); succeeded >= wanted {
-		return false
-	}
-	return all > 1 || !slices.ContainsFunc(keysOf(h.got), func(group string) bool {
-		records := lasting(h.got[group])
-		return len(records) > len(lasting(h.once[group])) && records[0].kind != history.FileEffect &&
-			len(h.clean[group]) > 0 && (records[0].call != nil || !h.isLog(records))
-	})
 }
 
 func programOf(h history.History, worker string) string {

@@ -19,10 +19,12 @@ import (
 //	READ, REPLAY, REFUSED  are calls that do not; the field key of a call is its idempotency key
 //	fault                  kills the worker at the last reply
 //	start, crash, exit     begin and end an incarnation of the worker
-//	request STATUS         is a request of the job's sender
+//	request STATUS         is a request of the job's sender; "again STATUS" is a copy of the last one
+//	step KIND TEXT         is a step of the scenario
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
 	var h history.History
+	var sendings int
 	values, sequence, worker := map[string]any{}, 0, history.WorkerID{Worker: "worker", Incarnation: 1}
 	h.Workers = []history.Worker{{WorkerID: worker, Program: "worker"}}
 	parse := func(text string) any {
@@ -49,8 +51,13 @@ func historyOf(t *testing.T, date, script string) history.History {
 			h.Workers = append(h.Workers, history.Worker{WorkerID: worker, Program: "worker", After: sequence})
 		case "crash", "exit":
 			h.Workers[len(h.Workers)-1].Ending = map[string]string{"crash": "exit 1", "exit": "exit 0"}[first]
-		case "request":
-			op := add(history.Operation{Kind: history.PeerCall})
+		case "step":
+			h.Steps = append(h.Steps, history.Step{Kind: second, Text: rest, After: sequence})
+		case "request", "again":
+			if first == "request" {
+				sendings++
+			}
+			op := add(history.Operation{Kind: history.PeerCall, Sending: sendings})
 			op.Worker = "job"
 			_, _ = fmt.Sscan(second, &op.Status)
 		case "POST", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
@@ -141,6 +148,7 @@ const (
 	fee      = `wallets 7* {"balance": 988}|{"balance": 1000};`
 	counted1 = `orders 1 {"status": "due", "n": 0}; orders 1 {"n": 1};`
 	logged   = `api_log 1 {"request": {"amount": 4900}};`
+	failure  = `orders 1 {"status": "failed"};`
 	logged2  = `api_log 2 {"request": {"amount": 4900}};`
 )
 
@@ -324,6 +332,32 @@ func TestVerdicts(t *testing.T) {
 		"not accepted, and gone":  {clean: "request 202;" + due + charge, run: "request 0", want: "note"},
 		"not accepted, half done": {clean: "request 202;" + due + charge, run: "request 0;" + due, want: "LOST: 1 order, no call to stripe"},
 
+		"accepted at the second attempt": {clean: "request 200;" + charge, run: "request 500; again 200;" + charge},
+		"done at both attempts": {
+			clean: "request 200;" + charge, run: "request 0;" + charge + "again 200;" + charge, want: "DONE TWICE: 1 order, 2 calls",
+		},
+		"never accepted, all done": {clean: "request 200;" + charge + payment, run: "request 500;" + charge + payment + "again 500"},
+		"refused, nothing done":    {clean: "request 200;" + charge, run: "request 402", want: "note"},
+		"refused, but done": {
+			clean: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived",
+		},
+		"a copy is refused as a repeat": {clean: "request 200;" + charge, run: "request 0;" + charge + "again 409"},
+		"accepted, and not saved": {
+			clean: `request 200; plans 1* {"plan": "pro"}|{"plan": "free"}`, run: "request 200",
+			want: "LOST: plans.plan is free, and not pro",
+		},
+
+		"gives up at a rate limit": {
+			clean: due + charge + paid, run: due + refusal + `step fail 429; orders 1 {"status": "skipped"}`,
+			want: "LOST: no call arrived, and orders.status is skipped",
+		},
+		"gives up in an outage": {clean: due + charge + paid, run: due + refusal + "step outage;" + failure, want: "note"},
+		"gives up in an outage, after the call": {
+			clean: due + charge + paid, run: due + charge + "step outage;" + failure,
+			want: "LOST: 1 call arrived, and orders.status is failed",
+		},
+		"a mail in flight at each of two faults": {clean: mail, run: mail + "fault; start;" + mail + "fault; start;" + mail, want: "note"},
+
 		"no start":              {clean: charge, run: charge + "fault; start; crash; start; crash", want: "WON'T START: every later start fails with an error"},
 		"no start, fault or no": {clean: charge + "exit; start; crash", run: charge + "fault; start; crash; start; crash"},
 		"no exit":               {clean: charge + "exit", run: charge + "fault", want: "STUCK: the worker hangs and never exits"},
@@ -395,6 +429,31 @@ func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
 		got := verdict(normOf(t, "", c.clean).JudgeTwoJobs(historyOf(t, "2026-05-05", c.together), []string{"4900"},
 			func() history.History { return historyOf(t, "2026-05-05", c.inTurn) }))
 		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestOrders(t *testing.T) {
+	t.Parallel()
+	const (
+		first, second = `wallets 7* {"balance": 5000}|{"balance": 100};`, `wallets 7* {"balance": 5400}|{"balance": 100};`
+		both          = `wallets 7 {"balance": 10300};`
+		ann, bob      = `seats 1* {"holder": "ann"}|{"holder": "nobody"};`, `seats 1* {"holder": "bob"}|{"holder": "nobody"};`
+		invoice       = `invoices 1 {"number": 1};`
+	)
+	for name, c := range map[string]struct{ clean, other, run, want string }{
+		"both sums":               {first + both, second + both, second + both, ""},
+		"a lost update":           {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000, and not 10300"},
+		"either may win":          {ann, bob, bob, ""},
+		"a webhook that must win": {ann, "", bob, "WRONG: seats.holder is bob"},
+		"one number for two rows": {
+			invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 1}`,
+			"WRONG: two rows have invoices.number 1",
+		},
+	} {
+		found := normOf(t, "", c.clean).JudgeOrder(historyOf(t, "2026-05-05", c.run), historyOf(t, "2026-05-05", c.other))
+		if got := verdict(found); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

@@ -124,10 +124,13 @@ func (h *hearing) aboutCount(kind Kind, r *Record) Difference {
 		Text:        fmt.Sprintf("%s %s %s, and not %d", counted(count(h.got), noun), verb, r.object, count(h.clean)),
 		Expectation: h.expectationOf(r),
 	}
+	if count(h.got) == count(h.clean) {
+		d.Text = fmt.Sprintf("one %s %s %s is doubled, and another is missing", noun, verb, r.object)
+	}
 	if d.Expectation.holds(Records(h.run)) {
 		d.Expectation = h.expectationOf(r, keysOf(r.Final())...)
 	}
-	if isTally(r) {
+	if isTally(r) && max(count(h.got), count(h.clean)) == 1 { // several are the items of a list
 		d.Shape = Tally
 	}
 	return d
@@ -299,8 +302,11 @@ func (h *hearing) addState(want, got *Record, d Difference) {
 	value := h.value(got, got.Final(), name)
 	passed := slices.IndexFunc(want.states, func(state State) bool { return h.value(want, state, name) == value })
 	// A job has states. A record that existed before and changes once is rather something that the job acts on.
-	isJob := len(want.states) > 1 && (want.added || len(want.states) > 2 || len(h.clean) == len(h.callGroups())+1)
+	isAlone := len(h.clean) == len(h.callGroups())+1 && len(h.sendings(h.reference)) == 0
+	isJob := len(want.states) > 1 && (want.added || len(want.states) > 2 || isAlone)
 	switch {
+	case passed >= 0 && h.reordered && (passed > 0 || want.added):
+		h.found = slices.Insert(h.found, 0, d) // a word says more than a number
 	case passed >= 0 && isJob:
 		d.Kind, d.Text = Stuck, fmt.Sprintf("%s stays %s", describe(want, name), shown(value))
 		if value != h.value(want, want.states[0], name) {
@@ -398,6 +404,9 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 			d.Unsure = len(h.refused) == 0
 		}
 		d.Kind = Twice
+		h.add(d)
+	case h.reordered:
+		d.Money = d.Money && !want.added
 		h.add(d)
 	case valuesOf([]*Record{want}, name)[got.Final()[name]] || got.Final()[name] == "":
 		d.Kind = Lost

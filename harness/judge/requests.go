@@ -1,0 +1,137 @@
+package judge
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+// An acknowledged request counts exactly once, so its run is judged like any other. This file has the rest of the rule:
+// a request that never got a success leaves all its effects or none, and one that was refused leaves none. The same
+// holds for a program that adds the job, and is killed.
+
+func (n *Norm) sendings(h history.History) []history.Sending {
+	return h.Sendings(func(id history.WorkerID) bool { return slices.Contains(n.Senders, programOf(h, id.Worker)) })
+}
+
+// failedSendings returns the requests without a success, if the clean run has more that succeed.
+func (h *hearing) failedSendings() (failed []history.Sending, any bool) {
+	split := func(all []history.Sending) (succeeded int, others []history.Sending) {
+		others = slices.DeleteFunc(slices.Clone(all), func(s history.Sending) bool {
+			return s.Outcome() == history.Acknowledged
+		})
+		return len(all) - len(others), others
+	}
+	wanted, usual := split(h.sendings(h.reference))
+	succeeded, failed := split(h.sendings(h.run))
+	if succeeded >= wanted {
+		return nil, false
+	}
+	return slices.DeleteFunc(failed, func(s history.Sending) bool {
+		return slices.ContainsFunc(usual, func(u history.Sending) bool { return u[0].Label() == s[0].Label() })
+	}), true
+}
+
+// senderKnows reports whether the job's sender has had no success, and its work is not left half done.
+func (h *hearing) senderKnows() bool {
+	if len(h.faults) > 0 && h.faults[0].Fault == "kill" && slices.Contains(h.Senders, programOf(h.run, h.faults[0].Worker)) {
+		return h.leftover(h.faults[0].Has(history.CommitName)) == nil
+	}
+	failed, any := h.failedSendings()
+	if any && len(h.sendings(h.reference)) == 1 {
+		return h.leftover(false) == nil
+	}
+	return any && !slices.ContainsFunc(failed, h.isHalfDone)
+}
+
+// leftover returns a result of the job that the run has left, or nil. A record that says "failed" is none, nor is what a
+// queue keeps for itself. If the job's rows were rolled back, only calls count.
+func (h *hearing) leftover(rolledBack bool) *Record {
+	if calls := h.callsOf(h.got); len(calls) > 0 {
+		if at := slices.IndexFunc(calls, func(r *Record) bool { return len(h.clean[r.Group]) > 0 }); at >= 0 {
+			return calls[at]
+		}
+	}
+	if rolledBack || slices.ContainsFunc(h.own, func(o ownState) bool { return o.isState }) {
+		return nil
+	}
+	for _, group := range keysOf(h.got) {
+		records := lasting(h.got[group])
+		if len(records) <= len(lasting(h.once[group])) || len(h.clean[group]) == 0 || h.isLog(records) {
+			continue
+		}
+		if r := records[len(records)-1]; r.kind == history.RowEffect && r.Lasts() ||
+			r.kind == history.KeyEffect && len(h.amountsOf(r)) > 0 {
+			return r
+		}
+	}
+	return nil
+}
+
+// lastingChanges returns the shapes of what was saved or accepted from a request until the next other one.
+func (n *Norm) lastingChanges(h history.History, s history.Sending) map[string]bool {
+	end := math.MaxInt
+	for _, other := range n.sendings(h) {
+		if began := other[0].Request.Sequence; began > s[len(s)-1].Request.Sequence {
+			end = min(end, began)
+		}
+	}
+	shapes, open, heartbeats := map[string]bool{}, map[string][]string{}, Heartbeats(n.Restart)
+	for _, e := range h.Replies() {
+		if e.Sequence < s[0].Request.Sequence || e.Sequence > end || heartbeats[ShapeOf(e.Operation)] {
+			continue
+		}
+		if e.Call != nil && e.Call.Accepted {
+			shapes[ShapeOf(e.Operation)] = true
+		}
+		session := fmt.Sprint(e.WorkerID, e.Session)
+		if e.Kind == history.Query && !e.Idle && (len(e.Writes) > 0 || e.Access == history.Changes) {
+			open[session] = append(open[session], ShapeOf(e.Operation))
+		}
+		for i := 0; saves(e) && i < len(open[session]); i++ {
+			shapes[open[session][i]] = true
+		}
+		if !e.InTransaction {
+			delete(open, session)
+		}
+	}
+	return shapes
+}
+
+// isHalfDone reports whether one of several requests has made some of its changes, and no other that may undo them.
+func (h *hearing) isHalfDone(s history.Sending) bool {
+	clean := h.sendings(h.reference)
+	at := slices.IndexFunc(h.sendings(h.run), func(other history.Sending) bool { return other[0] == s[0] })
+	if at >= len(clean) || clean[at][0].Verb != s[0].Verb {
+		return false
+	}
+	wanted, got := h.lastingChanges(h.reference, clean[at]), h.lastingChanges(h.run, s)
+	return len(got) > 0 && len(got) < len(wanted) &&
+		!slices.ContainsFunc(keysOf(got), func(shape string) bool { return !wanted[shape] })
+}
+
+// refusedButDone returns a difference if a request was refused, and has left an effect.
+func (h *hearing) refusedButDone() (d Difference, found bool) {
+	failed, _ := h.failedSendings()
+	for _, s := range failed {
+		left := h.leftover(false)
+		if len(h.sendings(h.reference)) > 1 { // only a call is known to be this request's
+			calls := slices.DeleteFunc(h.callsOf(h.got), func(r *Record) bool {
+				began := r.call.Request.Sequence
+				return len(h.clean[r.Group]) == 0 || began < s[0].Request.Sequence || began > s[0].Reply.Sequence
+			})
+			left = append(calls, nil)[0]
+		}
+		if s.Outcome() != history.Refused || left == nil {
+			continue
+		}
+		d = Difference{Kind: Lost, Shape: Refused, Subject: left.Group, Call: left.call, Money: h.carriesAmount(left)}
+		if d.Text = fmt.Sprintf("the client is told %d, but %s is changed", s[0].Status, left.object); left.call != nil {
+			d.Text = fmt.Sprintf("the client is told %d, but %s", s[0].Status, h.arrived())
+		}
+		return d, true
+	}
+	return Difference{}, false
+}
