@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"lostreply/harness/testinput"
+	"lostreply/harness/try"
 )
 
 // binary is the path of lostreply, built once for all tests.
@@ -86,6 +87,13 @@ func commandsOf(t *testing.T) []string {
 }
 
 var commandRow = regexp.MustCompile("(?m)^\\| `([a-z]+)(?: [^`]*)?` \\|")
+
+func TestTableOfFaults(t *testing.T) {
+	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
+	before, rest, _ := strings.Cut(read(t, "docs", "TRY.md"), begin)
+	_, after, _ := strings.Cut(rest, end)
+	generated(t, "docs/TRY.md", []byte(before+begin+"\n"+try.Table()+"\n"+end+after))
+}
 
 // Every subcommand needs a row. Flags are documented in --help.
 func TestCommandsTable(t *testing.T) {

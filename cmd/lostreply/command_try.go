@@ -37,6 +37,8 @@ type tryCommand struct {
 	ExactlyOnce bool              `help:"Report a repeated call even if the service can't avoid that, as a mail server, or if it has the same key at a service that lostreply does not know."`
 	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
+	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/TRY.md lists them." placeholder:"KIND"`
+	Skip        []string          `help:"Leave these kinds of faults out." placeholder:"KIND"`
 	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out." placeholder:"I/N"`
 	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
 	Verbose     bool              `short:"v" help:"List the faults before trying them."`
@@ -73,6 +75,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	}
 	narrator := newNarrator(c.JSON)
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
+	options.Only, options.Skip = c.Only, c.Skip
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	options.Rerun = report.Rerun{Command: commandName()}
 	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress

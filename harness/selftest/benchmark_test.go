@@ -40,7 +40,7 @@ func TestBenchmark(t *testing.T) {
 				t.Skip("a known miss: " + c.keys["missed"])
 			}
 			t.Parallel()
-			testinput.Need(t, "psql", "python3-psycopg")
+			testinput.Need(t, "curl", "psql", "python3-psycopg")
 			c.expect(t, c.keys["finds"], "FIXED=0")
 			if c.keys["fixed"] != "" {
 				c.expect(t, "NOTHING", c.keys["fixed"])
@@ -104,6 +104,8 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 		}
 	case status != 1 || !slices.ContainsFunc(headline.FindAllString(output, -1), regexp.MustCompile(finds).MatchString):
 		t.Fatalf("exit status %d, want 1 and %s", status, finds)
+	case !strings.Contains(output, c.keys["says"]):
+		t.Fatalf("no finding says %q", c.keys["says"])
 	}
 	after := filesIn(t, project)
 	for name, content := range after {

@@ -17,7 +17,8 @@ type evidence struct {
 	calls       []*history.Operation // the subject's calls that were accepted
 	honoursKeys bool                 // its service is known to ignore a repeat with the same key
 	unavoidable bool                 // it is known to have no keys
-	requests    bool                 // the job is a request to a worker
+	heartbeats  map[string]bool
+	requests    bool // the job is a request to a worker
 }
 
 // rule explains a finding. It can't change a verdict. In its texts, JOB stands for the job's noun, and SERVICE for the
@@ -53,13 +54,92 @@ var rules = []rule{
 		fix:  "look for all unfinished jobs, whatever their id", suffix: "-" + lateCommit,
 	},
 	{
+		fits: func(e evidence) bool { return e.Shape == judge.Refused },
+		why:  "the worker takes an unknown outcome for a refusal, and so the client won't ask again",
+		fix:  "reply with a 5xx unless it is certain that nothing was done", suffix: "-refused",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == reordered },
+		why:  "webhooks come in any order, and the last one to arrive wins",
+		fix:  "ignore an event that is older than what is saved, or ask the sender for the current state", suffix: "-order",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == earlyWebhook },
+		why:  "the webhook comes before the worker has saved what it is about, and is acknowledged all the same",
+		fix:  "commit before the call, and reply with a 5xx to a webhook that comes too early", suffix: "-early",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == race && e.Difference.Call == nil },
+		why:  "both JOBs read the same value before either has written",
+		fix:  "lock what is read until it is written, or change it in one statement", suffix: "-race",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == overlap },
+		why:  "both requests look before either has written",
+		fix:  "lock the row that both are about, or let a unique index refuse the second",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == doubleClick && e.twice() },
+		why:  "the second copy of the request looks before the first has written",
+		fix:  "save the request's key or the event's id under a unique index, before the work",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.twice() && e.wasResent() && !e.request.Sent.HasKey && !e.request.Sent.IsEvent
+		},
+		why: "clients send a request again, and nothing in this one shows that it is a repeat",
+		fix: "let the client send a key; save it with the result, and answer a repeat from there",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.twice() && e.wasResent() && (e.name == repeated || e.Difference.Call == nil)
+		},
+		why: "senders repeat a request, and the worker does not recognise its key or its event's id",
+		fix: "save that id under a unique index, in the same transaction as the work",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == senderSlow },
+		why:  "the job is queued before its transaction commits, so a quick worker finds nothing",
+		fix:  "queue it after the commit, or in the same transaction", suffix: "-before-commit",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == senderKilled },
+		why:  "the job is added in two steps, and nothing notices if the second is missing",
+		fix:  "make both in one transaction, or let the worker look for rows without a job", suffix: "-sender",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && (e.name == slow || e.name == frozen) && !e.honoursKeys },
+		why:  "the lease expired, a second worker took the JOB, and the first one went on",
+		fix:  "renew the lease while the JOB runs, and check that it is still held before each call and write",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && e.name == batch },
+		why:  "the worker does not save how far it got, so after an error the batch starts over",
+		fix:  "save each call as done before the next",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == silence && isUnfinished(e.Difference) && !e.wentOn() },
+		why:  "the call has no timeout, so the worker waits for ever",
+		fix:  "give it one, and then repeat it with the same key", suffix: "-no-timeout",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == slowConnect && e.lostCall() },
+		why:  "the program exits without waiting for its call",
+		fix:  "wait for the reply before the JOB is saved as done",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == deployment },
+		why:  "after SIGTERM, the worker neither finishes the JOB nor leaves it to the next one",
+		fix:  "take no new JOB after SIGTERM, and finish the current one before exiting",
+	},
+	{
 		fits: func(e evidence) bool { return e.Shape == judge.Elsewhere },
 		why:  "without a reply, the worker can't know whether SERVICE has done it, but it turns to another service",
 		fix:  "repeat the call with the same key until SERVICE replies", suffix: "-elsewhere",
 	},
 	{
-		fits: func(e evidence) bool { return e.twice() && e.name == lostReply && e.isRepeatedAtOnce() },
-		why:  "the reply was lost, and the worker or its library repeated the request at once",
+		fits: func(e evidence) bool { return e.twice() && e.isOneOf(lostReply, errorAfter) && e.isRepeatedAtOnce() },
+		why:  "the outcome was unknown, and the worker or its library repeated the request at once",
 		fix:  "repeat only idempotent requests: give it a key, or look for a setting or a newer version", suffix: "-at-once",
 	},
 	{
@@ -104,25 +184,31 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.twice() && e.name == killed && e.Transactional && e.Difference.Call == nil
+			return e.twice() && e.isOneOf(killed, lostReply) && e.Transactional && e.Difference.Call == nil
 		},
 		why: "the change and the mark that the JOB is done are committed separately",
 		fix: "make both in one transaction",
 	},
 	{
-		fits: func(e evidence) bool { return e.Shape == judge.Failed && e.name == lostReply && e.place == atCall },
-		why:  "the worker takes a call without a reply for one that failed",
-		fix:  "repeat it with the same key, or park the JOB in a state of its own", suffix: "-as-failed",
+		fits: func(e evidence) bool {
+			return e.Shape == judge.Failed && e.place == atCall && e.isOneOf(lostReply, errorAfter, silence, lostThenDown)
+		},
+		why: "the worker takes a call with an unknown outcome for one that failed",
+		fix: "repeat it with the same key, or park the JOB in a state of its own", suffix: "-as-failed",
 	},
 	{
-		fits: func(e evidence) bool { return e.Shape == judge.Failed && e.name == cutOff },
-		why:  "the worker gives up after one error that would have passed",
-		fix:  "retry later, and give up only if the service refuses the call",
+		fits: func(e evidence) bool {
+			return e.Shape == judge.Failed && e.isOneOf(cutOff, rateLimit, unavailable, deadlock)
+		},
+		why: "the worker gives up after one error that would have passed",
+		fix: "retry later, and give up only if the service refuses the call",
 	},
 	{
-		fits: func(e evidence) bool { return e.lostCall() && e.name == cutOff && e.event == e.Subject && !e.requests },
-		why:  "the call failed, and the worker never repeats it",
-		fix:  "save the JOB as done only if the call succeeds, and otherwise retry later",
+		fits: func(e evidence) bool {
+			return e.lostCall() && e.isOneOf(cutOff, rateLimit, unavailable, batch) && e.event == e.Subject && !e.requests
+		},
+		why: "the call failed, and the worker never repeats it",
+		fix: "save the JOB as done only if the call succeeds, and otherwise retry later",
 	},
 	{
 		fits: func(e evidence) bool {
@@ -130,6 +216,14 @@ var rules = []rule{
 		},
 		why: "the store removed the job when it handed it out, and the worker never got it",
 		fix: "use a queue that keeps a job until it is done",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.Difference.Kind == judge.Lost && e.Shape == judge.Plain && e.Difference.Call == nil &&
+				e.isOneOf(deadlock, readOnly) && !e.History.Any(func(op *history.Operation) bool { return op.Status >= 500 })
+		},
+		why: "the write failed, and the JOB counts as done all the same",
+		fix: "pass the error on, so that the JOB is repeated",
 	},
 	{
 		fits: func(e evidence) bool { return e.lostCall() && e.name == killed },
@@ -149,7 +243,7 @@ func (t *trial) explain(o *outcome, d judge.Difference) rule {
 	readyMade := isReadyMade(serviceOf(d.Subject))
 	e := evidence{
 		outcome: o, Difference: d, honoursKeys: readyMade && call.Key != nil, unavoidable: readyMade && call.Key == nil,
-		requests: t.job.requests,
+		requests: t.job.requests, heartbeats: t.heartbeats,
 	}
 	service := ""
 	if d.Call != nil {
@@ -165,6 +259,24 @@ func (t *trial) explain(o *outcome, d judge.Difference) rule {
 	// A restart is a new run, so the advice must be about the items that a run works on.
 	fill := strings.NewReplacer("JOB", strings.Replace(t.job.noun, "run", "job", 1), "SERVICE", service)
 	return rule{why: fill.Replace(rules[at].why), fix: fill.Replace(rules[at].fix), suffix: rules[at].suffix}
+}
+
+func (e evidence) isOneOf(kinds ...string) bool { return slices.Contains(kinds, e.name) }
+
+// wasResent reports whether the client has sent a request more than once.
+func (e evidence) wasResent() bool {
+	return e.request != nil && e.History.Any(func(op *history.Operation) bool { return op.Sending > 0 && len(op.Names) == 0 })
+}
+
+// wentOn reports whether the worker has changed something, or has ended, after the call that got the fault.
+func (e evidence) wentOn() bool {
+	operations := e.History.Operations
+	hit := operations[slices.IndexFunc(operations, func(op *history.Operation) bool { return op.Fault != "" })]
+	return slices.ContainsFunc(e.History.Workers, func(w history.Worker) bool {
+		return w.WorkerID == hit.WorkerID && (w.Crashed() || w.Succeeded())
+	}) || e.History.Of(hit.WorkerID).Any(func(op *history.Operation) bool {
+		return op.ID > hit.ID && op.Kind != history.Exit && !e.heartbeats[judge.ShapeOf(op)] && (isChange(op) || op.RollsBack)
+	})
 }
 
 func (e evidence) twice() bool { return e.Difference.Kind == judge.Twice }

@@ -5,115 +5,205 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"net/http"
 	"slices"
-	"time"
+	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
-	"lostreply/harness/step"
+	"lostreply/harness/scenario/yaml"
 )
 
 // fault is one way to disturb a worker: where it applies, its steps, and its words.
 type fault struct {
-	name string
+	name string // of its kind, for --only and --skip
 	at   place
+	// only narrows the places. It is nil if the fault applies at all of them.
+	only func(t *trial, p point) bool
 	// phase is Request before the other side has done anything, and Reply when it is done but the worker has no reply.
 	phase history.Phase
-	// steps adds the steps that follow the breakpoint. For atJob, it adds all steps.
+	// steps adds the steps that follow the breakpoint. Without a phase, it adds all steps.
 	steps func(s *script, p point)
-	// words say what happens to the worker.
-	words string
+	// needsClock is true if minutes must pass for the workers too.
+	needsClock bool
+	// words say what happens to the worker, and shows names the usual bug.
+	words, shows string
 }
 
-// The names of the faults that advice depends on.
+// The kinds of faults that the verdict or the advice depends on.
 const (
 	killed       = "killed"
 	lostReply    = "lost-reply"
 	cutOff       = "cut-off"
 	secondWorker = "second-worker"
 	lateCommit   = "late-commit"
+	errorAfter   = "error-after"
+	silence      = "silence"
+	rateLimit    = "rate-limit"
+	unavailable  = "unavailable"
+	lostThenDown = "lost-then-down"
+	batch        = "batch"
+	slow         = "slow"
+	slowConnect  = "slow-connect"
+	deployment   = "deployment"
+	deadlock     = "deadlock"
+	readOnly     = "read-only"
+	storeDown    = "store-down"
+	frozen       = "frozen"
+	race         = "race"
+	senderKilled = "sender-killed"
+	senderSlow   = "sender-slow"
+	repeated     = "repeated"
+	doubleClick  = "double-click"
+	overlap      = "overlap"
+	reordered    = "reordered"
+	earlyWebhook = "early-webhook"
 )
 
-// faults are all that are tried, the most harmful first. To add one, add it here.
+// faults are all that are tried, the most harmful first. To add one, add it here, and its steps to fault_steps.go.
 var faults = []fault{
-	{killed, atCall, history.Reply, kill(downtime), "is killed before the reply arrives"},
-	{lostReply, atCall, history.Reply, sever, "never gets the reply"},
-	{secondWorker, atCall, history.Request, overtake, "is slow here, and a second worker starts"},
-	{lostReply, atWrite, history.Reply, sever, "loses its connection, and does not hear that this is saved"},
-	{killed, atWrite | atRoutine, history.Reply, kill(0), "is killed before it hears that this is saved"},
-	{secondWorker, atWrite | atRoutine | inTransaction, history.Request, overtake,
-		"is slow here, and a second worker starts"},
-	{killed, atCall, history.Request, kill(0), "is killed before this arrives"},
-	{cutOff, atCall, history.Request, sever, "loses its connection before this arrives"},
-	{cutOff, atWrite, history.Request, sever, "loses its connection before this is saved"},
-	{lateCommit, atJob, "", commitLate, "gets two jobs that commit in reverse order"},
+	{name: killed, at: atCall | atBatch, phase: history.Reply, steps: kill(downtime),
+		words: "is killed before the reply arrives", shows: "calls again without a key"},
+	{name: repeated, at: atRequest, only: isRepeatable, phase: history.Reply, steps: resend,
+		words: "gets the request again", shows: "handles a webhook twice"},
+	{name: batch, at: atBatch, phase: history.Request, steps: refuse,
+		words: "gets an error at the last but one call of a batch", shows: "the batch starts over"},
+	{name: lostReply, at: atCall, phase: history.Reply, steps: sever,
+		words: "never gets the reply", shows: "retries with a new key"},
+	{name: overlap, at: atCall | atWrite | inTransaction, only: mayOverlap, phase: history.Request, steps: sendNext,
+		words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
+	{name: doubleClick, at: atCall | atWrite | inTransaction, only: mayBeClickedTwice, phase: history.Request,
+		steps: resend, words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
+	{name: secondWorker, at: atCall, only: allowsSecond, phase: history.Request, steps: overtake,
+		words: "is slow here, and a second worker starts", shows: "both take the job"},
+	{name: errorAfter, at: atCall, only: speaksHTTP, phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
+		words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
+	{name: rateLimit, at: atCall, only: speaksHTTP, phase: history.Request, steps: fail(http.StatusTooManyRequests),
+		words: "gets 429 with Retry-After", shows: "gives up at once"},
+	{name: reordered, at: atRequest, only: hasLaterEvent, phase: history.Request, steps: sendNext,
+		words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
+	{name: earlyWebhook, at: atCall, only: precedesWebhook, phase: history.Reply, steps: sendNext,
+		words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
+	{name: lostReply, at: atWrite, phase: history.Reply, steps: sever,
+		words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
+	{name: killed, at: atWrite | atRoutine, phase: history.Reply, steps: kill(0),
+		words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
+	{name: "killed-after-reply", at: atWrite, only: mayFollowReply, phase: history.Request, steps: kill(0),
+		words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
+	{name: killed, at: atCall, only: differsFromKillBefore, phase: history.Request, steps: kill(0),
+		words: "is killed before this arrives", shows: "a queue in memory"},
+	{name: senderSlow, at: atSender, only: commitsAfterPush, steps: holdSender,
+		words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
+	{name: senderKilled, at: atSender, only: leavesHalf, steps: killSender,
+		words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
+	{name: race, at: atCall | atWrite | inTransaction, only: mayRace, phase: history.Request, steps: raceSecondJob,
+		words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+	{name: silence, at: atCall | atRead, phase: history.Reply, steps: blackhole, needsClock: true,
+		words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
+	{name: frozen, at: atWrite, only: isClaim, phase: history.Reply, steps: freeze, needsClock: true,
+		words: "is frozen here until its lease has expired", shows: "goes on with a job that is no longer its own"},
+	{name: slow, at: atCall | atRead, only: followsClaim, phase: history.Reply, steps: outliveLease, needsClock: true,
+		words: "waits so long for the reply that its lease expires", shows: "both workers do the job"},
+	{name: lostThenDown, at: atCall, phase: history.Reply, steps: severInOutage, needsClock: true,
+		words: "never gets the reply, and the service is down for minutes", shows: "marks it failed, although it happened"},
+	{name: unavailable, at: atCall | atRead, phase: history.Request, steps: refuse,
+		words: "gets 503, or 451 for a mail", shows: "ignores the error"},
+	{name: secondWorker, at: atWrite | atRoutine | inTransaction, only: allowsSecond, phase: history.Request,
+		steps: overtake, words: "is slow here, and a second worker starts", shows: "a claim that both can win"},
+	{name: deadlock, at: atWrite | inTransaction, only: mayDeadlock, phase: history.Request, steps: failWithDeadlock,
+		words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
+	{name: deployment, at: atCall, only: keepsRunning, phase: history.Request, steps: terminate, needsClock: true,
+		words: "gets SIGTERM, and SIGKILL 30 s later", shows: "each deployment loses or repeats a job"},
+	{name: slowConnect, at: atCall, only: exitsByItself, phase: history.Request, steps: delay,
+		words: "needs 3 s to connect", shows: "exits without waiting"},
+	{name: storeDown, at: atWrite, phase: history.Request, steps: severInOutage, needsClock: true,
+		words: "finds the store down for minutes", shows: "drops the job, or never connects again"},
+	{name: readOnly, at: atWrite | inTransaction, only: isLastWrite, phase: history.Request, steps: failReadOnly,
+		needsClock: true, words: "finds the store read-only for minutes", shows: "calls at each attempt, and saves none"},
+	{name: cutOff, at: atCall, phase: history.Request, steps: sever,
+		words: "loses its connection before this arrives", shows: "never repeats the call"},
+	{name: cutOff, at: atWrite, phase: history.Request, steps: sever,
+		words: "loses its connection before this is saved", shows: "takes it for saved"},
+	{name: lateCommit, at: atJob, steps: commitLate,
+		words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
 }
 
 // noFault is the run with two jobs, which may have a finding by itself.
 var noFault = planned{fault: fault{at: atJob, words: "gets two jobs", steps: func(s *script, _ point) { s.openTwo() }}}
 
-// downtime takes a killed worker into the next day: see startOfRuns.
-const downtime = 15 * time.Minute
-
-// kill kills the worker, and starts it again after a while.
-func kill(down time.Duration) func(*script, point) {
-	return func(s *script, p point) {
-		s.add("kill", &step.Kill{Target: target(p)})
-		if down > 0 {
-			s.pause(down)
-		}
-		// A start step gives up on a server that fails to start, but settle goes on to a verdict.
-		if start := s.startOf(p.Worker); !s.job.requests {
-			s.add("start", &start)
+// Kinds returns the names of the kinds of faults, the most harmful first.
+func Kinds() (names []string) {
+	for _, f := range faults {
+		if !slices.Contains(names, f.name) {
+			names = append(names, f.name)
 		}
 	}
+	return names
 }
 
-func sever(s *script, p point) {
-	cut := &step.Sever{}
-	cut.Target = target(p)
-	s.add("sever", cut)
-}
-
-// overtake lets a second worker do all that it can while the first one is held.
-func overtake(s *script, p point) {
-	second := s.startOf(p.Worker)
-	second.As = scenario.Names{text(secondOf(p.Worker))}
-	if s.add("start", &second); s.job.once { // its run is a job too, which must be done in the end
-		s.extra = second.As
+// Table returns all faults as a table in Markdown.
+func Table() string {
+	table := "| kind | at | the program … | the usual bug |\n|---|---|---|---|\n"
+	for _, f := range faults {
+		table += fmt.Sprintf("| `%s` | %s | %s | %s |\n", f.name, f.at, f.words, f.shows)
 	}
-	s.add("wait", &step.Wait{Rest: true}) // while an event is held, that lets too little time pass to expire a lease
-	s.add("release", &step.Release{HeldEvent: step.HeldEvent{Target: target(p)}})
+	return table
 }
 
-func secondOf(worker string) string { return worker + "-2" }
-
-// commitLate adds two jobs, and commits the second before the first. A worker that looks only for higher ids than it
-// has seen never finds the first job.
-func commitLate(s *script, p point) {
-	const session = "early"
-	if s.job.command == "" {
-		s.add("sql", &step.SQL{Session: session, Run: "begin; " + s.job.sql[0]})
-		s.add("sql", &step.SQL{Run: s.job.sql[1]})
-	} else {
-		s.add("start", s.sender(1))
-		s.add("breakpoint", &step.Breakpoint{
-			Worker: scenario.Names{text(jobProgram)}, Event: text(history.CommitName), Nth: p.nth,
-			Phase: string(history.Request),
-		})
-		s.add("start", s.sender(2))
-		s.rest()
+// checkKinds returns an error for a name in Only or Skip that no fault has.
+func (o Options) checkKinds() error {
+	for _, name := range slices.Concat(o.Only, o.Skip) {
+		if !slices.Contains(Kinds(), name) {
+			return needsInputf("%s", yaml.Unknown("kind of fault", name, Kinds()))
+		}
 	}
-	s.startWorkers()
-	if s.rest(); s.job.command == "" {
-		s.add("sql", &step.SQL{Session: session, Run: "commit"})
-	} else {
-		s.add("release", &step.Release{HeldEvent: step.HeldEvent{Target: step.Target{Worker: text(jobProgram)}}})
-	}
+	return nil
 }
 
-func target(p point) step.Target { return step.Target{Worker: text(p.Worker)} }
+// Where faults apply.
+
+func speaksHTTP(_ *trial, p point) bool { return p.To != scenario.MailName }
+
+// allowsSecond leaves out the writes of a request, which a second server never gets. Where each run is a job, a second
+// worker is compared with two runs.
+func allowsSecond(t *trial, p point) bool {
+	return (!t.job.once || t.twoJobs != nil) && (!p.inRequest || p.place == atCall)
+}
+
+// differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
+func differsFromKillBefore(t *trial, p point) bool {
+	return !p.afterChange || p.request != nil ||
+		slices.ContainsFunc(t.clean().Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
+}
+
+func isClaim(t *trial, p point) bool { return p.sequel != "" && !p.inRequest && !t.job.once }
+
+func followsClaim(t *trial, p point) bool { return p.claimed && isClaim(t, p) }
+
+func exitsByItself(t *trial, p point) bool {
+	return slices.ContainsFunc(t.clean().Workers, func(w history.Worker) bool {
+		return w.WorkerID == p.WorkerID && w.Succeeded()
+	})
+}
+
+func keepsRunning(t *trial, p point) bool { return !exitsByItself(t, p) }
+
+func isLastWrite(_ *trial, p point) bool { return p.lastWrite && p.store != nil }
+
+func mayDeadlock(t *trial, p point) bool { return isLastWrite(t, p) && p.store.Deadlock != "" }
+
+func mayRace(t *trial, p point) bool { return p.afterRead && t.job.isAdded() && t.hasTwoJobs() }
+
+func commitsAfterPush(_ *trial, p point) bool { return p.straddles }
+
+// leavesHalf leaves out a kill that rolls back the job's rows, unless a call may be made without them.
+func leavesHalf(t *trial, p point) bool { return !p.straddles || t.clean().Any(isServiceChange) }
+
+// hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
+func (t *trial) hasTwoJobs() bool {
+	return t.twoJobs != nil && len(t.twoJobs.History.Effects) > len(t.clean().Effects)
+}
 
 // jobPoint returns the point atJob, if two jobs can be added in transactions, and leave more than one. Its nth is the
 // COMMIT with which the --job command adds the job: its last one.
@@ -132,11 +222,12 @@ func (t *trial) jobPoint() (p point, ok bool) {
 type planned struct {
 	fault
 	point
+	turn int // how many faults of its entry in the list come before it
 }
 
 // write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p planned) write(s *script, phase string) {
-	if p.at != atJob {
+	if s.twoAtOnce = p.name == race && s.job.takesOneAtATime; p.phase != "" {
 		s.holdAt(p.point, phase)
 	}
 	p.steps(s, p.point)
@@ -144,49 +235,87 @@ func (p planned) write(s *script, phase string) {
 
 // String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
 func (p planned) String() string {
-	where := p.event
+	who, where := p.Worker, p.event
 	switch {
 	case p.at == atJob:
 		return "the worker: " + p.words
-	case p.place == atCall:
+	case p.place == atRequest:
+		return fmt.Sprintf("%s, at request %d (%s): %s", p.To, p.Sending, p.Label(), p.words)
+	case p.Kind == history.ServiceCall:
 		where = p.Label()
 	}
 	if p.nth > 1 {
 		where += fmt.Sprintf(" (occurrence %d)", p.nth)
 	}
-	return fmt.Sprintf("%s, at %s: %s", p.Worker, where, p.words)
+	return fmt.Sprintf("%s, at %s: %s", who, where, p.words)
+}
+
+// applicable returns each fault at each point where it applies. Every kind has its turn before any has a second, and
+// they begin at different points. So the first faults differ as much as they can.
+func (t *trial) applicable() (all []planned) {
+	points := slices.Concat(t.points, t.requestPoints(), t.senderPoints())
+	// A sender that queues its job before the commit has the fault senderSlow instead.
+	if p, ok := t.jobPoint(); ok && !slices.ContainsFunc(points, func(p point) bool { return p.straddles }) {
+		points = append(points, p)
+	}
+	slices.SortStableFunc(points, func(a, b point) int { return cmp.Compare(a.dullness, b.dullness) })
+	turns := map[place]int{}
+	for _, f := range faults {
+		own := slices.DeleteFunc(slices.Clone(points), func(p point) bool {
+			return f.at&p.place == 0 || f.only != nil && !f.only(t, p)
+		})
+		if len(own) == 0 {
+			continue
+		}
+		best := len(slices.DeleteFunc(slices.Clone(own), func(p point) bool { return p.dullness > own[0].dullness }))
+		first := turns[own[0].place] % best
+		turns[own[0].place]++
+		for i, p := range slices.Concat(own[first:best], own[:first], own[best:]) {
+			all = append(all, planned{f, p, i})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b planned) int { return cmp.Or(a.dullness/dull-b.dullness/dull, a.turn-b.turn) })
+	return all
 }
 
 // plan chooses the faults, the most harmful first.
 func (t *trial) plan() []planned {
-	points := t.points
-	if p, ok := t.jobPoint(); ok {
-		points = append(slices.Clone(points), p)
-	}
-	var all []planned
-	for _, f := range faults {
-		for _, p := range points {
-			// Where each run is a job, a second worker is compared with two runs.
-			if f.at&p.place != 0 && (f.name != secondWorker || !t.job.once || t.twoJobs != nil) {
-				all = append(all, planned{f, p})
-			}
+	all := t.inShard(t.applicable())
+	leaveOut := func(why string, unwanted func(planned) bool) {
+		if left := slices.DeleteFunc(slices.Clone(all), func(p planned) bool { return !unwanted(p) }); len(left) > 0 {
+			t.notTested = append(t.notTested, fmt.Sprintf(why, len(left))+": "+countKinds(left))
+			all = slices.DeleteFunc(all, unwanted)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b planned) int { return cmp.Compare(a.dullness, b.dullness) })
-	all = t.inShard(all)
+	leaveOut("%d faults that --only or --skip leave out", func(p planned) bool {
+		return slices.Contains(t.Skip, p.name) || len(t.Only) > 0 && !slices.Contains(t.Only, p.name)
+	})
+	leaveOut("%d faults that need the virtual clock", func(p planned) bool { return p.needsClock && t.date.IsZero() })
 	if limit := t.MaxFaults; limit > 0 && limit < len(all) {
 		t.say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
-		t.notTested = append(t.notTested, fmt.Sprintf("%d less harmful faults (--max-faults 0)", len(all)-limit))
+		t.notTested = append(t.notTested,
+			fmt.Sprintf("%d less harmful faults (--max-faults 0): %s", len(all)-limit, countKinds(all[limit:])))
 		all = all[:limit]
 	} else {
 		t.say("trying %d faults, such as crashes and lost replies", len(all))
 	}
 	if t.ListFaults {
 		for _, each := range all {
-			t.say("  %s", each)
+			t.say("  %s [%s]", each, each.name)
 		}
 	}
 	return all
+}
+
+// countKinds returns a text such as "2 killed, 1 race".
+func countKinds(all []planned) string {
+	var parts []string
+	for _, name := range Kinds() {
+		if count := len(slices.DeleteFunc(slices.Clone(all), func(p planned) bool { return p.name != name })); count > 0 {
+			parts = append(parts, fmt.Sprint(count, " ", name))
+		}
+	}
+	return strings.Join(parts, ", ")
 }
 
 // inShard returns the faults of the shard. It selects them by a hash, not by their position in the list: a worker with

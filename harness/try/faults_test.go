@@ -12,7 +12,7 @@ func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
 	var all []planned
 	for _, f := range faults {
 		for _, event := range []string{"update jobs", "insert orders"} {
-			all = append(all, planned{f, point{Operation: &history.Operation{}, event: event}})
+			all = append(all, planned{fault: f, point: point{Operation: &history.Operation{}, event: event}})
 		}
 	}
 	tried := 0

@@ -1,6 +1,7 @@
 package try
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ type outcome struct {
 	doubt       string // why the run proves nothing; empty if it does
 	notTested   string
 	hadMoreTime bool // it replaces a run that has left work unfinished
+	norm        *judge.Norm
 }
 
 // tryAll runs every fault. It reports them in order, so that the output is the same each time.
@@ -74,33 +76,111 @@ func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 	return nil
 }
 
-// normFor returns the norm for the runs with a fault.
-func (t *trial) normFor(p planned) *judge.Norm {
-	if p.name == lateCommit || p.name == secondWorker && t.job.once {
-		return t.norm.Against(t.twoJobs.History)
-	}
-	return t.norm
-}
-
 // judge asks the judge about a run, unless that proves nothing.
 func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
-	o := &outcome{planned: p, observation: r}
+	o := &outcome{planned: p, observation: r, norm: t.norm}
 	if o.doubt, _, _ = strings.Cut(r.problem(), "\n"); o.doubt != "" {
-		if p.name == lateCommit && len(r.History.Workers) == 0 { // the second job waits for a lock of the first
-			o.doubt, o.notTested = "", "two jobs that commit in reverse order, which can't be added"
-		}
-		if p.routine && !slices.ContainsFunc(r.Entries, func(e report.Entry) bool { return e.Kind == report.Held }) {
-			o.doubt, o.notTested = "", "faults at "+p.event+", which comes only in some runs"
+		if o.notTested = t.whyImpossible(o); o.notTested != "" {
+			o.doubt = ""
 		}
 		return o
 	}
-	if p.name == noFault.name {
+	switch p.name {
+	case noFault.name:
 		o.differences = t.judgePair(ctx, o)
 		return o
+	case race, reordered, overlap, earlyWebhook:
+		t.judgeOrder(ctx, o)
+	default:
+		if p.name == lateCommit || p.name == secondWorker && t.job.once {
+			o.norm = t.norm.Against(t.twoJobs.History)
+		}
+		o.differences = o.norm.Judge(r.History, history.History{})
+		if slices.ContainsFunc(o.differences, func(d judge.Difference) bool { return d.Unsure }) {
+			o.differences = o.norm.Judge(r.History, t.refused(ctx, t.callNear(p)))
+		}
 	}
-	o.differences = t.normFor(p).Judge(r.History, history.History{})
-	if slices.ContainsFunc(o.differences, func(d judge.Difference) bool { return d.Unsure }) {
-		o.differences = t.normFor(p).Judge(r.History, t.refused(ctx, t.callNear(p)))
+	t.setAside(o)
+	if o.hasFinding() {
+		o.doubt = cmp.Or(o.doubt, t.guessedReply(r.History, o.differences[0]))
+	}
+	return o
+}
+
+func (o *outcome) hasFinding() bool {
+	return len(o.differences) > 0 && o.differences[0].Kind != judge.Note
+}
+
+// whyImpossible says what is not tested, if a run has proved nothing because its fault can't happen to these programs.
+func (t *trial) whyImpossible(o *outcome) string {
+	isHeld := slices.ContainsFunc(o.Entries, func(e report.Entry) bool { return e.Kind == report.Held })
+	stoppedAt := ""
+	if steps := o.History.Steps; len(steps) > 0 {
+		stoppedAt = steps[len(steps)-1].Kind
+	}
+	switch {
+	case o.name == lateCommit && len(o.History.Workers) == 0: // the second job waits for a lock of the first
+		return "two jobs that commit in reverse order, which can't be added"
+	case o.name == race && isHeld && stoppedAt == "sql":
+		return "a race with a second job, which can't be added while the first is done"
+	case o.routine && !isHeld:
+		return "faults at " + o.event + ", which comes only in some runs"
+	case isHeld && stoppedAt == "start" && o.History.Steps[len(o.History.Steps)-2].Kind != "kill" && t.secondFailed(o):
+		return cannotStartSecond
+	}
+	return ""
+}
+
+const cannotStartSecond = "a second worker, which can't start beside the first"
+
+// secondFailed reports whether the second worker has ended with an error before it has changed anything.
+func (t *trial) secondFailed(o *outcome) bool {
+	second := history.WorkerID{Worker: secondOf(o.Worker), Incarnation: 1}
+	return slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() }) &&
+		!o.History.Of(second).Any(func(op *history.Operation) bool {
+			return isChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) && !t.heartbeats[judge.ShapeOf(op)]
+		})
+}
+
+// judgeOrder judges a run in which jobs or requests overlap, or are swapped. What differs from the usual order may be
+// right for the other one, so that is run too.
+func (t *trial) judgeOrder(ctx context.Context, o *outcome) {
+	if o.name == race {
+		o.norm = t.norm.Against(t.twoJobs.History)
+	} else if succeeded, own := t.wasSentEarly(o.History, o.point); !own || !succeeded && o.name == reordered {
+		o.notTested = labelOf(o.request.next.Operation) + " before its turn, as it depends on what came before"
+		return
+	}
+	o.differences = o.norm.JudgeOrder(o.History, history.History{})
+	if !o.hasFinding() || o.name == reordered || o.name == earlyWebhook { // a webhook must give the same result at any time
+		return
+	}
+	var other history.History
+	if o.name == race {
+		other = t.reference(ctx, "jobs 2, 1", func(s *script) { s.openInTurn(2, 1) }, nil)
+		if !t.job.takesOneAtATime && !t.job.requests {
+			o.norm = t.norm.Against(t.reference(ctx, "jobs 1, 2", func(s *script) { s.openInTurn(1, 2) }, nil))
+		}
+	} else {
+		first := t.requestPoint(o.request)
+		other = t.reference(ctx, fmt.Sprint("swapped ", first.Sending), func(s *script) {
+			s.holdAt(first, string(history.Request))
+			sendNext(s, first)
+		}, nil)
+	}
+	if o.differences = o.norm.JudgeOrder(o.History, other); len(other.Operations) == 0 {
+		o.doubt = "the run in the other order had no result"
+	}
+}
+
+// setAside removes the differences that a fault can't show, or makes them notes.
+func (t *trial) setAside(o *outcome) {
+	noSecond := t.secondFailed(o)
+	if noSecond {
+		o.notTested = cannotStartSecond
+	}
+	if o.name == slow && t.gaveUpWaiting(o) { // that is the fault silence
+		o.differences = nil
 	}
 	o.differences = slices.DeleteFunc(o.differences, func(d judge.Difference) bool {
 		if d.Kind == judge.Stuck && t.date.IsZero() {
@@ -108,18 +188,32 @@ func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
 			return true
 		}
 		// In another order, two jobs may rightly give other values, or two batches.
-		return p.name == lateCommit && d.Kind != judge.Lost && d.Kind != judge.Stuck
+		return o.name == lateCommit && d.Kind != judge.Lost && d.Kind != judge.Stuck ||
+			d.Kind == judge.WontStart && d.Subject == secondOf(o.Worker) && noSecond
 	})
-	for _, worker := range r.History.Workers {
-		if p.name == secondWorker && worker.Worker == secondOf(p.Worker) && worker.Crashed() &&
-			!r.History.Of(worker.WorkerID).Any(func(op *history.Operation) bool { return op.Kind != history.Exit }) {
-			o.notTested = "a second worker, which can't start beside the first"
+	for i, d := range o.differences {
+		if o.request != nil && !o.request.repeatable && d.Kind == judge.Twice && d.Call == nil && !d.Money {
+			o.differences[i].Kind = judge.Note
+			o.differences[i].Text = fmt.Sprintf("%s is sent again after an error, and leaves %s", labelOf(o.request.Operation), d.Text)
 		}
 	}
-	if len(o.differences) > 0 && o.differences[0].Kind != judge.Note {
-		o.doubt = t.guessedReply(r.History, o.differences[0])
-	}
-	return o
+	slices.SortStableFunc(o.differences, judge.Compare)
+}
+
+// heldFor returns the operation that a run has held and released, and the step that has released it.
+func (o *outcome) heldFor() (*history.Operation, history.Step) {
+	step := o.History.Steps[slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "release" })]
+	events := o.History.Events()
+	return events[slices.IndexFunc(events, func(e history.Event) bool { return e.Sequence == step.Event })].Operation, step
+}
+
+// gaveUpWaiting reports whether a worker has ended, or has repeated a call, while the reply to that was held.
+func (t *trial) gaveUpWaiting(o *outcome) bool {
+	call, release := o.heldFor()
+	return o.History.Of(call.WorkerID).Any(func(op *history.Operation) bool {
+		at := max(op.Request.Sequence, op.Reply.Sequence)
+		return at > call.Reply.Sequence && at <= release.After && (op.Kind == history.Exit || op.Label() == call.Label())
+	})
 }
 
 // callNear returns the call at a point, or else the first call of the job.

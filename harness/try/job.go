@@ -29,6 +29,8 @@ type job struct {
 	workers []*step.Start // each starts one worker that is under test, and that is started again if it ends
 	senders []string      // programs that add the job
 	once    bool          // each run of the workers is a job of its own
+
+	takesOneAtATime bool // see trial.takesOneAtATime
 }
 
 // jobProgram and setupProgram are the programs in system.yaml that run --job and --setup.

@@ -67,13 +67,15 @@ func (t *trial) learn(ctx context.Context) error {
 	if t.job.isAdded() || !without.exits() { // otherwise a start is the job, with all that it does
 		t.heartbeats = judge.Heartbeats(without.restart)
 	}
-	e.Clean[0], t.points = clean.History, t.pointsOf(clean.History, without)
+	e.Clean[0] = clean.History
+	t.findPoints(clean.History, without)
 	t.say("it %s", describeWork(t.points))
 	if e.Clean[1], err = t.runAgain(ctx); err != nil {
 		return err
 	}
 	e.Unavoidable, e.MadeUp = t.system.unavoidable(), t.system.madeUp()
-	t.norm = judge.Learn(e)
+	t.norm, t.system.hasLearnt = judge.Learn(e), true
+	t.job.takesOneAtATime = t.takesOneAtATime()
 	return t.distrust()
 }
 
@@ -410,37 +412,55 @@ func (t *trial) distrust() error {
 	for _, place := range t.system.loaded().Ignore {
 		t.notTested = append(t.notTested, place.String())
 	}
-	if t.job.requests {
-		t.notTested = append(t.notTested, "a client that sends its request again")
+	if t.Scenario != nil && slices.ContainsFunc(t.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
+		t.notTested = append(t.notTested, "a client that sends its request again (give the request as --job)")
 	}
 	return nil
 }
 
-// maxRefusals is how often a service refuses a call for good. A worker that retries without a pause would stop the
-// clock.
-const maxRefusals = 20
+// takesOneAtATime reports whether a worker that finds two jobs makes its first change once for each. It then leaves the
+// second job to another worker.
+func (t *trial) takesOneAtATime() bool {
+	at := slices.IndexFunc(t.points, func(p point) bool { return !p.routine })
+	if at < 0 || t.twoJobs == nil || t.job.requests {
+		return false
+	}
+	count := func(h history.History) int {
+		return len(h.Where(func(op *history.Operation) bool {
+			return !op.Reply.Idle && judge.ShapeOf(op) == judge.ShapeOf(t.points[at].Operation)
+		}).Operations)
+	}
+	return count(t.twoJobs.History) > count(t.clean())
+}
 
-// refused returns a run in which a service refuses a call for good. It shows what a job looks like that has failed.
-func (t *trial) refused(ctx context.Context, call string) history.History {
-	once, _ := t.refusals.LoadOrStore(call, sync.OnceValue(func() history.History {
-		answer := &scenario.Answer{Status: http.StatusBadRequest}
-		if serviceOf(call) == scenario.MailName {
-			answer.Status = 550 // RFC 5321, section 4.2.2
-		}
-		r, err := t.runValue(ctx, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
-			var entries []scenario.ScriptEntry
-			for i := range maxRefusals {
-				entries = append(entries, scenario.ScriptEntry{Request: i + 1, Accept: new(false), Answer: answer})
-			}
-			s.Services.Entries = slices.Clone(s.Services.Entries)
-			s.Services.Set(call, entries)
-		})
+// reference returns a run that only some verdicts need. It is made once for each name, and is empty if it fails.
+func (t *trial) reference(
+	ctx context.Context, name string, write func(*script), change func(*scenario.Scenario),
+) history.History {
+	once, _ := t.references.LoadOrStore(name, sync.OnceValue(func() history.History {
+		r, err := t.runValue(ctx, write, change)
 		if err != nil || !r.complete {
 			return history.History{}
 		}
 		return r.History
 	}))
 	return once.(func() history.History)()
+}
+
+// refused returns a run in which a service refuses a call for good. It shows what a job looks like that has failed.
+func (t *trial) refused(ctx context.Context, call string) history.History {
+	answer := &scenario.Answer{Status: http.StatusBadRequest}
+	if serviceOf(call) == scenario.MailName {
+		answer.Status = 550 // RFC 5321, section 4.2.2
+	}
+	return t.reference(ctx, "refused "+call, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
+		var entries []scenario.ScriptEntry
+		for i := range run.MaxRefusals {
+			entries = append(entries, scenario.ScriptEntry{Request: i + 1, Accept: new(false), Answer: answer})
+		}
+		s.Services.Entries = slices.Clone(s.Services.Entries)
+		s.Services.Set(call, entries)
+	})
 }
 
 // describeWork says what the workers do with a job: each thing once, in order.
@@ -455,6 +475,8 @@ func describeWork(points []point) string {
 	for _, p := range points {
 		part := story.QueryText(p.Operation)
 		switch {
+		case p.place == atRead:
+			continue
 		case p.Transactional:
 			for _, table := range p.Writes {
 				if !described[table] {

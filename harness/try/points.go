@@ -1,7 +1,9 @@
 package try
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/history"
@@ -15,11 +17,28 @@ type place int
 
 const (
 	atCall        place = 1 << iota // a call that changes something at a service
+	atBatch                         // the last but one of several such calls that are alike
+	atRead                          // a call that only reads, and that the job causes
 	atWrite                         // a write or a COMMIT that lasts
 	atRoutine                       // a write that lasts, and that the workers make without the job too
 	inTransaction                   // a write that a crash would roll back
+	atRequest                       // a request of the job to a worker
+	atSender                        // a lasting change of the program that adds the job, after its first
 	atJob                           // no event, but the way in which jobs arrive
 )
+
+// String names the places for the docs.
+func (p place) String() string {
+	var names []string
+	for i, name := range []string{
+		"call", "call", "read", "write", "write", "write", "request", "write of `--job`", "the job",
+	} {
+		if p&(1<<i) != 0 {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(slices.Compact(names), ", ")
+}
 
 // point is where a fault can hurt: an operation of the clean run, and how a scenario gets there.
 type point struct {
@@ -33,7 +52,22 @@ type point struct {
 	routine bool            // the workers do it without the job too
 	// dullness is higher for a point that is less likely to show something new.
 	dullness int
+
+	store       *scenario.StoreKind // nil for a call
+	afterRead   bool                // since its last change, the worker has read something for the job
+	afterChange bool                // its last change lasts, and is a point too
+	claimed     bool                // it has saved something for the job before
+	lastWrite   bool                // it is the last statement that writes before a commit, or commits by itself
+	straddles   bool                // it commits a transaction during which another change was made
+	// sequel is the event that shows that a worker has done the job from here on. It is empty if nothing is left to do.
+	sequel string
+
+	request                                  *request // that has led to it; nil if none has
+	inRequest, firstOfRequest, lastOfRequest bool     // inRequest: the client still waits for the reply
 }
+
+// dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
+const dull = 100
 
 // isChange reports whether an operation may have changed something.
 func isChange(op *history.Operation) bool {
@@ -83,13 +117,12 @@ func changesOf(h history.History, heartbeats map[string]bool) (changes []change)
 // maxPointsPerShape limits the points for a call or a write that is repeated: more would show nothing new.
 const maxPointsPerShape = 2
 
-// pointsOf returns the points of the clean run, in order.
-func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
-	changes, anyway := changesOf(t.withoutSenders(clean), t.heartbeats), without.restart
+// routineOf returns, by shape, how much more often a change comes without the job than with it.
+func (t *trial) routineOf(changes []change, without idle) map[string]int {
+	anyway, routine := without.restart, map[string]int{}
 	if t.job.isAdded() {
 		anyway = without.start
 	}
-	routine := map[string]int{} // by shape: how much more often it comes without the job
 	for _, each := range changesOf(anyway, t.heartbeats) {
 		routine[each.shape]++
 	}
@@ -98,11 +131,36 @@ func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
 			routine[each.shape]--
 		}
 	}
-	opening := &script{job: t.job}
-	opening.open(1)
-	opening.dropLastRest()
-	seen, last := map[string]int{}, time.Duration(0)
+	return routine
+}
+
+// readsOf returns the requests that only read, and that the workers do not make without the job.
+func readsOf(clean history.History, without idle) []*history.Operation {
+	polls := map[string]bool{}
+	for _, op := range without.restart.Operations {
+		polls[judge.ShapeOf(op)] = true
+	}
+	return clean.Where(func(op *history.Operation) bool {
+		return (op.Access == history.Reads || op.Access == history.Locks) && op.Replied() && !polls[judge.ShapeOf(op)]
+	}).Operations
+}
+
+// findPoints finds the requests and the points of the clean run, in order.
+func (t *trial) findPoints(clean history.History, without idle) {
+	workers := t.withoutSenders(clean)
+	changes, reads := changesOf(workers, t.heartbeats), readsOf(workers, without)
+	routine := t.routineOf(changes, without)
+	for _, op := range reads {
+		if op.Kind == history.ServiceCall && len(op.Names) > 0 {
+			changes = append(changes, change{Operation: op})
+		}
+	}
+	slices.SortStableFunc(changes, func(a, b change) int { return a.Reply.Sequence - b.Reply.Sequence })
+	t.requests, t.cleanSteps = requestsOf(clean), clean.Steps
+	var all []point
+	var shapes []string
 	var pauses []time.Duration
+	last := time.Duration(0)
 	for _, each := range changes {
 		excess, comesAnyway := routine[each.shape]
 		isRoutine := comesAnyway && excess >= 0
@@ -113,28 +171,152 @@ func (t *trial) pointsOf(clean history.History, without idle) (points []point) {
 			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
 		}
 		last = each.Request.Time
-		p := point{Operation: each.Operation, place: atWrite, pauses: pauses, routine: isRoutine}
-		if p.event, p.nth = eventOf(clean, each.Operation); p.Kind == history.ServiceCall {
-			p.place, each.shape = atCall, p.event
-		} else if p.Reply.InTransaction {
-			p.place = inTransaction
-		} else if isRoutine {
+		p := t.pointAt(clean, each.Operation)
+		if p.pauses, p.routine = pauses, isRoutine; p.Kind == history.ServiceCall {
+			each.shape = p.event
+		} else if isRoutine && p.place == atWrite {
 			p.place = atRoutine
 		}
-		why := p.reach(clean, opening.steps, t.system.loaded())
-		if why != "" && seen[each.shape] == 0 {
-			t.notTested = append(t.notTested, "faults "+why)
-		}
-		if seen[each.shape]++; why != "" || seen[each.shape] > maxPointsPerShape {
+		all, shapes = append(all, p), append(shapes, each.shape)
+	}
+	relate(all, reads, t.requests)
+	t.points = t.choose(all, shapes)
+}
+
+func (t *trial) pointAt(clean history.History, op *history.Operation) point {
+	p := point{Operation: op, place: atWrite}
+	switch p.event, p.nth = eventOf(clean, op); {
+	case op.Kind == history.ServiceCall && op.MayChange():
+		p.place = atCall
+	case op.Kind == history.ServiceCall:
+		p.place = atRead
+	case op.Reply.InTransaction:
+		p.place = inTransaction
+	}
+	if store, found := t.system.loaded().StoreOf(text(op.To)); found && op.Kind == history.Query {
+		p.store = store.Kind
+	}
+	return p
+}
+
+// relate fills in what each point has to do with the others of its worker, with reads, and with requests.
+func relate(points []point, reads []*history.Operation, requests []*request) {
+	for i := range points {
+		p := &points[i]
+		if p.routine {
 			continue
 		}
-		if p.dullness = seen[each.shape] - 1; p.Kind == history.Query && p.Access == history.Unknown &&
-			len(p.Writes) == 0 && !p.Has(history.CommitName) || isRoutine {
-			p.dullness += maxPointsPerShape // it may only make tables, or read
+		own := func(others []point) []point {
+			return slices.DeleteFunc(slices.Clone(others), func(o point) bool {
+				return o.WorkerID != p.WorkerID || o.routine || o.place == atRead
+			})
 		}
-		points = append(points, p)
+		earlier, later, since := own(points[:i]), own(points[i+1:]), 0
+		if len(earlier) > 0 {
+			previous := earlier[len(earlier)-1]
+			since, p.afterChange = previous.Reply.Sequence, previous.place != inTransaction
+		}
+		p.claimed = slices.ContainsFunc(earlier, func(o point) bool { return o.place == atWrite })
+		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
+			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since && read.Reply.Sequence < p.Request.Sequence
+		})
+		next := slices.IndexFunc(later, func(o point) bool { return o.Kind == history.Query && o.Session == p.Session })
+		p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) &&
+			(p.place == atWrite || next >= 0 && later[next].Has(history.CommitName))
+		switch call := slices.IndexFunc(later, func(o point) bool { return o.place == atCall }); {
+		case p.place == atCall:
+			p.sequel = p.event
+		case call >= 0:
+			p.sequel = later[call].event
+		case len(later) > 0:
+			p.sequel = later[len(later)-1].event
+		}
+		if p.request, p.inRequest = causeOf(p.Operation, requests); p.request != nil && p.place != atRead {
+			p.firstOfRequest, p.request.changes = !p.request.changes, true
+		}
+	}
+	markRepeatable(requests)
+	seen := map[*request]bool{}
+	for i, p := range slices.Backward(points) {
+		if p.place == atWrite {
+			points[i].lastOfRequest, seen[p.request] = !seen[p.request], true
+		}
+	}
+}
+
+// choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first and
+// the last but one.
+func (t *trial) choose(all []point, shapes []string) (points []point) {
+	total, seen := map[string]int{}, map[string]int{}
+	for i, p := range all {
+		total[p.Worker+shapes[i]]++
+	}
+	for i, p := range all {
+		shape, why := p.Worker+shapes[i], p.reach(t)
+		if seen[shape]++; why != "" && seen[shape] == 1 {
+			t.notTested = append(t.notTested, "faults "+why)
+		}
+		wanted := seen[shape] <= maxPointsPerShape
+		if p.dullness = seen[shape] - 1; p.place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {
+			p.place, p.dullness, wanted = atBatch, 1, seen[shape] == total[shape]-1
+		}
+		mayOnlyRead := p.Kind == history.Query && p.Access == history.Unknown && len(p.Writes) == 0 &&
+			!p.Has(history.CommitName) // or make tables
+		switch {
+		case mayOnlyRead || p.routine || p.request != nil && !p.request.repeatable:
+			p.dullness += dull
+		case p.place == atRead:
+			p.dullness += maxPointsPerShape
+		}
+		if wanted && why == "" {
+			points = append(points, p)
+		}
 	}
 	return points
+}
+
+// senderPoints returns the lasting changes of the --job command, apart from its first: a fault before that leaves no
+// job at all.
+func (t *trial) senderPoints() (points []point) {
+	if t.job.command == "" || t.job.requests {
+		return nil
+	}
+	var lasting int           // the reply to the last change that lasts
+	begun := map[uint32]int{} // by session, the first write of its transaction
+	seen := map[string]bool{}
+	for _, each := range t.senderChanges() {
+		p := t.pointAt(t.clean(), each.Operation)
+		if p.place == inTransaction {
+			begun[p.Session] = cmp.Or(begun[p.Session], p.Reply.Sequence)
+			continue
+		}
+		p.place, p.straddles = atSender, begun[p.Session] > 0 && begun[p.Session] < lasting
+		if lasting > 0 && !seen[each.shape] {
+			points, seen[each.shape] = append(points, p), true
+		}
+		if delete(begun, p.Session); p.Access == history.Changes || len(p.Writes) > 0 || p.Has(history.CommitName) ||
+			!p.Transactional {
+			lasting = p.Reply.Sequence
+		}
+	}
+	return points
+}
+
+// senderChanges returns the changes of the --job command, without those that only its first run makes, such as a
+// migration.
+func (t *trial) senderChanges() []change {
+	of := func(h history.History, worker string) []change {
+		return changesOf(h.Of(history.WorkerID{Worker: worker, Incarnation: 1}), nil)
+	}
+	var again []change
+	if t.twoJobs != nil {
+		again = of(t.twoJobs.History, secondOf(jobProgram))
+	}
+	return slices.DeleteFunc(of(t.clean(), jobProgram), func(first change) bool {
+		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, func(other change) bool {
+			return other.Label() == first.Label()
+		})
+	})
 }
 
 // eventOf returns the name and the number by which a breakpoint finds an operation.
@@ -155,11 +337,15 @@ func eventOf(h history.History, op *history.Operation) (name string, nth int) {
 
 // reach finds the place among the job's steps for the point's breakpoint: before the step that waits while it comes. If
 // there is none, reach says where the point is.
-func (p *point) reach(clean history.History, steps []scenario.Step, system *scenario.System) (why string) {
+func (p *point) reach(t *trial) (why string) {
+	opening := &script{job: t.job}
+	opening.open(1)
+	opening.dropLastRest()
+	steps, system := opening.steps, t.system.loaded()
 	if p.Incarnation > 1 {
 		return "in later runs of " + p.Worker
 	}
-	p.before = len(slices.DeleteFunc(slices.Clone(clean.Steps), func(s history.Step) bool {
+	p.before = len(slices.DeleteFunc(slices.Clone(t.cleanSteps), func(s history.Step) bool {
 		return s.After >= p.Request.Sequence
 	})) - 1
 	if p.before < len(steps) {

@@ -127,7 +127,7 @@ func (r *reporter) nameOf(o *outcome, d judge.Difference) string {
 			subject = object + "-" + strings.TrimPrefix(d.Field, "value")
 		}
 	}
-	return nameFrom(r.system.conceal(subject)+"-"+d.Kind.String()+r.explain(o, d).suffix, "-")
+	return nameFrom(r.system.conceal(r.routeOf(o.point)+subject)+"-"+d.Kind.String()+r.explain(o, d).suffix, "-")
 }
 
 // confirm runs the scenario of a new finding as it will be saved. If that fails in the same way, it is reported at
@@ -146,8 +146,9 @@ func (r *reporter) confirm(ctx context.Context, o *outcome, d judge.Difference, 
 	}) {
 		return nil, r.announce(o, d, name, again)
 	}
-	// Unfinished work is confirmed with more time, in which the worker may have finished it.
-	if second.hadMoreTime = true; !isUnfinished(d) || o.hadMoreTime {
+	// Unfinished work is confirmed with more time, in which the worker may have finished it. A slow call is confirmed with
+	// time in which the worker may renew its lease.
+	if second.hadMoreTime = true; !isUnfinished(d) && o.name != slow || o.hadMoreTime {
 		second.doubt = cmp.Or(second.doubt, fmt.Sprintf("one run ended with %s (%s), and the next did not. "+
 			"It may depend on timing", d.Headline(), d.Text))
 	}
@@ -160,7 +161,7 @@ func (r *reporter) announce(o *outcome, d judge.Difference, name string, again *
 		r.NotTested = append(r.NotTested, name+" by its saved scenario, whose checks don't show it")
 	}
 	hide, advice, result := r.system.conceal, r.explain(o, d), o.Result
-	result.History = r.forStory(result.History, d)
+	result.History = r.forStory(o, d)
 	result.Conceal(hide)
 	finding := Finding{
 		Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
@@ -191,16 +192,13 @@ func isUnfinished(d judge.Difference) bool {
 // test returns the scenario that checks for a finding. With guards, it also fails after the usual wrong fixes:
 //
 //   - It has a second case, in which the worker is killed before its request arrives. That loses a job that is marked
-//
-// as
-//
-//	  done too early.
-//	- A second job follows. That is lost if all jobs have the same key.
+//     as done too early.
+//   - A second job follows. That is lost if all jobs have the same key.
 //
 // A key that contains the hour needs no guard: see startOfRuns.
 func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
-	guards = guards && d.Kind == judge.Twice && o.at != atJob
-	phase, expected := string(o.phase), r.normFor(o.planned).Expectations(o.History, d)
+	guards = guards && d.Kind == judge.Twice && o.phase != "" && o.name != race
+	phase, expected := string(o.phase), o.norm.Expectations(o.History, d)
 	if o.name == noFault.name {
 		expected = []judge.Expectation{d.Expectation}
 	}
@@ -214,12 +212,18 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 	if d.Kind == judge.WontStart || d.Shape == judge.Hangs || len(checks) == 0 {
 		checks = append([]scenario.Step{endingCheck(r.clean(), cmp.Or(d.Subject, o.Worker))}, checks...)
 	}
+	if d.Shape == judge.Refused {
+		checks = []scenario.Step{outcomesCheck(r.clean())}
+	}
 	var second []judge.Expectation
 	if guards && r.twoJobs != nil && r.job.isMarked() {
 		second = r.norm.SecondJob(r.twoJobs.History, expected)
 	}
 	s := r.scenarioOf(func(s *script) {
-		s.thorough = isUnfinished(d)
+		if s.thorough = isUnfinished(d); o.name == slow && d.Kind != 0 {
+			call, release := o.heldFor()
+			s.slowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
+		}
 		if o.write(s, phase); len(second) > 0 {
 			s.settle()
 			s.addAll(checks)
@@ -232,17 +236,21 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 	}
 	promise := map[judge.Kind]string{judge.Twice: "1 JOB is done once", judge.WontStart: "the worker starts again"}[d.Kind]
 	s.Title = strings.Replace(cmp.Or(promise, "1 JOB is done in the end"), "JOB", r.job.noun, 1) +
-		", although the worker " + o.words
+		", although the " + map[bool]string{true: "sender", false: "worker"}[o.place == atSender] + " " + o.words
 	s.ID, s.SystemName, s.Expect = text(name), text(r.system.loaded().Name.Value), checks
 	return s
 }
 
 // forStory returns a run's history without what would distract from a finding. Heartbeats are marked as idle, and not
 // removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
-func (r *reporter) forStory(h history.History, d judge.Difference) history.History {
+func (r *reporter) forStory(o *outcome, d judge.Difference) history.History {
+	h := o.History
 	work, showsExit := map[int]bool{}, d.Kind == judge.WontStart
 	for _, each := range changesOf(r.withoutSenders(h), r.heartbeats) {
 		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
+	}
+	for _, op := range h.Operations {
+		work[op.ID] = work[op.ID] || op.Worker == jobProgram && o.place == atSender
 	}
 	for _, each := range changesOf(r.withoutSenders(h), judge.Heartbeats(r.norm.Restart)) {
 		work[each.ID] = true
@@ -266,7 +274,7 @@ func storyOf(result report.Result, d judge.Difference) []story.Line {
 	_, object, _ := strings.Cut(d.Subject, ".")
 	isMain := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
-		isMain[e.Sequence] = e.Has(d.Subject) || slices.Contains(e.Writes, object)
+		isMain[e.Sequence] = e.Has(d.Subject) || e.Fault != "" || slices.Contains(e.Writes, object)
 	}
 	lines := result.Story()
 	for i, each := range lines {

@@ -20,6 +20,9 @@ type script struct {
 	later    []scenario.Step // what is left of the job's steps after a fault
 	thorough bool            // see step.Settle
 	extra    scenario.Names  // workers beside the job's that are started again if they end
+
+	twoAtOnce bool          // the workers find two jobs when they start
+	slowFor   time.Duration // see outliveLease
 }
 
 // add adds a copy of a step. Planning changes a step, so scenarios can't share one.
@@ -71,11 +74,8 @@ func (s *script) open(jobs ...int) {
 		return
 	}
 	for _, n := range jobs {
-		if s.job.sql[n-1] != "" {
-			s.add("sql", &step.SQL{Run: s.job.sql[n-1]})
-		}
-		if start := s.sender(n); s.job.command != "" && !s.job.requests {
-			s.add("run", &step.Run{Program: start.Program, As: start.As, Args: start.Args})
+		if s.addSQL(n); !s.job.requests {
+			s.addSender(n, "run")
 		}
 	}
 	s.startWorkers()
@@ -84,9 +84,43 @@ func (s *script) open(jobs ...int) {
 			s.rest()
 		}
 		if s.job.requests {
-			s.add("start", s.sender(n))
+			s.addSender(n, "start")
 		}
 	}
+}
+
+func (s *script) addSQL(n int) {
+	if s.job.sql[n-1] != "" {
+		s.add("sql", &step.SQL{Run: s.job.sql[n-1]})
+	}
+}
+
+// addSender runs or starts the --job command, if there is one.
+func (s *script) addSender(n int, kind string) {
+	switch start := s.sender(n); {
+	case s.job.command == "":
+	case kind == "run":
+		s.add(kind, &step.Run{Program: start.Program, As: start.As, Args: start.Args})
+	default:
+		s.add(kind, start)
+	}
+}
+
+// addJob adds the nth job, and does not wait for its sender.
+func (s *script) addJob(n int) {
+	s.addSQL(n)
+	s.addSender(n, "start")
+}
+
+// openInTurn gives the workers two jobs as a race does, but lets them finish the first before the second.
+func (s *script) openInTurn(first, second int) {
+	if s.job.takesOneAtATime {
+		s.open(first, second)
+		return
+	}
+	s.open(first)
+	s.rest()
+	s.addJob(second)
 }
 
 // openTwo gives the workers two jobs.
@@ -103,12 +137,19 @@ func (s *script) openTwo() {
 // holdAt adds the steps of the job up to a point, and holds the worker there.
 func (s *script) holdAt(p point, phase string) {
 	whole := &script{job: s.job}
-	whole.open(1)
-	s.steps, s.later = slices.Clone(whole.steps[:p.before]), whole.steps[p.before:]
+	if whole.open(1); s.twoAtOnce {
+		s.open(1, 2)
+	} else {
+		s.steps, s.later = slices.Clone(whole.steps[:p.before]), whole.steps[p.before:]
+	}
 	for _, length := range p.pauses {
 		s.rest()
 		s.pause(length)
 	}
+	s.breakAt(p, phase)
+}
+
+func (s *script) breakAt(p point, phase string) {
 	breakpoint := &step.Breakpoint{Worker: scenario.Names{text(p.Worker)}, Event: text(p.event), Phase: phase}
 	if p.nth > 1 {
 		breakpoint.Nth = p.nth
@@ -167,6 +208,17 @@ func endingCheck(clean history.History, worker string) scenario.Step {
 	if slices.ContainsFunc(clean.Workers, func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() }) {
 		check.Title, check.Ended = "", &scenario.Ended{Exit: new(0)}
 	}
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// outcomesCheck checks that the job's requests end as in the clean run.
+func outcomesCheck(clean history.History) scenario.Step {
+	var outcomes []yaml.Value
+	for _, each := range clean.Sendings(func(id history.WorkerID) bool { return id.Worker == jobProgram }) {
+		outcomes = append(outcomes, yaml.Value{Data: each.Outcome()})
+	}
+	check := &step.Check{}
+	check.Requests, check.Field, check.Column = text(jobProgram), "outcome", &outcomes
 	return scenario.Step{Kind: "check", Action: check}
 }
 

@@ -46,7 +46,9 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			if op.Call == nil || op.Call.Outcome == history.Incomplete || op.Verb == "" {
 				continue
 			}
-			if op.Call.Kind == history.StrayCall || op.Call.Kind == history.ReadCall && s.Answers[labelOf(op)] != "" {
+			needsName := len(op.Names) == 0 && !s.hasLearnt // or it could get no fault
+			if op.Call.Kind == history.StrayCall ||
+				op.Call.Kind == history.ReadCall && (needsName || s.Answers[labelOf(op)] != "") {
 				s.addCall(op.To, op.Command)
 			}
 		}

@@ -25,6 +25,8 @@ type system struct {
 	Options
 	folder *folder
 
+	hasLearnt bool // the runs without a fault are over
+
 	mutex     sync.Mutex
 	described scenario.System  // what the file says; empty if it is the user's
 	text      string           // the file
@@ -147,7 +149,7 @@ func (s *system) addRedis() (added bool) {
 	return added && err == nil
 }
 
-// addServers lets the --job command call these programs by their names.
+// addServers lets the --job command call these programs by their names, as a client that sends a request again.
 func (s *system) addServers(programs []string) error {
 	return s.change(func() error {
 		for _, name := range programs {
@@ -155,6 +157,9 @@ func (s *system) addServers(programs []string) error {
 			program.Ready, program.Host = &scenario.Ready{Listens: true}, scenario.Places{{Host: name}}
 			s.described.Programs.Set(name, program)
 		}
+		client, _ := s.described.Programs.Get(jobProgram)
+		client.Resends = new(maxResends)
+		s.described.Programs.Set(jobProgram, client)
 		return nil
 	})
 }

@@ -5,7 +5,7 @@
 // Start reading at Run. Its stages are in these files:
 //
 //   - learn.go runs the experiments without a fault, and job.go says how the workers get a job
-//   - faults.go lists the faults, and points.go finds where they apply
+//   - faults.go lists the faults, and fault_steps.go has their steps; points.go and requests.go find where they apply
 //   - script.go turns an experiment or a fault into a scenario, and run.go runs it
 //   - system.go describes the programs, and adds a fake for each service that they call
 //   - inject.go tries the faults; report.go, advice.go and files.go describe and save what they have shown
@@ -46,6 +46,8 @@ type Options struct {
 	ExactlyOnce bool
 	// MaxFaults limits the number of faults; 0 means no limit.
 	MaxFaults int
+	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
+	Only, Skip []string
 	// ListFaults makes Run name each fault before it tries them.
 	ListFaults bool
 	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
@@ -125,11 +127,13 @@ type trial struct {
 	norm       *judge.Norm
 	twoJobs    *observation    // a run with two jobs and no fault; nil if there can be none
 	heartbeats map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
+	cleanSteps []history.Step
+	requests   []*request
 	points     []point
 	notTested  []string
 	doubts     []string // why no fault can be fully judged
 
-	refusals sync.Map // by call, a func() history.History: see refused
+	references sync.Map // by name, a func() history.History: see reference
 }
 
 // startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes
@@ -138,6 +142,9 @@ const startOfRuns = 23*time.Hour + 50*time.Minute
 
 // Run tries a worker. Its error is NeedsInput if the caller must supply more options.
 func Run(ctx context.Context, shared *run.Shared, options Options) (result Report, err error) {
+	if err := options.checkKinds(); err != nil {
+		return Report{}, err
+	}
 	started := clock.Now()
 	t := &trial{Options: options, shared: shared}
 	if shared.WhyRealClock(ctx) == "" {

@@ -1,0 +1,145 @@
+package try
+
+import (
+	"net/http"
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+// maxResends is how often the job's request is sent again after no reply or a 5xx.
+const maxResends = 3
+
+// request is a request that the job sends to a worker in the clean run.
+type request struct {
+	*history.Operation
+	reaches bool // a worker uses a store or a service while it is handled
+	changes bool // it leads to a change, perhaps after its reply
+	// repeatable is false for logins and preparations, which a client does not repeat after a success.
+	repeatable bool
+	next       *request // the next one that reaches a store or a service
+}
+
+// requestsOf returns the job's requests. Which of them change something is not known yet: see markRepeatable.
+func requestsOf(clean history.History) (requests []*request) {
+	for _, op := range clean.Operations {
+		if op.Sending != len(requests)+1 || len(op.Names) == 0 {
+			continue
+		}
+		r := &request{Operation: op}
+		r.reaches = clean.Any(func(other *history.Operation) bool {
+			return r.spans(other) && (other.Kind == history.Query || other.Kind == history.ServiceCall)
+		})
+		for _, earlier := range requests {
+			if earlier.next == nil && r.reaches {
+				earlier.next = r
+			}
+		}
+		requests = append(requests, r)
+	}
+	return requests
+}
+
+// spans reports whether an operation begins between the request and its reply.
+func (r *request) spans(op *history.Operation) bool {
+	return op.Request.Sequence > r.Request.Sequence && op.Request.Sequence < r.Reply.Sequence
+}
+
+// causeOf returns the request that has led to an operation: the one that its worker is handling, or else the last one
+// that is no GET. It returns nil if there is none.
+func causeOf(op *history.Operation, requests []*request) (cause *request, inRequest bool) {
+	for _, r := range requests {
+		switch {
+		case r.spans(op) && r.To == op.Worker:
+			return r, true
+		case r.Request.Sequence < op.Request.Sequence && (cause == nil || r.Verb != http.MethodGet):
+			cause = r
+		}
+	}
+	return cause, false
+}
+
+// markRepeatable marks the requests with a key or an event's id, and the last one that changes something.
+func markRepeatable(requests []*request) {
+	foundLast := false
+	for _, r := range slices.Backward(requests) {
+		r.repeatable = (r.reaches || r.changes) && (r.Sent.HasKey || r.Sent.IsEvent || r.changes && !foundLast)
+		foundLast = foundLast || r.changes
+	}
+}
+
+func (t *trial) requestPoints() (points []point) {
+	seen := map[string]int{}
+	for _, r := range t.requests {
+		p := t.requestPoint(r)
+		p.dullness = seen[labelOf(r.Operation)]
+		seen[labelOf(r.Operation)]++
+		if p.dullness < maxPointsPerShape || r.Sent.IsEvent { // each event may be of another type
+			points = append(points, p)
+		}
+	}
+	return points
+}
+
+func (t *trial) requestPoint(r *request) point {
+	p := point{Operation: r.Operation, place: atRequest, request: r, event: r.Names[0]}
+	p.nth = r.At(history.Request).Nth(p.event)
+	p.reach(t) // the job starts last, so it always can
+	return p
+}
+
+func isRepeatable(_ *trial, p point) bool { return p.request.repeatable }
+
+// mayBeClickedTwice selects the points between a read and a write, and the calls.
+func mayBeClickedTwice(_ *trial, p point) bool {
+	return p.inRequest && p.request.repeatable && (p.afterRead || p.firstOfRequest || p.place == atCall)
+}
+
+// mayFollowReply selects the last write for a request. If that races with the reply, the clean run may not show it.
+func mayFollowReply(_ *trial, p point) bool {
+	return p.request != nil && (p.lastOfRequest || !p.inRequest)
+}
+
+// hasLaterEvent selects a webhook that another one to the same route follows.
+func hasLaterEvent(_ *trial, p point) bool {
+	r := p.request
+	return r.next != nil && r.Sent.IsEvent && r.next.Sent.IsEvent && r.Label() == r.next.Label() &&
+		r.Sent.Body != r.next.Sent.Body && r.changes
+}
+
+// precedesWebhook selects a call whose service may send the next request, as soon as it has done the work.
+func precedesWebhook(_ *trial, p point) bool {
+	return p.inRequest && !p.request.Sent.IsEvent && p.request.next != nil && p.request.next.Sent.IsEvent
+}
+
+// mayOverlap selects the points between a read and a write, if the next request does not depend on the run.
+func mayOverlap(t *trial, p point) bool {
+	if !p.inRequest || !p.afterRead || p.request.next == nil {
+		return false
+	}
+	next := p.request.next
+	return next.Sent.IsEvent || t.norm.Clean[1].Any(func(other *history.Operation) bool {
+		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
+		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
+			sameHeader("Cookie") && sameHeader("Authorization")
+	})
+}
+
+// wasSentEarly reports whether the request that a run has sent early has succeeded, and was the job's own.
+func (t *trial) wasSentEarly(h history.History, p point) (succeeded, own bool) {
+	at := slices.IndexFunc(h.Operations, func(op *history.Operation) bool {
+		return op.Sending > 0 && len(op.Names) == 0 && op.Label() == p.request.next.Label()
+	})
+	succeeded = at >= 0 && h.Operations[at].Replied() && h.Operations[at].Status < http.StatusBadRequest
+	return succeeded, !h.Any(func(op *history.Operation) bool { return op.Sending > len(t.requests) })
+}
+
+// routeOf returns a part of a finding's name if the job uses several routes, such as "post-webhook".
+func (t *trial) routeOf(p point) string {
+	if p.request == nil || !slices.ContainsFunc(t.requests, func(r *request) bool {
+		return r.reaches && labelOf(r.Operation) != labelOf(p.request.Operation)
+	}) {
+		return ""
+	}
+	return nameFrom(pathPattern(p.request.Object), "-") + "-"
+}
