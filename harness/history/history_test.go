@@ -31,6 +31,9 @@ func filled(text string) history.History {
 		case reflect.Uint8, reflect.Uint32:
 			v.SetUint(1)
 		case reflect.Pointer:
+			if v.Type() == reflect.TypeFor[*history.Sent]() { // it is never saved
+				return
+			}
 			v.Set(reflect.New(v.Type().Elem()))
 			fill(v.Elem())
 		case reflect.Slice:
