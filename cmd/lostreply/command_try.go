@@ -71,7 +71,8 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	if err := shared.RequireSandbox(ctx); err != nil {
-		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w", err)
+		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n"+
+			"`%s doctor` checks this machine", err, commandName())
 	}
 	narrator := newNarrator(c.JSON)
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose

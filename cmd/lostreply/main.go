@@ -35,6 +35,7 @@ type commands struct {
 	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare the results with saved ones (golden files)."`
 	Diff     diffCommand     `cmd:"" help:"Show what changed between two saved results."`
 	Variants variantsCommand `cmd:"" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`
+	Doctor   doctorCommand   `cmd:"" help:"Say what this machine allows, and how to close each gap."`
 
 	Version kong.VersionFlag `help:"Print the version."`
 }

@@ -1,0 +1,29 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"lostreply/harness/doctor"
+)
+
+// doctorCommand says what this machine allows.
+type doctorCommand struct{}
+
+func (*doctorCommand) Run(ctx context.Context) error {
+	var verdict error
+	err := doctor.Examine(ctx, logToStderr, func(part doctor.Part) {
+		mark, text := "ok", part.Use
+		switch {
+		case part.Gap != "" && part.Optional:
+			mark, text = "lacks", part.Gap
+		case part.Gap != "":
+			mark, text, verdict = "FAIL", part.Gap, status(exitFailed)
+		}
+		fmt.Printf("%-5s  %-10s  %s\n", mark, part.Name, text)
+	})
+	if err != nil {
+		return err
+	}
+	return verdict
+}
