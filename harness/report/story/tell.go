@@ -187,11 +187,14 @@ func (t *teller) addCall(e history.Event) {
 	}
 }
 
-// callLine is the line of a call, without its outcome. It has an arrow, and the service's own words, if the service has
-// got a call of this name in the run.
+// callLine is the line of a call, without its outcome. It has the service's own words if the service has got a call of
+// this name in the run.
 func (t *teller) callLine(e history.Event) Line {
-	if len(e.Names) == 0 || t.known[e.Names[0]] == nil {
+	switch {
+	case len(e.Names) == 0:
 		return noteLine(e, cmp.Or(e.Story, "calls "+e.Label()))
+	case t.known[e.Names[0]] == nil:
+		return arrowLine(e, cmp.Or(e.Story, "calls "+e.Label()))
 	}
 	return arrowLine(e, cmp.Or(e.Story, t.known[e.Names[0]].Does, "calls "+e.Label()))
 }
