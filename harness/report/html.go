@@ -149,19 +149,23 @@ func (h *htmlReport) Close(end End) error {
 		Error: end.Error, Notes: end.Notes, Style: template.CSS(picture.Style), Results: h.results,
 	}
 	slices.SortStableFunc(page.Results, func(a, b htmlResult) int { return rankOf(a) - rankOf(b) })
-	tmpl, err := template.New("page").Parse(htmlTemplate)
-	if err != nil {
-		return fmt.Errorf("read the template of the HTML report: %w", err)
-	}
-	var text strings.Builder
-	err = tmpl.Execute(&text, page)
-	if err == nil {
-		_, err = io.WriteString(h.out, xmlText(text.String()))
-	}
-	if err != nil {
+	if err := writePage(h.out, "page", page); err != nil {
 		return fmt.Errorf("write HTML: %w", err)
 	}
 	return nil
+}
+
+// writePage executes one of the templates, which share their style and their script.
+func writePage(out io.Writer, name string, data any) error {
+	tmpl, err := template.New("page").Parse(htmlTemplate + strings.TrimSpace(trialTemplate))
+	var text strings.Builder
+	if err == nil {
+		err = tmpl.ExecuteTemplate(&text, name, data)
+	}
+	if err == nil {
+		_, err = io.WriteString(out, xmlText(text.String()))
+	}
+	return err
 }
 
 // rankOf is the place of a result on the page: the failed ones come first.

@@ -234,20 +234,22 @@ func (p planned) write(s *script, phase string) {
 }
 
 // String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
-func (p planned) String() string {
-	who, where := p.Worker, p.event
+func (p planned) String() string { return p.where() + ": " + p.words }
+
+func (p planned) where() string {
+	where := p.event
 	switch {
 	case p.at == atJob:
-		return "the worker: " + p.words
+		return "the worker"
 	case p.place == atRequest:
-		return fmt.Sprintf("%s, at request %d (%s): %s", p.To, p.Sending, p.Label(), p.words)
+		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
 	case p.Kind == history.ServiceCall:
 		where = p.Label()
 	}
 	if p.nth > 1 {
 		where += fmt.Sprintf(" (occurrence %d)", p.nth)
 	}
-	return fmt.Sprintf("%s, at %s: %s", who, where, p.words)
+	return fmt.Sprintf("%s, at %s", p.Worker, where)
 }
 
 // applicable returns each fault at each point where it applies. Every kind has its turn before any has a second, and

@@ -5,14 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
@@ -26,16 +23,18 @@ import (
 type reporter struct {
 	*trial
 	Report
-	folder   *folder
-	pictures []report.Result // a run of each finding
-	accepted []string        // the names under `accept` that a run has shown
-	harmless *outcome        // the first fault that showed nothing
+	folder     *folder
+	cells      []report.TrialFault // of the faults that were tried
+	cleanStory []story.Line        // see drawRun
+	accepted   []string            // the names under `accept` that a run has shown
+	harmless   *outcome            // the first fault that showed nothing
 }
 
 // add reports what a fault has shown.
 func (r *reporter) add(ctx context.Context, o *outcome) error {
 	isFault := o.name != noFault.name
-	for _, d := range r.causes(o) {
+	causes := r.causes(o)
+	for _, d := range causes {
 		name := r.nameOf(o, d)
 		if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Name == name }) {
 			instead, err := r.confirm(ctx, o, d, name)
@@ -52,6 +51,7 @@ func (r *reporter) add(ctx context.Context, o *outcome) error {
 	}
 	if isFault {
 		r.Tried++
+		r.addCell(o, len(causes) > 0)
 	}
 	if o.doubt != "" {
 		what := strings.Replace(o.planned.String(), ": ", ", ", 1) // the command splits at the first colon
@@ -165,7 +165,7 @@ func (r *reporter) announce(o *outcome, d judge.Difference, name string, again *
 	result.Conceal(hide)
 	finding := Finding{
 		Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
-		Story: story.Text(storyOf(result, d)), difference: d,
+		Story: story.Text(storyOf(result, d)), difference: d, run: r.drawRun(o, d, true),
 	}
 	comment := fmt.Sprintf("# %s: %s. This test fails whenever the worker has this bug.\n"+
 		"# To accept it instead, add to system.yaml:  accept: {%s: YOUR REASON}\n", finding.Headline, finding.Summary, name)
@@ -176,11 +176,6 @@ func (r *reporter) announce(o *outcome, d judge.Difference, name string, again *
 	}
 	r.Findings = append(r.Findings, finding)
 	r.Found(finding)
-	result.Scenario, result.Title = name, finding.Headline+", "+finding.Summary
-	result.File, result.Verdict = finding.File, check.Fail
-	failed := check.Line{Verdict: check.Fail, Title: finding.Summary}
-	result.Entries = []report.Entry{{Kind: report.Check, At: finding.File, Line: failed}}
-	r.pictures = append(r.pictures, result)
 	return nil
 }
 
@@ -284,7 +279,7 @@ func storyOf(result report.Result, d judge.Difference) []story.Line {
 }
 
 // finish completes the report, and draws the findings.
-func (r *reporter) finish(took time.Duration) (Report, error) {
+func (r *reporter) finish() (Report, error) {
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return judge.Compare(a.difference, b.difference) })
 	for _, op := range r.clean().Operations {
 		if op.Call != nil && r.system.makesUp(op) {
@@ -309,25 +304,6 @@ func (r *reporter) finish(took time.Duration) (Report, error) {
 			"# `try` found no problem here. Keep this test to catch one later.\n",
 			func(name string) string { return r.system.print(r.test(r.harmless, judge.Difference{}, name, false)) })
 	}
-	err = errors.Join(err, r.draw(took))
+	err = errors.Join(err, r.draw())
 	return r.Report, err
-}
-
-// draw writes a page with a picture of each finding.
-func (r *reporter) draw(took time.Duration) error {
-	name := filepath.Join(r.Folder, "report.html")
-	if len(r.pictures) == 0 {
-		_ = os.Remove(name) // if an earlier try wrote one, it shows findings that are gone
-		return nil
-	}
-	file, err := os.Create(name)
-	if err != nil {
-		return fmt.Errorf("draw the findings: %w", err)
-	}
-	page := report.NewHTML(file, report.Options{Rerun: r.Rerun})
-	for _, each := range r.pictures {
-		page.Result(each)
-	}
-	r.Picture = name
-	return errors.Join(page.Close(report.End{Took: took}), file.Close())
 }

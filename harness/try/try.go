@@ -9,6 +9,7 @@
 //   - script.go turns an experiment or a fault into a scenario, and run.go runs it
 //   - system.go describes the programs, and adds a fake for each service that they call
 //   - inject.go tries the faults; report.go, advice.go and files.go describe and save what they have shown
+//   - page.go draws all of it
 package try
 
 import (
@@ -83,6 +84,7 @@ type Finding struct {
 	File     string   `json:"file"`   // the scenario that shows it
 
 	difference judge.Difference
+	run        report.TrialRun
 }
 
 // Report is the result of Run.
@@ -94,8 +96,8 @@ type Report struct {
 	Judged  int `json:"judged"`
 	// Findings has those about money first.
 	Findings []Finding `json:"findings"`
-	// Picture is the file of the page that shows the findings; empty without any.
-	Picture string `json:"picture,omitempty"`
+	// Picture is the file of the page that shows the verdict, the findings and all faults.
+	Picture string `json:"picture"`
 	// Compared are the calls, tables and keys by which runs were compared. SetAside is what else differs between runs.
 	Compared []string `json:"compared"`
 	SetAside []string `json:"set_aside,omitempty"`
@@ -145,10 +147,9 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	if err := options.checkKinds(); err != nil {
 		return Report{}, err
 	}
-	started := clock.Now()
 	t := &trial{Options: options, shared: shared}
 	if shared.WhyRealClock(ctx) == "" {
-		t.date = started.UTC().Truncate(24 * time.Hour).Add(startOfRuns)
+		t.date = clock.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
 	}
 	folder, err := openFolder(t.Folder, t.Scenario, t.Shards > 0)
 	if err != nil {
@@ -182,7 +183,7 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	if err := r.tryAll(ctx, t.plan()); err != nil {
 		return Report{}, err
 	}
-	return r.finish(clock.Since(started))
+	return r.finish()
 }
 
 func (t *trial) say(format string, arguments ...any) {

@@ -1,0 +1,121 @@
+package try
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lostreply/harness/check"
+	"lostreply/harness/judge"
+	"lostreply/harness/report"
+)
+
+// drawRun draws a run for the page. A finding gets its messages too.
+func (r *reporter) drawRun(o *outcome, d judge.Difference, isFinding bool) report.TrialRun {
+	if o.observation == nil {
+		return report.TrialRun{Differences: []string{r.system.conceal(o.doubt)}}
+	}
+	if r.cleanStory == nil {
+		clean := report.Result{History: r.clean()}
+		clean.History = r.forStory(&outcome{observation: &observation{Result: clean}}, judge.Difference{})
+		clean.Conceal(r.system.conceal)
+		r.cleanStory = clean.Story()
+	}
+	result := o.Result
+	result.History = r.forStory(o, d)
+	result.Conceal(r.system.conceal)
+	var differences []string
+	for _, each := range o.differences {
+		if text := r.system.conceal(each.Text); !slices.Contains(differences, text) {
+			differences = append(differences, text)
+		}
+	}
+	if why := cmp.Or(o.doubt, o.notTested); why != "" {
+		differences = []string{"not known: " + r.system.conceal(why)}
+	}
+	return report.DrawRun(result, r.cleanStory, differences, isFinding)
+}
+
+// addCell adds a fault that was tried to the page's grid.
+func (r *reporter) addCell(o *outcome, failed bool) {
+	cell := r.cellOf(o.planned)
+	switch cell.Run = r.drawRun(o, judge.Difference{}, false); {
+	case o.doubt != "":
+		cell.Outcome = report.Unproved
+	case failed:
+		cell.Outcome = report.Failed
+	case o.notTested != "":
+	case len(o.differences) > 0:
+		cell.Outcome = report.Noted
+	default:
+		cell.Outcome = report.Passed
+	}
+	r.cells = append(r.cells, cell)
+}
+
+func (r *reporter) cellOf(p planned) report.TrialFault {
+	return report.TrialFault{Point: r.system.conceal(p.where()), Kind: p.name, Words: p.words, Outcome: report.NotTried}
+}
+
+// Verdict returns the result in one sentence.
+func (r Report) Verdict() string {
+	var headlines []string
+	for _, each := range r.Findings {
+		headlines = append(headlines, each.Headline)
+	}
+	switch {
+	case len(headlines) == 1:
+		return fmt.Sprintf("%d faults were tried, and there is one finding: %s.", r.Tried, headlines[0])
+	case len(headlines) > 1:
+		return fmt.Sprintf("%d faults were tried, and there are %d findings: %s.", r.Tried, len(headlines),
+			strings.Join(headlines, ", "))
+	case r.Judged == 0:
+		return "There is no verdict, as no fault was judged."
+	case r.Judged < r.Planned || len(r.Inconclusive) > 0:
+		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned)
+	}
+	return fmt.Sprintf("Nothing was found with %d faults.", r.Tried)
+}
+
+// draw writes the page.
+func (r *reporter) draw() error {
+	page := report.Trial{
+		Verdict: r.Verdict(), Class: check.Pass.String(), Kinds: Kinds(), Faults: r.cells,
+		Lists: []report.TrialList{
+			{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
+			{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
+			{Heading: "Set aside", Items: r.SetAside}, {Heading: "Replies made up", Items: r.MadeUp},
+		},
+	}
+	if r.Judged == 0 || r.Judged < r.Planned || len(r.Inconclusive) > 0 {
+		page.Class = check.Inconclusive.String()
+	}
+	for _, each := range r.Findings {
+		page.Class = check.Fail.String()
+		page.Findings = append(page.Findings, report.TrialFinding{
+			Headline: each.Headline, Summary: each.Summary, Why: each.Why, Fix: each.Fix, Run: each.run,
+			Again: r.Rerun.CommandFor(report.Result{File: each.File, Scenario: each.Name}),
+		})
+	}
+	all := r.inShard(r.applicable())
+	slices.SortStableFunc(all, func(a, b planned) int { return a.Request.Sequence - b.Request.Sequence })
+	for _, p := range all {
+		cell := r.cellOf(p)
+		if !slices.Contains(page.Points, cell.Point) {
+			page.Points = append(page.Points, cell.Point)
+		}
+		if !slices.ContainsFunc(r.cells, func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words }) {
+			page.Faults = append(page.Faults, cell)
+		}
+	}
+	r.Picture = filepath.Join(r.Folder, "report.html")
+	file, err := os.Create(r.Picture)
+	if err != nil {
+		return fmt.Errorf("write the page: %w", err)
+	}
+	return errors.Join(page.Write(file), file.Close())
+}
