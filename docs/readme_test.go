@@ -26,6 +26,28 @@ func TestReadmeExample(t *testing.T) {
 	}
 }
 
+// TestEverydayUses runs the README's other commands in the clone. Each line that it shows must be printed.
+func TestEverydayUses(t *testing.T) {
+	_, uses, _ := strings.Cut(read(t, "README.md"), "## Three everyday uses")
+	uses, _, _ = strings.Cut(uses, "\n## ")
+	printed := ""
+	for _, each := range blocks(uses) {
+		file, isFile := strings.CutPrefix(each.info, "yaml ")
+		switch {
+		case each.info == "sh":
+			printed, _ = shell(t, moduleRoot(t), each.text)
+		case isFile && strings.TrimSpace(each.text) != strings.TrimSpace(read(t, file)):
+			t.Errorf("README.md does not show %s as it is", file)
+		case !isFile:
+			for line := range strings.Lines(each.text) {
+				if line = strings.TrimSpace(line); line != "…" && !strings.Contains(printed, line) {
+					t.Errorf("README.md shows %q, and its command printed\n%s", line, printed)
+				}
+			}
+		}
+	}
+}
+
 // shell runs commands from a page and returns their stdout and exit status.
 func shell(t *testing.T, folder, commands string) (out string, status int) {
 	t.Helper()
@@ -101,14 +123,14 @@ func TestGuide(t *testing.T) {
 	}
 }
 
-// pages lists README.md and the pages in docs.
+// pages lists the pages at the top and in docs.
 func pages(t *testing.T) []string {
 	t.Helper()
 	entries, err := os.ReadDir(filepath.Join(moduleRoot(t), "docs"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := []string{"README.md"}
+	found := []string{"README.md", "CONTRIBUTING.md", "SKILL.md"}
 	for _, entry := range entries {
 		if filepath.Ext(entry.Name()) == ".md" {
 			found = append(found, "docs/"+entry.Name())

@@ -42,7 +42,7 @@ type commands struct {
 
 // description is the top of --help. Kong wraps it, except for indented lines.
 const description = `Tests whether your worker loses or repeats work when it crashes, or when a reply is lost.
-If you are new, start with the command try. Coding agents: read docs/AGENTS.md.
+If you are new, start with the command try. Coding agents: read SKILL.md.
 
 Exit status:
 

@@ -1,4 +1,3 @@
-# README shows its picture: ./run.sh show examples/charge/charged-twice.yaml --out docs/charged-twice.svg
 scenario: charged-twice
 title: killed before it hears that the card was charged, the worker charges again
 system: charge
