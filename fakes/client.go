@@ -6,9 +6,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"sync"
@@ -99,7 +101,10 @@ func (s *Server) describePeerCall(name string, r *http.Request, body []byte) his
 // These match the names under which senders of webhooks put an event's id.
 var (
 	eventHeader = regexp.MustCompile(`(?i)(webhook|svix|event|message|transmission|\bce)-id$|-delivery(-id)?$|-event-uuid$`)
-	eventField  = regexp.MustCompile(`(?i)^((event|webhook|notification|delivery|message)_?)?(id|uuid)$`)
+	eventField  = regexp.MustCompile(`(?i)^(event|webhook|notification|delivery|message)_?(s?id|uuid)$`)
+	// Any document may have a field "id". It is an event's if it looks like one, or if the event's type is beside it.
+	eventID   = regexp.MustCompile(`(?i)^(evt?|event|wh)[_-]`)
+	eventType = regexp.MustCompile(`(?i)^(type|topic|event(_?(type|name))?)$`)
 )
 
 func sentOf(r *http.Request, body []byte) *history.Sent {
@@ -107,9 +112,17 @@ func sentOf(r *http.Request, body []byte) *history.Sent {
 	var fields map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
-	_ = decoder.Decode(&fields) // any other body has no fields
+	if decoder.Decode(&fields) != nil {
+		form, _ := url.ParseQuery(sent.Body) // any other body has no fields that matter
+		fields = map[string]any{}
+		for name := range form {
+			fields[name] = form.Get(name)
+		}
+	}
+	id, hasID := fields["id"]
 	for name := range fields {
-		sent.IsEvent = sent.IsEvent || eventField.MatchString(name) && r.Method == http.MethodPost
+		sent.IsEvent = sent.IsEvent || r.Method == http.MethodPost &&
+			(eventField.MatchString(name) || hasID && (eventID.MatchString(fmt.Sprint(id)) || eventType.MatchString(name)))
 	}
 	for name := range r.Header {
 		sent.IsEvent = sent.IsEvent || eventHeader.MatchString(name)

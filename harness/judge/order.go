@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 )
@@ -21,7 +22,10 @@ func (n *Norm) JudgeOrder(run, otherOrder history.History) []Difference {
 	return slices.DeleteFunc(found, func(d Difference) bool {
 		// Which new record is whose depends on the order, so their values can't be compared one by one.
 		isNew := len(n.clean[d.Subject]) > 1 && n.clean[d.Subject][0].added
-		return d.Field != "" && idWords.ends(d.Field) && !stateWords.ends(d.Field) && d.Shape != Shared ||
+		// Nor can ids that the order decides. But a webhook must leave the same id, such as a plan's, in an old row.
+		isID := d.Field != "" && idWords.ends(d.Field) && !stateWords.ends(d.Field) && d.Shape != Shared
+		isOld := len(n.clean[d.Subject]) > 0 && !n.clean[d.Subject][0].added
+		return isID && (!isOld || len(otherOrder.Operations) > 0 || strings.Contains(strings.ToLower(d.Field), "event")) ||
 			slices.ContainsFunc(allowed, func(other Difference) bool {
 				return other.Subject == d.Subject && other.Field == d.Field && d.Shape != Shared && (other.Text == d.Text || isNew)
 			})

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -43,27 +44,48 @@ func (h *hearing) senderKnows() bool {
 	if any && len(h.sendings(h.reference)) == 1 {
 		return h.leftover(false) == nil
 	}
-	return any && !slices.ContainsFunc(failed, h.isHalfDone)
+	return any && !slices.ContainsFunc(failed, h.isHalfDone) && !h.lacksAcknowledged()
 }
 
-// leftover returns a result of the job that the run has left, or nil. A record that says "failed" is none, nor is what a
-// queue keeps for itself. If the job's rows were rolled back, only calls count.
+// lacksAcknowledged reports whether a request has succeeded, but one of its changes was never made. A later request that
+// fails is then no excuse: it may fail for that very reason.
+func (h *hearing) lacksAcknowledged() bool {
+	clean, got := h.sendings(h.reference), h.sendings(h.run)
+	made := h.changesBetween(h.run, 0, math.MaxInt)
+	for i, s := range got[:min(len(got), len(clean))] {
+		if s.Outcome() != history.Acknowledged || clean[i][0].Verb != s[0].Verb {
+			break
+		}
+		if slices.ContainsFunc(keysOf(h.lastingChanges(h.reference, clean[i])), func(shape string) bool { return !made[shape] }) {
+			return true
+		}
+	}
+	return false
+}
+
+// leftover returns a result of the job that the run has left, or nil. What a queue keeps for itself is none. If a record
+// says "failed", only calls and moved amounts count. If the job's rows were rolled back, only calls do.
 func (h *hearing) leftover(rolledBack bool) *Record {
 	if calls := h.callsOf(h.got); len(calls) > 0 {
 		if at := slices.IndexFunc(calls, func(r *Record) bool { return len(h.clean[r.Group]) > 0 }); at >= 0 {
 			return calls[at]
 		}
 	}
-	if rolledBack || slices.ContainsFunc(h.own, func(o ownState) bool { return o.isState }) {
+	if rolledBack {
 		return nil
 	}
+	saysFailed := slices.ContainsFunc(h.own, func(o ownState) bool { return o.isState })
 	for _, group := range keysOf(h.got) {
 		records := lasting(h.got[group])
 		if len(records) <= len(lasting(h.once[group])) || len(h.clean[group]) == 0 || h.isLog(records) {
 			continue
 		}
-		if r := records[len(records)-1]; r.kind == history.RowEffect && r.Lasts() ||
-			r.kind == history.KeyEffect && len(h.amountsOf(r)) > 0 {
+		r := records[len(records)-1]
+		hasAmount := len(h.amountsOf(r)) > 0
+		if saysFailed && (r.added || !hasAmount) {
+			continue
+		}
+		if r.kind == history.RowEffect && r.Lasts() || r.kind == history.KeyEffect && hasAmount {
 			return r
 		}
 	}
@@ -78,9 +100,14 @@ func (n *Norm) lastingChanges(h history.History, s history.Sending) map[string]b
 			end = min(end, began)
 		}
 	}
+	return n.changesBetween(h, s[0].Request.Sequence, end)
+}
+
+// changesBetween returns the shapes of what was saved or accepted between two events.
+func (n *Norm) changesBetween(h history.History, begin, end int) map[string]bool {
 	shapes, open, heartbeats := map[string]bool{}, map[string][]string{}, Heartbeats(n.Restart)
 	for _, e := range h.Replies() {
-		if e.Sequence < s[0].Request.Sequence || e.Sequence > end || heartbeats[ShapeOf(e.Operation)] {
+		if e.Sequence < begin || e.Sequence > end || heartbeats[ShapeOf(e.Operation)] {
 			continue
 		}
 		if e.Call != nil && e.Call.Accepted {
@@ -102,14 +129,37 @@ func (n *Norm) lastingChanges(h history.History, s history.Sending) map[string]b
 
 // isHalfDone reports whether one of several requests has made some of its changes, and no other that may undo them.
 func (h *hearing) isHalfDone(s history.Sending) bool {
+	got, wanted := h.changesOf(s)
+	return len(got) > 0 && len(got) < len(wanted) &&
+		!slices.ContainsFunc(keysOf(got), func(shape string) bool { return !wanted[shape] })
+}
+
+// changesOf returns the lasting changes of a request, and those that it has in the clean run.
+func (h *hearing) changesOf(s history.Sending) (got, wanted map[string]bool) {
 	clean := h.sendings(h.reference)
 	at := slices.IndexFunc(h.sendings(h.run), func(other history.Sending) bool { return other[0] == s[0] })
 	if at >= len(clean) || clean[at][0].Verb != s[0].Verb {
-		return false
+		return nil, nil
 	}
-	wanted, got := h.lastingChanges(h.reference, clean[at]), h.lastingChanges(h.run, s)
-	return len(got) > 0 && len(got) < len(wanted) &&
-		!slices.ContainsFunc(keysOf(got), func(shape string) bool { return !wanted[shape] })
+	return h.lastingChanges(h.run, s), h.lastingChanges(h.reference, clean[at])
+}
+
+// savedBy returns a row that one of several requests has saved, if it has made all its changes and no others.
+func (h *hearing) savedBy(s history.Sending) *Record {
+	if got, wanted := h.changesOf(s); len(wanted) == 0 || !maps.Equal(got, wanted) {
+		return nil
+	}
+	for _, group := range keysOf(h.got) {
+		for _, r := range lasting(h.got[group]) {
+			if r.kind == history.RowEffect && len(h.clean[group]) > 0 && !h.isLog(h.clean[group]) &&
+				h.run.Any(func(op *history.Operation) bool {
+					return op.ID > s[0].ID && op.Request.Sequence < s[0].Reply.Sequence && slices.Contains(op.Writes, r.object)
+				}) {
+				return r
+			}
+		}
+	}
+	return nil
 }
 
 // refusedButDone returns a difference if a request was refused, and has left an effect.
@@ -117,12 +167,12 @@ func (h *hearing) refusedButDone() (d Difference, found bool) {
 	failed, _ := h.failedSendings()
 	for _, s := range failed {
 		left := h.leftover(false)
-		if len(h.sendings(h.reference)) > 1 { // only a call is known to be this request's
+		if len(h.sendings(h.reference)) > 1 { // the leftover may be another request's
 			calls := slices.DeleteFunc(h.callsOf(h.got), func(r *Record) bool {
 				began := r.call.Request.Sequence
 				return len(h.clean[r.Group]) == 0 || began < s[0].Request.Sequence || began > s[0].Reply.Sequence
 			})
-			left = append(calls, nil)[0]
+			left = append(calls, h.savedBy(s))[0]
 		}
 		if s.Outcome() != history.Refused || left == nil {
 			continue

@@ -68,7 +68,7 @@ var faults = []fault{
 	{name: repeated, at: atRequest, only: isRepeatable, phase: history.Reply, steps: resend,
 		words: "gets the request again", shows: "handles a webhook twice"},
 	{name: batch, at: atBatch, phase: history.Request, steps: refuse,
-		words: "gets an error at the last but one call of a batch", shows: "the batch starts over"},
+		words: "gets an error near the end of a batch", shows: "the batch starts over"},
 	{name: lostReply, at: atCall, phase: history.Reply, steps: sever,
 		words: "never gets the reply", shows: "retries with a new key"},
 	{name: overlap, at: atCall | atWrite | inTransaction, only: mayOverlap, phase: history.Request, steps: sendNext,
@@ -193,7 +193,10 @@ func isLastWrite(_ *trial, p point) bool { return p.lastWrite && p.store != nil 
 
 func mayDeadlock(t *trial, p point) bool { return isLastWrite(t, p) && p.store.Deadlock != "" }
 
-func mayRace(t *trial, p point) bool { return p.afterRead && t.job.isAdded() && t.hasTwoJobs() }
+// mayRace does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
+func mayRace(t *trial, p point) bool {
+	return p.afterRead && t.job.isAdded() && (t.hasTwoJobs() || t.twoJobs != nil && t.job.isMarked())
+}
 
 func commitsAfterPush(_ *trial, p point) bool { return p.straddles }
 

@@ -87,6 +87,10 @@ func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
 	}
 	switch p.name {
 	case noFault.name:
+		if refusals(o.History) > 2*refusals(t.clean()) {
+			o.notTested = "whether two jobs get an effect each, as the second is refused"
+			return o
+		}
 		o.differences = t.judgePair(ctx, o)
 		return o
 	case race, reordered, overlap, earlyWebhook:
@@ -152,6 +156,9 @@ func (t *trial) judgeOrder(ctx context.Context, o *outcome) {
 		return
 	}
 	o.differences = o.norm.JudgeOrder(o.History, history.History{})
+	if o.name == reordered {
+		excuseStaleEvent(o.differences)
+	}
 	if !o.hasFinding() || o.name == reordered || o.name == earlyWebhook { // a webhook must give the same result at any time
 		return
 	}
@@ -171,6 +178,28 @@ func (t *trial) judgeOrder(ctx context.Context, o *outcome) {
 	if o.differences = o.norm.JudgeOrder(o.History, other); len(other.Operations) == 0 {
 		o.doubt = "the run in the other order had no result"
 	}
+}
+
+// excuseStaleEvent makes notes of the differences if all ends as usual, and only something without an amount is missing,
+// such as a line of a history. A program may skip an event that is older than what it has.
+func excuseStaleEvent(all []judge.Difference) {
+	if slices.ContainsFunc(all, func(d judge.Difference) bool {
+		return d.Kind != judge.Note && (d.Kind != judge.Lost || d.Money || d.Field != "")
+	}) {
+		return
+	}
+	for i, d := range all {
+		if d.Kind == judge.Lost {
+			all[i].Kind, all[i].Text = judge.Note, "a webhook that comes after a newer one may be skipped: "+d.Text
+		}
+	}
+}
+
+// refusals counts the requests of the job that were refused.
+func refusals(h history.History) int {
+	return len(slices.DeleteFunc(h.Sendings(func(history.WorkerID) bool { return true }), func(s history.Sending) bool {
+		return s[0].Sending == 0 || s.Outcome() != history.Refused
+	}))
 }
 
 // setAside removes the differences that a fault can't show, or makes them notes.
@@ -238,7 +267,7 @@ func (t *trial) guessedReply(h history.History, d judge.Difference) string {
 		if !isUsual || d.Call != nil && d.Call.To == read.To && isAbout(read, d.Call) {
 			return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
 				"reply, add --answer '%[2]s={\"FIELD\": ${count}}': FIELD is the field your worker reads, "+
-				"and ${count} is how often it was done", read.Server, labelOf(read))
+				"and ${count} is how often it was done", read.Server, t.system.label(read))
 		}
 	}
 	return ""

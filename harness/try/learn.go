@@ -328,7 +328,7 @@ func (t *trial) jobAdvice(h history.History) (advice string) {
 	for _, op := range slices.Backward(h.Operations) {
 		if op.Call != nil && t.system.makesUp(op) {
 			advice = fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
-				"  --answer '%s={\"…\": …}'", op.Server, labelOf(op))
+				"  --answer '%s={\"…\": …}'", op.Server, t.system.label(op))
 			break
 		}
 	}

@@ -17,7 +17,7 @@ type place int
 
 const (
 	atCall        place = 1 << iota // a call that changes something at a service
-	atBatch                         // the last but one of several such calls that are alike
+	atBatch                         // one of the last two of several such calls that are alike
 	atRead                          // a call that only reads, and that the job causes
 	atWrite                         // a write or a COMMIT that lasts
 	atRoutine                       // a write that lasts, and that the workers make without the job too
@@ -245,7 +245,7 @@ func relate(points []point, reads []*history.Operation, requests []*request) {
 }
 
 // choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first and
-// the last but one.
+// the last two.
 func (t *trial) choose(all []point, shapes []string) (points []point) {
 	total, seen := map[string]int{}, map[string]int{}
 	for i, p := range all {
@@ -258,7 +258,7 @@ func (t *trial) choose(all []point, shapes []string) (points []point) {
 		}
 		wanted := seen[shape] <= maxPointsPerShape
 		if p.dullness = seen[shape] - 1; p.place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {
-			p.place, p.dullness, wanted = atBatch, 1, seen[shape] == total[shape]-1
+			p.place, p.dullness, wanted = atBatch, 1, seen[shape] >= total[shape]-1
 		}
 		mayOnlyRead := p.Kind == history.Query && p.Access == history.Unknown && len(p.Writes) == 0 &&
 			!p.Has(history.CommitName) // or make tables

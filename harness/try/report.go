@@ -283,7 +283,7 @@ func (r *reporter) finish() (Report, error) {
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return judge.Compare(a.difference, b.difference) })
 	for _, op := range r.clean().Operations {
 		if op.Call != nil && r.system.makesUp(op) {
-			r.MadeUp = append(r.MadeUp, labelOf(op)+" at "+op.Server)
+			r.MadeUp = append(r.MadeUp, r.system.label(op)+" at "+op.Server)
 		}
 	}
 	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.norm.Compared(), r.norm.SetAside()

@@ -140,6 +140,11 @@ func (s *system) change(edit func() error) error {
 	return err
 }
 
+// label is labelOf for the user. A secret in the path must be hidden while it is still whole.
+func (s *system) label(op *history.Operation) string {
+	return op.Verb + " " + pathPattern(s.conceal(op.Object))
+}
+
 // addRedis adds Redis before any program has connected to it. It reports whether that is new.
 func (s *system) addRedis() (added bool) {
 	err := s.change(func() error {
