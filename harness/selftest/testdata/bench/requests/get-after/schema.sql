@@ -1,0 +1,1 @@
+create table orders (ref text primary key, cents int);

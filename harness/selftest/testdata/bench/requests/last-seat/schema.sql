@@ -1,0 +1,1 @@
+create table bookings (guest text primary key, cents int);
