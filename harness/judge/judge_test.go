@@ -337,7 +337,11 @@ func TestVerdicts(t *testing.T) {
 			clean: "request 200;" + charge, run: "request 0;" + charge + "again 200;" + charge, want: "DONE TWICE: 1 order, 2 calls",
 		},
 		"never accepted, all done": {clean: "request 200;" + charge + payment, run: "request 500;" + charge + payment + "again 500"},
-		"refused, nothing done":    {clean: "request 200;" + charge, run: "request 402", want: "note"},
+		"accepted, lost, and then not found": {
+			clean: "request 201;" + payment + "request 200", run: "request 201; request 404",
+			want: "LOST: no row in lease_payments, and not 1",
+		},
+		"refused, nothing done": {clean: "request 200;" + charge, run: "request 402", want: "note"},
 		"refused, but done": {
 			clean: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived",
 		},
@@ -442,11 +446,19 @@ func TestOrders(t *testing.T) {
 		ann, bob      = `seats 1* {"holder": "ann"}|{"holder": "nobody"};`, `seats 1* {"holder": "bob"}|{"holder": "nobody"};`
 		invoice       = `invoices 1 {"number": 1};`
 	)
+	pays := func(customer string, amount int) string {
+		return fmt.Sprintf(`POST bank.pay {"customer": %q, "amount": %d};`, customer, amount)
+	}
 	for name, c := range map[string]struct{ clean, other, run, want string }{
-		"both sums":               {first + both, second + both, second + both, ""},
-		"a lost update":           {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000, and not 10300"},
-		"either may win":          {ann, bob, bob, ""},
-		"a webhook that must win": {ann, "", bob, "WRONG: seats.holder is bob"},
+		"both sums":                  {first + both, second + both, second + both, ""},
+		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000, and not 10300"},
+		"either may win":             {ann, bob, bob, ""},
+		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob"},
+		"ids drawn in another order": {pays("cus_1", 4900) + pays("cus_2", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},
+		"each pays for the other": {
+			pays("ann", 4900) + pays("bob", 5300), "", pays("bob", 4900) + pays("ann", 5300),
+			"WRONG: the call to bank has customer bob, and not ann; WRONG: the call to bank has customer ann, and not bob",
+		},
 		"one number for two rows": {
 			invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 1}`,
 			"WRONG: two rows have invoices.number 1",

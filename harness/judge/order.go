@@ -19,7 +19,11 @@ func (n *Norm) JudgeOrder(run, otherOrder history.History) []Difference {
 	if len(otherOrder.Operations) > 0 {
 		allowed = n.hear(&hearing{run: otherOrder, reordered: true})
 	}
+	got := n.results(run)
 	return slices.DeleteFunc(found, func(d Difference) bool {
+		if d.Kind == Wrong && d.Shape != Shared && n.areSwapped(n.clean[d.Subject], got[d.Subject], d.Field) {
+			return true
+		}
 		// Which new record is whose depends on the order, so their values can't be compared one by one.
 		isNew := len(n.clean[d.Subject]) > 1 && n.clean[d.Subject][0].added
 		// Nor can ids that the order decides. But a webhook must leave the same id, such as a plan's, in an old row.
@@ -29,6 +33,22 @@ func (n *Norm) JudgeOrder(run, otherOrder history.History) []Difference {
 			slices.ContainsFunc(allowed, func(other Difference) bool {
 				return other.Subject == d.Subject && other.Field == d.Field && d.Shape != Shared && (other.Text == d.Text || isNew)
 			})
+	})
+}
+
+// areSwapped reports whether new records have the same ids in a field as others, in any order. Two jobs that overlap
+// may draw one id each in one order, and the next id in the other.
+func (n *Norm) areSwapped(wanted, got []*Record, name string) bool {
+	values := func(records []*Record) (all []string) {
+		for _, r := range records {
+			all = append(all, r.Final()[name])
+		}
+		slices.Sort(all)
+		return all
+	}
+	return name != "" && len(wanted) > 1 && (wanted[0].added || wanted[0].call != nil) &&
+		slices.Equal(values(wanted), values(got)) && !slices.ContainsFunc(values(got), func(value string) bool {
+		return n.isAmount(value) || !digits.MatchString(value)
 	})
 }
 

@@ -66,7 +66,7 @@ var rules = []rule{
 	{
 		fits: func(e evidence) bool { return e.name == earlyWebhook },
 		why:  "the webhook comes before the worker has saved what it is about, and is acknowledged all the same",
-		fix:  "commit before the call, and reply with a 5xx to a webhook that comes too early", suffix: "-early",
+		fix:  "reply with a 5xx to a webhook that comes too early, or save all that it needs before the call", suffix: "-early",
 	},
 	{
 		fits: func(e evidence) bool { return e.name == race && e.Difference.Call == nil },

@@ -107,9 +107,13 @@ func hasLaterEvent(_ *trial, p point) bool {
 		r.Sent.Body != r.next.Sent.Body && r.changes
 }
 
-// precedesWebhook selects a call whose service may send the next request, as soon as it has done the work.
-func precedesWebhook(_ *trial, p point) bool {
-	return p.inRequest && !p.request.Sent.IsEvent && p.request.next != nil && p.request.next.Sent.IsEvent
+// precedesWebhook selects a call whose service may send the next request, as soon as it has done the work. That must be
+// its last call: the webhook may be about any of them.
+func precedesWebhook(t *trial, p point) bool {
+	return p.inRequest && !p.request.Sent.IsEvent && p.request.next != nil && p.request.next.Sent.IsEvent &&
+		!t.clean().Any(func(op *history.Operation) bool {
+			return op.ID > p.ID && op.To == p.To && isServiceChange(op) && op.ID < p.request.next.ID
+		})
 }
 
 // mayOverlap selects the points between a read and a write, if the next request does not depend on the run.
