@@ -82,9 +82,15 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 	for _, name := range scenario.ReadyMadeNames() {
 		s.described.Services.Set(name, scenario.Service{})
 	}
-	var old struct{ Accept map[string]string }
+	var old struct {
+		System string
+		Accept map[string]string
+	}
 	if err := plainyaml.Unmarshal(f.oldSystem, &old); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.systemFile(), err)
+	}
+	if old.System != "" { // the saved scenarios name it, whatever the project's folder is called here
+		s.described.Name = text(old.System)
 	}
 	for _, name := range sortedKeys(old.Accept) {
 		s.described.Accept.Set(name, old.Accept[name])
