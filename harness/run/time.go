@@ -560,6 +560,9 @@ func (fx *Fixture) Advance(ctx context.Context, by time.Duration, pause bool) er
 	slow, stop := clock.WithDeadline(ctx, fx.scenario.StepTimeout())
 	defer stop()
 	defer context.AfterFunc(slow, func() {
+		if pause {
+			return
+		}
 		fx.shared.options.Log(fmt.Sprintf("%s: advance takes long, as the workers meet each of their timers for %s. "+
 			"With `pause: true` the time passes at once", fx.scenario.File, scenario.FormatDuration(by)))
 	})()

@@ -143,7 +143,9 @@ func Text(all []Line) []string {
 			texts[i] = strings.TrimRight(text, " ")
 		}
 	}
-	if omitted > 0 {
+	if omitted == 1 {
+		texts = append(texts, "… 1 line is left out")
+	} else if omitted > 0 {
 		texts = append(texts, fmt.Sprintf("… %d lines are left out", omitted))
 	}
 	return texts
