@@ -301,6 +301,10 @@ func (n *Norm) Expectations(run history.History, finding Difference) []Expectati
 			calls = append(calls, e)
 		case r.kind == history.RowEffect && !n.isLog(n.clean[group]) && e.holds(records) &&
 			len(n.once[group]) < len(n.clean[group]):
+			if finding.Kind == Lost && finding.Call != nil { // the usual fix adds a state, such as "mailed"
+				e.With = State{}
+				e.Count = len(e.Matching(reference))
+			}
 			others = append(others, e)
 		}
 	}
