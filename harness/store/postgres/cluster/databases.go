@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -151,7 +152,10 @@ func (s *Server) SharedState(ctx context.Context) (state string, err error) {
 
 // Drop removes a database and ends all connections to it. It returns no error if there is no such database.
 func (s *Server) Drop(ctx context.Context, name string) error {
-	if err := s.execute(ctx, "DROP DATABASE IF EXISTS "+quoteIdentifier(name)+" WITH (FORCE)"); err != nil {
+	// FORCE does not end a session that still reads the database's log, such as one whose client has given up.
+	endReaders := `DO $$ BEGIN LOOP PERFORM pg_terminate_backend(active_pid) FROM pg_replication_slots
+		WHERE active AND database = '` + strings.ReplaceAll(name, "'", "''") + `'; EXIT WHEN NOT FOUND; END LOOP; END $$`
+	if err := s.execute(ctx, endReaders, "DROP DATABASE IF EXISTS "+quoteIdentifier(name)+" WITH (FORCE)"); err != nil {
 		return fmt.Errorf("drop database %s: %w", name, err)
 	}
 	return nil
