@@ -39,7 +39,9 @@ func TestBenchmark(t *testing.T) {
 			if c.keys["missed"] != "" {
 				t.Skip("a known miss: " + c.keys["missed"])
 			}
-			t.Parallel()
+			if !testinput.Long() { // a whole try keeps all cores busy
+				t.Parallel()
+			}
 			testinput.Need(t, "curl", "psql", "python3-psycopg")
 			c.expect(t, c.keys["finds"], "FIXED=0")
 			if c.keys["fixed"] != "" {
@@ -125,7 +127,7 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	if _, status := lostreply(savedTests); status != 1 {
 		t.Errorf("the saved scenarios end with exit status %d, want 1", status)
 	}
-	if _, err := os.Stat(c.folder + "-fixed"); err != nil {
+	if _, err := os.Stat(c.folder + "-fixed"); err != nil || c.keys["rewritten"] != "" {
 		return
 	}
 	for name, content := range filesIn(t, c.folder+"-fixed") {

@@ -25,8 +25,8 @@ func TestMain(m *testing.M) {
 	sandbox.Main()
 	machineMain()
 	flag.Parse()
-	// These tests mostly wait, so run more of them than there are cores.
-	err := flag.Set("test.parallel", strconv.Itoa(4*runtime.GOMAXPROCS(0)))
+	// A test waits while it starts and ends. More at once would only starve them, until a deadline in real time passes.
+	err := flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0)))
 	if err != nil {
 		panic(err)
 	}
