@@ -18,7 +18,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
 	"lostreply/harness/history"
@@ -91,14 +90,6 @@ func (s *mailSession) Reset() { s.from, s.to = "", nil }
 
 // Logout does nothing.
 func (s *mailSession) Logout() error { return nil }
-
-// AuthMechanisms returns the supported logins.
-func (s *mailSession) AuthMechanisms() []string { return []string{sasl.Plain} }
-
-// Auth accepts any user and password, unless the script refuses the login.
-func (s *mailSession) Auth(string) (sasl.Server, error) {
-	return sasl.NewPlainServer(func(_, user, _ string) error { return s.handleCommand("AUTH", user, nil) }), nil
-}
 
 // handleCommand handles one command like an HTTP call, from its request to its reply. The call's ref is the address in
 // the command. Only DATA has fields. The library go-smtp turns the result into the reply: nil is success, and an error

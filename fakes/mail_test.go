@@ -2,6 +2,7 @@ package fakes_test
 
 import (
 	"context"
+	"fmt"
 	"net/smtp"
 	"os"
 	"strings"
@@ -111,5 +112,26 @@ func TestAMailConnectionEndsWhenItsWorkerHangsUp(t *testing.T) {
 	_ = client.Close()
 	if err := s.trySettle(ctx); err != nil {
 		t.Error(err)
+	}
+}
+
+// login is the mechanism LOGIN, which net/smtp lacks. Some clients send the user at once.
+type login struct{ first []byte }
+
+func (l login) Start(*smtp.ServerInfo) (string, []byte, error) { return "LOGIN", l.first, nil }
+
+func (login) Next(challenge []byte, _ bool) ([]byte, error) {
+	return map[string][]byte{"Username:": []byte("my shop"), "Password:": []byte("secret")}[string(challenge)], nil
+}
+
+func TestEachLoginIsAcceptedUnlessTheScriptRefusesIt(t *testing.T) {
+	for _, auth := range []smtp.Auth{login{}, login{[]byte("my shop")}, smtp.CRAMMD5Auth("my shop", "secret")} {
+		for script, want := range map[string]string{"": "<nil>", "login: [{ref: my shop, answer: {status: 535}}]": "535"} {
+			address := strings.TrimPrefix(newMailService(t, script, nil).url, "http://")
+			err := smtp.SendMail(address, auth, "shop@example.com", []string{"ann@example.com"}, []byte(receipt))
+			if !strings.HasPrefix(fmt.Sprint(err), want) {
+				t.Errorf("%#v with %q: %v, want %s", auth, script, err, want)
+			}
+		}
 	}
 }
