@@ -1,6 +1,6 @@
 # The built-in fakes, called through each service's own SDK.
 system: services
-services: {oauth: {}, sendgrid: {}, slack: {}, stripe: {}, twilio: {}, webpush: {}}
+services: {anthropic: {}, oauth: {}, openai: {}, sendgrid: {}, slack: {}, stripe: {}, twilio: {}, webpush: {}}
 programs:
   stripe-node:
     needs: {commands: [node]}
@@ -13,3 +13,7 @@ programs:
     needs: {commands: [node]}
     install: {npm: {"@sendgrid/mail": 8.1.6, "@slack/web-api": 8.8.0, twilio: 6.3.1, web-push: 4.0.0}}
     command: [node, messages.js]
+  models:
+    needs: {commands: [node]}
+    install: {npm: {openai: 7.79.0, "@anthropic-ai/sdk": 1.25.0}}
+    command: [node, models.js]
