@@ -12,13 +12,14 @@ require (
 	github.com/emersion/go-smtp v0.26.0 // the fake mail server
 	github.com/fatih/color v1.19.0 // colours on a terminal
 	github.com/fergusstrange/embedded-postgres v1.34.0 // downloads PostgreSQL, and checks its digest
+	github.com/getkin/kin-openapi v0.151.0 // reads OpenAPI descriptions. Later versions need a newer parser than actionlint
 	github.com/gofrs/flock v0.13.2 // file locks that end with their process
 	github.com/google/go-cmp v0.7.0 // readable differences in tests
 	github.com/google/nftables v0.3.0 // the rules of private networks
 	github.com/jackc/pgx/v5 v5.13.0 // PostgreSQL's driver and protocol
 	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
-	github.com/mdlayher/netlink v1.9.0 // an option of these routes that rtnetlink lacks
 	github.com/jstemmer/go-junit-report/v2 v2.1.0 // JUnit XML
+	github.com/mdlayher/netlink v1.9.0 // an option of these routes that rtnetlink lacks
 	github.com/moby/sys/mountinfo v0.8.0 // lists the mounts that a sandbox must show
 	github.com/nats-io/nats-server/v2 v2.15.3 // a real broker, for scenarios of the outbox
 	github.com/nats-io/nats.go v1.55.0 // its client
@@ -45,6 +46,8 @@ require (
 	github.com/distribution/reference v0.5.0 // indirect
 	github.com/docker/go-connections v0.4.0 // indirect
 	github.com/docker/go-units v0.5.0 // indirect
+	github.com/go-openapi/jsonpointer v0.22.5 // indirect
+	github.com/go-openapi/swag/jsonname v0.25.5 // indirect
 	github.com/go-viper/mapstructure/v2 v2.4.0 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/jackc/pgpassfile v1.0.0 // indirect
@@ -61,6 +64,8 @@ require (
 	github.com/nats-io/jwt/v2 v2.8.3 // indirect
 	github.com/nats-io/nkeys v0.4.17 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
+	github.com/oasdiff/yaml v0.1.1 // indirect
+	github.com/oasdiff/yaml3 v0.0.14 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/rhysd/actionlint v1.7.12 // indirect
 	github.com/robfig/cron/v3 v3.0.1 // indirect

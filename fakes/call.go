@@ -31,6 +31,7 @@ type call struct {
 	definition scenario.Call // in system.yaml
 	method     string        // of HTTP, or the command of SMTP
 	path       string        // of HTTP, or the address in the command of SMTP
+	route      string        // the path, with %2F for each slash that is part of a segment; empty if it has none
 	mail       bool
 	grpc       bool
 	procedure  protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
@@ -56,9 +57,14 @@ func (c *call) reject(status int, format string, arguments ...any) {
 	}
 }
 
+var escapedSlash = regexp.MustCompile(`%2[fF]`)
+
 // read reads a call to its end, and matches it with the calls in system.yaml.
 func (s *Service) read(r *http.Request) call {
 	call := newCall(r.Method, r.URL.Path)
+	if parts := escapedSlash.Split(r.URL.EscapedPath(), -1); len(parts) > 1 {
+		call.route, _ = url.PathUnescape(strings.Join(parts, "%252F")) // EscapedPath is valid
+	}
 	call.grpc, call.procedure = IsGRPC(r), s.procedure(call.path)
 	if call.grpc && call.procedure != nil && call.procedure.IsStreamingClient() {
 		r.Body = http.NoBody // a stream of messages may have no end; unpack rejects it
@@ -126,13 +132,16 @@ func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 	}
 	for _, pattern := range e.patterns {
 		match := pattern.FindStringSubmatch(call.path)
+		if match == nil && call.route != "" {
+			match = pattern.FindStringSubmatch(call.route)
+		}
 		if match == nil {
 			continue
 		}
 		params = map[string]any{}
 		for i, name := range pattern.SubexpNames() {
 			if name != "" {
-				params[name] = match[i]
+				params[name] = strings.ReplaceAll(match[i], "%2F", "/")
 			}
 		}
 		return params, true
@@ -168,20 +177,12 @@ func suggestCallLine(r *http.Request) string {
 // KeyHeader guesses which header of a request has the idempotency key. It returns "" if none seems to.
 func KeyHeader(r *http.Request) string {
 	for _, header := range slices.Sorted(maps.Keys(r.Header)) {
-		if keyHeader.MatchString(header) {
+		if scenario.KeyHeader.MatchString(header) {
 			return header
 		}
 	}
 	return ""
 }
-
-// These match the names under which services expect an idempotency key. X-Request-Id is not one: it is for tracing.
-var (
-	keyHeader = regexp.MustCompile(`(?i)idempoten|dedup|^(PayPal-Request-Id|Repeatability-Request-Id|` +
-		`X-Amzn-Client-Token|X-Reference-Id|X-Unique-Transaction-Id|Nats-Msg-Id|Webhook-Id|Svix-Id|X-Line-Retry-Key)$`)
-	keyField = regexp.MustCompile(`(?i)idempoten|dedup|^(client_?(request_?)?token|request_?id|sender_batch_id|` +
-		`customerTransactionId|\$?insert_id)$`)
-)
 
 // anyKey returns the idempotency key of a call, wherever it is; empty if there is none.
 func anyKey(r *http.Request, fields map[string]any) string {
@@ -191,7 +192,7 @@ func anyKey(r *http.Request, fields map[string]any) string {
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		switch value := fields[name].(type) {
 		case string, json.Number:
-			if keyField.MatchString(name) {
+			if scenario.KeyField.MatchString(name) {
 				return fmt.Sprint(value)
 			}
 		case map[string]any:

@@ -56,9 +56,9 @@ func mustMarshal(value any) []byte {
 	return text
 }
 
-// makeReply starts with the default reply, applies the answer in system.yaml, and then the script's answer. If the
-// script's answer has a status other than 2xx, the answer in system.yaml is left out: it may report things that were
-// not done.
+// makeReply starts with the default reply or the call's example, applies the answer in system.yaml, and then the
+// script's answer. If that has a status other than 2xx, the others are left out: they may report things that were not
+// done.
 func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acceptance) reply {
 	base, scripted := &scenario.Answer{}, &scenario.Answer{}
 	if call.definition.Answer != nil {
@@ -71,6 +71,7 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 		}
 	}
 	if status := int(scripted.Status); scripted.NoReply == "" && status != 0 && !scenario.IsSuccess(status) {
+		call.definition.Example = nil
 		refused := refusal(status, http.StatusText(status))
 		base = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
 	}
@@ -83,12 +84,17 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 		fields = s.defaultFields(call, accepted)
 	}
 	result := reply{status: http.StatusOK, headers: map[string]string{}, recalled: recalled}
+	if call.definition.Example != nil {
+		fields = result.useExample(call, fields)
+	}
 	if call.grpc {
 		call.dropUnknownFields(fields)
 	}
 	for _, answer := range []*scenario.Answer{base, scripted} {
 		if answer.Status != 0 {
 			result.status = int(answer.Status)
+		} else if answer.Body.Given() && call.definition.Example != nil && scenario.HasNoBody(result.status) {
+			result.status = http.StatusOK
 		}
 		for _, header := range answer.Headers.Entries {
 			result.headers[http.CanonicalHeaderKey(header.Name)] = values.fill(header.Value, false)

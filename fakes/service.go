@@ -224,6 +224,10 @@ func (c *call) content() map[string]any {
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
 func (s *Service) newID(call call) string {
 	prefix, format := call.definition.ID, "%s%d"
+	if example := call.exampleFields()["id"]; example != nil && prefix == "" {
+		s.lastIDs[""]++
+		return idLike(example, s.lastIDs[""])
+	}
 	if prefix == "" {
 		prefix, format = s.name+"-msg-", "%s%04d"
 	}

@@ -32,7 +32,8 @@ type tryCommand struct {
 	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
 	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
 	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
-	Answer      map[string]string `help:"The JSON with which a fake service replies to this call. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
+	Answer      map[string]string `help:"The body with which a fake service replies to this call, or @FILE. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
+	OpenAPI     []string          `name:"openapi" help:"Make a fake from this OpenAPI description of a service." placeholder:"[HOST=]FILE" sep:"none"`
 	Ignore      []string          `help:"An address that the job may call in vain, because lostreply has no fake for it." placeholder:"HOST:PORT"`
 	ExactlyOnce bool              `help:"Report a repeated call even if the service can't avoid that, as a mail server, or if it has the same key at a service that lostreply does not know."`
 	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
@@ -56,9 +57,15 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	// An answer is valid JSON only after the fake has filled in its placeholders: see Answer in docs/LANGUAGE.md.
 	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true")
 	for call, body := range c.Answer {
-		if !json.Valid([]byte(filled.Replace(body))) {
-			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes",
-				call, body)}
+		if body == "" {
+			return usageError{fmt.Errorf("--answer '%s=': for an empty body, give an empty @FILE", call)}
+		} else if file, isFile := strings.CutPrefix(body, "@"); isFile {
+			if _, err := input.ReadFile(file); err != nil {
+				return usageError{fmt.Errorf("--answer '%s=%s': %w", call, body, err)}
+			}
+		} else if try.LooksLikeJSON(body) && !json.Valid([]byte(filled.Replace(body))) {
+			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes. "+
+				"To send it as it is, give it as @FILE", call, body)}
 		}
 	}
 	options, err := c.subject()
@@ -121,12 +128,12 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 			o.Ignore = append(o.Ignore, place)
 		}
 		o.Programs, err = c.programs()
-		o.Setup, o.Jobs, o.Answers = expandNPMScript(c.Setup), c.Job, c.Answer
+		o.Setup, o.Jobs, o.Answers, o.OpenAPI = expandNPMScript(c.Setup), c.Job, c.Answer, c.OpenAPI
 		return o, err
 	}
-	if c.Setup != "" || len(c.Compose)+len(c.Job)+len(c.Answer)+len(c.Ignore) > 0 {
+	if c.Setup != "" || len(c.Compose)+len(c.Job)+len(c.Answer)+len(c.OpenAPI)+len(c.Ignore) > 0 {
 		return o, errors.New("a scenario brings its own system and job: " +
-			"leave --setup, --job, --answer, --ignore and --compose out")
+			"leave --setup, --job, --answer, --openapi, --ignore and --compose out")
 	}
 	suite, err := scenario.Load(step.All(), c.Commands[0])
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/bufbuild/protocompile"
@@ -26,12 +27,13 @@ import (
 
 // Service describes everything that the fake of a service does.
 type Service struct {
-	At    yaml.Position  `key:"-"`
-	Host  Places         `key:"host" doc:"Where programs call it."`
-	Key   *Key           `key:"key" doc:"The idempotency key of all calls except GETs."`
-	Calls yaml.Map[Call] `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
-	Proto Proto          `key:"proto" doc:"The .proto file of a gRPC service."`
-	Log   string         `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
+	At      yaml.Position  `key:"-"`
+	Host    Places         `key:"host" doc:"Where programs call it."`
+	Key     *Key           `key:"key" doc:"The idempotency key of all calls except GETs."`
+	Calls   yaml.Map[Call] `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
+	Proto   Proto          `key:"proto" doc:"The .proto file of a gRPC service."`
+	OpenAPI yaml.Text      `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
+	Log     string         `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
 }
 
 // Call is one endpoint of a service: which requests it is for, and what it answers. A call without a path changes the
@@ -49,10 +51,14 @@ type Call struct {
 	Ref     string                         `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
 	ID      string                         `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
 	Answer  *Answer                        `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
+	File    yaml.Text                      `key:"file" doc:"A file that is the body of its usual answer, byte for byte."`
 	Says    Strings                        `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
 	Reads   bool                           `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
 	Lists   string                         `key:"lists" doc:"The field of the reply that lists what was POSTed to this path, such as data."`
 	Makes   yaml.Map[yaml.Map[yaml.Value]] `key:"makes" doc:"Further objects that it makes, by the path that lists them. Each has the reply's fields, and those given here."`
+
+	// Example comes from File, or from the service's description. It is nil without either.
+	Example *Example `key:"-"`
 }
 
 // Key says which header carries the idempotency key, and how a repeated key is treated. A file gives the header's
@@ -120,6 +126,8 @@ func (s Service) DisplayName(service string) string {
 	switch {
 	case service == MailName:
 		return "the mail server"
+	case service == "openai":
+		return "OpenAI"
 	case slices.Contains(ReadyMadeNames(), service):
 		return strings.ToUpper(service[:1]) + service[1:]
 	case len(s.Host) > 0 && strings.Contains(s.Host[0].Host, "."):
@@ -155,17 +163,36 @@ func (c *Call) Method() (method string, paths []string) {
 	return "", nil
 }
 
+// SetMethod gives the call its paths. It returns false for a method that no call can have, such as HEAD.
+func (c *Call) SetMethod(method string, paths Strings) bool {
+	field := map[string]*Strings{
+		http.MethodGet: &c.Get, http.MethodPost: &c.Post, http.MethodPut: &c.Put, http.MethodPatch: &c.Patch,
+		http.MethodDelete: &c.Delete,
+	}[method]
+	if field != nil {
+		*field = paths
+	}
+	return field != nil
+}
+
 // IsRead returns true if the call changes nothing, because it is a GET (RFC 9110, section 9.2.1).
 func (c *Call) IsRead() bool { return len(c.Get) > 0 }
 
 // quotedPathWildcard matches {NAME} and * in a path, after regexp.QuoteMeta.
 var quotedPathWildcard = regexp.MustCompile(`\\\{([A-Za-z][A-Za-z0-9_]*)\\\}|\\\*`)
 
+// patternsByPath has the *regexp.Regexp of each path. Each run needs them all, and a description can have thousands.
+var patternsByPath sync.Map
+
 // Patterns returns a regular expression for each path of the call. Its groups are named as the path's {NAME} parts.
 func (c *Call) Patterns() []*regexp.Regexp {
 	_, paths := c.Method()
 	patterns := make([]*regexp.Regexp, len(paths))
 	for i, path := range paths {
+		if known, ok := patternsByPath.Load(path); ok {
+			patterns[i] = known.(*regexp.Regexp)
+			continue
+		}
 		pattern := quotedPathWildcard.ReplaceAllStringFunc(regexp.QuoteMeta(path), func(part string) string {
 			if part == `\*` {
 				return ".*"
@@ -173,6 +200,7 @@ func (c *Call) Patterns() []*regexp.Regexp {
 			return "(?P<" + part[2:len(part)-2] + ">[^/]+)"
 		})
 		patterns[i] = regexp.MustCompile("^" + pattern + "$")
+		patternsByPath.Store(path, patterns[i])
 	}
 	return patterns
 }
@@ -491,8 +519,8 @@ func ReadyMadeAt(host string, port uint16) string {
 }
 
 // completeServices adds what system.yaml may leave out. A service that is named like a ready-made one gets the
-// ready-made calls. A gRPC service gets a call for each method. Each call without a key, except a GET, gets the
-// service's key.
+// ready-made calls. A gRPC service gets a call for each method, and one with a description for each operation. Each
+// call without a key, except a GET, gets the service's key.
 func (s *System) completeServices(problems *problemList) {
 	for i := range s.Services.Entries {
 		service := &s.Services.Entries[i]
@@ -505,6 +533,12 @@ func (s *System) completeServices(problems *problemList) {
 			}
 			service.Value.addMethods()
 		}
+		if file := service.Value.OpenAPI; file.Value != "" {
+			if err := service.Value.addOperations(s.Path(file.Value)); err != nil {
+				problems.addf(file.At, "openapi of service %s: %v", service.Name, err)
+			}
+		}
+		service.Value.readFiles(s, problems)
 		service.Value.shareKey()
 	}
 }
@@ -537,6 +571,9 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 	}
 	merged := base.Value
 	merged.At, merged.Key, merged.Answer = custom.At, cmp.Or(custom.Key, merged.Key), cmp.Or(custom.Answer, merged.Answer)
+	if custom.File.Value != "" {
+		merged.File, merged.Answer = custom.File, custom.Answer
+	}
 	merged.Reads = merged.Reads || custom.Reads
 	merged.Ref, merged.ID = cmp.Or(custom.Ref, merged.Ref), cmp.Or(custom.ID, merged.ID)
 	if len(custom.Headers) > 0 {
@@ -552,7 +589,8 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 	if custom.With.Len() > 0 {
 		merged.With = custom.With
 	}
-	*custom = merged
+	base.At, base.Value = s.Calls.Entries[index].At, merged
+	s.Calls.Entries = append(slices.Delete(s.Calls.Entries, index, index+1), base) // or it could hide a ready-made call
 }
 
 // shareKey gives the service's key to each call that has none. Reads need no key.

@@ -260,7 +260,7 @@ func (t *trial) callNear(p planned) string {
 func (t *trial) guessedReply(h history.History, d judge.Difference) string {
 	for _, read := range h.Operations {
 		if read.Call == nil || read.Call.Kind != history.ReadCall || read.To == scenario.MailName || t.Scenario != nil ||
-			read.Call.Recalled || t.Answers[labelOf(read)] != "" {
+			read.Call.Recalled || t.system.answerTo(read.Command) != "" {
 			continue
 		}
 		isUsual := t.clean().Any(func(op *history.Operation) bool { return op.To == read.To && labelOf(op) == labelOf(read) })

@@ -264,7 +264,7 @@ func (t *trial) runClean(ctx context.Context, without idle) (*observation, error
 		return op.To == scenario.MailName && isServiceChange(op)
 	}) {
 		return nil, needsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
-			"takes any password with the login PLAIN. If the job lacks an address, give one with --job",
+			"takes any password. If the job lacks an address, give one with --job",
 			lastLines(r.History, everyone))
 	}
 	if !t.tookJob(r.History, without) {

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/net/publicsuffix"
+
 	"lostreply/fakes"
 	"lostreply/harness/history"
 	"lostreply/harness/run"
@@ -46,9 +48,12 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			if op.Call == nil || op.Call.Outcome == history.Incomplete || op.Verb == "" {
 				continue
 			}
+			if op.Call.Kind == history.RequestCall && s.answerTo(op.Command) != "" {
+				s.changeAnswer(op)
+			}
 			needsName := len(op.Names) == 0 && !s.hasLearnt // or it could get no fault
 			if op.Call.Kind == history.StrayCall ||
-				op.Call.Kind == history.ReadCall && (needsName || s.Answers[labelOf(op)] != "") {
+				op.Call.Kind == history.ReadCall && (needsName || s.answerTo(op.Command) != "") {
 				s.addCall(op.To, op.Command)
 			}
 		}
@@ -68,8 +73,7 @@ var unsupported = map[string]string{
 	"3306": "MySQL", "27017": "MongoDB", "sqs": "Amazon SQS", "pubsub": "Google Pub/Sub",
 }
 
-// serviceAt returns the name of the service at the host of a call, and adds it if it is new: partner for
-// api.partner.example, unless another host has that name.
+// serviceAt returns the name of the service at the host of a call, and adds it if it is new.
 func (s *system) serviceAt(call run.RefusedConnection) string {
 	place := scenario.Place{Host: call.Host}
 	if call.Port != 80 && call.Port != 443 {
@@ -80,14 +84,84 @@ func (s *system) serviceAt(call run.RefusedConnection) string {
 			return each.Name
 		}
 	}
-	name, parts := place.String(), strings.Split(call.Host, ".")
-	if net.ParseIP(call.Host) == nil && len(parts) > 1 &&
-		!slices.Contains(s.described.Services.Names(), parts[len(parts)-2]) {
-		name = parts[len(parts)-2]
-	}
-	name = nameFrom(s.secrets.Conceal(name), "_")
+	name := s.nameFor(place)
 	s.described.Services.Set(name, scenario.Service{Host: scenario.Places{place}})
 	return name
+}
+
+// nameFor returns a name for a new service: partner for api.partner.co.uk, unless something else has that name.
+func (s *system) nameFor(place scenario.Place) string {
+	taken := slices.Concat(s.described.Services.Names(), s.described.Programs.Names(), s.described.Databases.Names())
+	nameOf := func(text string) string { return nameFrom(s.secrets.Conceal(text), "_") }
+	if domain, err := publicsuffix.EffectiveTLDPlusOne(place.Host); err == nil && net.ParseIP(place.Host) == nil {
+		if owner, _, _ := strings.Cut(domain, "."); !slices.Contains(taken, nameOf(owner)) {
+			return nameOf(owner)
+		}
+	}
+	name := nameOf(place.String())
+	for number := 2; slices.Contains(taken, name); number++ {
+		name = fmt.Sprint(nameOf(place.String()), "_", number)
+	}
+	return name
+}
+
+// addDescribed adds the service that an OpenAPI description is about. The argument is FILE, or HOST=FILE.
+func (s *system) addDescribed(argument string) error {
+	host, file, hasHost := strings.Cut(argument, "=")
+	if !hasHost {
+		file = argument
+	}
+	var service scenario.Service
+	hosts, err := scenario.DescribedHosts(file)
+	if err == nil && hasHost {
+		hosts = make(scenario.Places, 1)
+		hosts[0], err = scenario.ParsePlace(host)
+		service.Host = hosts
+	}
+	if err == nil && len(hosts) == 0 {
+		err = fmt.Errorf("it names no server. Say where your worker calls it:  --openapi api.example.com=%s", file)
+	}
+	if err == nil {
+		service.OpenAPI.Value, err = relativeTo(s.folder.path, file)
+	}
+	if err != nil {
+		return fmt.Errorf("--openapi %s: %w", argument, err)
+	}
+	const httpsPort = 443 // a port must be given, or the mail server would match
+	s.described.Services.Set(cmp.Or(scenario.ReadyMadeAt(hosts[0].Host, httpsPort), s.nameFor(hosts[0])), service)
+	return nil
+}
+
+// answerTo returns what --answer gives for a request; empty if nothing.
+func (s *system) answerTo(request history.Command) string {
+	return cmp.Or(s.Answers[request.Label()], s.Answers[request.Verb+" "+pathPattern(request.Object)])
+}
+
+// giveAnswer gives a call the answer to a request, if there is one.
+func (s *system) giveAnswer(call *scenario.Call, request history.Command) {
+	body := s.answerTo(request)
+	if file, isFile := strings.CutPrefix(body, "@"); isFile {
+		call.File.Value, _ = relativeTo(s.folder.path, file) // it fails without a working directory, as newSystem would have
+	} else if body != "" {
+		call.Answer = &scenario.Answer{Body: yaml.Value{Data: body}}
+		if !LooksLikeJSON(body) {
+			call.Answer.Headers.Set("Content-Type", scenario.ContentType(request.Object, []byte(body)))
+		}
+	}
+}
+
+// LooksLikeJSON reports whether an answer is meant to be JSON. It is valid only after its placeholders are filled in.
+func LooksLikeJSON(body string) bool { return strings.IndexAny(strings.TrimSpace(body), "{[") == 0 }
+
+// changeAnswer gives --answer to a call of a ready-made or described service. The call keeps its name and its key.
+func (s *system) changeAnswer(op *history.Operation) {
+	service, _ := s.described.Services.Get(op.To)
+	if !slices.Contains(service.Calls.Names(), op.Call.Name) {
+		var call scenario.Call
+		s.giveAnswer(&call, op.Command)
+		service.Calls.Set(op.Call.Name, call)
+		s.described.Services.Set(op.To, service)
+	}
 }
 
 // idInPath matches a part of a path that differs from job to job: one with an @, or with a digit unless it is a
@@ -112,10 +186,6 @@ func pathPattern(path string) string {
 // labelOf returns a call as --answer names it: GET /charges/{id}.
 func labelOf(op *history.Operation) string { return op.Verb + " " + pathPattern(op.Object) }
 
-// readingPath matches the paths of POSTs that only read: those of logins, searches and language models.
-var readingPath = regexp.MustCompile(`(/token|/_?search|/completions|/embeddings|/moderations|/v1/responses|` +
-	`/api/(chat|generate)|:(stream)?[gG]enerateContent|/model/.*/(invoke|converse))$`)
-
 // addCall adds a call to a service, unless the service has it.
 func (s *system) addCall(name string, request history.Command) {
 	service, _ := s.described.Services.Get(name)
@@ -124,25 +194,14 @@ func (s *system) addCall(name string, request history.Command) {
 	}
 	var call scenario.Call
 	path := pathPattern(request.Object)
-	paths := map[string]*scenario.Strings{
-		http.MethodGet: &call.Get, http.MethodPost: &call.Post, http.MethodPut: &call.Put, http.MethodPatch: &call.Patch,
-		http.MethodDelete: &call.Delete,
-	}[request.Verb]
-	if paths == nil { // a HEAD needs no call, and any other method can have none
-		paths = new(scenario.Strings)
-	}
 	if s.secrets.Conceal(request.Object) != request.Object {
 		path = request.Object // as a whole, it gets a placeholder
 	}
-	*paths = scenario.Strings{path}
-	if method, _ := call.Method(); method == "" {
+	if !call.SetMethod(request.Verb, scenario.Strings{path}) { // a HEAD needs no call
 		return
 	}
-	if body := cmp.Or(s.Answers[request.Verb+" "+path], s.Answers[request.Label()]); body != "" {
-		call.Answer = &scenario.Answer{Body: yaml.Value{Data: body}}
-	}
-	isModel := len(service.Host) > 0 && service.Host[0].Host == "api.anthropic.com"
-	if call.Reads = !call.IsRead() && (isModel || readingPath.MatchString(path)); !call.IsRead() && !isReadyMade(name) {
+	s.giveAnswer(&call, request)
+	if call.Reads = !call.IsRead() && scenario.ReadingPath.MatchString(path); !call.IsRead() && !isReadyMade(name) {
 		// Nothing is known about a key that comes again with another body, so the worker gets the benefit of the doubt.
 		call.Key = &scenario.Key{Header: scenario.AnyKey, Reused: http.StatusOK}
 		if s.ExactlyOnce {
@@ -174,7 +233,7 @@ func findCall(service scenario.Service, request history.Command) int {
 // ${count}.
 func (s *system) addRefs(h history.History) {
 	for _, read := range h.Operations {
-		if read.Call == nil || read.Call.Kind != history.ReadCall || s.Answers[labelOf(read)] == "" {
+		if read.Call == nil || read.Call.Kind != history.ReadCall || s.answerTo(read.Command) == "" {
 			continue
 		}
 		service, _ := s.described.Services.Get(read.To)
@@ -240,7 +299,10 @@ func (s *system) madeUp() []string {
 // makesUp reports whether lostreply has made up the reply to a call.
 func (s *system) makesUp(op *history.Operation) bool {
 	call, _ := s.loaded().Call(scenario.CallName(op.To, op.Call.Name))
-	return call.Answer == nil && !isReadyMade(op.To)
+	if op.To == "openai" || op.To == "anthropic" { // the form of their replies is known, but not what a model says
+		return s.answerTo(op.Command) == ""
+	}
+	return call.Answer == nil && call.File.Value == "" && !isReadyMade(op.To)
 }
 
 // unavoidable returns the calls of ready-made services that offer no way to avoid a repeat.

@@ -96,6 +96,11 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 		s.described.Accept.Set(name, old.Accept[name])
 	}
 	s.described.Ignore, s.secrets = slices.Clone(o.Ignore), variables.Secrets().Except(public)
+	for _, each := range o.OpenAPI {
+		if err := s.addDescribed(each); err != nil {
+			return nil, err
+		}
+	}
 	return s, s.change(func() error { return nil })
 }
 

@@ -32,15 +32,17 @@ type Options struct {
 	// Programs are the workers, in the order in which they are started.
 	Programs []Program
 	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs,
-	// Setup, Jobs, Answers and Ignore are then empty.
+	// Setup, Jobs, Answers, OpenAPI and Ignore are then empty.
 	Scenario *scenario.Scenario
 	// Setup is the command that makes the tables, such as 'npm run migrate'. It is empty if the worker makes them.
 	Setup string
 	// Jobs are SQL or commands that together give the worker one job. In them, ${n} is the number of the job. Without
 	// any, Run finds out by itself.
 	Jobs []string
-	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x".
+	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x". @FILE stands for a file's content.
 	Answers map[string]string
+	// OpenAPI are the descriptions of services, each as FILE or HOST=FILE.
+	OpenAPI []string
 	// Ignore are addresses that the job may call in vain.
 	Ignore scenario.Places
 	// ExactlyOnce makes every repeated call a finding, unless a ready-made service is known to ignore it.
