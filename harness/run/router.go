@@ -52,7 +52,7 @@ type router struct {
 	listeners map[string]store.Listener  // by store
 	storeURLs map[*store.Kind][]*url.URL // where the worker finds these listeners
 	proxy     *proxy.Listener            // for peer calls that are not HTTP
-	services  map[string]*fakes.Server   // by service, or otherPrograms
+	services  map[string]*fakes.Server   // by service, otherPrograms or anyHost
 	onRefused chan<- struct{}            // gets a value after a refusal, unless it is full or nil
 
 	mutex   sync.Mutex // guards refused
@@ -67,7 +67,7 @@ const otherPrograms = ""
 // protocols in which the server speaks first, such as SMTP.
 func (r *router) handlers() []network.Handler {
 	return []network.Handler{
-		r.toProgram, r.toMail, r.refuseUnknownPort, r.decrypt, r.toService, r.toStore, r.refuseUnknown,
+		r.toProgram, r.toMail, r.refuseUnknownPort, r.decrypt, r.toService, r.toStore, r.toAnyHost, r.refuseUnknown,
 	}
 }
 

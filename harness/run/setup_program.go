@@ -5,14 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
+	"time"
 
+	"lostreply/fakes"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/sandbox"
+	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -58,6 +62,7 @@ func (shared *Shared) runSetupProgram(
 	}
 	defer routes.disconnect()
 	client := store.Client{Worker: program, Incarnation: 1, Gate: fault.New(holdNothing{})}
+	defer routes.fakeAll(client.Gate)()
 	routes.proxy = proxy.New(ctx, proxy.Config{Worker: program, Gate: client.Gate})
 	defer func() { err = errors.Join(err, finishRequests(ctx, routes, err == nil)) }()
 	stores, values := maps.Clone(others.byName), newPlaceholders(program)
@@ -71,15 +76,13 @@ func (shared *Shared) runSetupProgram(
 	}
 	spec.Name = "setup program " + program
 	spec.Marker = process.Marker(shared.runID, run+":"+program, 1)
-	if err = runToCompletion(ctx, spec, t); err != nil {
-		err = concealedError{err, s.Secrets().WithPasswords(routes.password)}
-		if full := whyFull(box, err.Error()); full != nil {
-			return full
-		}
-	} else {
-		var written []sandbox.Layer
-		written, err = box.Save()
+	if err = runToCompletion(ctx, spec, t); err == nil { // then its refused calls did no harm
+		written, err := box.Save()
 		shared.setupFiles.Store(key, slices.Concat(earlier, written))
+		return err
+	}
+	if full := whyFull(box, err.Error()); full != nil {
+		return full
 	}
 	for _, call := range routes.refusedConnections() {
 		err = errors.Join(err, fmt.Errorf("it %s: %s", call.problem(), call.remedy()))
@@ -87,7 +90,50 @@ func (shared *Shared) runSetupProgram(
 	for _, violation := range routes.problems().Violations {
 		err = errors.Join(err, errors.New("it "+violation))
 	}
-	return err
+	return concealedError{err, s.Secrets().WithPasswords(routes.password)}
+}
+
+// anyHost is the key in router.services for the fake of all hosts that are in no service. No service has this name.
+const anyHost = "any host"
+
+// fakeAll gives a setup program fakes of its own, because a migration often starts the whole application. Its calls are
+// not tested, so any HTTP call is accepted.
+func (r *router) fakeAll(gate *fault.Gate) (closeAll func()) {
+	var all []*fakes.Service
+	add := func(name string, service scenario.Service) {
+		service.Calls.Entries = slices.Clone(service.Calls.Entries)
+		for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete} {
+			var call scenario.Call
+			call.SetMethod(method, scenario.Strings{"/*"})
+			service.Calls.Set("any "+method, call)
+		}
+		fake := fakes.New(name, service, nil, gate)
+		all = append(all, fake)
+		r.services[name], _ = fake.NewServer(r.program, 1) // the first server of a new service can't fail
+	}
+	add(anyHost, scenario.Service{})
+	for _, service := range r.system.Services.Entries {
+		add(service.Name, service.Value)
+	}
+	return func() {
+		for _, fake := range all {
+			fake.Close()
+		}
+	}
+}
+
+// toAnyHost handles a setup program's HTTP connections to unknown hosts. A package registry stays refused: its client
+// explains that better than a made-up reply.
+func (r *router) toAnyHost(conn *network.Connection) bool {
+	fake := r.services[anyHost]
+	if fake == nil || (RefusedConnection{Host: conn.Host}).Installs() != "" ||
+		r.system.Ignore.Match(conn.Host, conn.Port) || !fakes.IsHTTP(conn.Peek) {
+		return false
+	}
+	r.shared.options.Log(r.time.scenario.Secrets().Conceal(
+		fmt.Sprintf("the setup calls %s, and gets a made-up reply", conn.Host)))
+	fake.Serve(conn)
+	return true
 }
 
 // finishRequests closes the listeners of a program that has ended. If patient is true, its last requests may finish.
@@ -111,13 +157,17 @@ func finishRequests(ctx context.Context, routes *router, patient bool) error {
 	return errors.Join(waitErr, closeErr)
 }
 
+// setupTimeout bounds a setup program in real time. It may build and migrate a large application. One that only waits
+// runs out of virtual time sooner.
+const setupTimeout = time.Hour
+
 // runToCompletion runs a program, and returns an error unless it exits with status 0.
 func runToCompletion(ctx context.Context, spec process.Spec, t *Timeline) error {
 	group, err := process.Start(ctx, spec)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := clock.WithDeadline(ctx, t.scenario.StepTimeout())
+	ctx, cancel := clock.WithDeadline(ctx, max(setupTimeout, t.scenario.StepTimeout()))
 	defer cancel()
 	t.isEnding = group.IsEnding
 	if err := t.await(ctx, group.Ended()); err != nil {
