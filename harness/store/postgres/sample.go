@@ -23,7 +23,7 @@ func (d *Database) Sample(ctx context.Context, object string, nth int) (string, 
 	if err != nil {
 		return "", err
 	}
-	s := sampler{columns: samplesOf(rows), nth: nth, hasRows: func(table string) bool {
+	s := sampler{columns: samplesOf(rows), nth: nth, begun: map[string]bool{}, hasRows: func(table string) bool {
 		found, queryErr := d.Query(ctx, "select 1 from "+table+" limit 1")
 		err = cmp.Or(err, queryErr)
 		return len(found.Rows) > 0
@@ -75,7 +75,8 @@ type sampler struct {
 	columns []sampled
 	nth     int
 	hasRows func(table string) bool
-	above   []string // the tables that wait for this row, because they refer to it
+	// begun has the tables that get a row. Each gets one, however many refer to it, and also if they form a cycle.
+	begun map[string]bool
 }
 
 // defaultsIn counts the conditions that a row meets by default. A poll for new jobs has some, and one for abandoned
@@ -97,7 +98,7 @@ var setByWorker = regexp.MustCompile(`(?i)lock|lease|owner|worker|attempt|tries|
 // add a row there. wanted has the values that the poll looks for.
 func (s sampler) insert(table string, wanted Conditions) []string {
 	var statements, names, values []string
-	s.above = append(slices.Clone(s.above), table)
+	s.begun[table] = true
 	for _, each := range s.columns {
 		value, isWanted := wanted[strings.Trim(each.name, `"`)]
 		isWanted = isWanted && (each.needed || !setByWorker.MatchString(each.name)) &&
@@ -107,11 +108,13 @@ func (s sampler) insert(table string, wanted Conditions) []string {
 			continue
 		case isWanted:
 			value = literal(value)
-		case each.parent != "" && !slices.Contains(s.above, each.parent):
+		case each.parent != "":
+			if !s.begun[each.parent] && !s.hasRows(each.parent) {
+				statements = append(statements, s.insert(each.parent, nil)...)
+			}
 			newest := ""
-			if !s.hasRows(each.parent) {
-				parent := s.insert(each.parent, nil)
-				statements, newest = append(without(statements, parent), parent...), " order by ctid desc"
+			if s.begun[each.parent] {
+				newest = " order by ctid desc"
 			}
 			value = fmt.Sprintf("(select %s from %s%s limit 1)", each.parentColumn, each.parent, newest)
 		default:
@@ -124,11 +127,6 @@ func (s sampler) insert(table string, wanted Conditions) []string {
 	}
 	return append(statements, fmt.Sprintf("insert into %s (%s) values (%s)", table, strings.Join(names, ", "),
 		strings.Join(values, ", ")))
-}
-
-// without keeps a table from getting two equal rows if two columns refer to it.
-func without(statements, others []string) []string {
-	return slices.DeleteFunc(statements, func(each string) bool { return slices.Contains(others, each) })
 }
 
 // realistic has values for columns whose names end like this, because a program may validate what it reads.
