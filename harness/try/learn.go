@@ -26,6 +26,7 @@ import (
 type idle struct {
 	start, restart history.History
 	listening      []string // the programs that listen on a port
+	ports          []string // where they listen
 	guesses        []job    // jobs for the tables that they poll, the most likely first
 	ignored        int      // how many addresses they call in vain
 }
@@ -35,6 +36,15 @@ func (i idle) exits() bool {
 	return !slices.ContainsFunc(i.start.Workers, func(w history.Worker) bool {
 		return w.Incarnation == 1 && !w.Succeeded()
 	})
+}
+
+// requestAdvice shows a --job to begin from, with a new line before it. It is empty if no worker is a server.
+func (i idle) requestAdvice() string {
+	if len(i.ports) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\nYour server listens on port %s. Give the request that matters, or a script that logs in and "+
+		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'", strings.Join(i.ports, " and "), i.ports[0])
 }
 
 // learn makes the experiments without a fault. It stops if they can't be trusted.
@@ -52,7 +62,8 @@ func (t *trial) learn(ctx context.Context) error {
 	if t.job.requests = t.job.command != "" && len(without.listening) > 0; t.job.requests {
 		err = t.system.addServers(without.listening)
 	} else if len(without.listening) > 0 && t.Scenario == nil {
-		t.notTested = append(t.notTested, "requests to "+hostsOf(without.listening)+" (--job 'curl …' sends one)")
+		t.notTested = append(t.notTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
+			strings.Join(without.ports, " and "), without.ports[0]))
 	}
 	if err != nil {
 		return err
@@ -76,7 +87,7 @@ func (t *trial) learn(ctx context.Context) error {
 	e.Unavoidable, e.MadeUp = t.system.unavoidable(), t.system.madeUp()
 	t.norm, t.system.hasLearnt = judge.Learn(e), true
 	t.job.takesOneAtATime = t.takesOneAtATime()
-	return t.distrust()
+	return t.distrust(without)
 }
 
 const (
@@ -89,10 +100,13 @@ const (
 func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *run.Fixture) error {
-		without.listening = nil
+		without.listening, without.ports = nil, nil
 		for _, worker := range fx.Workers() {
 			if len(worker.Ports()) > 0 {
 				without.listening = append(without.listening, worker.Program)
+			}
+			for _, port := range worker.Ports() {
+				without.ports = append(without.ports, fmt.Sprint(port))
 			}
 		}
 		return nil
@@ -194,9 +208,13 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 			*without = idle{ignored: without.ignored}
 		}
 	} else if !hasWork || problem != nil && !without.start.Any(isServiceChange) {
-		return nil, cmp.Or(problem, t.askForJob(without.restart))
+		return nil, cmp.Or(problem, t.askForJob(*without))
 	}
-	return t.runClean(ctx, *without)
+	clean, err := t.runClean(ctx, *without)
+	if errors.As(err, new(ignoredJob)) { // it has no work of its own either, so the guess explains more
+		err = cmp.Or(problem, err)
+	}
+	return clean, err
 }
 
 // leavesJobs rejects a cron job that does only some of the setup's jobs in a day of runs. After a crash and a restart,
@@ -216,15 +234,20 @@ func leavesJobs(without idle) error {
 }
 
 // askForJob says what kind of job the workers seem to wait for.
-func (t *trial) askForJob(restart history.History) error {
-	for _, op := range restart.Operations {
+func (t *trial) askForJob(without idle) error {
+	requests := without.requestAdvice()
+	for _, op := range without.restart.Operations {
 		switch {
 		case op.Kind == history.ServiceCall && op.Access == history.Reads && len(op.Names) > 0:
 			return needsInputf("your worker looks for work with %s at %s, but the fake has none. "+
-				"Give an answer with some work:\n  --answer '%[1]s={\"…\": […]}'", op.Label(), op.Server)
+				"Give an answer with some work:\n  --answer '%[1]s={\"…\": […]}'%[3]s", op.Label(), op.Server, requests)
 		case op.Kind == history.Query && !op.Transactional:
-			return needsInputf("your worker looks for work in %s. Give a command that adds a job:  --job 'COMMAND'", op.Server)
+			return needsInputf("your worker looks for work in %s. Give a command that adds a job:  --job 'COMMAND'%s",
+				op.Server, requests)
 		}
+	}
+	if requests != "" {
+		return needsInputf("your worker does nothing without a job.%s", requests)
 	}
 	return needsInputf("lostreply saw no query that looks for work. Say how to add a job:\n" +
 		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
@@ -268,12 +291,8 @@ func (t *trial) runClean(ctx context.Context, without idle) (*observation, error
 			lastLines(r.History, everyone))
 	}
 	if !t.tookJob(r.History, without) {
-		hint := ""
-		if len(without.listening) > 0 {
-			hint = "\nA --job command can send requests to " + hostsOf(without.listening)
-		}
 		return nil, ignoredJob{NeedsInput{fmt.Errorf("your worker ignored the job. Add one that it handles: "+
-			"--job \"insert into …\"%s%s", hint, lastLines(r.History, everyone))}}
+			"--job \"insert into …\"%s%s", without.requestAdvice(), lastLines(r.History, everyone))}}
 	}
 	return r, nil
 }
@@ -297,8 +316,6 @@ func (t *trial) withoutSenders(h history.History) history.History {
 		})
 	})
 }
-
-func hostsOf(programs []string) string { return "http://" + strings.Join(programs, " and http://") }
 
 // noTable matches the error for a table that does not exist.
 var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does not exist`)
@@ -381,7 +398,7 @@ func (t *trial) runAgain(ctx context.Context) (history.History, error) {
 }
 
 // distrust stops if the clean run has failed or has left nothing, and notes what keeps it from being fully compared.
-func (t *trial) distrust() error {
+func (t *trial) distrust(without idle) error {
 	clean := t.clean()
 	if how := t.norm.Failed(); how != "" {
 		return needsInputf("your worker %s, although there was no fault.%s%s", how,
@@ -409,8 +426,12 @@ func (t *trial) distrust() error {
 			t.notTested = append(t.notTested, "some changes in "+place+" ("+clean.Incomplete[place]+")")
 		}
 	}
-	for _, place := range t.system.loaded().Ignore {
-		t.notTested = append(t.notTested, place.String())
+	for i, place := range t.system.loaded().Ignore { // first those of --ignore, then those of the run without a job
+		if t.job.isAdded() && i >= len(t.Ignore) && i < without.ignored && unsupportedAt(place) == "" {
+			t.notes = append(t.notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
+		} else {
+			t.notTested = append(t.notTested, place.String())
+		}
 	}
 	if t.Scenario != nil && slices.ContainsFunc(t.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
 		t.notTested = append(t.notTested, "a client that sends its request again (give the request as --job)")

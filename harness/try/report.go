@@ -288,6 +288,7 @@ func (r *reporter) finish() (Report, error) {
 	}
 	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.norm.Compared(), r.norm.SetAside()
 	r.noteUnusedAccepts()
+	r.Notes = append(r.notes, r.Notes...)
 	r.NotTested, r.Inconclusive = append(r.notTested, r.NotTested...), append(r.doubts, r.Inconclusive...)
 	for _, list := range []*[]string{&r.Compared, &r.SetAside, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive} {
 		var unique []string

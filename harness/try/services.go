@@ -27,11 +27,14 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			place := scenario.Place{Host: call.Host, Port: call.Port}
 			switch {
 			case call.Distrust != "":
-				return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s",
-					place, call.Distrust)
+				return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s\n"+
+					"If the job does not need it, add:  --ignore %[1]s", place, call.Distrust)
 			case call.Installs() != "":
-				return needsInputf("the worker tries to download packages from %s, which it can't reach here.\n"+
-					"Run `%s` first, and try again", call.Host, call.Installs())
+				s.installAdvice = fmt.Sprintf("\nYour worker can't reach %s here. If it needs packages from there, "+
+					"run `%s` first", call.Host, call.Installs())
+				if !s.described.Ignore.Match(call.Host, call.Port) { // it may only look for updates
+					s.described.Ignore = append(s.described.Ignore, place)
+				}
 			case call.Store != nil:
 				s.described.AddStore(call.Store.Name)
 			case call.Request.Verb != "":
@@ -39,8 +42,7 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
 				s.described.Ignore = append(s.described.Ignore, place)
 			}
-			first, _, _ := strings.Cut(call.Host, ".")
-			if name := cmp.Or(unsupported[strconv.Itoa(int(call.Port))], unsupported[first]); name != "" {
+			if name := unsupportedAt(place); name != "" {
 				warnings = append(warnings, name+" at "+place.String())
 			}
 		}
@@ -71,6 +73,11 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 var unsupported = map[string]string{
 	"5671": "RabbitMQ", "5672": "RabbitMQ", "9092": "Kafka", "4222": "NATS", "1883": "MQTT", "7233": "Temporal",
 	"3306": "MySQL", "27017": "MongoDB", "sqs": "Amazon SQS", "pubsub": "Google Pub/Sub",
+}
+
+func unsupportedAt(place scenario.Place) string {
+	first, _, _ := strings.Cut(place.Host, ".")
+	return cmp.Or(unsupported[strconv.Itoa(int(place.Port))], unsupported[first])
 }
 
 // serviceAt returns the name of the service at the host of a call, and adds it if it is new.

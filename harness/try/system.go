@@ -32,6 +32,8 @@ type system struct {
 	text      string           // the file
 	current   *scenario.System // the file, loaded
 	secrets   *secret.Set
+
+	installAdvice string // ends the error of a try whose worker has called a package registry
 }
 
 // newSystem describes the programs. Their services are not known yet, so it has all that are ready made.

@@ -135,6 +135,7 @@ type trial struct {
 	requests   []*request
 	points     []point
 	notTested  []string
+	notes      []string
 	doubts     []string // why no fault can be fully judged
 
 	references sync.Map // by name, a func() history.History: see reference
@@ -162,7 +163,7 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 			folder.restore()
 		}
 		if errors.As(err, new(NeedsInput)) && t.system != nil {
-			err = NeedsInput{errors.New(t.system.conceal(err.Error()))}
+			err = NeedsInput{errors.New(t.system.conceal(err.Error() + t.system.installAdvice))}
 		}
 	}()
 	if t.job, err = newJob(options); err != nil {
