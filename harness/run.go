@@ -23,6 +23,8 @@ type Hooks struct {
 	// End runs after the checks under `expect`, and reads from the same snapshot of the databases. It isn't called if a
 	// step or a check could not be judged. If End returns an error, the scenario is inconclusive.
 	End func(ctx context.Context, fx *run.Fixture) error
+	// Step is called before each step. It may be nil.
+	Step func(scenario.Step)
 	// KeepSecrets leaves the values of variables in the result. The caller must conceal what it writes.
 	KeepSecrets bool
 }
@@ -92,7 +94,7 @@ func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks
 	stepsCtx, cancel := fx.UntilInconclusive(ctx)
 	defer cancel()
 	checksStart := finalChecksStart(s.Steps)
-	if !runSteps(stepsCtx, fx, s.Steps[:checksStart], r) {
+	if !runSteps(stepsCtx, fx, s.Steps[:checksStart], r, hooks) {
 		return
 	}
 	if mustAwaitRest(s, s.Steps[:checksStart]) {
@@ -100,11 +102,11 @@ func execute(ctx context.Context, fx *run.Fixture, r *report.Result, hooks Hooks
 			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 		}
 	}
-	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r) {
+	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r, hooks) {
 		return
 	}
 	err := fx.Stores.InSnapshot(ctx, func() error {
-		if !runSteps(ctx, fx, s.Expect, r) {
+		if !runSteps(ctx, fx, s.Expect, r, hooks) {
 			return errStopped
 		}
 		if hooks.End == nil {
@@ -180,8 +182,11 @@ func finalChecksStart(steps []scenario.Step) int {
 var waitingSteps = map[string]bool{"await": true, "breakpoint": true, "wait": true}
 
 // runSteps runs steps in order. It stops at the first one that returns an error, and returns false then.
-func runSteps(ctx context.Context, fx *run.Fixture, steps []scenario.Step, r *report.Result) bool {
+func runSteps(ctx context.Context, fx *run.Fixture, steps []scenario.Step, r *report.Result, hooks Hooks) bool {
 	for _, s := range steps {
+		if hooks.Step != nil {
+			hooks.Step(s)
+		}
 		r.History.Steps = append(r.History.Steps, describeStep(fx, s, r))
 		entries, err := step.Do(ctx, fx, s)
 		for i := range entries {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -14,9 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/input"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
@@ -72,7 +69,10 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	shared, err := run.Open(run.Options{Effects: true, Variant: c.Variant, Log: logToStderr})
+	narrator := newNarrator(c.JSON)
+	hush := narrator.keepTalking(ctx)
+	defer hush()
+	shared, err := run.Open(run.Options{Effects: true, Variant: c.Variant, Log: narrator.log})
 	if err != nil {
 		return err
 	}
@@ -81,14 +81,14 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n"+
 			"`%s doctor` checks this machine", err, commandName())
 	}
-	narrator := newNarrator(c.JSON)
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip = c.Only, c.Skip
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	options.Rerun = report.Rerun{Command: commandName()}
 	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
+	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
 	result, err := try.Run(ctx, shared, options)
-	progress.show("")
+	hush()
 	if errors.As(err, new(try.NeedsInput)) {
 		return usageError{err}
 	}
@@ -144,53 +144,6 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 		return o, errors.New(yaml.Unknown("variant", c.Variant, variants))
 	}
 	return o, nil
-}
-
-// narrator prints the progress. With --json, it prints to standard error, because standard output has the result.
-type narrator struct {
-	out      io.Writer
-	started  time.Time
-	quarters int // how many quarters of the faults were done when the last line was printed
-}
-
-func newNarrator(asJSON bool) *narrator {
-	n := &narrator{out: os.Stdout, started: clock.Now()}
-	if asJSON {
-		n.out = os.Stderr
-	}
-	return n
-}
-
-func (n *narrator) say(text string) {
-	progress.show("")
-	fmt.Fprintf(n.out, "%3.0f s  %s\n", clock.Since(n.started).Seconds(), text)
-}
-
-// progress shows how many faults have been tried. Without a terminal, it prints a line after each quarter of the
-// faults. After the last fault, it prints every update about the later stages.
-func (n *narrator) progress(done, planned int, activity string) {
-	text := fmt.Sprintf("%3.0f s  %d of %d done, %s", clock.Since(n.started).Seconds(), done, planned, activity)
-	if progress.width() > 0 {
-		progress.show(text)
-	} else if quarters := 4 * done / planned; quarters > n.quarters || done == planned {
-		n.quarters = quarters
-		fmt.Fprintln(os.Stderr, text)
-	}
-}
-
-// found prints a finding at once, unless --json prints all at the end.
-func (n *narrator) found(f try.Finding) {
-	if n.out != os.Stdout {
-		return
-	}
-	progress.show("")
-	fmt.Printf("\n%s   %s\n", f.Headline, f.Summary)
-	for _, line := range f.Story {
-		fmt.Println("   " + line)
-	}
-	if f.Why != "" {
-		fmt.Printf("\n   Why   %s\n   Fix   %s\n", f.Why, f.Fix)
-	}
 }
 
 // printSummary lists the findings, the worst first, and says what the verdict rests on.

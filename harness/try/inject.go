@@ -34,6 +34,7 @@ func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 	if err := r.tryPairs(ctx); err != nil {
 		return err
 	}
+	r.Progress(0, len(all))
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.SetLimit(runtime.NumCPU() + 1 + 1) // one more than can run, and the one that reports
 	outcomes := make([]chan *outcome, len(all))
@@ -49,7 +50,7 @@ func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 			if err := r.add(groupCtx, o); err != nil {
 				return err
 			}
-			r.Progress(r.Tried, len(all), "last tried: "+r.system.conceal(o.planned.String()))
+			r.Progress(r.Tried, len(all))
 		}
 		return nil
 	})

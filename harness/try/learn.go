@@ -98,6 +98,7 @@ const (
 
 // runIdle runs the workers without a job, twice over.
 func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
+	t.Stage("running without a job")
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *run.Fixture) error {
 		without.listening, without.ports = nil, nil
@@ -263,6 +264,7 @@ var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)
 
 // runClean runs the job without a fault.
 func (t *trial) runClean(ctx context.Context, without idle) (*observation, error) {
+	t.Stage("running the job without a fault")
 	r, err := t.runValue(ctx, func(s *script) { s.open(1) }, nil)
 	if err != nil {
 		return nil, err
@@ -360,6 +362,7 @@ const otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Seco
 
 // runAgain returns a second clean run. It also makes the run with two jobs.
 func (t *trial) runAgain(ctx context.Context) (history.History, error) {
+	t.Stage("running the job again, and two jobs")
 	var again *observation
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() (err error) {

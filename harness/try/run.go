@@ -95,7 +95,9 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 		return nil
 	})
 	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
-	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true,
+	atStep, end := t.waits.begin(t.Setup != "", func(what string) { t.WaitsFor(t.system.conceal(what)) })
+	defer end()
+	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, Step: atStep,
 		End: func(context.Context, *run.Fixture) error { r.complete = true; return nil }})
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
 	if fixture != nil {

@@ -99,6 +99,7 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 	}
 	s.described.Ignore, s.secrets = slices.Clone(o.Ignore), variables.Secrets().Except(public)
 	for _, each := range o.OpenAPI {
+		o.Stage("reading " + each)
 		if err := s.addDescribed(each); err != nil {
 			return nil, err
 		}

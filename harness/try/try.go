@@ -6,7 +6,7 @@
 //
 //   - learn.go runs the experiments without a fault, and job.go says how the workers get a job
 //   - faults.go lists the faults, and fault_steps.go has their steps; points.go and requests.go find where they apply
-//   - script.go turns an experiment or a fault into a scenario, and run.go runs it
+//   - script.go turns an experiment or a fault into a scenario; run.go runs it, and waits.go says what it waits for
 //   - system.go describes the programs, and adds a fake for each service that they call
 //   - inject.go tries the faults; report.go, advice.go and files.go describe and save what they have shown
 //   - page.go draws all of it
@@ -63,8 +63,11 @@ type Options struct {
 	Say func(text string)
 	// Found is called for each finding as soon as it is confirmed. Finding.Faults is not known yet then.
 	Found func(Finding)
-	// Progress is called after each fault. `activity` is a short text to show.
-	Progress func(done, planned int, activity string)
+	// Stage is called when an experiment begins, and Progress before the first fault and after each. WaitsFor is called
+	// with what the oldest run waits for, whenever that changes, from any goroutine.
+	Stage    func(name string)
+	Progress func(done, planned int)
+	WaitsFor func(what string)
 }
 
 // Program is a command with a name.
@@ -138,6 +141,7 @@ type trial struct {
 	notes      []string
 	doubts     []string // why no fault can be fully judged
 
+	waits      waits
 	references sync.Map // by name, a func() history.History: see reference
 }
 

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"lostreply/harness/clock"
+	"lostreply/harness/try"
+)
+
+// narrator prints what try finds out, and shows that it is still at work: with a live line on a terminal, and otherwise
+// with a line after each silence.
+type narrator struct {
+	out, errOut io.Writer // with --json, both are standard error, because standard output has the result
+	asJSON      bool
+	now         func() time.Time
+
+	mutex                          sync.Mutex
+	started, lastLine              time.Time
+	firstFaultBegan, lastFaultDone time.Time
+	stage, waitsFor                string
+	done, planned                  int
+}
+
+// maxSilence is how long a log gets no line.
+const maxSilence = 15 * time.Second
+
+func newNarrator(asJSON bool) *narrator {
+	n := &narrator{out: os.Stdout, errOut: os.Stderr, asJSON: asJSON, now: clock.Now, stage: "starting"}
+	if n.started, n.lastLine = n.now(), n.now(); asJSON {
+		n.out = os.Stderr
+	}
+	return n
+}
+
+// keepTalking shows the status until hush is called. That may be called twice.
+func (n *narrator) keepTalking(ctx context.Context) (hush func()) {
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx)) // after Ctrl-C, the runs take a moment to end
+	var ticking sync.WaitGroup
+	ticking.Go(func() {
+		for ctx.Err() == nil {
+			n.tick(progress.width() > 0)
+			second, cancel := clock.WithDeadline(ctx, time.Second)
+			<-second.Done()
+			cancel()
+		}
+		progress.show("")
+	})
+	return func() { stop(); ticking.Wait() }
+}
+
+func (n *narrator) tick(atTerminal bool) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	if atTerminal {
+		progress.show(n.stamped(n.status()))
+	} else if n.now().Sub(n.lastLine) >= maxSilence {
+		n.lastLine = n.now()
+		fmt.Fprintln(n.errOut, n.stamped(n.status()))
+	}
+}
+
+// status has the most important first, as a narrow terminal cuts it off. The caller holds the mutex.
+func (n *narrator) status() string {
+	text := n.stage
+	if n.planned > 0 {
+		text = fmt.Sprintf("%d of %d faults done", n.done, n.planned)
+	}
+	if n.done > 0 && n.done < n.planned {
+		each := n.lastFaultDone.Sub(n.firstFaultBegan) / time.Duration(n.done)
+		left := max(each*time.Duration(n.planned-n.done)-n.now().Sub(n.lastFaultDone), each)
+		text += fmt.Sprintf(", about %s left", left.Round(time.Second))
+	}
+	if n.waitsFor != "" {
+		text += ", waiting for " + n.waitsFor
+	}
+	return text
+}
+
+func (n *narrator) stamped(text string) string {
+	return fmt.Sprintf("%3.0f s  %s", n.now().Sub(n.started).Seconds(), text)
+}
+
+func (n *narrator) setStage(name string) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.stage = name
+}
+
+func (n *narrator) setWait(what string) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.waitsFor = what
+}
+
+func (n *narrator) progress(done, planned int) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	if done > n.done {
+		n.lastFaultDone = n.now()
+	}
+	if n.planned == 0 {
+		n.firstFaultBegan = n.now()
+	}
+	n.done, n.planned = done, planned
+}
+
+// print prints a text above the live line.
+func (n *narrator) print(to io.Writer, text string) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.lastLine = n.now()
+	progress.above(func() { fmt.Fprintln(to, text) })
+}
+
+func (n *narrator) say(text string) { n.print(n.out, n.stamped(text)) }
+
+func (n *narrator) log(text string) { n.print(n.errOut, text) }
+
+// found prints a finding at once, unless --json prints all at the end.
+func (n *narrator) found(f try.Finding) {
+	if n.asJSON {
+		return
+	}
+	text := fmt.Sprintf("\n%s   %s", f.Headline, f.Summary)
+	for _, line := range f.Story {
+		text += "\n   " + line
+	}
+	if f.Why != "" {
+		text += fmt.Sprintf("\n\n   Why   %s\n   Fix   %s", f.Why, f.Fix)
+	}
+	n.print(n.out, text)
+}
