@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"sync"
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/sandbox/network"
 )
 
 // Standby is a Store with a second server that can take over, if the scenario has planned that: see
@@ -78,6 +81,34 @@ type Snapshots interface {
 	// Snapshot keeps the state of this moment. A store has at most one at a time.
 	Snapshot(ctx context.Context) (Snapshot, error)
 }
+
+// Valve gives a Store the method Pause.
+type Valve struct{ paused sync.RWMutex }
+
+// Pause holds back what is written to the connections from Through.
+func (v *Valve) Pause() (resume func()) {
+	v.paused.Lock()
+	return v.paused.Unlock
+}
+
+// Through returns a connection to the server that Pause applies to.
+func (v *Valve) Through(server net.Conn) net.Conn { return pausable{server, &v.paused} }
+
+// pausable is a connection on which no write begins during a pause.
+type pausable struct {
+	net.Conn
+	paused *sync.RWMutex
+}
+
+func (p pausable) Write(data []byte) (int, error) {
+	p.paused.RLock()
+	conn := p.Conn
+	p.paused.RUnlock() // before the write, which may block for as long as the server is busy
+	return conn.Write(data)
+}
+
+func (p pausable) CloseWrite() error { return network.CloseWrite(p.Conn) }
+func (p pausable) NetConn() net.Conn { return p.Conn }
 
 // Snapshot is the state of a store at one moment.
 type Snapshot interface {

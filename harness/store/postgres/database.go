@@ -17,11 +17,11 @@ import (
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres/cluster"
 	"lostreply/harness/store/postgres/dbclock"
+	"lostreply/harness/store/sample"
 )
 
 // Database is one database during one run, or a template while its setup programs run.
 type Database struct {
-	*statements
 	driver  *driver
 	spec    store.Spec
 	name    string           // its name in the server
@@ -29,7 +29,8 @@ type Database struct {
 	// sessions are the connections of steps, by name. Each stays open until the end of the run, or of its server.
 	sessions   map[string]*pgx.Conn
 	inSnapshot bool         // the default session has a snapshot open
-	paused     sync.RWMutex // see Pause
+	polls      sample.Polls // they are noted only if the scenario is DiscoveryOnly
+	store.Valve
 
 	mutex  sync.Mutex      // guards the fields below
 	server *cluster.Server // Promote changes it
@@ -47,7 +48,7 @@ var _ interface {
 
 func (d *driver) newDatabase(spec store.Spec, server *cluster.Server, name string) *Database {
 	return &Database{
-		statements: newStatements(), driver: d, spec: spec, name: name, server: server, sessions: map[string]*pgx.Conn{},
+		driver: d, spec: spec, name: name, server: server, sessions: map[string]*pgx.Conn{},
 	}
 }
 

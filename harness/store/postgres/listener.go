@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strconv"
-	"sync"
 	"syscall"
 
 	"github.com/jackc/pgx/v5"
@@ -17,6 +15,7 @@ import (
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres/cluster"
 	"lostreply/harness/store/postgres/wire"
+	"lostreply/harness/store/sqltext"
 )
 
 // Listen makes the proxy for a worker.
@@ -26,13 +25,17 @@ func (d *Database) Listen(ctx context.Context, client store.Client) (store.Liste
 		SessionBase: d.sessionBase(), Password: client.Password, Authority: client.Authority, Refuses: client.Refuses,
 		Login:          wire.Login{Database: d.name, User: cluster.Role(d.spec.Superuser), AnyUser: d.spec.Superuser},
 		OnDatabaseName: func(name string) { d.checkName(name, client.Abort) },
-		Events:         d.namedEvents(), Ignore: d.spec.Ignore,
+		Events:         sqltext.NamedEvents(d.spec.Scenario, d.spec.Name), Ignore: d.spec.Ignore,
 		Observe: func(statement wire.Statement) {
 			if d.spec.Scenario.DiscoveryOnly {
-				d.noteStatement(statement)
+				d.polls.Note(statement.Text)
 			}
 		},
-		OnParams:    d.noteBound,
+		OnParams: func(bound []wire.BoundParam) {
+			for _, each := range bound {
+				d.polls.NoteParameter(each.Statement.Text, each.Param, each.Text)
+			}
+		},
 		WantsParams: func() bool { return d.spec.Scenario.DiscoveryOnly },
 		Dial:        d.dial, Terminate: d.terminate, Wrote: d.wrote,
 	})
@@ -47,29 +50,6 @@ func (d *Database) Listen(ctx context.Context, client store.Client) (store.Liste
 func (d *Database) sessionBase() uint32 {
 	const pidLimit = 1 << 22 // proc(5), pid_max
 	return pidLimit * uint32(slices.Index(d.spec.Scenario.System.Databases.Names(), d.spec.Name))
-}
-
-// namedEvents returns the events that system.yaml names in this database, and the labels that the scenario uses as
-// names.
-func (d *Database) namedEvents() []wire.NamedEvent {
-	var events []wire.NamedEvent
-	system := d.spec.Scenario.System
-	for _, entry := range system.Events.Entries {
-		if system.DatabaseOf(entry.Value.Database) != d.spec.Name {
-			continue
-		}
-		params := map[int]string{}
-		for _, param := range entry.Value.Params.Entries {
-			number, _ := strconv.Atoi(param.Name) // the loader has checked it
-			params[number] = param.Value.Source
-		}
-		events = append(events,
-			wire.NamedEvent{Name: entry.Name, Contains: entry.Value.Contains, Label: entry.Value.Label, Params: params})
-	}
-	for _, label := range d.spec.Scenario.Labels() {
-		events = append(events, wire.NamedEvent{Name: label, Label: label})
-	}
-	return events
 }
 
 // checkName aborts the run if system.yaml has only one database, but the programs connect by two different names. They
@@ -91,30 +71,8 @@ func (d *Database) dial(ctx context.Context) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return pausable{network.Track(conn, d.spec.Work), &d.paused}, nil
+	return d.Through(network.Track(conn, d.spec.Work)), nil
 }
-
-// Pause holds back what workers send: see store.Snapshots.
-func (d *Database) Pause() (resume func()) {
-	d.paused.Lock()
-	return d.paused.Unlock
-}
-
-// pausable is a connection on which no write begins during a pause.
-type pausable struct {
-	net.Conn
-	paused *sync.RWMutex
-}
-
-func (p pausable) Write(data []byte) (int, error) {
-	p.paused.RLock()
-	conn := p.Conn
-	p.paused.RUnlock() // before the write, which may block for as long as the server is busy
-	return conn.Write(data)
-}
-
-func (p pausable) CloseWrite() error { return network.CloseWrite(p.Conn) }
-func (p pausable) NetConn() net.Conn { return p.Conn }
 
 // terminate is wire.Config.Terminate.
 func (d *Database) terminate(ctx context.Context, backend uint32, evenIfBusy bool) error {

@@ -46,7 +46,7 @@ func Split(text string) []Statement {
 // CommandOf finds the verb and the object of a text that need not be SQL, such as "insert orders" or "publish jobs".
 // Both are empty if the text has no word.
 func CommandOf(text string) history.Command {
-	text = strings.ReplaceAll(text, "`", `"`) // MySQL quotes names with backticks
+	text = strings.ReplaceAll(text, "`", `"`) // some servers quote names with backticks
 	for _, piece := range splitStatements(text) {
 		for tokens := piece.tokens; len(tokens) > 0; tokens = tokens[1:] {
 			if isName(tokens[0]) {
@@ -255,7 +255,10 @@ var harmlessWords = wordsOf(`
 	lower upper length trim trim_scale substring substr left right replace concat concat_ws
 	position strpos abs round floor ceil mod numeric decimal varchar char cardinality
 	array_length unnest gen_random_uuid md5 to_jsonb to_json encode decode
-	version current_database current_schema current_setting`)
+	version current_database current_schema current_setting
+	ifnull if database schema last_insert_id found_rows row_count connection_id utc_timestamp unix_timestamp
+	from_unixtime date date_add date_sub date_format timestampadd timestampdiff convert convert_tz uuid hex unhex
+	json_extract json_unquote json_object json_array group_concat index`)
 
 // columnListWords are the words before a table or alias with a list of columns, such as INTO t (a, b).
 var columnListWords = wordsOf("into as with recursive")

@@ -3,7 +3,6 @@ package wire
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/store/sqltext"
@@ -40,13 +39,9 @@ type analyzer struct {
 func newAnalyzer(events []NamedEvent, ignore []string) *analyzer {
 	a := &analyzer{events: events, ignore: map[string]bool{}}
 	for _, text := range ignore {
-		a.ignore[normalizePing(text)] = true
+		a.ignore[sqltext.Normalized(text)] = true
 	}
 	return a
-}
-
-func normalizePing(text string) string {
-	return strings.ToLower(strings.TrimRight(collapseSpace(text), "; "))
 }
 
 func (a *analyzer) analyze(text string) *batch {
@@ -68,13 +63,13 @@ func (a *analyzer) analyze(text string) *batch {
 func (a *analyzer) statementOf(sql Statement) *statement {
 	commits := sql.Command == "COMMIT" || sql.Command == "COMMIT PREPARED"
 	stmt := &statement{
-		Statement: sql, endsTransaction: commits || sql.Verb == "rollback", ignored: a.ignore[normalizePing(sql.Text)],
+		Statement: sql, endsTransaction: commits || sql.Verb == "rollback", ignored: a.ignore[sqltext.Normalized(sql.Text)],
 	}
 	if commits {
 		stmt.matches = append(stmt.matches, NamedEvent{Name: history.CommitName})
 	}
 	for _, event := range a.events {
-		if event.fits(sql) {
+		if event.Fits(sql) {
 			stmt.matches = append(stmt.matches, event)
 		}
 	}
@@ -84,41 +79,15 @@ func (a *analyzer) statementOf(sql Statement) *statement {
 // Statement is an SQL statement of a worker.
 type Statement = sqltext.Statement
 
-// NamedEvent is an entry of `events` in a system.yaml. A statement is this event if it meets every condition that is
-// not empty. If all are empty, no statement is.
-type NamedEvent struct {
-	Name string
-	// Contains is a part of the statement's text. White space, and upper and lower case, make no difference: users can't
-	// see how a library writes its SQL.
-	Contains string
-	// Label is the Statement's label or its command. Upper and lower case make no difference.
-	Label string
-	// Params are the values that $1, $2, ... must have, by their numbers. They can be text, decimal integers, and UUIDs
-	// in any spelling.
-	Params map[int]string
-}
-
-// fits reports whether a statement meets the event's conditions, apart from Params.
-func (e NamedEvent) fits(statement Statement) bool {
-	if e.Contains == "" && e.Label == "" && len(e.Params) == 0 {
-		return false
-	}
-	label := collapseSpace(e.Label)
-	if label != "" && !strings.EqualFold(label, statement.Label()) && !strings.EqualFold(label, statement.Command) {
-		return false
-	}
-	return e.Contains == "" ||
-		strings.Contains(strings.ToLower(collapseSpace(statement.Text)), strings.ToLower(collapseSpace(e.Contains)))
-}
-
-func collapseSpace(text string) string { return strings.Join(strings.Fields(text), " ") }
+// NamedEvent is a name for certain statements.
+type NamedEvent = sqltext.NamedEvent
 
 // namesWith returns the named events that a batch matches with these parameters.
 func (t *roundTrips) namesWith(b *batch, params []value) []string {
 	var names []string
 	for _, stmt := range b.statements {
 		for _, match := range stmt.matches {
-			outcome, number := match.compare(params)
+			outcome, number := compareParams(match, params)
 			switch outcome {
 			case equals:
 				names = append(names, match.Name)

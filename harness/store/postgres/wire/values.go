@@ -18,9 +18,9 @@ const (
 	inconclusive
 )
 
-// compare reports whether the parameters are those that the event wants. If not, or if that is unknown, it also returns
-// the number of the parameter that decided.
-func (e NamedEvent) compare(params []value) (comparison, int) {
+// compareParams reports whether the parameters are those that the event wants. If not, or if that is unknown, it also
+// returns the number of the parameter that decided.
+func compareParams(e NamedEvent, params []value) (comparison, int) {
 	outcome, which := equals, 0
 	for _, number := range slices.Sorted(maps.Keys(e.Params)) {
 		if number < 1 || number > len(params) {

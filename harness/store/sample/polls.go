@@ -1,4 +1,4 @@
-package postgres
+package sample
 
 import (
 	"cmp"
@@ -7,14 +7,14 @@ import (
 	"strings"
 	"sync"
 
-	"lostreply/harness/store/postgres/wire"
 	"lostreply/harness/store/sqltext"
 )
 
-// statements tracks by which values the workers' statements filter the rows of a database.
-type statements struct {
+// Polls tracks by which values the workers' statements filter the rows of a database. The statements are in standard
+// SQL, with parameters such as $1.
+type Polls struct {
 	mutex   sync.Mutex
-	filters map[wire.Statement]*rowFilter
+	filters map[string]*rowFilter // by the statement
 }
 
 // Conditions has, by column, the value that a row must have for a statement to find it.
@@ -28,13 +28,11 @@ type rowFilter struct {
 	count      int // how many times it was sent
 }
 
-func newStatements() *statements { return &statements{filters: map[wire.Statement]*rowFilter{}} }
-
 // maxTexts limits the distinct texts that are inspected: a worker may inline values in its SQL.
 const maxTexts = 4096
 
-// noteStatement inspects each text of a worker once.
-func (s *statements) noteStatement(statement wire.Statement) {
+// Note inspects each text of a worker once.
+func (s *Polls) Note(statement string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if filter := s.filters[statement]; filter != nil {
@@ -44,24 +42,21 @@ func (s *statements) noteStatement(statement wire.Statement) {
 	}
 }
 
-// noteBound inspects the parameters that a worker has bound, as noteStatement inspects a text.
-func (s *statements) noteBound(bound []wire.BoundParam) {
+// NoteParameter inspects the value that a worker has bound to a parameter. Their numbers begin with 1.
+func (s *Polls) NoteParameter(statement string, number int, value string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	for _, each := range bound {
-		s.noteConditions(each.Statement, "$"+strconv.Itoa(each.Param), each.Text)
-	}
+	s.noteConditions(statement, "$"+strconv.Itoa(number), value)
 }
 
-// pollConditions returns the values by which the workers have filtered the rows of a table. If they do so in several
-// ways, the one counts that fits best, and then the most frequent one. They are known only if the scenario is
-// DiscoveryOnly.
-func (s *statements) pollConditions(table string, fit func(Conditions) int) Conditions {
+// conditions returns the values by which the workers have filtered the rows of a table. If they do so in several
+// ways, the one counts that fits best, and then the most frequent one.
+func (s *Polls) conditions(table string, fit func(Conditions) int) Conditions {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	best, names := &rowFilter{}, regexp.MustCompile(`\b`+regexp.QuoteMeta(table)+`\b`)
 	for statement, filter := range s.filters {
-		if names.MatchString(statement.Text) &&
+		if names.MatchString(statement) &&
 			cmp.Or(fit(filter.conditions)-fit(best.conditions), filter.count-best.count, best.order-filter.order) > 0 {
 			best = filter
 		}
@@ -72,11 +67,14 @@ func (s *statements) pollConditions(table string, fit func(Conditions) int) Cond
 // noteConditions notes which values a statement filters by. If parameter is empty, it notes the values in the
 // statement's text. If parameter is a name such as "$1", it notes the given value for each column that must equal that
 // parameter. For each column, the first value stays.
-func (s *statements) noteConditions(statement wire.Statement, parameter, value string) {
+func (s *Polls) noteConditions(statement string, parameter, value string) {
 	filter := s.filters[statement]
 	if filter == nil {
 		filter = &rowFilter{
-			equations: sqltext.Equations(statement.Text), conditions: Conditions{}, order: len(s.filters), count: 1,
+			equations: sqltext.Equations(statement), conditions: Conditions{}, order: len(s.filters), count: 1,
+		}
+		if s.filters == nil {
+			s.filters = map[string]*rowFilter{}
 		}
 		s.filters[statement] = filter
 	}

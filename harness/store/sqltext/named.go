@@ -1,0 +1,62 @@
+package sqltext
+
+import (
+	"strconv"
+	"strings"
+
+	"lostreply/harness/scenario"
+)
+
+// NamedEvent is an entry of `events` in a system.yaml. A statement is this event if it meets every condition that is
+// not empty. If all are empty, no statement is.
+type NamedEvent struct {
+	Name string
+	// Contains is a part of the statement's text. White space, and upper and lower case, make no difference: users can't
+	// see how a library writes its SQL.
+	Contains string
+	// Label is the Statement's label or its command. Upper and lower case make no difference.
+	Label string
+	// Params are the values that $1, $2, ... must have, by their numbers. They can be text, decimal integers, and UUIDs
+	// in any spelling.
+	Params map[int]string
+}
+
+// Fits reports whether a statement meets the event's conditions, apart from Params.
+func (e NamedEvent) Fits(statement Statement) bool {
+	if e.Contains == "" && e.Label == "" && len(e.Params) == 0 {
+		return false
+	}
+	label := collapseSpace(e.Label)
+	if label != "" && !strings.EqualFold(label, statement.Label()) && !strings.EqualFold(label, statement.Command) {
+		return false
+	}
+	return e.Contains == "" ||
+		strings.Contains(strings.ToLower(collapseSpace(statement.Text)), strings.ToLower(collapseSpace(e.Contains)))
+}
+
+func collapseSpace(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// Normalized returns a statement's text in the form in which it is compared with `ignore` in system.yaml.
+func Normalized(text string) string {
+	return strings.ToLower(strings.TrimRight(collapseSpace(text), "; "))
+}
+
+// NamedEvents returns the events that system.yaml names in a database, and the labels that the scenario uses as names.
+func NamedEvents(s *scenario.Scenario, database string) (events []NamedEvent) {
+	for _, entry := range s.System.Events.Entries {
+		if s.System.DatabaseOf(entry.Value.Database) != database {
+			continue
+		}
+		params := map[int]string{}
+		for _, param := range entry.Value.Params.Entries {
+			number, _ := strconv.Atoi(param.Name) // the loader has checked it
+			params[number] = param.Value.Source
+		}
+		events = append(events,
+			NamedEvent{Name: entry.Name, Contains: entry.Value.Contains, Label: entry.Value.Label, Params: params})
+	}
+	for _, label := range s.Labels() {
+		events = append(events, NamedEvent{Name: label, Label: label})
+	}
+	return events
+}
