@@ -13,6 +13,7 @@ require (
 	github.com/fatih/color v1.19.0 // colours on a terminal
 	github.com/fergusstrange/embedded-postgres v1.34.0 // downloads PostgreSQL, and checks its digest
 	github.com/getkin/kin-openapi v0.151.0 // reads OpenAPI descriptions. Later versions need a newer parser than actionlint
+	github.com/go-sql-driver/mysql v1.11.0 // MySQL's driver
 	github.com/gofrs/flock v0.13.2 // file locks that end with their process
 	github.com/google/go-cmp v0.7.0 // readable differences in tests
 	github.com/google/nftables v0.3.0 // the rules of private networks
@@ -39,6 +40,7 @@ require (
 )
 
 require (
+	filippo.io/edwards25519 v1.2.0 // indirect
 	github.com/antithesishq/antithesis-sdk-go v0.9.0-default-no-op // indirect
 	github.com/bmatcuk/doublestar/v4 v4.10.0 // indirect
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect

@@ -214,7 +214,10 @@ func (c *connection) handleReply(parsed *Reply, size int) error {
 	c.reply = heldReply{connection: c, size: size}
 	r := &c.reply
 	op := *req.op
-	op.Reply = history.Message{Idle: parsed.Idle, ErrorCode: parsed.Error}
+	op.Reply = history.Message{
+		Idle: parsed.Idle, EmptyWrite: parsed.EmptyWrite, InTransaction: parsed.InTransaction, ErrorCode: parsed.Error,
+		Raw: parsed.Raw,
+	}
 	op.Reply.Detail = cmp.Or(parsed.Detail, op.Request.Detail)
 	var err error
 	if _, r.decision, r.held, err = c.arrive(&c.fromServer, op, history.Reply); err != nil {
@@ -240,9 +243,14 @@ func (c *connection) operation(req *Request) history.Operation {
 	config, server := &c.listener.config, c.protocol.Server()
 	op := history.Operation{
 		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
-		Kind:     history.Query, To: strings.ToLower(server), Server: server, Session: c.session,
+		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server, Session: c.session,
 		Command: req.Command, Item: req.Item, Story: req.Story, Names: c.listener.namesOf(req, server),
-		Access: req.Access, Blocking: req.Blocking, Request: history.Message{Detail: cmp.Or(req.Detail, req.Item)},
+		Access: req.Access, Blocking: req.Blocking,
+		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw},
+	}
+	if sql := req.SQL; sql != nil {
+		op.Transactional, op.Then, op.Names, op.Writes, op.RollsBack = true, sql.Then, sql.Names, sql.Writes, sql.RollsBack
+		op.Request.Idle, op.Request.EmptyWrite = sql.Idle, sql.EmptyWrite
 	}
 	if req.Peer {
 		op.Kind, op.To, op.Opaque = history.PeerCall, server, true

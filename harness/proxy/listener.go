@@ -20,6 +20,8 @@ type Config struct {
 	Worker      string
 	Incarnation int
 	Gate        *fault.Gate
+	// To is the name of the store. Default: that of the server, in lower case.
+	To string
 	// Named are the names of events that the scenario uses. If a request's label is listed here, its event gets that name.
 	Named []string
 }
@@ -54,13 +56,14 @@ func New(ctx context.Context, config Config) *Listener {
 	return l
 }
 
-// Serve starts to forward a worker's connection to a server, and returns at once.
-func (l *Listener) Serve(client, server net.Conn, protocol Protocol) {
+// Serve starts to forward a worker's connection to a server, and returns at once. The result is its
+// history.Operation.Session.
+func (l *Listener) Serve(client, server net.Conn, protocol Protocol) (session uint32) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	if l.closing {
 		_, _ = client.Close(), server.Close()
-		return
+		return 0
 	}
 	c := newConnection(l, client, server, protocol)
 	c.session = firstSession + sessions.Add(1)
@@ -71,6 +74,20 @@ func (l *Listener) Serve(client, server net.Conn, protocol Protocol) {
 		defer l.mutex.Unlock()
 		delete(l.open, c)
 	})
+	return c.session
+}
+
+// Sessions returns those of the open connections.
+func (l *Listener) Sessions() (open []uint32) {
+	for _, c := range l.connections() {
+		open = append(open, c.session)
+	}
+	return open
+}
+
+// Lingers reports whether Close waits for the reply to a query.
+func (l *Listener) Lingers() bool {
+	return l.ctx.Err() != nil && slices.ContainsFunc(l.connections(), (*connection).awaitsReply)
 }
 
 // Close ends the listener. Call it after the worker has ended. It waits until the servers have handled all of the

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -56,8 +57,20 @@ type Request struct {
 	Polls bool
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.
 	Replies int
-	// Prepares says that it only prepares a statement, which later requests execute.
-	Prepares bool
+	// SQL is nil unless it has statements.
+	SQL *SQL
+	// Raw gives its whole text: see history.Message. It may be nil.
+	Raw fmt.Stringer
+}
+
+// SQL is what a history knows about statements beyond the first one's command: see history.Operation.
+type SQL struct {
+	Then      []history.Command
+	Names     []string
+	Writes    []string
+	RollsBack bool
+	// Idle and EmptyWrite are for the end of a transaction that has changed nothing: see history.Message.
+	Idle, EmptyWrite bool
 }
 
 // MaxDetail is the longest Request.Detail, in bytes.
@@ -73,6 +86,9 @@ type Reply struct {
 	Error string
 	// Detail is extra text for reports.
 	Detail string
+	// EmptyWrite, InTransaction and Raw are those of history.Message.
+	EmptyWrite, InTransaction bool
+	Raw                       fmt.Stringer
 }
 
 // peer reads the peer calls to a program that does not speak HTTP. Its events have that program's name.

@@ -67,7 +67,8 @@ const otherPrograms = ""
 // protocols in which the server speaks first, such as SMTP.
 func (r *router) handlers() []network.Handler {
 	return []network.Handler{
-		r.toProgram, r.toMail, r.refuseUnknownPort, r.decrypt, r.toService, r.toStore, r.toAnyHost, r.refuseUnknown,
+		r.toProgram, r.toMail, r.toGreetingStore, r.refuseUnknownPort, r.decrypt, r.toService, r.toStore, r.toAnyHost,
+		r.refuseUnknown,
 	}
 }
 
@@ -247,11 +248,7 @@ func (r *router) toProgram(conn *network.Connection) bool {
 	case httpProxy == nil || name == "":
 		network.Join(callerSide, calleeSide)
 	default:
-		first := calleeSide
-		if callerFirst {
-			first = callerSide
-		}
-		r.proxy.Serve(callerSide, calleeSide, all.ProtocolOf(name, first.First()))
+		r.proxy.Serve(callerSide, calleeSide, all.ProtocolOf(name))
 	}
 	return true
 }
@@ -400,12 +397,29 @@ func (r *router) toStore(conn *network.Connection) bool {
 		return true
 	}
 	for _, kind := range all.Kinds {
-		if kind.Recognize(conn.Peek) {
+		if kind.Recognize != nil && kind.Recognize(conn.Peek) {
 			r.toStoreOf(kind, conn)
 			return true
 		}
 	}
 	return false
+}
+
+// toGreetingStore handles connections to a kind of store whose server speaks first. Only the address identifies them.
+func (r *router) toGreetingStore(conn *network.Connection) bool {
+	kind := kindAt(conn.Port)
+	for _, each := range r.system.Stores() {
+		if slices.ContainsFunc(each.Places, func(place scenario.Place) bool {
+			return place.Port != 0 && place.Matches(conn.Host, conn.Port)
+		}) {
+			kind = kindOf(each)
+		}
+	}
+	if kind == nil || kind.Recognize != nil {
+		return false
+	}
+	r.toStoreOf(kind, conn)
+	return true
 }
 
 // toStoreOf leads a connection to the store of its kind. If the system has several, the address and the name that the
@@ -417,6 +431,13 @@ func (r *router) toStoreOf(kind *store.Kind, conn *network.Connection) {
 	case len(candidates) == 1 && r.listeners[candidates[0].Name] != nil:
 		r.listeners[candidates[0].Name].Serve(conn)
 		return
+	case kind.Recognize == nil:
+		for _, each := range candidates {
+			if listener := r.listeners[each.Name]; listener != nil && each.Places.Match(conn.Host, conn.Port) {
+				listener.Serve(conn)
+				return
+			}
+		}
 	case len(candidates) > 1:
 		client, requested, err := kind.Requested(context.Background(), conn, r.authority.Authority)
 		if err != nil {

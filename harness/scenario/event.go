@@ -47,7 +47,7 @@ func (s *System) isLabel(event string) bool {
 // hasOtherServers returns true if workers may talk to a server that takes no SQL. Each protocol has labels of its
 // own, so their form can't be checked.
 func (s *System) hasOtherServers() bool {
-	return s.HasStoreWithoutSQL() || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
+	return s.hasStoreWithoutSQL() || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
 		return program.Value.Sidecar && len(program.Value.Host) > 0
 	})
 }
@@ -79,11 +79,11 @@ func (s *System) unknownEvent(name string) string {
 }
 
 // sqlCommands are the first words of PostgreSQL's statements (its documentation, "SQL Commands"), without those in
-// commandAliases, and without "with".
+// commandAliases, and without "with". MySQL adds "replace".
 var sqlCommands = strings.Fields(`
 	alter analyze begin call checkpoint close cluster comment commit copy create deallocate declare
 	delete discard do drop execute explain fetch grant import insert listen load lock merge move
-	notify prepare reassign refresh reindex release reset revoke rollback savepoint security select
+	notify prepare reassign refresh reindex release replace reset revoke rollback savepoint security select
 	set show table truncate unlisten update vacuum values`)
 
 // commandAliases maps first words to those that labels use instead.

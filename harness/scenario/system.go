@@ -55,6 +55,7 @@ type System struct {
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {
 	At        yaml.Position `key:"-"`
+	Server    string        `key:"server" enum:"postgres,mysql" doc:"Its kind. For mysql, MariaDB must be installed. Default: postgres."`
 	Schema    Names         `key:"schema" doc:"SQL files or dumps that make the tables, in order."`
 	Setup     []yaml.Text   `key:"setup" doc:"Programs that make the tables, such as migrations, in order."`
 	Ignore    []string      `key:"ignore" doc:"Statements that give no events, such as select 1."`
@@ -203,6 +204,9 @@ func (s *System) validate(problems *problemList) {
 
 func validateDatabase(s *System, problems *problemList, entry yaml.Entry[Database]) {
 	database := entry.Value
+	if database.Superuser && database.kind() != PostgresKind {
+		problems.addf(database.At, "in %s, every login has all rights: leave superuser out", database.kind().Name)
+	}
 	for _, file := range database.Schema {
 		content, err := input.ReadFile(s.Path(file.Value))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -420,14 +424,44 @@ type StoreKind struct {
 	SQL, Standby bool
 	// ReadOnly and Deadlock are its codes for these errors. Deadlock is empty if it has no transactions that wait.
 	ReadOnly, Deadlock string
+	// Codes is true if its errors have codes other than an SQLSTATE.
+	Codes bool
+	// Server is its value for Database.Server, and Schemes begin its URLs. Both are empty for the default.
+	Server  string
+	Schemes []string
 }
 
 // The kinds of stores.
 var (
 	PostgresKind = &StoreKind{Name: "PostgreSQL", Noun: "the database", SQL: true, Standby: true,
 		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"}}
-	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", ReadOnly: "READONLY", Fields: []string{"host", "port", "url"}}
+	MySQLKind = &StoreKind{Name: "MySQL", Noun: "the database", SQL: true, Codes: true, Fields: PostgresKind.Fields,
+		ReadOnly: "25006", Deadlock: "40001", Server: "mysql", Schemes: []string{"mysql", "mariadb", "trilogy"}}
+	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Codes: true, ReadOnly: "READONLY",
+		Fields: []string{"host", "port", "url"}}
 )
+
+// otherDatabaseKinds are the kinds that a database can have instead of the default.
+var otherDatabaseKinds = []*StoreKind{MySQLKind}
+
+func (d Database) kind() *StoreKind {
+	for _, kind := range otherDatabaseKinds {
+		if kind.Server == d.Server {
+			return kind
+		}
+	}
+	return PostgresKind
+}
+
+// ServerAt returns the Database.Server for a URL, such as mysql+pymysql://db/shop.
+func ServerAt(url string) string {
+	for _, kind := range otherDatabaseKinds {
+		if slices.ContainsFunc(kind.Schemes, func(scheme string) bool { return strings.HasPrefix(url, scheme) }) {
+			return kind.Server
+		}
+	}
+	return ""
+}
 
 // redisName is the name of the system's Redis.
 const redisName = "redis"
@@ -436,7 +470,7 @@ const redisName = "redis"
 func (s *System) Stores() []Store {
 	var stores []Store
 	for _, database := range s.Databases.Entries {
-		stores = append(stores, Store{database.Name, PostgresKind, database.Value})
+		stores = append(stores, Store{database.Name, database.Value.kind(), database.Value})
 	}
 	if s.Redis != nil {
 		stores = append(stores, Store{redisName, RedisKind, Database{At: s.Redis.At, Places: s.Redis.Places}})
@@ -444,17 +478,25 @@ func (s *System) Stores() []Store {
 	return stores
 }
 
-// AddStore gives the system a store of a kind, by the kind's name. It returns false if the system has one already.
+// AddStore gives a system with one database a store of a kind, by the kind's name. If that is a kind of database, it
+// replaces the default kind. It returns false if the system has one already, or if the database has another kind.
 func (s *System) AddStore(kind string) bool {
+	database := &s.Databases.Entries[0].Value
+	other := slices.IndexFunc(otherDatabaseKinds, func(each *StoreKind) bool { return each.Name == kind })
 	switch {
-	case slices.ContainsFunc(s.Stores(), func(store Store) bool { return store.Kind.Name == kind }):
+	case s.HasStore(kind):
 		return false
 	case kind == RedisKind.Name:
 		s.Redis = &Redis{}
-	default:
-		s.Databases.Set("main", Database{})
+	case other >= 0 && database.Server == "":
+		database.Server = otherDatabaseKinds[other].Server
 	}
-	return true
+	return s.HasStore(kind)
+}
+
+// HasStore reports whether the system has a store of a kind, by the kind's name.
+func (s *System) HasStore(kind string) bool {
+	return slices.ContainsFunc(s.Stores(), func(store Store) bool { return store.Kind.Name == kind })
 }
 
 // StoreOf returns the store that a step means: the named one, or else the only database, or else the only store.
@@ -476,8 +518,13 @@ func (p *Plan) Store(at yaml.Position, name yaml.Text) (store Store, found bool)
 	return store, found
 }
 
-// HasStoreWithoutSQL reports whether the system has a store whose requests are not SQL statements.
-func (s *System) HasStoreWithoutSQL() bool {
+// HasStoreWithCodes reports whether the system has a store whose errors have codes other than an SQLSTATE.
+func (s *System) HasStoreWithCodes() bool {
+	return slices.ContainsFunc(s.Stores(), func(store Store) bool { return store.Kind.Codes })
+}
+
+// hasStoreWithoutSQL reports whether the system has a store whose requests are not SQL statements.
+func (s *System) hasStoreWithoutSQL() bool {
 	return slices.ContainsFunc(s.Stores(), func(store Store) bool { return !store.Kind.SQL })
 }
 

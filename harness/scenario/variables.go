@@ -38,6 +38,16 @@ func NewVariables() *Variables {
 	return &Variables{all: secret.Environment(), services: map[string]types.ServiceConfig{}}
 }
 
+// Lookup returns a variable of the environment or of a .env file, or else of the first Compose service that has it.
+func (v *Variables) Lookup(name string) string {
+	for _, each := range v.all {
+		if each.Name == name {
+			return each.Value
+		}
+	}
+	return ""
+}
+
 // Secrets returns the values that lostreply must not write. What the ready-made services say is public.
 func (v *Variables) Secrets() *secret.Set {
 	files, _ := fs.Glob(readyMade, "services/*") // the pattern is valid, and the files are embedded

@@ -34,10 +34,11 @@ type Kind struct {
 	// ALPN has the protocol's names in a TLS handshake (RFC 7301), if clients insist on one.
 	ALPN []string
 	// Recognize reports whether a client speaks the protocol, whatever address it has called. Peek waits for its first
-	// bytes.
+	// bytes. It is nil if the server speaks first. Then only the address tells.
 	Recognize func(peek func(count int) []byte) bool
 	// Requested reads which database a client asks for. The connection that it returns has all the client's bytes again.
-	// It is called only if a system has several stores of this kind, so it is nil if that is not possible.
+	// It is called only if a system has several stores of this kind, so it is nil if that is not possible. If
+	// the server speaks first, the address alone decides.
 	Requested func(ctx context.Context, conn net.Conn, authority *trust.Authority) (net.Conn, string, error)
 	// Advice says what system.yaml lacks if a worker calls such a server at this place, and finds no store there.
 	Advice func(place string) string

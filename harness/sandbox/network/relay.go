@@ -44,14 +44,6 @@ func (s *Side) Peek(count int) []byte {
 	return first
 }
 
-// First waits for the side's first bytes, and returns them without reading them. It returns nothing if the side has
-// ended.
-func (s *Side) First() []byte {
-	<-s.readable
-	first, _ := s.reader.Peek(s.reader.Buffered())
-	return first
-}
-
 // Read reads what the side sends.
 func (s *Side) Read(p []byte) (int, error) {
 	<-s.readable

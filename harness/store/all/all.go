@@ -15,16 +15,13 @@ import (
 
 // Kinds are all kinds of stores, in the order in which they are asked whether they recognise a connection.
 var Kinds = []*store.Kind{
+	mysql.Kind,
 	postgres.Kind,
 	redis.Kind,
 }
 
-// ProtocolOf chooses the protocol for a connection to another program of the system, by the first bytes that either
-// side has sent.
-func ProtocolOf(program string, first []byte) proxy.Protocol {
-	if mysql.Recognize(first) {
-		return proxy.Peer(program, mysql.New(sqltext.CommandOf))
-	}
+// ProtocolOf returns the protocol for a connection to another program of the system that does not speak HTTP.
+func ProtocolOf(program string) proxy.Protocol {
 	return proxy.Peer(program, proxy.Fallback(sqltext.CommandOf))
 }
 

@@ -2,11 +2,14 @@ package all_test
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
+	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/redis/go-redis/v9"
 
@@ -28,6 +31,11 @@ type subject struct {
 	effects [3]string
 }
 
+var rowEffects = [3]string{
+	`1 kept(7) [null,{"id":7,"n":1}]`, `2 kept(7) [{"id":7,"n":1},{"id":7,"n":2}]`,
+	`3 kept(7) [{"id":7,"n":2},{"id":7,"n":3}]`,
+}
+
 var subjects = map[string]subject{
 	"PostgreSQL": {
 		keys: "databases: {main: {schema: schema.sql}}", schema: "create table kept (id int primary key, n int)",
@@ -40,11 +48,23 @@ var subjects = map[string]subject{
 			_, err = conn.Exec(ctx, "insert into kept values (7, $1) on conflict (id) do update set n = $1", number)
 			return errors.Join(err, conn.Close(ctx))
 		},
-		read: []string{"select n from kept"}, write: []string{"delete from kept returning n"},
-		effects: [3]string{
-			`1 kept(7) [null,{"id":7,"n":1}]`, `2 kept(7) [{"id":7,"n":1},{"id":7,"n":2}]`,
-			`3 kept(7) [{"id":7,"n":2},{"id":7,"n":3}]`,
+		read: []string{"select n from kept"}, write: []string{"delete from kept returning n"}, effects: rowEffects,
+	},
+	"MySQL": {
+		keys:   "databases: {main: {server: mysql, schema: schema.sql}}",
+		schema: "create table kept (id int primary key, n int)", name: "main",
+		set: func(ctx context.Context, url string, number int) error {
+			config := mysql.NewConfig()
+			config.Addr, config.DBName, _ = strings.Cut(strings.TrimPrefix(url, "mysql://root@"), "/")
+			connector, err := mysql.NewConnector(config)
+			if err != nil {
+				return err
+			}
+			db := sql.OpenDB(connector)
+			_, err = db.ExecContext(ctx, "insert into kept values (7, ?) on duplicate key update n = values(n)", number)
+			return errors.Join(err, db.Close())
 		},
+		read: []string{"select n from kept"}, write: []string{"delete from kept returning n"}, effects: rowEffects,
 	},
 	"Redis": {
 		keys: "redis: {}", name: "redis",

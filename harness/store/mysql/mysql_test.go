@@ -1,87 +1,247 @@
 package mysql_test
 
 import (
+	"context"
+	"database/sql"
+	"errors"
 	"fmt"
+	"io"
+	"net/url"
+	"reflect"
 	"strings"
 	"testing"
+	"time"
 
+	driver "github.com/go-sql-driver/mysql"
+
+	"lostreply/harness/clock"
 	"lostreply/harness/history"
-	"lostreply/harness/proxy"
-	"lostreply/harness/proxy/proxytest"
+	"lostreply/harness/store"
 	"lostreply/harness/store/mysql"
+	"lostreply/harness/store/storetest"
 )
 
-// packets frames bodies as MySQL packets, numbered from first.
-func packets(first byte, bodies ...string) string {
-	var text strings.Builder
-	for i, body := range bodies {
-		text.WriteString(string([]byte{byte(len(body)), 0, 0, first + byte(i)}) + body)
-	}
-	return text.String()
+const schema = `
+create table customers (id int primary key auto_increment, email varchar(80) not null, country char(2) not null);
+create table orders (id int primary key auto_increment, customer int not null, cents decimal(5, 2) not null,
+	state enum('old', 'new') not null, paid bool not null, data json not null, due datetime not null,
+	kind text not null check (kind in ('card', 'cash')),
+	foreign key (customer) references customers (id) on delete cascade);
+create table jobs (id int primary key auto_increment, state varchar(9));
+create table audit (what text);
+create table kinds (y year, a tinyint, b smallint unsigned, c mediumint, d bigint unsigned, e float, f double,
+	g decimal(22, 11), h decimal(4, 0), i bit(10), j date, k time(3), l datetime(6), m timestamp(1) null, n enum('x', 'y'),
+	o set('p', 'q', 'r'), p char(100), q varchar(9), r blob, s json, t text, u binary(2), primary key (q, a));
+insert into jobs values (1, 'new'), (2, 'old');
+delimiter //
+create trigger noted after delete on jobs for each row begin insert into audit values ('deleted'); end//
+create procedure finish() begin update jobs set state = 'done' where id = 1; select 1; select 2; end//
+`
+
+type bench struct {
+	*storetest.Bench
+	store.Store
+	end func()
 }
 
-const (
-	mysqlGreeting = "\x4a\x00\x00\x00\x0a5.5.5-10.11.14-MariaDB\x00"
-	eof           = "\xfe\x00\x00\x02\x00"
-	more          = "\xfe\x00\x00\x0a\x00" // another result follows
-	fine          = "\x00\x01\x07\x02\x00\x00\x00"
-	prepared      = "\x00\x05\x00\x00\x00\x01\x00\x02\x00\x00\x00\x00" // statement 5: one column, two parameters
-)
-
-// open returns a reader that takes a whole statement for its verb.
-func open(t *testing.T) proxy.Protocol {
-	if !mysql.Recognize([]byte(mysqlGreeting)) {
-		t.Fatal("the greeting is not recognised")
+func (b *bench) restart() {
+	if b.end != nil {
+		b.end()
 	}
-	lowerCase := func(text string) history.Command { return history.Command{Verb: strings.ToLower(text)} }
-	return proxy.Peer("shop", mysql.New(lowerCase))
+	stores, end := b.Start(0, storetest.Plan{})
+	b.Store, b.end = stores["main"], end
 }
 
-func TestMySQLParsing(t *testing.T) {
-	login, brief := packets(1, "\x05\xa2\x3f\x00shop"), packets(1, "\x05\xa2\x3f\x01shop")
-	for _, each := range []struct{ name, sent, said, want string }{
-		{"rows", login + packets(0, "\x03select a from jobs"), packets(1, "\x01", "a", eof, "\x011", "\x012", eof),
-			"select a from jobs select a from jobs"},
-		{"rows, and nothing between", brief + packets(0, "\x03select a"),
-			packets(1, "\x01", "a", "\x011", "\xfe\x00\x00\x02\x00\x00\x00"),
-			"select a select a"},
-		{"two results", login + packets(0, "\x03call both") + packets(0, "\x0e"),
-			packets(1, "\x01", "a", eof, "\x011", more, fine) + packets(1, fine), "call both call both; shop no-event"},
-		{"an error", login + packets(0, "\x03insert again"), packets(1, "\xff\x26\x04#23000Duplicate"),
-			"insert again insert again, failed with 23000"},
-		{"a prepared statement", login + packets(0, "\x16insert jobs") + packets(0, "\x17\x05\x00\x00\x00\x00\x01") +
-			packets(0, "\x19\x05\x00\x00\x00") + packets(0, "\x01"),
-			packets(1, prepared, "?", "?", eof, "a", eof) + packets(1, fine), "insert jobs no-event; insert jobs"},
+func (b *bench) exec(session, statements string) {
+	b.Helper()
+	_, err := b.Store.(store.Sessions).Exec(b.Context(), session, statements)
+	b.Must(err)
+}
+
+func (b *bench) rows(query string) string {
+	b.Helper()
+	table, err := b.Query(b.Context(), query)
+	b.Must(err)
+	return fmt.Sprint(table.Rows)
+}
+
+// connect logs in as a worker with TLS, and with names that the server has never heard of.
+func (b *bench) connect(password string) (*storetest.Worker, *sql.DB) {
+	worker := b.Bench.Listen(b.Store)
+	address, err := url.Parse(worker.URL)
+	b.Must(err)
+	db, err := sql.Open("mysql", "ann:"+password+"@tcp("+address.Host+")/production?tls=skip-verify&multiStatements=true")
+	b.Must(err)
+	db.SetMaxOpenConns(1)
+	end := b.end
+	b.end = func() {
+		b.Must(errors.Join(db.Close(), worker.Close(b.Context())))
+		end()
+	}
+	return worker, db
+}
+
+func (b *bench) run(db *sql.DB, statement string, values ...any) {
+	b.Helper()
+	_, err := db.ExecContext(b.Context(), statement, values...)
+	b.Must(err)
+}
+
+// A server takes long to start, so all cases share one.
+func TestMySQL(t *testing.T) {
+	shared := storetest.New(t, mysql.Kind, "databases: {main: {server: mysql, schema: schema.sql}}", schema)
+	for _, each := range []func(*bench){
+		eventsSayWhatHappened, effectsHaveEveryType, locksHaveHolders, rowsCanBeMadeUp, passwordsAreChecked, nothingIsLeft,
 	} {
-		for _, pieces := range []bool{false, true} {
-			speaks := open(t)
-			if got := proxytest.Follow(t, speaks, each.sent, each.said, pieces); got != each.want {
-				t.Errorf("%s: %s, want %s", each.name, got, each.want)
+		b := &bench{Bench: shared}
+		b.restart()
+		each(b)
+		b.end()
+	}
+}
+
+func eventsSayWhatHappened(b *bench) {
+	worker, db := b.connect("any")
+	driver.RegisterReaderHandler("audit", func() io.Reader { return strings.NewReader("a\nb\n") })
+	for _, statement := range []string{
+		"use `elsewhere`", "begin", "select * from jobs where id = 9 for update", "commit",
+		"begin", "update jobs set state = 'x' where id = 9", "commit",
+		"set autocommit = 0", "replace `main`.`jobs` values (3, 'new')", "commit", "call finish()", "commit",
+		"set autocommit = 1", "begin; delete from audit; insert into audit values (1); rollback",
+		"load data local infile 'Reader::audit' into table audit",
+	} {
+		b.run(db, statement)
+	}
+	b.run(db, "select id, state from jobs where state = ? and id > ?", "old", -1)
+	b.run(db, "select length(?)", strings.Repeat("x", 17<<20)) // it takes two packets
+	if _, err := db.Exec("insert into jobs values (?, ?)", 3, nil); err == nil {
+		b.Error("a key was inserted twice")
+	}
+	var lines []string
+	operations := worker.Gate.History().Operations
+	for _, op := range operations {
+		line := fmt.Sprint(op.Label(), op.Names, op.Writes, op.Reply.ErrorCode)
+		for i, is := range []bool{op.Reply.Idle, op.Reply.EmptyWrite, op.Reply.InTransaction, op.RollsBack} {
+			if is {
+				line += []string{" idle", " empty", " open", " undone"}[i]
 			}
 		}
+		lines = append(lines, line)
 	}
-}
-
-func TestEncryptedMySQLHasNoEvents(t *testing.T) {
-	speaks := open(t)
-	wants := packets(1, "\x05\xaa\x3f\x00\x00\x00\x00\x01")
-	if asked, size, err := speaks.Request([]byte(wants)); size != len(wants) || !asked.NoEvent || err != nil {
-		t.Errorf("a login is %+v, %d bytes, %v", asked, size, err)
-	}
-	if asked, _, err := speaks.Request([]byte("\x16\x03\x01")); err == nil {
-		t.Errorf("what is encrypted is %+v", asked)
-	}
-}
-
-// Drivers and frameworks decide by the error's number whether to try again.
-func TestAMySQLErrorHasTheNumberOfItsCode(t *testing.T) {
-	for code, want := range map[string]string{
-		"40001": "1213#40001", "23000": "1062#23000", "1205": "1205#HY000", "1213": "1213#40001", "22003": "1105#22003",
-		"BUSY": "1105#HY000",
+	b.Expect(strings.Join(lines, "\n"), `
+		use elsewhere[] []
+		begin[] [] open
+		select jobs[] [] idle open
+		commit[] [] idle
+		begin[] [] open
+		update jobs[] [jobs] idle empty open
+		commit[commit] [] idle empty
+		set autocommit[] []
+		replace jobs[] [jobs] open
+		commit[commit] []
+		call finish[] [] open
+		commit[commit] []
+		set autocommit[] []
+		begin; delete audit; insert audit; rollback[] [audit] undone
+		load data[] []
+		select jobs[] []
+		select length[] []
+		insert jobs[] [jobs]23000`)
+	prepared := operations[len(operations)-3]
+	for message, want := range map[*history.Message]string{
+		&prepared.Request: "select id, state from jobs where state = ? and id > ?\n$1 = old\n$2 = -1",
+		&prepared.Reply:   "id  state\n2  old\nSELECT 1",
 	} {
-		reply, _ := open(t).Failure(code, nil)
-		if got := fmt.Sprint(int(reply[5])+int(reply[6])<<8) + string(reply[7:13]); got != want {
-			t.Errorf("%s gives the error %s, want %s", code, got, want)
+		text, _ := message.Content()
+		b.Expect(text, want)
+	}
+}
+
+func effectsHaveEveryType(b *bench) {
+	b.exec("", `insert into kinds values (2026, -1, 65535, -70000, 18446744073709551615, 0.1, 2.5, -12345678901.00000000005,
+		7, b'1000000001', '2026-12-31', '-100:02:03.045', '2026-12-31 23:59:58.000120', '2026-01-02 03:04:05.6', 'y',
+		'p,r', 'café', 'key', x'00ff', '{"a": [1]}', '[2]', 'ab');
+		begin; update jobs set state = null where id = 1; savepoint s; delete from jobs; rollback to s; commit;
+		begin; delete from jobs; rollback; delete from jobs where id = 2`)
+	b.Expect(b.Bench.Effects(b.Store, 0), `1 kinds(key, -1) [null,{"a":-1,"b":65535,"c":-70000,"d":18446744073709551615,`+
+		`"e":0.1,"f":2.5,"g":-12345678901.00000000005,"h":7,"i":513,"j":"2026-12-31","k":"-100:02:03.045",`+
+		`"l":"2026-12-31 23:59:58.000120","m":"2026-01-02 03:04:05.6","n":"y","o":"p,r","p":"café","q":"key",`+
+		`"r":"\\x00ff","s":{"a":[1]},"t":"[2]","u":"ab","y":2026}]
+		2 jobs(1) [{"id":1,"state":"new"},{"id":1,"state":null}]
+		3 jobs(2) [{"id":2,"state":"old"},null]
+		3 audit() [null,{"what":"deleted"}]`)
+}
+
+func locksHaveHolders(b *bench) {
+	holder, holding := b.connect("")
+	waiter, waiting := b.connect("")
+	b.run(holding, "begin; update jobs set state = 'a' where id = 1")
+	b.Must(waiting.Ping())
+	done := make(chan error)
+	go func() { _, err := waiting.Exec("update jobs set state = 'b' where id = 1"); done <- err }()
+	sessions := append(holder.Activity().Sessions, waiter.Activity().Sessions...)
+	ctx, cancel := clock.WithDeadline(b.Context(), 30*time.Second)
+	defer cancel()
+	b.Must(clock.Until(ctx, func(ctx context.Context) (bool, error) {
+		blockers, err := b.Store.(store.Locks).Blockers(ctx, sessions)
+		return reflect.DeepEqual(blockers, map[uint32][]uint32{sessions[1]: {sessions[0]}}), err
+	}))
+	b.Must(holding.Close())
+	b.Must(<-done)
+}
+
+func rowsCanBeMadeUp(b *bench) {
+	for _, table := range []string{"orders", "audit", "kinds"} {
+		for nth := 1; nth <= 2; nth++ {
+			statements, err := b.Store.(store.Sampler).Sample(b.Context(), table, nth)
+			b.Must(err)
+			b.exec("", statements)
+		}
+	}
+	b.Expect(b.rows("select email, country, cents, kind from orders join customers c on c.id = customer"),
+		"[[ann@example.com DE 490.00 card] [ann@example.com DE 530.00 card]]")
+}
+
+func passwordsAreChecked(b *bench) {
+	b.Password = "secret"
+	defer func() { b.Password = "" }()
+	_, right := b.connect("secret")
+	b.Must(right.Ping())
+	_, wrong := b.connect("guess")
+	b.Expect(fmt.Sprint(wrong.Ping()), "Error 1045 (28000): Access denied")
+}
+
+// A server is used again if rows can be put back. In no case does a run notice the last one.
+func nothingIsLeft(b *bench) {
+	const everything = `select (select group_concat(id, state) from jobs), (select count(*) from audit),
+		(select count(*) from orders), @@global.max_join_size,
+		(select group_concat(table_name, ifnull(auto_increment, '') order by 1) from information_schema.tables
+			where table_schema in (database(), 'other'))`
+	original := "[[1new,2old 0 0 18446744073709551615 audit,customers1,jobs3,kinds,orders1]]"
+	for _, each := range []struct {
+		statements, gap string
+		keepsServer     bool
+	}{
+		{"insert into jobs values (null, 'x'); update jobs set id = id + 9; delete from jobs where id < 11", "", true},
+		{"begin; insert into jobs values (null, 'open')", "", true},
+		{"create database other; create table other.t (n int); create table t (n int); insert into t values (1)", "", true},
+		{"alter table audit add index (what(1))", "", false},
+		{"create view v as select 1", "", false},
+		{"set global max_join_size = 1000", "", false},
+		{"set sql_log_bin = 0; delete from jobs", "", false},
+		{"insert into customers values (1, '', ''); delete from customers; truncate jobs; drop table kinds",
+			`3 jobs() ["all rows",null]` + "\nincomplete: MySQL keeps no log of the rows that a foreign key changes in orders",
+			false},
+	} {
+		server := b.rows("select @@socket")
+		b.exec("", each.statements)
+		if each.gap != "" {
+			b.Expect(b.Bench.Effects(b.Store, 2), each.gap)
+		}
+		b.restart()
+		b.Expect(b.rows(everything), original)
+		if kept := b.rows("select @@socket") == server; kept != each.keepsServer {
+			b.Errorf("after %q, the server is kept: %v", each.statements, kept)
 		}
 	}
 }

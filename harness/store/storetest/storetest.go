@@ -14,10 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"lostreply/harness/cache"
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network"
+	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
@@ -29,6 +31,8 @@ type Bench struct {
 	*testing.T
 	// RunSetup runs the setup programs, if the system has any.
 	RunSetup func(ctx context.Context, program string, target store.Store) error
+	// Password is that of new listeners: see store.Client.
+	Password string
 
 	kind   *store.Kind
 	driver store.Driver
@@ -52,7 +56,10 @@ func New(t *testing.T, kind *store.Kind, keys, schema string) *Bench {
 	var err error
 	b.system, err = scenario.LoadSystem(folder)
 	b.Must(err)
-	b.driver = kind.NewDriver(store.Host{Log: func(string) {},
+	release, err := cache.Use(cache.Folder())
+	b.Must(err)
+	t.Cleanup(func() { b.Must(release()) })
+	b.driver = kind.NewDriver(store.Host{CacheDir: cache.Folder(), Log: func(string) {},
 		Sandboxes: func(context.Context) (*sandbox.Maker, error) { return nil, nil }})
 	t.Cleanup(func() { b.Must(b.driver.Close(context.Background())) })
 	return b
@@ -120,16 +127,19 @@ type Worker struct {
 func (b *Bench) Listen(to store.Store) *Worker {
 	b.Helper()
 	w := &Worker{Gate: fault.New(fault.NewBreakpointSet())}
-	var err error
+	authority, err := trust.NewAuthority()
+	b.Must(err)
 	w.Listener, err = to.Listen(b.Context(), store.Client{
 		Worker: "a", Incarnation: 1, Gate: w.Gate, Refuses: w.Refused.Load, Abort: func(why error) { b.Error(why) },
+		Authority: authority, Password: b.Password,
 	})
 	b.Must(err)
 	ports := &network.Shared{}
 	b.Cleanup(ports.Close)
 	address, err := ports.Serve("", 0, func(conn net.Conn) {
 		peeked := peekedConn{conn, bufio.NewReader(conn)}
-		if b.kind.Recognize(func(count int) []byte { first, _ := peeked.reader.Peek(count); return first }) {
+		peek := func(count int) []byte { first, _ := peeked.reader.Peek(count); return first }
+		if b.kind.Recognize == nil || b.kind.Recognize(peek) {
 			w.Serve(peeked)
 		} else {
 			network.Reset(conn)
