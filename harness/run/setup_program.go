@@ -85,6 +85,9 @@ func (shared *Shared) runSetupProgram(
 		return full
 	}
 	for _, call := range routes.refusedConnections() {
+		if call.Store != nil {
+			shared.wantedBySetup.Store(s.System, call)
+		}
 		err = errors.Join(err, fmt.Errorf("it %s: %s", call.problem(), call.remedy()))
 	}
 	for _, violation := range routes.problems().Violations {
@@ -134,6 +137,13 @@ func (r *router) toAnyHost(conn *network.Connection) bool {
 		fmt.Sprintf("the setup calls %s, and gets a made-up reply", conn.Host)))
 	fake.Serve(conn)
 	return true
+}
+
+// StoreWantedBySetup returns a connection of a setup program to a kind of store that the system lacks, if any.
+func (shared *Shared) StoreWantedBySetup(system *scenario.System) (RefusedConnection, bool) {
+	found, _ := shared.wantedBySetup.Load(system)
+	call, ok := found.(RefusedConnection)
+	return call, ok
 }
 
 // finishRequests closes the listeners of a program that has ended. If patient is true, its last requests may finish.

@@ -64,6 +64,8 @@ type Shared struct {
 	clocks    clocks
 
 	setupFiles sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
+	// wantedBySetup has a RefusedConnection by *scenario.System: see StoreWantedBySetup.
+	wantedBySetup sync.Map
 
 	mutex    sync.Mutex // guards the fields below
 	installs map[string]*once[string]

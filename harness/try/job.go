@@ -43,7 +43,7 @@ const (
 const jobNumber = "${n}"
 
 // jobSQL matches a --job that is SQL, and no command.
-var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|select|update|with|call|copy|do|notify)\s`)
+var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|replace|select|update|with|call|copy|do|notify)\s`)
 
 func newJob(o Options) (job, error) {
 	if o.Scenario != nil {

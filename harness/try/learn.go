@@ -320,7 +320,7 @@ func (t *trial) withoutSenders(h history.History) history.History {
 }
 
 // noTable matches the error for a table that does not exist.
-var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does not exist`)
+var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) exist`)
 
 // checkRun rejects a run without a fault that did not finish, or in which a worker failed.
 func (t *trial) checkRun(r *observation) error {

@@ -102,6 +102,8 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
 	if fixture != nil {
 		r.refused = fixture.RefusedConnections()
+	} else if call, found := t.shared.StoreWantedBySetup(s.System); found {
+		r.refused = append(r.refused, call)
 	}
 	return r
 }

@@ -61,7 +61,6 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 		main.Setup = []yaml.Text{text(setupProgram)}
 		s.described.Programs.Set(setupProgram, programOf(o.Setup))
 	}
-	s.described.Databases.Set("main", main)
 	for _, each := range o.Programs {
 		program := programOf(each.Command)
 		if public += " " + each.Name; each.Compose != "" {
@@ -74,6 +73,8 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 		}
 		s.described.Programs.Set(each.Name, program)
 	}
+	main.Server = scenario.ServerAt(variables.Lookup("DATABASE_URL"))
+	s.described.Databases.Set("main", main)
 	if j.command != "" { // its exit status is ignored: a client such as curl fails if the worker crashes during a request
 		program := programOf(strings.ReplaceAll(j.command, jobNumber, "${args.n}") + " || true")
 		if strings.Contains(j.command, jobNumber) {
