@@ -6,6 +6,5 @@ steps:
   - breakpoint: {worker: order, event: insert orders, phase: reply}
   - sever: {worker: order}
   - wait: {worker: order}
-  - run: {program: orders}
 expect:
-  - check: {exposes: the order is inserted twice, file: orders, column: [ann, ann]}
+  - check: {exposes: the order is inserted twice, fact: orders, column: [ann, ann]}

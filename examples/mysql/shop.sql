@@ -1,2 +1,1 @@
-create database shop;
-create table shop.orders (id int primary key auto_increment, customer varchar(255));
+create table orders (id int primary key auto_increment, customer varchar(255));

@@ -8,5 +8,4 @@ steps:
   - breakpoint: {worker: order, event: insert orders, phase: reply}
   - sever: {worker: order}
   - wait: {worker: order}
-  - run: {program: orders}
-expect: [check: {file: orders, column: ["7"]}]
+expect: [check: {fact: orders, column: [7]}]
