@@ -481,15 +481,18 @@ func (s *System) Stores() []Store {
 // AddStore gives a system with one database a store of a kind, by the kind's name. If that is a kind of database, it
 // replaces the default kind. It returns false if the system has one already, or if the database has another kind.
 func (s *System) AddStore(kind string) bool {
-	database := &s.Databases.Entries[0].Value
+	if s.Databases.Len() == 0 && kind != RedisKind.Name {
+		s.Databases.Set("main", Database{})
+		return kind == PostgresKind.Name || s.AddStore(kind)
+	}
 	other := slices.IndexFunc(otherDatabaseKinds, func(each *StoreKind) bool { return each.Name == kind })
 	switch {
 	case s.HasStore(kind):
 		return false
 	case kind == RedisKind.Name:
 		s.Redis = &Redis{}
-	case other >= 0 && database.Server == "":
-		database.Server = otherDatabaseKinds[other].Server
+	case other >= 0 && s.Databases.Entries[0].Value.Server == "":
+		s.Databases.Entries[0].Value.Server = otherDatabaseKinds[other].Server
 	}
 	return s.HasStore(kind)
 }
