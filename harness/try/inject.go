@@ -36,7 +36,7 @@ func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 	}
 	r.Progress(0, len(all))
 	group, groupCtx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.NumCPU() + 1 + 1) // one more than can run, and the one that reports
+	group.SetLimit(runtime.NumCPU() + 1) // and the one that reports. More runs would only delay the first finding
 	outcomes := make([]chan *outcome, len(all))
 	for i := range outcomes {
 		outcomes[i] = make(chan *outcome, 1)
