@@ -6,7 +6,6 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"lostreply/harness/history"
@@ -38,33 +37,17 @@ type Norm struct {
 	clean     groups          // its records, without the background
 	once      groups          // the records that a run without a job has too, such as those of a migration
 
-	background background
-	views      map[field]view
-	unstable   map[string]bool // groups whose size differs between the clean runs
-	amounts    map[float64]bool
-	recipients map[string]bool
-	meters     []meter
+	lens
+	unstable map[string]bool // groups whose size differs between the clean runs
+	meters   []meter
 }
-
-// field is a field of the records of a group.
-type field struct{ group, name string }
-
-// view is how much of a field's value is compared.
-type view int
-
-const (
-	whole    view = iota
-	mentions      // whether it has a value, and which amounts that mentions
-	presence      // whether it has a value
-	nothing
-)
 
 // Learn finds out from the experiments what is a result of the job, and what is noise.
 func Learn(e Experiments) *Norm {
-	n := &Norm{
-		Experiments: e, reference: e.Clean[0], background: learnBackground(Records(e.Start), Records(e.Restart)),
-		views: map[field]view{}, unstable: map[string]bool{}, amounts: map[float64]bool{}, recipients: map[string]bool{},
-	}
+	n := &Norm{Experiments: e, reference: e.Clean[0], unstable: map[string]bool{}, lens: lens{
+		background: learnBackground(Records(e.Start), Records(e.Restart)),
+		views:      map[field]view{}, amounts: map[float64]bool{}, recipients: map[string]bool{},
+	}}
 	if n.clean = n.results(e.Clean[0]); !e.Seeded {
 		n.once = n.results(e.Start)
 	}
@@ -105,69 +88,6 @@ func (n *Norm) learnViews(other groups, first view) {
 	}
 }
 
-// seen returns all values that a field has had, as far as they are compared.
-func (n *Norm) seen(records []*Record, name string) []string {
-	values := map[string]bool{}
-	for _, r := range records {
-		for _, state := range r.states {
-			values[n.value(r, state, name)] = true
-		}
-	}
-	return keysOf(values)
-}
-
-func fieldsOf(records []*Record) []string {
-	var states []State
-	for _, r := range records {
-		states = append(states, r.states...)
-	}
-	return keysOf(states...)
-}
-
-// isSet is the value of a field that has one, if that is all that is compared.
-const isSet = "set"
-
-var numberInText = regexp.MustCompile(`\b\d+(\.\d+)?\b`)
-
-// value returns as much of a field's value as is compared.
-func (n *Norm) value(r *Record, state State, name string) string {
-	text, view := state[name], n.views[field{r.Group, name}]
-	switch {
-	case text == "" || view == nothing || n.background.moves(r, name):
-		return ""
-	case view == whole:
-		return text
-	case view == presence:
-		return isSet
-	}
-	const shortest = 4 // a part of a date has fewer digits
-	found := slices.DeleteFunc(numberInText.FindAllString(text, -1), func(text string) bool {
-		return len(text) < shortest || !n.isAmount(text)
-	})
-	return strings.Join(append([]string{isSet}, found...), " with ")
-}
-
-// equal reports whether two records end with the same values, apart from their own ids. For a record that existed
-// before, only those fields count that one of the runs has changed.
-func (n *Norm) equal(want, got *Record) bool {
-	if want.Group != got.Group || want.added != got.added || (want.Final() == nil) != (got.Final() == nil) {
-		return false
-	}
-	for _, state := range []State{want.Final(), got.Final()} {
-		for name := range state {
-			if n.value(want, want.Final(), name) != n.value(got, got.Final(), name) && !isOwnID(want, got, name) &&
-				(want.added || want.moves(name)+got.moves(name) > 0) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-func isOwnID(want, got *Record, name string) bool {
-	return want.id != "" && want.Final()[name] == want.id && got.Final()[name] == got.id
-}
-
 // copied returns the record of the clean run that another is equal to, or nil.
 func (n *Norm) copied(got *Record) *Record {
 	at := slices.IndexFunc(n.clean[got.Group], func(want *Record) bool { return n.equal(want, got) })
@@ -175,49 +95,6 @@ func (n *Norm) copied(got *Record) *Record {
 		return nil
 	}
 	return n.clean[got.Group][at]
-}
-
-var digits = regexp.MustCompile(`\d+`)
-
-// agree reports whether the last values of a field mean the same. After a fault, a sequence may have skipped numbers,
-// and a call may say which attempt it is: ch_2 agrees with ch_1.
-func (n *Norm) agree(want, got *Record, name string) bool {
-	const largestGap = 3
-	wanted, value, full := n.value(want, want.Final(), name), n.value(got, got.Final(), name), nameOf(want, name)
-	a, aIsNumber := number(wanted)
-	b, bIsNumber := number(value)
-	switch {
-	case wanted == value || isOwnID(want, got, name):
-		return true
-	case aIsNumber && bIsNumber:
-		counts := want.call != nil && (counterWords.ends(full) || timeWords.ends(full))
-		return a == b || counts ||
-			b > a && idWords.ends(full) && !stateWords.ends(full) && got.moves(name) <= want.moves(name)
-	case digits.ReplaceAllString(wanted, "#") != digits.ReplaceAllString(value, "#"):
-		return false
-	}
-	wantedNumbers, numbers := digits.FindAllString(wanted, -1), digits.FindAllString(value, -1)
-	return slices.EqualFunc(wantedNumbers, numbers, func(want, got string) bool {
-		a, _ := number(want)
-		b, _ := number(got)
-		return a == b || a < b && b <= a+largestGap && a > 0 && !n.isAmount(want)
-	})
-}
-
-// isWhole reports whether a field has the same value in each clean run.
-func (n *Norm) isWhole(r *Record, name string) bool {
-	return n.views[field{r.Group, name}] == whole && !n.background.moves(r, name)
-}
-
-var (
-	plainNumber = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
-	address     = regexp.MustCompile(`^[^@\s]+@[^@\s]+$|^\+\d{6,}$`)
-)
-
-// number returns the value of a number. It returns false for any other text.
-func number(text string) (float64, bool) {
-	value, err := strconv.ParseFloat(text, 64)
-	return value, err == nil && plainNumber.MatchString(text)
 }
 
 // learnValues finds the amounts and the recipients of the job.
@@ -239,38 +116,6 @@ func (n *Norm) learnValues() {
 	}
 }
 
-// amountsOf returns the numbers that a record was added with, or by which it has moved. Ids, times and counters are
-// left out.
-func (n *Norm) amountsOf(r *Record) (amounts []float64) {
-	last := r.Final()
-	if last == nil {
-		last = r.states[0]
-	}
-	for name, text := range last {
-		value, ok := number(text)
-		if before, _ := number(r.states[0][name]); !r.added {
-			value -= before
-		}
-		if ok && n.isWhole(r, name) && mayBeAmount(r, name, text, value) {
-			amounts = append(amounts, math.Abs(value))
-		}
-	}
-	return amounts
-}
-
-// mayBeAmount reports whether a field may have an amount, if it was added with a value or has moved by that.
-func mayBeAmount(r *Record, name, text string, value float64) bool {
-	full := nameOf(r, name)
-	return value != 0 && math.Abs(value) != 1 && !isID(r, name, text) && !timeWords.ends(full) &&
-		!counterWords.ends(full) && !strings.HasSuffix(name, lengthField)
-}
-
-// isAmountField reports whether a field of a record that lasts is among those of amountsOf.
-func (n *Norm) isAmountField(r *Record, name string) bool {
-	_, isNumber := number(r.Final()[name])
-	return isNumber && n.isWhole(r, name) && mayBeAmount(r, name, r.Final()[name], r.distance(name))
-}
-
 // isCarried reports whether the clean run adds a record with this amount.
 func (n *Norm) isCarried(amount float64) bool {
 	return slices.ContainsFunc(keysOf(n.clean), func(group string) bool {
@@ -278,46 +123,6 @@ func (n *Norm) isCarried(amount float64) bool {
 			return r.added && slices.ContainsFunc(n.amountsOf(r), func(own float64) bool { return near(own, math.Abs(amount)) })
 		})
 	})
-}
-
-// nameOf is the name of a field. The value of a key has the name of the key.
-func nameOf(r *Record, name string) string {
-	if r.kind == history.KeyEffect && name == valueField {
-		return r.object
-	}
-	return name
-}
-
-func isID(r *Record, name, value string) bool { return value == r.id || idWords.ends(nameOf(r, name)) }
-
-// isAmount reports whether a text is one of the job's amounts, in the same unit or in hundredths.
-func (n *Norm) isAmount(text string) bool {
-	value, ok := number(strings.TrimPrefix(text, "-"))
-	units := value / 100 // a small whole number of these is everywhere, but 9.99 is not
-	return ok && (n.amounts[value] || n.amounts[math.Round(value*100)] ||
-		(value >= 1000 || units != math.Trunc(units)) && n.amounts[units])
-}
-
-// carriesAmount reports whether a record was added with one of the job's amounts.
-func (n *Norm) carriesAmount(r *Record) bool {
-	return r.added && slices.ContainsFunc(keysOf(r.Final()), func(name string) bool {
-		return n.isAmount(r.Final()[name]) && !isID(r, name, r.Final()[name]) && !timeWords.ends(nameOf(r, name))
-	})
-}
-
-// carriesJob reports whether a call has one of the job's amounts or recipients.
-func (n *Norm) carriesJob(r *Record) bool {
-	return n.carriesAmount(r) || slices.ContainsFunc(keysOf(r.Final()), func(name string) bool {
-		return n.recipients[r.Final()[name]] && !senderWords.in(name)
-	})
-}
-
-// isLog reports whether the records only tell what was attempted.
-func (n *Norm) isLog(records []*Record) bool {
-	r := records[0]
-	key, _, _ := strings.Cut(r.object, "[")
-	named := logWords.ends(key) || r.kind == history.KeyEffect && streamWords.in(key)
-	return named && !slices.ContainsFunc(records, func(r *Record) bool { return len(n.amountsOf(r)) > 0 })
 }
 
 // background is what changes without a job.

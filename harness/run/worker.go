@@ -300,19 +300,13 @@ func (w *Worker) tearDown(ctx context.Context) error {
 // RequireActivity returns an Inconclusive if the worker runs and has not done anything yet. A fault then proves
 // nothing: the worker's interpreter may still be starting.
 func (w *Worker) RequireActivity() error {
-	if w.HasEnded() || w.wasActive() {
+	// Its output counts only after MarkActive: other lines may come from a wrapper, such as npm.
+	if _, sent := w.lastRequest(); sent || w.HasEnded() || w.isHeld() || w.hasConnected() || w.active.Load() {
 		return nil
 	}
 	return Inconclusive{Reason: fmt.Sprintf("worker %[1]s had done nothing yet: no query, no "+
 		"call. Wait for its first work before this step (by breakpoint, await, or wait: {worker: %[1]s, line: TEXT}), or "+
 		"add early: true if you intend this", w.Name)}
-}
-
-// wasActive reports whether the worker has done anything yet. Its output counts only after MarkActive: other lines may
-// come from a wrapper, such as npm.
-func (w *Worker) wasActive() bool {
-	_, sentRequest := w.lastRequest()
-	return sentRequest || w.isHeld() || w.hasConnected() || w.active.Load()
 }
 
 // MarkActive notes that the worker has become ready, printed a line that a step waits for, or accepted a connection.

@@ -47,8 +47,11 @@ func (i idle) requestAdvice() string {
 		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'", strings.Join(i.ports, " and "), i.ports[0])
 }
 
+// learner is a trial during its experiments without a fault.
+type learner struct{ *trial }
+
 // learn makes the experiments without a fault. It stops if they can't be trusted.
-func (t *trial) learn(ctx context.Context) error {
+func (t learner) learn(ctx context.Context) error {
 	without, err := t.runIdle(ctx)
 	if errors.As(err, new(NeedsInput)) && t.system.addRedis() { // a program may fail because it has no REDIS_URL
 		without, err = t.runIdle(ctx)
@@ -97,7 +100,7 @@ const (
 )
 
 // runIdle runs the workers without a job, twice over.
-func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
+func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 	t.Stage("running without a job")
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *run.Fixture) error {
@@ -139,7 +142,7 @@ func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 }
 
 // guessJobs makes up jobs for the tables that the workers poll.
-func (t *trial) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll) (guesses []job, err error) {
+func (t learner) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll) (guesses []job, err error) {
 	for _, each := range polls {
 		sampler, ok := fx.Stores.Get(text(each.store)).(store.Sampler)
 		guess := t.job
@@ -156,7 +159,7 @@ func (t *trial) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll) (g
 }
 
 // findSenders finds the programs of the user's scenario that add a job each time they run. They are not under test.
-func (t *trial) findSenders(ctx context.Context, without idle) (idle, error) {
+func (t learner) findSenders(ctx context.Context, without idle) (idle, error) {
 	var senders []string
 	for _, worker := range without.restart.Workers {
 		changes := without.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
@@ -174,7 +177,7 @@ func (t *trial) findSenders(ctx context.Context, without idle) (idle, error) {
 }
 
 // findJob settles what the job is, and returns a run with it.
-func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error) {
+func (t learner) findJob(ctx context.Context, without *idle) (*observation, error) {
 	if t.job.isAdded() {
 		return t.runClean(ctx, *without)
 	}
@@ -235,7 +238,7 @@ func leavesJobs(without idle) error {
 }
 
 // askForJob says what kind of job the workers seem to wait for.
-func (t *trial) askForJob(without idle) error {
+func (t learner) askForJob(without idle) error {
 	requests := without.requestAdvice()
 	for _, op := range without.restart.Operations {
 		switch {
@@ -263,7 +266,7 @@ func (i ignoredJob) Unwrap() error { return i.NeedsInput }
 var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)`)
 
 // runClean runs the job without a fault.
-func (t *trial) runClean(ctx context.Context, without idle) (*observation, error) {
+func (t learner) runClean(ctx context.Context, without idle) (*observation, error) {
 	t.Stage("running the job without a fault")
 	r, err := t.runValue(ctx, func(s *script) { s.open(1) }, nil)
 	if err != nil {
@@ -300,7 +303,7 @@ func (t *trial) runClean(ctx context.Context, without idle) (*observation, error
 }
 
 // tookJob reports whether the workers have changed something more often than they do without the job.
-func (t *trial) tookJob(h history.History, without idle) bool {
+func (t learner) tookJob(h history.History, without idle) bool {
 	heartbeats, anyway := judge.Heartbeats(without.restart), map[string]int{}
 	for _, each := range changesOf(without.start, heartbeats) {
 		anyway[each.shape]++
@@ -323,7 +326,7 @@ func (t *trial) withoutSenders(h history.History) history.History {
 var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) exist`)
 
 // checkRun rejects a run without a fault that did not finish, or in which a worker failed.
-func (t *trial) checkRun(r *observation) error {
+func (t learner) checkRun(r *observation) error {
 	t.system.publish(r.History)
 	if why := r.problem(); why != "" {
 		return needsInputf("%s", why)
@@ -343,7 +346,7 @@ func (t *trial) checkRun(r *observation) error {
 }
 
 // jobAdvice names the flags that replace what lostreply has made up for a job: the last reply, and the row.
-func (t *trial) jobAdvice(h history.History) (advice string) {
+func (t learner) jobAdvice(h history.History) (advice string) {
 	for _, op := range slices.Backward(h.Operations) {
 		if op.Call != nil && t.system.makesUp(op) {
 			advice = fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
@@ -361,7 +364,7 @@ func (t *trial) jobAdvice(h history.History) (advice string) {
 const otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Second
 
 // runAgain returns a second clean run. It also makes the run with two jobs.
-func (t *trial) runAgain(ctx context.Context) (history.History, error) {
+func (t learner) runAgain(ctx context.Context) (history.History, error) {
 	t.Stage("running the job again, and two jobs")
 	var again *observation
 	group, ctx := errgroup.WithContext(ctx)
@@ -401,7 +404,7 @@ func (t *trial) runAgain(ctx context.Context) (history.History, error) {
 }
 
 // distrust stops if the clean run has failed or has left nothing, and notes what keeps it from being fully compared.
-func (t *trial) distrust(without idle) error {
+func (t learner) distrust(without idle) error {
 	clean := t.clean()
 	if how := t.norm.Failed(); how != "" {
 		return needsInputf("your worker %s, although there was no fault.%s%s", how,
@@ -444,7 +447,7 @@ func (t *trial) distrust(without idle) error {
 
 // takesOneAtATime reports whether a worker that finds two jobs makes its first change once for each. It then leaves the
 // second job to another worker.
-func (t *trial) takesOneAtATime() bool {
+func (t learner) takesOneAtATime() bool {
 	at := slices.IndexFunc(t.points, func(p point) bool { return !p.routine })
 	if at < 0 || t.twoJobs == nil || t.job.requests {
 		return false

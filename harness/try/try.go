@@ -176,7 +176,7 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	if t.system, err = newSystem(options, t.job, folder); err != nil {
 		return Report{}, NeedsInput{err}
 	}
-	if err := t.learn(ctx); err != nil {
+	if err := (learner{t}).learn(ctx); err != nil {
 		return Report{}, err
 	}
 	removed, err := folder.removeStale(t.system.loaded())
