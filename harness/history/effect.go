@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"time"
 )
 
 // Effect is a lasting change: a committed row, a key of a store, a call that a fake accepted, or a file.
@@ -26,6 +27,8 @@ type Effect struct {
 	// Transaction is the same for the effects that happened at once at one Place. It starts at 1, and grows in the order
 	// of the commits there.
 	Transaction int `json:"transaction"`
+	// Committed is the date of the commit by the server's own clock; zero if that is not known.
+	Committed time.Time `json:"committed,omitzero"`
 	// Operation is the ID of the operation that caused it; 0 if that is not known.
 	Operation int `json:"operation,omitempty"`
 }

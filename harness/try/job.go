@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
@@ -150,9 +151,13 @@ type poll struct {
 	store, object string
 	empty         bool // it found nothing
 	count         int
+	first, last   time.Duration
 }
 
+func (p poll) isRepeated() bool { return p.last-p.first > step.FirstStretch }
+
 // pollsOf returns what the workers ask for when they have no job: first what finds nothing, then the most frequent.
+// What they read only at their start counts only if they repeat nothing, as a worker does that waits for a NOTIFY.
 func pollsOf(restart history.History) []poll {
 	var polls []poll
 	for _, op := range restart.Operations {
@@ -163,16 +168,20 @@ func pollsOf(restart history.History) []poll {
 			for _, object := range append([]string{command.Object}, op.Writes...) {
 				at := slices.IndexFunc(polls, func(p poll) bool { return p.object == object && p.store == op.To })
 				if at < 0 {
-					at, polls = len(polls), append(polls, poll{store: op.To, object: object})
+					at, polls = len(polls), append(polls, poll{store: op.To, object: object, first: op.Request.Time})
 				}
-				if op.Reply.Idle && !polls[at].empty {
+				if (op.Reply.Idle || len(op.Writes) > 0) && !polls[at].empty {
 					polls[at].empty, polls[at].count = true, 0
 				}
 				polls[at].count++
+				polls[at].last = op.Request.Time
 			}
 		}
 	}
 	polls = slices.DeleteFunc(polls, func(p poll) bool { return p.object == "" })
+	if slices.ContainsFunc(polls, poll.isRepeated) {
+		polls = slices.DeleteFunc(polls, func(p poll) bool { return !p.isRepeated() })
+	}
 	slices.SortStableFunc(polls, func(a, b poll) int {
 		return cmp.Or(compareBools(!a.empty, !b.empty), b.count-a.count)
 	})

@@ -116,7 +116,9 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 		return nil
 	})
 	guess := probe(func(ctx context.Context, fx *run.Fixture) (err error) {
-		if _, restart := middle.split(fx.History()); !t.job.isAdded() && t.Scenario == nil {
+		if h := fx.History(); !t.job.isAdded() && t.Scenario == nil {
+			h.Start, h.RealTime, h.Effects = fx.Time.Start, t.date.IsZero(), slices.Concat(h.Effects, fx.Stores.AllEffects(ctx))
+			_, restart := middle.split(h.WithKnownReads())
 			without.guesses, err = t.guessJobs(ctx, fx, pollsOf(restart))
 		}
 		return err

@@ -258,7 +258,8 @@ func (r *reporter) forStory(o *outcome, d judge.Difference) history.History {
 		showsExit = false
 		return stays
 	}).Edit(func(op *history.Operation) {
-		if isChange(op) && !work[op.ID] && op.Fault == "" && op.Kind != history.PeerCall {
+		isPoll := op.Access == history.Reads && len(op.Writes) > 0 // see History.WithKnownReads
+		if (isPoll || isChange(op) && !work[op.ID]) && op.Fault == "" && op.Kind != history.PeerCall {
 			op.Request.Idle, op.Reply.Idle = true, true
 		}
 	})

@@ -99,6 +99,7 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 	defer end()
 	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, Step: atStep,
 		End: func(context.Context, *run.Fixture) error { r.complete = true; return nil }})
+	r.History = r.History.WithKnownReads()
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
 	if fixture != nil {
 		r.refused = fixture.RefusedConnections()

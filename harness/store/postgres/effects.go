@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -117,9 +118,13 @@ type decoder struct {
 	place       string
 	tables      map[uint32]*table
 	effects     []history.Effect
-	transaction int  // the number of the last one with an effect
-	counted     bool // that is the current one
+	transaction int       // the number of the last one with an effect
+	counted     bool      // that is the current one
+	committed   time.Time // of the current one
 }
+
+// epoch is the date from which PostgreSQL counts.
+var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // allRows is Effect.Before for a TRUNCATE. The log does not have the rows.
 const allRows = "all rows"
@@ -128,7 +133,8 @@ func (d *decoder) read(message []byte) {
 	m := &fields{message[1:]}
 	switch message[0] {
 	case 'B': // begin
-		d.counted = false
+		m.next(8)
+		d.counted, d.committed = false, time.UnixMicro(epoch.UnixMicro()+int64(binary.BigEndian.Uint64(m.next(8))))
 	case 'R': // a table's columns, before its first change and after they have changed
 		oid := m.uint32()
 		if d.tables[oid] == nil {
@@ -189,6 +195,7 @@ func (d *decoder) add(effect history.Effect) {
 		d.transaction, d.counted = d.transaction+1, true
 	}
 	effect.Place, effect.Kind, effect.Transaction = d.place, history.RowEffect, d.transaction
+	effect.Committed = d.committed.UTC()
 	d.effects = append(d.effects, effect)
 }
 
