@@ -92,8 +92,8 @@ var pauses = []struct {
 	length   time.Duration
 	restarts bool
 }{
-	{20 * time.Second, false}, {6 * time.Minute, true}, {65 * time.Minute, false}, {5 * time.Hour, false},
-	{15*time.Hour + 40*time.Minute, true}, {extraPause, false},
+	{20 * time.Second, false}, {time.Minute, false}, {5 * time.Minute, true}, {65 * time.Minute, false},
+	{5 * time.Hour, false}, {15*time.Hour + 40*time.Minute, true}, {extraPause, false},
 }
 
 const (

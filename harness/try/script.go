@@ -78,7 +78,9 @@ func (s *script) open(jobs ...int) {
 			s.addSender(n, "run")
 		}
 	}
-	s.startWorkers()
+	if s.startWorkers(); s.job.requests && len(jobs) > 0 { // a server may open further ports, or still write
+		s.add("wait", &step.Wait{Rest: true, Quiet: moment})
+	}
 	for i, n := range jobs {
 		if i > 0 && s.job.requests {
 			s.rest()
