@@ -251,7 +251,7 @@ func (n *Norm) SetAside() []string {
 	for each, changes := range n.background.changed {
 		isMeter := func(m meter) bool { return changeOf(m.Record, m.name) == each }
 		if changes && !slices.ContainsFunc(n.meters, isMeter) {
-			anyway = append(anyway, fieldName(name(each.group), each.name))
+			anyway = append(anyway, fieldName(name(each.group), outline(each.name)))
 		}
 	}
 	for _, group := range keysOf(n.clean) {
@@ -266,7 +266,7 @@ func (n *Norm) SetAside() []string {
 		default:
 			for _, each := range fieldsOf(lasting(records)) {
 				if n.views[field{group, each}] != whole {
-					varying = append(varying, fieldName(name(group), each))
+					varying = append(varying, fieldName(name(group), outline(each)))
 				}
 			}
 		}
@@ -285,6 +285,14 @@ func (n *Norm) SetAside() []string {
 		}
 	}
 	return lines
+}
+
+// outline shortens the name of a field that lies deep in JSON. One document can have hundreds.
+func outline(field string) string {
+	if parts := strings.Split(field, "."); len(parts) > 2 {
+		return parts[0] + " (in part)"
+	}
+	return field
 }
 
 func fieldName(object, field string) string {

@@ -289,7 +289,7 @@ func (h *hearing) compareRecords(want, got *Record) {
 			d.Text = "it sets " + describe(want, name)
 			h.own = append(h.own, ownState{Difference: d, name: name})
 		case hasState && (bookkeepingWords.in(nameOf(want, name)) || wanted == "" && !isWord(got.Final()[name])):
-			h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, name))
+			h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, outline(name)))
 		default:
 			h.addState(want, got, d)
 		}
@@ -391,7 +391,7 @@ func (h *hearing) compareNumbers(want, got *Record, d Difference) {
 	case timeWords.ends(full) && step != excess || !h.isWhole(want, name) ||
 		!byAmount && (counterWords.in(full) || bookkeepingWords.ends(full)) && (math.Abs(step) <= 1 || math.Abs(excess) == 1),
 		math.Abs(step) == 1 && movesWithClaim(want, name):
-		h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, name))
+		h.note(d.Subject, "%s differs, which only tells of attempts", describe(want, outline(name)))
 	case step == 0 && !h.isResult(want, got, name) && !byAmount:
 		h.note(d.Subject, "only after a fault, it changes %s", describe(want, name))
 	case step*excess > 0 && got.moves(name) > moves:
