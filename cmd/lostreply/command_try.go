@@ -28,6 +28,7 @@ type tryCommand struct {
 	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, a Procfile, or a scenario without faults."`
 	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
 	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
+	Fresh       bool              `help:"Run --setup again, although the cache has its result."`
 	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
 	Answer      map[string]string `help:"The body with which a fake service replies to this call, or @FILE. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
 	OpenAPI     []string          `name:"openapi" help:"Make a fake from this OpenAPI description of a service." placeholder:"[HOST=]FILE" sep:"none"`
@@ -72,7 +73,11 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	narrator := newNarrator(c.JSON)
 	hush := narrator.keepTalking(ctx)
 	defer hush()
-	shared, err := run.Open(run.Options{Effects: true, Variant: c.Variant, Log: narrator.log})
+	settings := run.Options{Effects: true, Variant: c.Variant, Log: narrator.log}
+	if c.Setup != "" {
+		settings.SetupCache = map[bool]run.SetupCache{false: run.UseSetupCache, true: run.RefreshSetupCache}[c.Fresh]
+	}
+	shared, err := run.Open(settings)
 	if err != nil {
 		return err
 	}

@@ -18,10 +18,10 @@ import (
 )
 
 // setupKey identifies the run of a database's setup programs.
-type setupKey struct{ system, database, variant string }
+type setupKey struct{ system, database, variant, start string }
 
 func (shared *Shared) setupKey(s *scenario.Scenario, database string) setupKey {
-	return setupKey{s.System.File, database, shared.VariantOf(s)}
+	return setupKey{s.System.File, database, shared.VariantOf(s), s.ClockOf().Start.UTC().String()}
 }
 
 // filesOfSetup returns what the setup programs of a database have written.

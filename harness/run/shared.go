@@ -39,6 +39,8 @@ type Options struct {
 	HideFacts bool
 	// SaveResults is true if the results are saved. They then include the workers' full output.
 	SaveResults bool
+	// SetupCache says whether the results of setup programs are kept between commands.
+	SetupCache SetupCache
 	// Log gets a line for each slow operation, and for warnings. It may be nil.
 	Log func(line string)
 }
@@ -63,7 +65,8 @@ type Shared struct {
 	drivers   drivers
 	clocks    clocks
 
-	setupFiles sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
+	setupFiles  sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
+	savedSetups sync.Map // *savedSetup by its folder
 	// wantedBySetup has a RefusedConnection by *scenario.System: see StoreWantedBySetup.
 	wantedBySetup sync.Map
 

@@ -65,6 +65,7 @@ func kindOf(definition scenario.Store) *store.Kind {
 func (shared *Shared) storeSpec(s *scenario.Scenario, definition scenario.Store, t *Timeline) store.Spec {
 	return store.Spec{
 		Store: definition, Scenario: s, Variant: shared.VariantOf(s), Slot: t.slot, Clock: t.clock, Work: t.work,
+		Saved: shared.savedStore(s, definition),
 		RunSetup: func(ctx context.Context, program string, target store.Store) error {
 			return shared.runSetupProgram(ctx, s, definition, program, target, t)
 		},
@@ -80,10 +81,14 @@ func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.
 		if err != nil {
 			return err
 		}
+		entry, err := shared.setupEntry(ctx, s)
 		for _, definition := range s.System.Stores() {
 			if err == nil {
 				err = shared.drivers.byKind[kindOf(definition)].Prepare(ctx, shared.storeSpec(s, definition, t))
 			}
+		}
+		if err == nil {
+			shared.saveSetup(ctx, entry, t)
 		}
 		if t.work.Close(); err != nil {
 			return err

@@ -38,6 +38,7 @@ func Main() {
 	containedMain()
 	spawner.Main(append(network.Requests(),
 		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{},
+		&pack{}, &unpack{},
 		&makeClockFile{}, &tryClock{})...)
 }
 

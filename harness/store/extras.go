@@ -12,6 +12,12 @@ import (
 	"lostreply/harness/sandbox/network"
 )
 
+// Saver is a Driver that can keep a prepared store for a later command: see Spec.Saved.
+type Saver interface {
+	// Save makes the folder, and writes into it what Prepare has made.
+	Save(ctx context.Context, spec Spec, folder string) error
+}
+
 // Standby is a Store with a second server that can take over, if the scenario has planned that: see
 // scenario.Scenario.HasStandby.
 type Standby interface {

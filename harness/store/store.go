@@ -102,6 +102,8 @@ type Spec struct {
 	Marker string
 	// Effects says that Store.Effects will be called. Otherwise the store need not keep a record.
 	Effects bool
+	// Saved is the folder that a Saver has filled for this store, or empty. It replaces the schema and the setup programs.
+	Saved string
 	// RunSetup runs one of the programs in Setup to its end. The program's connections lead to target.
 	RunSetup func(ctx context.Context, program string, target Store) error
 }

@@ -54,6 +54,10 @@ func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
 	return d.template(ctx, spec).err
 }
 
+func (d *driver) Save(ctx context.Context, spec store.Spec, folder string) error {
+	return os.CopyFS(folder, os.DirFS(d.template(ctx, spec).data))
+}
+
 // template makes a database's template at the first call. A failure is remembered, unless the context has ended.
 func (d *driver) template(ctx context.Context, spec store.Spec) *template {
 	system, clock := spec.Scenario.System, spec.Scenario.ClockOf()
@@ -82,6 +86,9 @@ func (d *driver) template(ctx context.Context, spec store.Spec) *template {
 
 // makeTemplate loads the schema files, and then runs the setup programs. It returns the folder with the result.
 func (d *driver) makeTemplate(ctx context.Context, spec store.Spec) (_ string, err error) {
+	if spec.Saved != "" {
+		return spec.Saved, nil
+	}
 	installer, err := d.newServer(ctx, nil)
 	if err != nil {
 		return "", err

@@ -13,7 +13,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lostreply/harness/sandbox/virtual"
-	"lostreply/harness/scenario"
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres/cluster"
 	"lostreply/harness/store/postgres/dbclock"
@@ -31,7 +30,13 @@ type driver struct {
 	names sync.Map
 
 	mutex    sync.Mutex
-	versions map[int]*version // by major version; 0 for any
+	versions map[versionKey]*version
+}
+
+// versionKey has a major version, or 0 for any. A template that was saved comes with an origin of its own.
+type versionKey struct {
+	major int
+	saved string
 }
 
 // version has the servers of one version of PostgreSQL.
@@ -69,16 +74,33 @@ type slot struct {
 }
 
 // versionOf returns the version that system.yaml asks for, unless the user has named a folder with the programs.
-func (d *driver) versionOf(system *scenario.System) (v *version, major int) {
+func (d *driver) versionOf(spec store.Spec) (*version, versionKey) {
+	key := versionKey{saved: spec.Saved}
 	if os.Getenv(cluster.DirectoryVariable) == "" {
-		major = system.Postgres
+		key.major = spec.Scenario.System.Postgres
 	}
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	if d.versions[major] == nil {
-		d.versions[major] = &version{templates: map[templateKey]template{}}
+	if d.versions[key] == nil {
+		d.versions[key] = &version{templates: map[templateKey]template{}}
 	}
-	return d.versions[major], major
+	return d.versions[key], key
+}
+
+// The entries of a saved template: the origin's data directory, and a file with the template's name.
+const savedData, savedName = "/data", "/template"
+
+func (d *driver) Save(ctx context.Context, spec store.Spec, folder string) error {
+	v, name, err := d.template(ctx, spec)
+	if err != nil {
+		return err
+	}
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	if err := v.origin.Save(ctx, folder+savedData); err != nil {
+		return err
+	}
+	return os.WriteFile(folder+savedName, []byte(name), 0o600)
 }
 
 func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
@@ -90,11 +112,11 @@ func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
 // context has ended.
 func (d *driver) template(ctx context.Context, spec store.Spec) (*version, string, error) {
 	system := spec.Scenario.System
-	v, major := d.versionOf(system)
+	v, wanted := d.versionOf(spec)
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
 	if v.origin == nil && v.err == nil {
-		if err := v.startOrigin(ctx, d.host, major, spec.Clock); err != nil && ctx.Err() != nil {
+		if err := v.startOrigin(ctx, d.host, wanted, spec.Clock); err != nil && ctx.Err() != nil {
 			return nil, "", err
 		} else if err != nil {
 			v.err = err
@@ -109,7 +131,11 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 	}
 	key := keyOf(spec)
 	made, found := v.templates[key]
-	if !found {
+	if !found && spec.Saved != "" {
+		name, err := os.ReadFile(spec.Saved + savedName)
+		made = template{string(name), err}
+		v.templates[key] = made
+	} else if !found {
 		made.name = templateName(len(v.templates)+1, system.Name.Value+"_"+spec.Name)
 		if err := d.makeTemplate(ctx, v.origin, made.name, spec); err != nil {
 			made.err = fmt.Errorf("database %s of system %s: %w", spec.Name, system.Name.Value, err)
@@ -122,19 +148,21 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 }
 
 // startOrigin finds PostgreSQL's programs, and starts the origin. It also ends servers that killed runs have left.
-func (v *version) startOrigin(ctx context.Context, host store.Host, major int, clock *virtual.Clock) (err error) {
+func (v *version) startOrigin(ctx context.Context, host store.Host, key versionKey, clock *virtual.Clock) (err error) {
 	sandboxes, err := host.Sandboxes(ctx)
 	if err != nil {
 		return err
 	}
 	v.binaries, err = cluster.Provision(ctx, cluster.Options{
-		Major: major, Directory: os.Getenv(cluster.DirectoryVariable), CacheDir: host.CacheDir, Log: host.Log,
+		Major: key.major, Directory: os.Getenv(cluster.DirectoryVariable), CacheDir: host.CacheDir, Log: host.Log,
 		Sandboxes: sandboxes,
 	})
 	if err == nil {
 		err = cluster.SweepStale(ctx)
 	}
-	if err == nil {
+	if err == nil && key.saved != "" {
+		v.origin, err = cluster.StartSaved(ctx, v.binaries, clock, key.saved+savedData)
+	} else if err == nil {
 		v.origin, err = cluster.Start(ctx, v.binaries, clock)
 	}
 	return err

@@ -38,7 +38,7 @@ var Kind = &store.Kind{
 		return given["PGHOST"] != "" && libpqVariable.MatchString(name)
 	},
 	Settings:  []string{cluster.DirectoryVariable},
-	NewDriver: func(host store.Host) store.Driver { return &driver{host: host, versions: map[int]*version{}} },
+	NewDriver: func(host store.Host) store.Driver { return &driver{host: host, versions: map[versionKey]*version{}} },
 }
 
 // libpqVariable matches the variables of PostgreSQL's client library. It must not match a program's own, such as

@@ -23,12 +23,28 @@ const templatesSQL = `SELECT ARRAY(SELECT 'base/' || oid FROM pg_database WHERE 
 // From then on, the databases that exist now may only be cloned, on both servers. They share their files, so a further
 // server costs the same time and memory however many templates there are.
 func (s *Server) Copy(ctx context.Context, clock *virtual.Clock) (*Server, error) {
-	if s.IsUp() {
-		if err := s.queryValue(ctx, templatesSQL, &s.templates); err != nil {
-			return nil, fmt.Errorf("list the templates: %w", err)
-		}
+	if err := s.listTemplates(ctx); err != nil {
+		return nil, err
 	}
 	return s.copy(ctx, clock)
+}
+
+// Save is like Copy, but only writes the data directory to a new folder.
+func (s *Server) Save(ctx context.Context, folder string) error {
+	if err := errors.Join(s.listTemplates(ctx), s.Stop(ctx)); err != nil {
+		return err
+	}
+	return copyTree(s.dir.data(), folder, nil)
+}
+
+func (s *Server) listTemplates(ctx context.Context) error {
+	if !s.IsUp() {
+		return nil
+	}
+	if err := s.queryValue(ctx, templatesSQL, &s.templates); err != nil {
+		return fmt.Errorf("list the templates: %w", err)
+	}
+	return nil
 }
 
 // copy stops the server, and returns another one with the same data.

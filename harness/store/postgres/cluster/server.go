@@ -67,14 +67,19 @@ func newServer(binaries Binaries, runAs identity, dir serverDir) *Server {
 // Start starts a server on a fresh copy of the prepared data directory (see preparedDataDir), and returns when the
 // server is ready. Close ends it and removes everything. The clock may be nil, for real time.
 func Start(ctx context.Context, binaries Binaries, clock *virtual.Clock) (*Server, error) {
+	return StartSaved(ctx, binaries, clock, "")
+}
+
+// StartSaved is Start for a data directory that Save has written. If that is empty, it is Start.
+func StartSaved(ctx context.Context, binaries Binaries, clock *virtual.Clock, data string) (*Server, error) {
 	base, err := baseFolder()
 	if err != nil {
 		return nil, err
 	}
-	return startIn(ctx, base, binaries, clock)
+	return startIn(ctx, base, binaries, clock, data)
 }
 
-func startIn(ctx context.Context, base string, binaries Binaries, clock *virtual.Clock) (*Server, error) {
+func startIn(ctx context.Context, base string, binaries Binaries, clock *virtual.Clock, data string) (*Server, error) {
 	// If a postmaster is killed, its backends must become children of this process, so that awaitGone can reap them.
 	// Otherwise they go to process 1, which in most containers leaves them as zombies. PostgreSQL then thinks that they
 	// still use its shared memory.
@@ -86,12 +91,11 @@ func startIn(ctx context.Context, base string, binaries Binaries, clock *virtual
 		return nil, err
 	}
 	runAs, err := chooseIdentity()
-	prepared := ""
-	if err == nil {
-		prepared, err = preparedDataDir(ctx, binaries, runAs, base)
+	if err == nil && data == "" {
+		data, err = preparedDataDir(ctx, binaries, runAs, base)
 	}
 	if err == nil {
-		err = copyTree(prepared, dir.data(), nil)
+		err = copyTree(data, dir.data(), nil)
 	}
 	if err != nil {
 		return nil, errors.Join(err, dir.remove())

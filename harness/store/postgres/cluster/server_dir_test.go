@@ -26,7 +26,7 @@ func TestServeUntilKilled(t *testing.T) {
 	if base == "" {
 		return // only runs as a child of TestServerDiesWithLostreply
 	}
-	server, err := startIn(t.Context(), base, realBinaries(t), nil)
+	server, err := startIn(t.Context(), base, realBinaries(t), nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +106,7 @@ func TestServerDiesWithLostreply(t *testing.T) {
 
 func TestSweepKillsAnOrphanedServer(t *testing.T) {
 	base := shortDir(t)
-	server, err := startIn(t.Context(), base, realBinaries(t), nil)
+	server, err := startIn(t.Context(), base, realBinaries(t), nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
