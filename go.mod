@@ -5,6 +5,7 @@ go 1.26.8
 require (
 	github.com/agnivade/levenshtein v1.2.2 // the nearest valid word in an error
 	github.com/alecthomas/kong v1.17.0 // the command line and its help
+	github.com/aws/aws-sdk-go-v2/service/sqs v1.53.0 // a client of SQS, in tests
 	github.com/aymanbagabas/go-udiff v0.4.2 // differences, line by line
 	github.com/bufbuild/protocompile v0.14.1 // reads .proto files
 	github.com/compose-spec/compose-go/v2 v2.9.1 // reads Compose files. Later versions need a newer parser than actionlint
@@ -42,6 +43,10 @@ require (
 require (
 	filippo.io/edwards25519 v1.2.0 // indirect
 	github.com/antithesishq/antithesis-sdk-go v0.9.0-default-no-op // indirect
+	github.com/aws/aws-sdk-go-v2 v1.48.0 // indirect
+	github.com/aws/aws-sdk-go-v2/internal/configsources v1.5.12 // indirect
+	github.com/aws/aws-sdk-go-v2/internal/endpoints/v2 v2.8.12 // indirect
+	github.com/aws/smithy-go v1.28.9 // indirect
 	github.com/bmatcuk/doublestar/v4 v4.10.0 // indirect
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/clipperhouse/uax29/v2 v2.7.0 // indirect

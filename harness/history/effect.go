@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Effect is a lasting change: a committed row, a key of a store, a call that a fake accepted, or a file.
+// Effect is a lasting change: a committed row, a key of a store, a message in a queue, a call that a fake
+// accepted, or a file.
 //
 // Before and After are plain JSON values, as encoding/json gives them with UseNumber: nil, bool, string, json.Number,
 // []any or map[string]any. So an effect is the same after it was saved and read back, and 64-bit numbers stay exact.
@@ -16,7 +17,7 @@ type Effect struct {
 	// Place is the name of the store or the service where it happened.
 	Place string     `json:"place"`
 	Kind  EffectKind `json:"kind"`
-	// Object is the table, the key, the name of the call, or the path of the file.
+	// Object is the table, the key, the queue, the name of the call, or the path of the file.
 	Object string `json:"object"`
 	// ID tells this effect's target from the others of its Object: a row's primary key, a call's idempotency key. It is
 	// empty if there is none.
@@ -42,6 +43,14 @@ const (
 	KeyEffect  EffectKind = "key"
 	CallEffect EffectKind = "call"
 	FileEffect EffectKind = "file"
+	// A MessageEffect adds a message to a queue, or removes it for good. Its value has the field BodyField.
+	MessageEffect EffectKind = "message"
+)
+
+// The fields of a message.
+const (
+	BodyField = "body"
+	DeadField = "dead" // true if the broker has given up on it, and has moved it here
 )
 
 // Plain returns v as it is after it was written as JSON and read back. See [Effect].

@@ -120,7 +120,7 @@ func TestFinalConcealsAllButNames(t *testing.T) {
 	search("", plain)
 	want := map[string]bool{}
 	for _, key := range strings.Fields(`worker program ending expected kind to server names name does done place
-		fault outcome refusal error_code key_header`) {
+		fault outcome refusal error_code key_header handling`) {
 		want[key] = true
 	}
 	if difference := cmp.Diff(want, shown); difference != "" {

@@ -42,6 +42,10 @@ type Operation struct {
 	RollsBack bool `json:"rolls_back,omitempty"`
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"blocking,omitempty"`
+	// Handling says what it does with a message of a broker. It is empty for any other operation.
+	Handling Handling `json:"handling,omitempty"`
+	// OneWay is true if the worker goes on without waiting for the reply. That only marks when the server has done it.
+	OneWay bool `json:"one_way,omitempty"`
 	// Opaque is true for a peer call in a protocol other than HTTP. How many there are may vary from run to run.
 	Opaque bool `json:"opaque,omitempty"`
 
@@ -61,6 +65,25 @@ type Operation struct {
 	// Fault is the step that hit it, such as "kill", "sever" or "fail". If there is a reply, the fault hit that, and
 	// the other side has done the work. Otherwise it hit the request.
 	Fault string `json:"fault,omitempty"`
+}
+
+// Handling is what an operation does with a message.
+type Handling string
+
+// The ways to handle a message.
+const (
+	Publishes    Handling = "publishes"
+	Receives     Handling = "receives"     // the worker may have asked for it, or the broker pushes it
+	Acknowledges Handling = "acknowledges" // the broker may forget it
+	Returns      Handling = "returns"      // the worker gives it back, or asks for more time
+)
+
+// Story is the Operation.Story for a queue.
+func (h Handling) Story(queue string) string {
+	return map[Handling]string{
+		Publishes: "sends a message to ", Receives: "gets a message from ", Acknowledges: "acknowledges its message from ",
+		Returns: "puts off its message from ",
+	}[h] + queue
 }
 
 // OutageFault is the Operation.Fault of a request that an outage has refused.

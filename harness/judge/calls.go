@@ -239,7 +239,8 @@ func (h *hearing) inFlight(fault *history.Operation, heartbeats map[string]bool)
 
 // saves reports whether a query has made a lasting change by the time of its reply.
 func saves(e history.Event) bool {
-	writes := e.Has(history.CommitName) || len(e.Writes) > 0 || e.Access == history.Changes
+	writes := e.Has(history.CommitName) || len(e.Writes) > 0 ||
+		e.Access == history.Changes && e.Handling != history.Receives && e.Handling != history.Returns
 	return writes && !e.Idle && !e.InTransaction && !e.FailedOrAwaitsSync()
 }
 
@@ -292,7 +293,8 @@ func Heartbeats(restart history.History) map[string]bool {
 	shapes := map[string]bool{}
 	for _, op := range restart.Operations {
 		onlyCommits := op.Has(history.CommitName) && len(op.Then) == 0 // all COMMITs look alike
-		if op.MayChange() && !op.Reply.Idle && !onlyCommits {
+		gotNothing := op.Reply.Idle || op.Handling == history.Receives && !op.Replied()
+		if op.MayChange() && !gotNothing && !onlyCommits {
 			shapes[ShapeOf(op)] = true
 		}
 	}

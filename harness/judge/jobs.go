@@ -56,6 +56,9 @@ func nounOfRecord(r *Record) string {
 	if r.call != nil {
 		return nounOf(r.call)
 	}
+	if r.kind == history.MessageEffect {
+		return "message in " + r.object
+	}
 	return "row in " + r.object
 }
 

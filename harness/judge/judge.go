@@ -299,6 +299,9 @@ func (n *Norm) Expectations(run history.History, finding Difference) []Expectati
 		case r.call != nil:
 			e.OrMore = slices.Contains(n.Unavoidable, group) || len(e.Matching(records)) > e.Count
 			calls = append(calls, e)
+		case r.kind == history.MessageEffect && e.Count > 0:
+			e.OrMore = true
+			others = append(others, e)
 		case r.kind == history.RowEffect && !n.isLog(n.clean[group]) && e.holds(records) &&
 			len(n.once[group]) < len(n.clean[group]):
 			if finding.Kind == Lost && finding.Call != nil { // the usual fix adds a state, such as "mailed"

@@ -24,7 +24,7 @@ type Experiments struct {
 	Senders []string
 	// Seeded is true if the programs have their job anyway, so that Start has it too.
 	Seeded bool
-	// Unavoidable are the calls whose service offers no way to avoid a repeat, such as smtp.send.
+	// Unavoidable are the calls whose service offers no way to avoid a repeat, such as smtp.send, and the brokers.
 	Unavoidable []string
 	// MadeUp are the services of which lostreply knows nothing but the calls that it has seen.
 	MadeUp []string
@@ -326,7 +326,8 @@ func (n *Norm) Failed() string {
 				}
 			}
 			key, _, _ := strings.Cut(r.object, "[")
-			if r.added && brokenWords.in(key) && !logWords.ends(key) && len(records) > len(lasting(n.once[group])) {
+			isDead := r.kind == history.MessageEffect && r.Final()[history.DeadField] != ""
+			if r.added && (isDead || brokenWords.in(key) && !logWords.ends(key)) && len(records) > len(lasting(n.once[group])) {
 				return "puts the job into " + key
 			}
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // Record is one thing that a run has changed, with each state that it went through: a row, a key, an element of a
-// key's list or hash, a call that took effect, or a file.
+// key's list or hash, a message, a call that took effect, or a file.
 type Record struct {
 	// Group is the same for records that are compared with each other: main.orders, stripe.pay, redis.balances[ann]. In
 	// the names of keys and files, # stands for an id.

@@ -85,7 +85,8 @@ func (h *hearing) leftover(rolledBack bool) *Record {
 		if saysFailed && (r.added || !hasAmount) {
 			continue
 		}
-		if r.kind == history.RowEffect && r.Lasts() || r.kind == history.KeyEffect && hasAmount {
+		if r.kind == history.RowEffect && r.Lasts() || r.kind == history.KeyEffect && hasAmount ||
+			r.kind == history.MessageEffect && len(lasting(h.clean[group])) > 0 {
 			return r
 		}
 	}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -109,10 +110,8 @@ func (h *hearing) compareGroup(group string, wanted, got []*Record) {
 
 // aboutCount describes a wrong number of records like r.
 func (h *hearing) aboutCount(kind Kind, r *Record) Difference {
-	noun, verb := "row", "in"
-	if r.kind == history.KeyEffect {
-		noun = "item"
-	}
+	noun, verb := map[history.EffectKind]string{history.KeyEffect: "item", history.MessageEffect: "message"}[r.kind], "in"
+	noun = cmp.Or(noun, "row")
 	if !r.added {
 		verb = "changed in"
 	}
@@ -156,6 +155,9 @@ func (h *hearing) addMissing(want *Record) {
 
 // addExtra adds a record for which the clean run has no partner.
 func (h *hearing) addExtra(r *Record) {
+	if r.kind == history.MessageEffect && h.judgeMessage(r) {
+		return
+	}
 	clean := lasting(h.clean[r.Group])
 	isCopy := func(want *Record) bool {
 		return want.added == r.added && !slices.ContainsFunc(h.changedFields(want, r), func(name string) bool {
@@ -186,6 +188,30 @@ func (h *hearing) addExtra(r *Record) {
 		})
 	}
 	h.own = append(h.own, own)
+}
+
+// judgeMessage judges a message too many, if the broker has given up on it, or if it is a copy of another. Any consumer
+// must expect copies. But it may not know one that has another id in its body.
+func (h *hearing) judgeMessage(r *Record) (isJudged bool) {
+	isCopy := func(other *Record) bool {
+		return other != r && !slices.ContainsFunc(keysOf(r.Final(), other.Final()), func(name string) bool {
+			a, b := r.Final()[name], other.Final()[name]
+			return a != b && !(timestamp.MatchString(a) && timestamp.MatchString(b))
+		})
+	}
+	place, _, _ := strings.Cut(r.Group, ".")
+	switch {
+	case len(h.clean[r.Group]) == 0 && r.Final()[history.DeadField] != "":
+		h.own = append(h.own, ownState{name: history.DeadField, isState: true, asRefused: true, Difference: Difference{
+			Kind: Wrong, Subject: r.Group, Text: "its message is dead, in " + r.object, Expectation: Expectation{Group: r.Group},
+		}})
+	case slices.Contains(h.Unavoidable, place) && slices.ContainsFunc(lasting(h.got[r.Group]), isCopy):
+		h.note(r.Group, "%s gets the same message again, which its consumer must ignore (--exactly-once makes this a "+
+			"finding)", r.object)
+	default:
+		return false
+	}
+	return true
 }
 
 // addRepeat adds a record that is there too often. One with an amount is a log only if three things say so: its name;

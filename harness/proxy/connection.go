@@ -245,7 +245,7 @@ func (c *connection) operation(req *Request) history.Operation {
 		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
 		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server, Session: c.session,
 		Command: req.Command, Item: req.Item, Story: req.Story, Names: c.listener.namesOf(req, server),
-		Access: req.Access, Blocking: req.Blocking,
+		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling,
 		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw},
 	}
 	if sql := req.SQL; sql != nil {

@@ -55,6 +55,8 @@ type Request struct {
 	Blocking bool
 	// Polls says that it takes work if there is any. The server replies at once.
 	Polls bool
+	// Handling is that of history.Operation.
+	Handling history.Handling
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.
 	Replies int
 	// SQL is nil unless it has statements.

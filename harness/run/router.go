@@ -299,6 +299,9 @@ func (r *router) dial(callee *router, host string, port uint16) (net.Conn, error
 
 // toService handles connections to the host of a service.
 func (r *router) toService(conn *network.Connection) bool {
+	if kind := kindAt(conn.Port); len(r.storeURLs[kind]) > 0 && kind.Recognize != nil && kind.Recognize(conn.Peek) {
+		return false // an emulator such as LocalStack has a store and services at one address
+	}
 	for _, service := range r.system.Services.Entries {
 		if fake := r.services[service.Name]; fake != nil && service.Value.Host.Match(conn.Host, conn.Port) {
 			fake.Serve(conn)

@@ -65,7 +65,7 @@ func kindOf(definition scenario.Store) *store.Kind {
 func (shared *Shared) storeSpec(s *scenario.Scenario, definition scenario.Store, t *Timeline) store.Spec {
 	return store.Spec{
 		Store: definition, Scenario: s, Variant: shared.VariantOf(s), Slot: t.slot, Clock: t.clock, Work: t.work,
-		Saved: shared.savedStore(s, definition),
+		Saved: shared.savedStore(s, definition), Time: storeTime{t},
 		RunSetup: func(ctx context.Context, program string, target store.Store) error {
 			return shared.runSetupProgram(ctx, s, definition, program, target, t)
 		},

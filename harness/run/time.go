@@ -157,6 +157,15 @@ type Timeline struct {
 type alarm struct {
 	at   time.Duration
 	ring func()
+	// ofStore is true if it ends a long poll. After a pause, that must come before the worker's timeout for the poll.
+	ofStore bool
+}
+
+// storeTime is the store.Time of a run.
+type storeTime struct{ *Timeline }
+
+func (t storeTime) After(length time.Duration, ring func()) (stop func() bool) {
+	return t.after(length, &alarm{ring: ring, ofStore: true})
 }
 
 // newTimeline sets the clock of a slot to the scenario's start. Close its work at the end.
@@ -374,9 +383,14 @@ func (t *Timeline) drive(ctx context.Context, c course) error {
 		move = virtual.Move{Wake: true, To: until, Exact: c.exact, Pause: c.pause, News: t.hasNews()}
 		after, _ := t.work.Idle()
 		move.Traffic = after != before
-		switch first := t.firstAlarm(); {
+		first := t.firstAlarm()
+		if poll := t.firstAlarmOfStore(); c.pause && poll != nil && poll.at <= until {
+			t.clock.Spend(max(0, until-t.Elapsed())) // unlike a move, this wakes nobody
+			first = poll
+		}
+		switch {
 		case first == nil:
-		case first.at <= t.Elapsed() && !idle.Due:
+		case first.at <= t.Elapsed() && (!idle.Due || first.ofStore):
 			if move.Wake = false; t.cancel(first) {
 				first.ring()
 			}
@@ -480,15 +494,19 @@ func (q *question) await(over <-chan struct{}) (*virtual.Idle, error) {
 // After calls ring when a length of time has passed, unless ctx ends first. On a virtual clock, time stands still until
 // ring returns. The result stop cancels the alarm, and reports whether that was in time.
 func (t *Timeline) After(length time.Duration, ring func()) (stop func() bool) {
+	return t.after(length, &alarm{ring: ring})
+}
+
+func (t *Timeline) after(length time.Duration, added *alarm) (stop func() bool) {
 	if t.clock == nil {
 		timer, cancel := clock.WithDeadline(context.Background(), length)
-		stop := context.AfterFunc(timer, ring)
+		stop := context.AfterFunc(timer, added.ring)
 		return func() bool {
 			defer cancel()
 			return stop()
 		}
 	}
-	added := &alarm{t.Elapsed() + length, ring}
+	added.at = t.Elapsed() + length
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	at := slices.IndexFunc(append(t.alarms, nil), func(a *alarm) bool { return a == nil || a.at > added.at })
@@ -511,6 +529,15 @@ func (t *Timeline) firstAlarm() *alarm {
 		return nil
 	}
 	return t.alarms[0]
+}
+
+func (t *Timeline) firstAlarmOfStore() *alarm {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	if at := slices.IndexFunc(t.alarms, func(a *alarm) bool { return a.ofStore }); at >= 0 {
+		return t.alarms[at]
+	}
+	return nil
 }
 
 // Sleep keeps a task of lostreply waiting for a length of time, or until the channel is closed.

@@ -29,7 +29,8 @@ type System struct {
 	Postgres  int                  `key:"postgres" min:"14" max:"18" doc:"The version of PostgreSQL, 14 to 18. Default: 16."`
 	Clock     Clock                `key:"clock" doc:"How the clock of each scenario is set."`
 	Databases yaml.Map[Database]   `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
-	Redis     *Redis               `key:"redis" doc:"An empty Redis server for each scenario. {} is enough."`
+	Redis     *Server              `key:"redis" doc:"An empty Redis server for each scenario. {} is enough."`
+	SQS       *Server              `key:"sqs" doc:"A fake of Amazon SQS for each scenario. {} is enough."`
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Your own names for SQL statements."`
@@ -118,12 +119,13 @@ type NamedEvent struct {
 	Params   yaml.Map[yaml.Value] `key:"params" doc:"Values of its parameters: {\"1\": paid} for $1."`
 }
 
-// Fact is a query that checks use to read a database or Redis.
+// Fact is a query that checks use to read a store.
 type Fact struct {
 	At       yaml.Position `key:"-"`
-	Database yaml.Text     `key:"database" doc:"The database. Default: the only one."`
+	Database yaml.Text     `key:"database" doc:"The database, or the broker. Default: the only one."`
 	SQL      string        `key:"sql" one:"query" min:"1" doc:"The query. Use order by: rows are compared in order."`
 	Redis    Command       `key:"redis" one:"query" doc:"A Redis command that reads, such as LLEN jobs."`
+	Queue    string        `key:"queue" one:"query" min:"1" doc:"A queue of the broker. Each message that is left there is a row, with the column body."`
 }
 
 // OnlyDatabase returns the name of the only database, or an empty string if there are several or none.
@@ -353,6 +355,10 @@ var quotedOrComment = regexp.MustCompile(
 // validateFact reports a fact that can't be read, or that does not have exactly one query.
 func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
 	fact := entry.Value
+	if fact.Queue != "" {
+		s.broker(problems, fact.At, fact.Database)
+		return
+	}
 	if len(fact.Redis) > 0 {
 		if fact.Database.Value != "" {
 			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
@@ -426,6 +432,8 @@ type StoreKind struct {
 	ReadOnly, Deadlock string
 	// Codes is true if its errors have codes other than an SQLSTATE.
 	Codes bool
+	// Broker is true if it has queues.
+	Broker bool
 	// Server is its value for Database.Server, and Schemes begin its URLs. Both are empty for the default.
 	Server  string
 	Schemes []string
@@ -439,6 +447,7 @@ var (
 		ReadOnly: "25006", Deadlock: "40001", Server: "mysql", Schemes: []string{"mysql", "mariadb", "trilogy"}}
 	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Codes: true, ReadOnly: "READONLY",
 		Fields: []string{"host", "port", "url"}}
+	SQSKind = &StoreKind{Name: "SQS", Noun: "SQS", Codes: true, Broker: true, Fields: RedisKind.Fields}
 )
 
 // otherDatabaseKinds are the kinds that a database can have instead of the default.
@@ -466,14 +475,27 @@ func ServerAt(url string) string {
 // redisName is the name of the system's Redis.
 const redisName = "redis"
 
+// ownKey is a kind of store that has a key of its own in system.yaml. The key is also the store's name.
+type ownKey struct {
+	name   string
+	kind   *StoreKind
+	server **Server
+}
+
+func (s *System) ownKeys() []ownKey {
+	return []ownKey{{redisName, RedisKind, &s.Redis}, {"sqs", SQSKind, &s.SQS}}
+}
+
 // Stores returns the system's stores.
 func (s *System) Stores() []Store {
 	var stores []Store
 	for _, database := range s.Databases.Entries {
 		stores = append(stores, Store{database.Name, database.Value.kind(), database.Value})
 	}
-	if s.Redis != nil {
-		stores = append(stores, Store{redisName, RedisKind, Database{At: s.Redis.At, Places: s.Redis.Places}})
+	for _, key := range s.ownKeys() {
+		if server := *key.server; server != nil {
+			stores = append(stores, Store{key.name, key.kind, Database{At: server.At, Places: server.Places}})
+		}
 	}
 	return stores
 }
@@ -481,7 +503,13 @@ func (s *System) Stores() []Store {
 // AddStore gives a system with one database a store of a kind, by the kind's name. If that is a kind of database, it
 // replaces the default kind. It returns false if the system has one already, or if the database has another kind.
 func (s *System) AddStore(kind string) bool {
-	if s.Databases.Len() == 0 && kind != RedisKind.Name {
+	for _, key := range s.ownKeys() {
+		if key.kind.Name == kind && *key.server == nil {
+			*key.server = &Server{}
+			return true
+		}
+	}
+	if s.Databases.Len() == 0 && !s.HasStore(kind) {
 		s.Databases.Set("main", Database{})
 		return kind == PostgresKind.Name || s.AddStore(kind)
 	}
@@ -489,8 +517,6 @@ func (s *System) AddStore(kind string) bool {
 	switch {
 	case s.HasStore(kind):
 		return false
-	case kind == RedisKind.Name:
-		s.Redis = &Redis{}
 	case other >= 0 && s.Databases.Entries[0].Value.Server == "":
 		s.Databases.Entries[0].Value.Server = otherDatabaseKinds[other].Server
 	}
@@ -521,6 +547,26 @@ func (p *Plan) Store(at yaml.Position, name yaml.Text) (store Store, found bool)
 	return store, found
 }
 
+// Broker returns the broker that a step means: the named one, or else the only one. It reports it if there is none.
+func (p *Plan) Broker(at yaml.Position, name yaml.Text) Store {
+	return p.System.broker(p.problems, at, name)
+}
+
+func (s *System) broker(problems *problemList, at yaml.Position, name yaml.Text) Store {
+	brokers := slices.DeleteFunc(s.Stores(), func(each Store) bool {
+		return !each.Kind.Broker || name.Value != "" && each.Name != name.Value
+	})
+	switch len(brokers) {
+	case 0:
+		problems.addf(at, "the system has no %s: add sqs: {} or rabbitmq: {} to it", strings.TrimSpace("broker "+name.Value))
+		return Store{}
+	case 1:
+	default:
+		problems.addf(at, "which broker? name %s or %s", brokers[0].Name, brokers[1].Name)
+	}
+	return brokers[0]
+}
+
 // HasStoreWithCodes reports whether the system has a store whose errors have codes other than an SQLSTATE.
 func (s *System) HasStoreWithCodes() bool {
 	return slices.ContainsFunc(s.Stores(), func(store Store) bool { return store.Kind.Codes })
@@ -536,13 +582,16 @@ func (s *System) QueryOf(fact Fact) (store string, query []string) {
 	if len(fact.Redis) > 0 {
 		return redisName, fact.Redis
 	}
+	if fact.Queue != "" {
+		return s.broker(&problemList{}, fact.At, fact.Database).Name, []string{fact.Queue}
+	}
 	return s.DatabaseOf(fact.Database), []string{fact.SQL}
 }
 
-// Redis is the Redis server of a system.
-type Redis struct {
+// Server is a store of which a system has at most one, such as Redis.
+type Server struct {
 	At     yaml.Position `key:"-"`
-	Places Places        `key:"at" doc:"Its address. Needed unless its port is 6379 or 6380."`
+	Places Places        `key:"at" doc:"Its address. Needed unless it has the usual port."`
 }
 
 // Command is a Redis command. A file gives one text, or a list of words if one of them has a space.

@@ -14,7 +14,7 @@ import (
 // up.
 type Database struct {
 	At     yaml.Position `key:"-"`
-	Name   yaml.Text     `key:"name" doc:"The database, or redis. Default: the only one."`
+	Name   yaml.Text     `key:"name" doc:"The database, redis, or a broker. Default: the only one."`
 	Action string        `key:"do,required" enum:"crash,restart,detach,promote" doc:"crash: kill the server; restart: start it again; promote: crash it, and let its standby take over; detach: the standby gets no new commits, so promote loses them."`
 
 	noun string // how a story calls the server

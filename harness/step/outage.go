@@ -19,7 +19,7 @@ import (
 // run.MaxRefusals refusals. An event that is held stays held.
 type Outage struct {
 	At       yaml.Position `key:"-"`
-	Of       yaml.Text     `key:"of,required" doc:"A service, a database, or redis."`
+	Of       yaml.Text     `key:"of,required" doc:"A service, a database, redis, or a broker."`
 	For      time.Duration `key:"for,required" min:"1" doc:"How long it lasts, unless 20 requests are refused before."`
 	ReadOnly bool          `key:"read_only" doc:"The store refuses only writes, as after a failover."`
 
@@ -57,6 +57,8 @@ func (s *Outage) Plan(p *scenario.Plan) {
 		p.Problemf(s.Of.At, "%s", yaml.Unknown("service or store", s.Of.Value, names))
 	case isService && s.ReadOnly:
 		p.Problemf(s.At, "only a store can be read-only: leave read_only out")
+	case s.kind != nil && s.ReadOnly && s.kind.ReadOnly == "":
+		p.Problemf(s.At, "%s can't be read-only: leave read_only out", s.kind.Name)
 	}
 }
 

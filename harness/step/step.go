@@ -48,6 +48,7 @@ func All() []yaml.Kind {
 		kind[Await]("await"),
 		kind[Blackhole]("blackhole"),
 		kind[Breakpoint]("breakpoint"),
+		kind[Broker]("broker"),
 		kind[Check]("check"),
 		kind[Continue]("continue"),
 		kind[Database]("database"),

@@ -67,6 +67,15 @@ type Sampler interface {
 // object has no amount.
 const Twin = 3
 
+// Broker is a Store with queues. Its Query takes the name of a queue, and returns the messages that are left there. Both
+// methods do what the real broker may do at any time. They report false if it can't happen now.
+type Broker interface {
+	// Redeliver puts the messages of the last acknowledgement back into their queue.
+	Redeliver(ctx context.Context) (bool, error)
+	// Reorder reverses the messages that wait in each queue.
+	Reorder(ctx context.Context) (bool, error)
+}
+
 // Locks is a Store in which one session can wait for another.
 type Locks interface {
 	// Blockers returns those of the sessions that wait for a lock, each with the sessions that it waits for. Several

@@ -13,6 +13,7 @@ import (
 	"context"
 	"net"
 	"net/url"
+	"time"
 
 	"lostreply/harness/check"
 	"lostreply/harness/clock"
@@ -96,6 +97,8 @@ type Spec struct {
 	Slot int
 	// Clock is the slot's virtual clock, on which the servers must run. It is nil if programs run in real time.
 	Clock *virtual.Clock
+	// Time is the run's, for a store that lostreply fakes.
+	Time Time
 	// Work counts what lostreply does for the run. A connection that a Listener opens must count: see network.Track.
 	Work *clock.Work
 	// Marker lets the keeper find the store's processes: see process.Marker.
@@ -106,6 +109,13 @@ type Spec struct {
 	Saved string
 	// RunSetup runs one of the programs in Setup to its end. The program's connections lead to target.
 	RunSetup func(ctx context.Context, program string, target Store) error
+}
+
+// Time is the time of a run, whether its clock is virtual or real.
+type Time interface {
+	Now() time.Time
+	// After calls ring when a length of time has passed. A virtual clock stands still until ring returns.
+	After(length time.Duration, ring func()) (stop func() bool)
 }
 
 // Store is a store during one run. Steps call it one at a time, but workers use it meanwhile.

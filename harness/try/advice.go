@@ -64,6 +64,28 @@ var rules = []rule{
 		fix:  "ignore an event that is older than what is saved, or ask the sender for the current state", suffix: "-order",
 	},
 	{
+		fits: func(e evidence) bool { return e.name == outOfOrder },
+		why:  "messages can overtake each other, and the worker relies on their order",
+		fix:  "ignore a message that is older than what is saved, and put off one that comes too early", suffix: "-order",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && e.name == redelivered && !e.honoursKeys },
+		why:  "a broker can deliver a message again even after it was acknowledged, and the worker takes it for a new one",
+		fix:  "save that the JOB is done, and look at that before the work",
+	},
+	{
+		fits: func(e evidence) bool { return isUnfinished(e.Difference) && e.name == killed && e.wasAcknowledged() },
+		why:  "the message is acknowledged before the work is done, so nothing brings it back if the worker dies",
+		fix:  "acknowledge it only afterwards, and make the work safe to repeat",
+	},
+	{
+		fits: func(e evidence) bool {
+			return isUnfinished(e.Difference) && e.Handling == history.Publishes && e.OneWay
+		},
+		why: "the worker does not wait until the broker has the message",
+		fix: "ask the broker to confirm each message, and send it again if it does not",
+	},
+	{
 		fits: func(e evidence) bool { return e.name == earlyWebhook },
 		why:  "the webhook comes before the worker has saved what it is about, and is acknowledged all the same",
 		fix:  "reply with a 5xx to a webhook that comes too early, or save all that it needs before the call", suffix: "-early",
@@ -212,7 +234,8 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.Difference.Kind == judge.Lost && e.place == atWrite && !e.Transactional && e.Blocking
+			return e.Difference.Kind == judge.Lost && e.place == atWrite && !e.Transactional && e.Blocking &&
+				e.Handling == ""
 		},
 		why: "the store removed the job when it handed it out, and the worker never got it",
 		fix: "use a queue that keeps a job until it is done",
@@ -266,6 +289,13 @@ func (e evidence) isOneOf(kinds ...string) bool { return slices.Contains(kinds, 
 // wasResent reports whether the client has sent a request more than once.
 func (e evidence) wasResent() bool {
 	return e.request != nil && e.History.Any(func(op *history.Operation) bool { return op.Sending > 0 && len(op.Names) == 0 })
+}
+
+// wasAcknowledged reports whether the broker got an acknowledgement from the worker that had the fault.
+func (e evidence) wasAcknowledged() bool {
+	return e.History.Of(e.WorkerID).Any(func(op *history.Operation) bool {
+		return op.Handling == history.Acknowledges && op.Replied()
+	})
 }
 
 // wentOn reports whether the worker has changed something, or has ended, after the call that got the fault.

@@ -181,6 +181,18 @@ func killSender(s *script, p point) {
 	s.startWorkers()
 }
 
+func redeliver(s *script, p point) {
+	s.add("broker", &step.Broker{Name: text(p.To), Action: step.Redeliver})
+	release(s, p)
+}
+
+func reverseMessages(s *script, p point) {
+	s.addSQL(1)
+	s.addSender(1, "run")
+	s.add("broker", &step.Broker{Name: text(p.To), Action: step.Reorder})
+	s.startWorkers()
+}
+
 // resend sends the client's current request again, and lets it be handled while an event is held.
 func resend(s *script, p point) {
 	s.add("resend", &step.Resend{Target: step.Target{Worker: text(jobProgram)}})

@@ -59,6 +59,8 @@ const (
 	overlap      = "overlap"
 	reordered    = "reordered"
 	earlyWebhook = "early-webhook"
+	redelivered  = "redelivered"
+	outOfOrder   = "out-of-order"
 )
 
 // faults are all that are tried, the most harmful first. To add one, add it here, and its steps to fault_steps.go.
@@ -67,6 +69,8 @@ var faults = []fault{
 		words: "is killed before the reply arrives", shows: "calls again without a key"},
 	{name: repeated, at: atRequest, only: isRepeatable, phase: history.Reply, steps: resend,
 		words: "gets the request again", shows: "handles a webhook twice"},
+	{name: redelivered, at: atWrite, only: isAcknowledgement, phase: history.Reply, steps: redeliver,
+		words: "gets a message again after it has acknowledged it", shows: "takes each message for a new one"},
 	{name: batch, at: atBatch, phase: history.Request, steps: refuse,
 		words: "gets an error near the end of a batch", shows: "the batch starts over"},
 	{name: lostReply, at: atCall, phase: history.Reply, steps: sever,
@@ -83,6 +87,8 @@ var faults = []fault{
 		words: "gets 429 with Retry-After", shows: "gives up at once"},
 	{name: reordered, at: atRequest, only: hasLaterEvent, phase: history.Request, steps: sendNext,
 		words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
+	{name: outOfOrder, at: atQueue, steps: reverseMessages,
+		words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
 	{name: earlyWebhook, at: atCall, only: precedesWebhook, phase: history.Reply, steps: sendNext,
 		words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
 	{name: lostReply, at: atWrite, phase: history.Reply, steps: sever,
@@ -119,7 +125,7 @@ var faults = []fault{
 		words: "needs 3 s to connect", shows: "exits without waiting"},
 	{name: storeDown, at: atWrite, phase: history.Request, steps: severInOutage, needsClock: true,
 		words: "finds the store down for minutes", shows: "drops the job, or never connects again"},
-	{name: readOnly, at: atWrite | inTransaction, only: isLastWrite, phase: history.Request, steps: failReadOnly,
+	{name: readOnly, at: atWrite | inTransaction, only: mayBeReadOnly, phase: history.Request, steps: failReadOnly,
 		needsClock: true, words: "finds the store read-only for minutes", shows: "calls at each attempt, and saves none"},
 	{name: cutOff, at: atCall, phase: history.Request, steps: sever,
 		words: "loses its connection before this arrives", shows: "never repeats the call"},
@@ -191,6 +197,10 @@ func keepsRunning(t *trial, p point) bool { return !exitsByItself(t, p) }
 
 func isLastWrite(_ *trial, p point) bool { return p.lastWrite && p.store != nil }
 
+func mayBeReadOnly(t *trial, p point) bool { return isLastWrite(t, p) && p.store.ReadOnly != "" }
+
+func isAcknowledgement(_ *trial, p point) bool { return p.Handling == history.Acknowledges }
+
 func mayDeadlock(t *trial, p point) bool { return isLastWrite(t, p) && p.store.Deadlock != "" }
 
 // mayRace does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
@@ -205,7 +215,10 @@ func leavesHalf(t *trial, p point) bool { return !p.straddles || t.clean().Any(i
 
 // hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
 func (t *trial) hasTwoJobs() bool {
-	return t.twoJobs != nil && len(t.twoJobs.History.Effects) > len(t.clean().Effects)
+	count := func(h history.History) int { // each job has its own messages, even if it is the same again
+		return len(slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.MessageEffect }))
+	}
+	return t.twoJobs != nil && count(t.twoJobs.History) > count(t.clean())
 }
 
 // jobPoint returns the point atJob, if two jobs can be added in transactions, and leave more than one. Its nth is the
@@ -242,7 +255,7 @@ func (p planned) String() string { return p.where() + ": " + p.words }
 func (p planned) where() string {
 	where := p.event
 	switch {
-	case p.at == atJob:
+	case p.at == atJob || p.at == atQueue:
 		return "the worker"
 	case p.place == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
@@ -258,7 +271,7 @@ func (p planned) where() string {
 // applicable returns each fault at each point where it applies. Every kind has its turn before any has a second, and
 // they begin at different points. So the first faults differ as much as they can.
 func (t *trial) applicable() (all []planned) {
-	points := slices.Concat(t.points, t.requestPoints(), t.senderPoints())
+	points := slices.Concat(t.points, t.requestPoints(), t.senderPoints(), t.queuePoints())
 	// A sender that queues its job before the commit has the fault senderSlow instead.
 	if p, ok := t.jobPoint(); ok && !slices.ContainsFunc(points, func(p point) bool { return p.straddles }) {
 		points = append(points, p)

@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
+	"lostreply/harness/step"
 )
 
 // outcome is a run with a fault, and its verdict.
@@ -96,6 +97,9 @@ func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
 		return o
 	case race, reordered, overlap, earlyWebhook:
 		t.judgeOrder(ctx, o)
+	case outOfOrder:
+		o.differences = o.norm.JudgeOrder(o.History, history.History{})
+		excuseStaleEvent(o.differences, "message")
 	default:
 		if p.name == lateCommit || p.name == secondWorker && t.job.once {
 			o.norm = t.norm.Against(t.twoJobs.History)
@@ -128,6 +132,8 @@ func (t *trial) whyImpossible(o *outcome) string {
 		return "two jobs that commit in reverse order, which can't be added"
 	case o.name == race && isHeld && stoppedAt == "sql":
 		return "a race with a second job, which can't be added while the first is done"
+	case stoppedAt == "broker" && strings.Contains(o.problem(), step.NoSuchMessages):
+		return o.name + " at " + o.To + ", " + step.NoSuchMessages
 	case o.routine && !isHeld:
 		return "faults at " + o.event + ", which comes only in some runs"
 	case isHeld && stoppedAt == "start" && o.History.Steps[len(o.History.Steps)-2].Kind != "kill" && t.secondFailed(o):
@@ -158,7 +164,7 @@ func (t *trial) judgeOrder(ctx context.Context, o *outcome) {
 	}
 	o.differences = o.norm.JudgeOrder(o.History, history.History{})
 	if o.name == reordered {
-		excuseStaleEvent(o.differences)
+		excuseStaleEvent(o.differences, "webhook")
 	}
 	if !o.hasFinding() || o.name == reordered || o.name == earlyWebhook { // a webhook must give the same result at any time
 		return
@@ -183,7 +189,7 @@ func (t *trial) judgeOrder(ctx context.Context, o *outcome) {
 
 // excuseStaleEvent makes notes of the differences if all ends as usual, and only something without an amount is missing,
 // such as a line of a history. A program may skip an event that is older than what it has.
-func excuseStaleEvent(all []judge.Difference) {
+func excuseStaleEvent(all []judge.Difference, noun string) {
 	if slices.ContainsFunc(all, func(d judge.Difference) bool {
 		return d.Kind != judge.Note && (d.Kind != judge.Lost || d.Money || d.Field != "")
 	}) {
@@ -191,7 +197,7 @@ func excuseStaleEvent(all []judge.Difference) {
 	}
 	for i, d := range all {
 		if d.Kind == judge.Lost {
-			all[i].Kind, all[i].Text = judge.Note, "a webhook that comes after a newer one may be skipped: "+d.Text
+			all[i].Kind, all[i].Text = judge.Note, "a "+noun+" that comes after a newer one may be skipped: "+d.Text
 		}
 	}
 }

@@ -2,6 +2,7 @@ package try
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -25,13 +26,14 @@ const (
 	atRequest                       // a request of the job to a worker
 	atSender                        // a lasting change of the program that adds the job, after its first
 	atJob                           // no event, but the way in which jobs arrive
+	atQueue                         // no event, but the messages that the job has left in a broker
 )
 
 // String names the places for the docs.
 func (p place) String() string {
 	var names []string
 	for i, name := range []string{
-		"call", "call", "read", "write", "write", "write", "request", "write of `--job`", "the job",
+		"call", "call", "read", "write", "write", "write", "request", "write of `--job`", "the job", "the job",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -214,7 +216,7 @@ func relate(points []point, reads []*history.Operation, requests []*request) {
 		earlier, later, since := own(points[:i]), own(points[i+1:]), 0
 		if len(earlier) > 0 {
 			previous := earlier[len(earlier)-1]
-			since, p.afterChange = previous.Reply.Sequence, previous.place != inTransaction
+			since, p.afterChange = previous.Reply.Sequence, previous.place != inTransaction && !previous.OneWay
 		}
 		p.claimed = slices.ContainsFunc(earlier, func(o point) bool { return o.place == atWrite })
 		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
@@ -297,6 +299,27 @@ func (t *trial) senderPoints() (points []point) {
 		if delete(begun, p.Session); p.Access == history.Changes || len(p.Writes) > 0 || p.Has(history.CommitName) ||
 			!p.Transactional {
 			lasting = p.Reply.Sequence
+		}
+	}
+	return points
+}
+
+// queuePoints returns a point for each broker in which the --job command leaves different messages in one queue, and
+// from which the workers take them.
+func (t *trial) queuePoints() (points []point) {
+	first, workers := map[string]string{}, t.withoutSenders(t.clean())
+	for _, e := range t.clean().Effects {
+		if e.Kind != history.MessageEffect || e.Before == nil || t.job.requests {
+			continue
+		}
+		queue, content := e.Place+" "+e.Object, fmt.Sprint(e.Before)
+		first[queue] = cmp.Or(first[queue], content)
+		at := slices.IndexFunc(workers.Operations, func(op *history.Operation) bool {
+			return op.To == e.Place && op.Object == e.Object && op.Handling == history.Receives
+		})
+		if first[queue] != content && at >= 0 && !slices.ContainsFunc(points, func(p point) bool { return p.To == e.Place }) &&
+			t.clean().Any(func(op *history.Operation) bool { return op.Worker == jobProgram && op.To == e.Place }) {
+			points = append(points, point{Operation: workers.Operations[at], place: atQueue})
 		}
 	}
 	return points

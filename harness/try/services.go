@@ -89,7 +89,7 @@ func (s *system) addStore(kind string, place scenario.Place, h history.History) 
 // unsupported lists queues and databases that try can't run, by their usual port or the first part of their host.
 var unsupported = map[string]string{
 	"5671": "RabbitMQ", "5672": "RabbitMQ", "9092": "Kafka", "4222": "NATS", "1883": "MQTT", "7233": "Temporal",
-	"27017": "MongoDB", "sqs": "Amazon SQS", "pubsub": "Google Pub/Sub",
+	"27017": "MongoDB", "pubsub": "Google Pub/Sub",
 }
 
 func unsupportedAt(place scenario.Place) string {
@@ -329,10 +329,16 @@ func (s *system) makesUp(op *history.Operation) bool {
 	return call.Answer == nil && call.File.Value == "" && !isReadyMade(op.To)
 }
 
-// unavoidable returns the calls of ready-made services that offer no way to avoid a repeat.
+// unavoidable returns the calls of ready-made services that offer no way to avoid a repeat, and the brokers.
 func (s *system) unavoidable() []string {
-	return slices.DeleteFunc(s.loaded().CallNames(), func(name string) bool {
+	names := slices.DeleteFunc(s.loaded().CallNames(), func(name string) bool {
 		call, _ := s.loaded().Call(name)
 		return s.ExactlyOnce || call.Key != nil || !isReadyMade(serviceOf(name))
 	})
+	for _, each := range s.loaded().Stores() {
+		if each.Kind.Broker && !s.ExactlyOnce {
+			names = append(names, each.Name)
+		}
+	}
+	return names
 }

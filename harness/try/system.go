@@ -184,11 +184,11 @@ func (s *system) addServers(programs []string) error {
 	})
 }
 
-// publish makes the names of tables and columns public, even if a variable has such a name as its value.
+// publish makes the names of tables, columns and queues public, even if a variable has such a name as its value.
 func (s *system) publish(h history.History) {
 	names := map[string]bool{}
 	for _, op := range h.Operations {
-		if op.Transactional {
+		if op.Transactional || op.Handling != "" {
 			names[op.Object] = true
 		}
 	}

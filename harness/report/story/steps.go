@@ -20,7 +20,7 @@ func (t *teller) addSteps(sequence int) {
 		switch step.Kind {
 		case "advance":
 			t.advanced += step.By
-		case "database", "outage":
+		case "database", "outage", "broker":
 			line.What, line.Fault = step.Text, true
 		case "restart": // of a server
 			line.What = step.Text
@@ -158,7 +158,8 @@ func (w stepWording) textAt(e history.Event, canLoseChanges bool) string {
 // refers to the line above. So if the request has no line of its own, addStepAt adds that first.
 func (t *teller) addStepAt(e history.Event, step history.Step) {
 	wording, known := wordings[step.Kind]
-	if !known || e.Sending > 0 && step.Kind == "release" { // the lines of a client show in which order it was served
+	// The lines of a client show in which order it was served. And nobody waits for the reply to an acknowledgement.
+	if !known || step.Kind == "release" && (e.Sending > 0 || e.Handling == history.Acknowledges && e.Phase == history.Reply) {
 		return
 	}
 	lostRequest, lostReply := wording.loses && e.Phase == history.Request, wording.loses && e.Phase == history.Reply

@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/store/postgres"
 	"lostreply/harness/store/redis"
 	"lostreply/harness/store/sqltext"
+	"lostreply/harness/store/sqs"
 )
 
 // Kinds are all kinds of stores, in the order in which they are asked whether they recognise a connection.
@@ -18,6 +19,7 @@ var Kinds = []*store.Kind{
 	mysql.Kind,
 	postgres.Kind,
 	redis.Kind,
+	sqs.Kind,
 }
 
 // ProtocolOf returns the protocol for a connection to another program of the system that does not speak HTTP.

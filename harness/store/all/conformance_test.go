@@ -5,10 +5,12 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net/http"
 	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/redis/go-redis/v9"
@@ -29,6 +31,12 @@ type subject struct {
 	read, write []string
 	// effects are those of setting it to 1, then 2, then 3.
 	effects [3]string
+	// keepsAll is true for a queue, in which a number does not replace the one before.
+	keepsAll bool
+}
+
+var messageEffects = [3]string{
+	`1 kept(#1) [null,{"body":"1"}]`, `2 kept(#2) [null,{"body":"2"}]`, `3 kept(#3) [null,{"body":"3"}]`,
 }
 
 var rowEffects = [3]string{
@@ -79,6 +87,17 @@ var subjects = map[string]subject{
 		read: []string{"GET", "kept"}, write: []string{"GETDEL", "kept"},
 		effects: [3]string{`1 kept() [null,"1"]`, `2 kept() ["1","2"]`, `3 kept() ["2","3"]`},
 	},
+	"SQS": {
+		keys: "sqs: {}", name: "sqs",
+		set: func(ctx context.Context, url string, number int) error {
+			client := sqs.New(sqs.Options{BaseEndpoint: &url, Region: "eu-west-1", RetryMaxAttempts: 1})
+			_, err := client.SendMessage(ctx, &sqs.SendMessageInput{
+				QueueUrl: new(url + "/1/kept"), MessageBody: new(fmt.Sprint(number)),
+			}, func(o *sqs.Options) { o.HTTPClient = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} })
+			return err
+		},
+		read: []string{"kept"}, effects: messageEffects, keepsAll: true,
+	},
 }
 
 // bench is a subject under test.
@@ -126,7 +145,9 @@ var promises = map[string]func(bench){
 	"a query changes nothing": func(b bench) {
 		s, _ := b.start(0, storetest.Plan{})
 		b.save(s, 1)
-		if _, err := s.Query(b.Context(), b.write...); err == nil {
+		if b.write == nil {
+			b.has(s, "[[1]]")
+		} else if _, err := s.Query(b.Context(), b.write...); err == nil {
 			b.Errorf("%v did not fail", b.write)
 		}
 		b.has(s, "[[1]]")
@@ -182,7 +203,7 @@ var promises = map[string]func(bench){
 		}
 		b.has(beside, "[]")
 		b.Must(s.Restart(b.Context()))
-		b.has(s, "[[2]]")
+		b.has(s, map[bool]string{false: "[[2]]", true: "[[1] [2]]"}[b.keepsAll])
 		b.save(s, 3)
 		b.Must(s.Restart(b.Context()))
 		b.Expect(b.Effects(s, 0), b.effects[0]+"\n"+b.effects[1]+"\n"+b.effects[2])

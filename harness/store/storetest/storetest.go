@@ -93,6 +93,7 @@ func (b *Bench) Start(slot int, plan Plan) (stores map[string]store.Store, end f
 	s.Prepare()
 	spec := store.Spec{
 		Scenario: s, Run: fmt.Sprint(os.Getpid(), "-", runs.Add(1)), Slot: slot, Effects: true, RunSetup: b.RunSetup,
+		Time: realTime{},
 	}
 	for _, spec.Store = range b.system.Stores() {
 		b.Must(b.driver.Prepare(b.Context(), spec))
@@ -112,6 +113,19 @@ func (b *Bench) Start(slot int, plan Plan) (stores map[string]store.Store, end f
 		stores[spec.Name] = started
 	}
 	return stores, end
+}
+
+type realTime struct{}
+
+func (realTime) Now() time.Time { return clock.Now() }
+
+func (realTime) After(length time.Duration, ring func()) (stop func() bool) {
+	timer, cancel := clock.WithDeadline(context.Background(), length)
+	stopRinging := context.AfterFunc(timer, ring)
+	return func() bool {
+		defer cancel()
+		return stopRinging()
+	}
 }
 
 // Worker is how a test reaches a store through its listener.

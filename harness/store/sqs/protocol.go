@@ -1,0 +1,135 @@
+package sqs
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"lostreply/harness/history"
+	"lostreply/harness/proxy"
+	"lostreply/harness/store"
+)
+
+// listener adds a doubt if the worker has used an action that the fake lacks.
+type listener struct {
+	store.Listener
+	lacking atomic.Pointer[string]
+}
+
+func (l *listener) Problems() store.Problems {
+	problems := l.Listener.Problems()
+	if action := l.lacking.Load(); action != nil {
+		problems.Doubts = append(problems.Doubts, store.Doubt{Reason: "lostreply's SQS has no action " + *action})
+	}
+	return problems
+}
+
+// protocol reads a worker's connection. That has one request at a time.
+type protocol struct {
+	server   *server
+	listener *listener
+	last     *request
+}
+
+// events has the verb of each action that is an event, and what it does. A batch is like a single action.
+var events = map[string]struct {
+	verb string
+	history.Handling
+}{
+	"SendMessage": {"send", history.Publishes}, receiveAction: {"receive", history.Receives},
+	"DeleteMessage": {"delete", history.Acknowledges}, "ChangeMessageVisibility": {"change-visibility", history.Returns},
+}
+
+func (*protocol) Server() string { return Kind.Name }
+
+// parse calls read once data has the head of a message. It returns the size of what was read; 0 if more is needed.
+func parse(data []byte, read func(*bufio.Reader) error) (size int, err error) {
+	if !bytes.Contains(data, []byte("\r\n\r\n")) {
+		return 0, nil
+	}
+	rest := bytes.NewReader(data)
+	reader := bufio.NewReader(rest)
+	if err = read(reader); errors.Is(err, io.ErrUnexpectedEOF) {
+		return 0, nil
+	}
+	return len(data) - rest.Len() - reader.Buffered(), err
+}
+
+func (p *protocol) Request(data []byte) (proxy.Request, int, error) {
+	var req *request
+	size, err := parse(data, func(reader *bufio.Reader) (err error) {
+		req, err = readRequest(reader)
+		return err
+	})
+	if size == 0 || err != nil {
+		return proxy.Request{}, 0, err
+	}
+	p.last = req
+	event, isEvent := events[strings.TrimSuffix(req.action, "Batch")]
+	if !isEvent {
+		return proxy.Request{NoEvent: true, Replies: 1}, size, nil
+	}
+	described := proxy.Request{
+		Command: history.Command{Verb: event.verb, Object: req.queueName()}, Aliases: []string{event.verb}, Replies: 1,
+		Access: history.Changes, Handling: event.Handling, Story: event.Story(req.queueName()),
+		Blocking: req.action == receiveAction,
+	}
+	if bodies := p.bodiesOf(req); bodies != "" {
+		described.Raw, described.Detail = history.RawText(bodies), proxy.DetailOf(bodies)
+	}
+	return described, size, nil
+}
+
+// bodiesOf returns the bodies of the messages that a request is about.
+func (p *protocol) bodiesOf(req *request) string {
+	p.server.mutex.Lock()
+	defer p.server.mutex.Unlock()
+	var bodies []string
+	for _, each := range append(slices.Clone(req.Entries), req.entry) {
+		if m := p.server.messageOf(each.ReceiptHandle); m != nil {
+			each = m.entry
+		}
+		bodies = append(bodies, each.MessageBody)
+	}
+	return history.Truncate(strings.TrimSpace(strings.Join(bodies, "\n")), history.MaxShownBytes)
+}
+
+func (p *protocol) Reply(data []byte, req *proxy.Request) (reply proxy.Reply, size int, err error) {
+	size, err = parse(data, func(reader *bufio.Reader) error {
+		response, err := http.ReadResponse(reader, nil)
+		if err != nil {
+			return err
+		}
+		body, err := io.ReadAll(response.Body)
+		reply.Error, _, _ = strings.Cut(response.Header.Get(errorHeader), ";")
+		if req != nil && req.Blocking {
+			reply.Idle = !bytes.Contains(body, []byte("ReceiptHandle"))
+		}
+		if req != nil && req.Blocking && !reply.Idle {
+			reply.Raw = history.RawText(history.Truncate(body, history.MaxShownBytes))
+		}
+		return err
+	})
+	if reply.Error == unsupported {
+		p.listener.lacking.Store(&p.last.action)
+	}
+	return reply, size, err
+}
+
+// Failure returns an error such as RequestThrottled, or with a status from 500 for those that say "not now".
+func (p *protocol) Failure(code string, _ *proxy.Request) (errorReply, substitute []byte) {
+	status := http.StatusBadRequest
+	switch code {
+	case "InternalError", "InternalFailure":
+		status = http.StatusInternalServerError
+	case "ServiceUnavailable":
+		status = http.StatusServiceUnavailable
+	}
+	return p.last.reply(nil, &refusal{code, "lostreply: this request fails, as the scenario says"}, status),
+		[]byte("GET /?Action=ListQueues HTTP/1.1\r\nHost: sqs\r\n\r\n")
+}

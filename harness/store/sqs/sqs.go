@@ -1,0 +1,60 @@
+// Package sqs is a fake of Amazon SQS. Every queue that a program names exists, with Amazon's default attributes.
+//
+//	server.go     the store: connections, long polls and the time
+//	actions.go    what each request does
+//	queue.go      messages, their visibility and their end
+//	wire.go       reads and writes the API, as JSON or in the older form with XML
+//	protocol.go   finds the events on a worker's connection
+package sqs
+
+import (
+	"bytes"
+	"context"
+	"net/url"
+
+	"lostreply/harness/scenario"
+	"lostreply/harness/store"
+)
+
+// Kind is SQS.
+var Kind = &store.Kind{
+	Name:      scenario.SQSKind.Name,
+	Ports:     []uint16{9324, 4566}, // those of ElasticMQ and LocalStack. Amazon's is that of any web server
+	Recognize: recognize,
+	Advice:    func(string) string { return "put `sqs: {}` in system.yaml" },
+	Environment: func(only *url.URL, authorityFile string) map[string]string {
+		if only == nil || authorityFile == "" {
+			return nil
+		}
+		return map[string]string{"AWS_ENDPOINT_URL_SQS": only.String()}
+	},
+	NewDriver: func(store.Host) store.Driver { return driver{} },
+}
+
+// recognize looks for the service's name in the head of an HTTP request: in its signature, or in its action.
+func recognize(peek func(int) []byte) bool {
+	head := peek(len("POST "))
+	if string(head) != "POST " && string(head) != "GET /" {
+		return false
+	}
+	for !bytes.HasSuffix(head, []byte("\n\r\n")) && !bytes.HasSuffix(head, []byte("\n\n")) {
+		longer := peek(len(head) + 1)
+		if len(longer) == len(head) {
+			break
+		}
+		head = longer
+	}
+	return bytes.Contains(head, []byte("/sqs/aws4_request")) || bytes.Contains(head, []byte(": "+targetPrefix))
+}
+
+type driver struct{}
+
+func (driver) Prepare(context.Context, store.Spec) error { return nil }
+func (driver) Close(context.Context) error               { return nil }
+
+func (driver) Start(_ context.Context, spec store.Spec) (store.Store, error) {
+	return &server{
+		spec: spec, queues: map[string]*queue{}, byID: map[string]*message{}, open: map[*connection]bool{},
+		log: store.Messages{Place: spec.Name},
+	}, nil
+}
