@@ -25,6 +25,7 @@ require (
 	github.com/moby/sys/mountinfo v0.8.0 // lists the mounts that a sandbox must show
 	github.com/nats-io/nats-server/v2 v2.15.3 // a real broker, for scenarios of the outbox
 	github.com/nats-io/nats.go v1.55.0 // its client
+	github.com/ncruces/go-sqlite3 v0.38.0 // SQLite without cgo
 	github.com/redis/go-redis/v9 v9.24.1 // Redis's client
 	github.com/rogpeppe/go-internal v1.16.0 // tests that are scripts
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // checks the published JSON Schema, in tests
@@ -71,6 +72,8 @@ require (
 	github.com/nats-io/jwt/v2 v2.8.3 // indirect
 	github.com/nats-io/nkeys v0.4.17 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
+	github.com/ncruces/go-sqlite3-wasm/v6 v6.7.35401 // indirect
+	github.com/ncruces/julianday v1.0.0 // indirect
 	github.com/oasdiff/yaml v0.1.1 // indirect
 	github.com/oasdiff/yaml3 v0.0.14 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect

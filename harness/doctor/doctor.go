@@ -71,6 +71,9 @@ func Examine(ctx context.Context, log func(string), found func(Part)) (err error
 	}
 	found(clock)
 	for _, kind := range all.Kinds {
+		if kind.Magic != "" { // it has no server
+			continue
+		}
 		store := Part{Name: kind.Name, Use: "starts"}
 		if store.Gap, store.Optional = start(ctx, shared, kind.Name); ctx.Err() != nil {
 			return context.Cause(ctx)

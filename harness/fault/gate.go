@@ -41,6 +41,8 @@ type Gate struct {
 	// nil. Set them before the first event.
 	Now           func() time.Duration
 	BeforeRequest func(*history.Operation)
+	// BeforeEvent is called next, and before each reply and exit. It may call Observe, and may be nil.
+	BeforeEvent func(history.Event)
 	// Start is the date from which Now counts.
 	Start time.Time
 	// Standing returns the action for a request that no step is after, such as one during an outage. It is called under
@@ -91,6 +93,9 @@ func (g *Gate) Admit(op history.Operation, phase history.Phase) (*history.Operat
 	}
 	if phase == history.Request && g.BeforeRequest != nil {
 		g.BeforeRequest(&op)
+	}
+	if g.BeforeEvent != nil {
+		g.BeforeEvent(op.At(phase))
 	}
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
@@ -254,6 +259,13 @@ func (g *Gate) Put(op history.Operation) *history.Operation {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	return g.record.Put(op)
+}
+
+// Observe records both events of an operation that is over already. No breakpoint holds them.
+func (g *Gate) Observe(op history.Operation) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	g.addEvent(*g.addEvent(op, history.Request).Operation, history.Reply)
 }
 
 // AddEffects records effects.

@@ -48,6 +48,9 @@ type Operation struct {
 	OneWay bool `json:"one_way,omitempty"`
 	// Opaque is true for a peer call in a protocol other than HTTP. How many there are may vary from run to run.
 	Opaque bool `json:"opaque,omitempty"`
+	// Observed is true for a write that lostreply has seen only by its result, as in a file of SQLite. No fault can hit
+	// it, and its worker is the one that was active last.
+	Observed bool `json:"observed,omitempty"`
 
 	// Request is what was sent. An exit has none.
 	Request Message `json:"request,omitzero"`

@@ -190,7 +190,8 @@ func (h *hearing) conclude() {
 	failed := cmp.Or(
 		find(func(o ownState) bool { return o.isState && (o.asRefused || failedWords.in(o.name)) }),
 		find(func(o ownState) bool {
-			return len(h.midway) == 0 && failedWords.in(o.name) && !logWords.ends(o.name) && (unfinished || h.neverHeard())
+			return (len(h.midway) == 0 || deadWords.in(o.name)) && failedWords.in(o.name) && !logWords.ends(o.name) &&
+				(unfinished || h.neverHeard())
 		}))
 	waiting := find(func(o ownState) bool { return unfinished && waitingWords.in(o.name) })
 	// After a kill, a broken connection or beside a slow worker, a program can't know whether its call was made.

@@ -33,6 +33,8 @@ var (
 	parkedWords = words(`unknown uncertain unclear unconfirmed review manual doubt parked hold attention ambiguous ` +
 		`indeterminate (reconcil|investigat)[a-z]*`)
 	waitingWords = words(`retr(y|ying|ies|yable) delayed scheduled? later pending`)
+	// A place of this name has the jobs that were given up, even if their own rows stay.
+	deadWords = words(`dead dlq`)
 	// Unlike "cancelled", these are never the purpose of a job.
 	brokenWords = words(`fail(ed|ure)? error(ed)? dead`)
 

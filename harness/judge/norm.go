@@ -81,11 +81,32 @@ func (n *Norm) learnViews(other groups, first view) {
 		for _, name := range fieldsOf(slices.Concat(records, other[group])) {
 			f := field{group, name}
 			n.views[f] = whole
-			for next := first; next <= nothing && !slices.Equal(n.seen(records, name), n.seen(other[group], name)); next++ {
+			for next := first; next <= nothing && !n.areAlike(records, other[group], name); next++ {
 				n.views[f] = next
 			}
 		}
 	}
+}
+
+// areAlike reports whether a field has had the same values in both clean runs. Where writes are only observed, one run
+// may not show a value that did not last.
+func (n *Norm) areAlike(first, second []*Record, name string) bool {
+	a, b := n.seen(first, name), n.seen(second, name)
+	if slices.Equal(a, b) || !n.Clean[0].Any(func(op *history.Operation) bool {
+		return op.Observed && op.To+"."+op.Object == first[0].Group
+	}) {
+		return slices.Equal(a, b)
+	}
+	ends := func(records []*Record) (last []*Record) {
+		for _, r := range records {
+			ended := *r
+			ended.states = []State{r.Final()}
+			last = append(last, &ended)
+		}
+		return last
+	}
+	return len(n.seen(slices.Concat(first, second), name)) == max(len(a), len(b)) &&
+		slices.Equal(n.seen(ends(first), name), n.seen(ends(second), name))
 }
 
 // copied returns the record of the clean run that another is equal to, or nil.

@@ -158,6 +158,10 @@ func (h *hearing) addExtra(r *Record) {
 	if r.kind == history.MessageEffect && h.judgeMessage(r) {
 		return
 	}
+	if h.copied(r) != nil && h.isInTransit(r) {
+		h.note(r.Group, "a message in %s is delivered again, as with any queue between two databases", r.object)
+		return
+	}
 	clean := lasting(h.clean[r.Group])
 	isCopy := func(want *Record) bool {
 		return want.added == r.added && !slices.ContainsFunc(h.changedFields(want, r), func(name string) bool {

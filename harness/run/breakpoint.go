@@ -180,6 +180,7 @@ func (f *Faults) Apply(ctx context.Context, breakpoint *scenario.Breakpoint, inj
 	if injected.Times > 1 {
 		f.repeatedFaults = append(f.repeatedFaults, repeatedFault{breakpoint, injected})
 	}
+	f.fx.observer.wake(breakpoint.Address.WorkerID)
 	if err := f.fx.gate.Resolve(f.breakpoints[breakpoint], injected); err != nil {
 		return Inconclusive{Reason: fmt.Sprintf("%s %s: %v", injected.Name, breakpoint.Address, err)}
 	}

@@ -141,6 +141,10 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 		if missing := kindOf(definition).Missing; missing != nil && missing() != nil {
 			return missing().Error(), nil
 		}
+		if why := shared.RequireSandbox(ctx); why != nil && definition.Kind.Embedded {
+			return fmt.Sprintf("its programs would change the real %s, as they get no sandbox: %v",
+				s.System.FileOf(definition), why), nil
+		}
 	}
 	if why := shared.WhyRealClock(ctx); why != "" && !s.ClockOf().Start.IsZero() {
 		return "it sets the date, which needs a virtual clock, but programs run in real time: " + why, nil

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"lostreply/harness/check"
@@ -34,7 +35,8 @@ func (shared *Shared) filesOfSetup(key setupKey) []sandbox.Layer {
 // Files are the files of a run.
 type Files struct {
 	fx        *Fixture
-	scratch   string   // the folder for ${scratch}
+	scratch   string // the folder for ${scratch}
+	ofSetup   []sandbox.Layer
 	unchanged []string // those that checks have read as they are on the machine
 }
 
@@ -47,11 +49,11 @@ func (f *Files) open(ctx context.Context) (err error) {
 	if err := fx.shared.keeper.WatchDirectory(f.scratch); err != nil {
 		return err
 	}
-	var below []sandbox.Layer
 	for _, database := range fx.system.Databases.Names() {
-		below = append(below, fx.shared.filesOfSetup(fx.shared.setupKey(fx.scenario, database))...)
+		f.ofSetup = append(f.ofSetup, fx.shared.filesOfSetup(fx.shared.setupKey(fx.scenario, database))...)
 	}
-	fx.sandbox, err = fx.shared.openSandbox(ctx, fx.system, below)
+	fx.sandbox, err = fx.shared.openSandbox(ctx, fx.system, f.ofSetup)
+	fx.Stores.files = fx.sandbox
 	return err
 }
 
@@ -79,7 +81,11 @@ func (f *Files) effects() (effects []history.Effect) {
 	if err != nil {
 		fx.Stores.Incomplete[filesPlace] = err.Error()
 	}
+	ofStores := f.ofStores()
 	for _, change := range changes {
+		if slices.Contains(ofStores, change.Path) { // their effects are rows
+			continue
+		}
 		effect := history.Effect{Place: filesPlace, Kind: history.FileEffect, Transaction: 1,
 			Object: strings.Replace(change.Path, f.scratch, "${scratch}", 1)}
 		effect.Before, _ = history.Plain(change.Before) // texts are always valid JSON

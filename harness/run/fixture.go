@@ -42,6 +42,7 @@ type Fixture struct {
 
 	gate     *fault.Gate
 	news     news
+	observer observer
 	freeSlot func()
 
 	// Stores are the run's databases and other servers that keep state.
@@ -110,6 +111,7 @@ func New(ctx context.Context, shared *Shared, s *scenario.Scenario) (*Fixture, e
 	}
 	if err == nil {
 		fx.watchTime()
+		fx.observer.watch(fx)
 		err = fx.Stores.start(ctx, shared, fx.Time, fx.name, shared.options.Effects || s.ReadsEffects(), s.System.Stores())
 	}
 	if err != nil {

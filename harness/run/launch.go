@@ -35,6 +35,7 @@ import (
 func (fx *Fixture) Launch(
 	ctx context.Context, program string, names []string, arguments yaml.Map[yaml.Value],
 ) ([]*Worker, error) {
+	fx.observer.look(nil)
 	fx.Time.spend(callTime)
 	started := make([]*Worker, len(names))
 	var group errgroup.Group
@@ -76,6 +77,7 @@ func (fx *Fixture) start(ctx context.Context, program, name string, arguments ya
 		return nil, errors.Join(err, worker.closeListeners(ctx))
 	}
 	fx.addWorker(worker)
+	fx.observer.wake(worker.originalID)
 	go worker.watch(fx.context)
 	return worker, nil
 }

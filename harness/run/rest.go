@@ -66,6 +66,7 @@ func (r *rest) look(_ context.Context, idle *virtual.Idle) (time.Duration, error
 	if idle == nil {
 		return 0, nil
 	}
+	r.fx.observer.look(nil)
 	t, news := r.fx.Time, r.fx.news.read()
 	isHeld := !r.stated && slices.ContainsFunc(r.fx.Workers(), (*Worker).isHeld)
 	quiet := r.quiet
@@ -256,6 +257,7 @@ func (fx *Fixture) watchTime() {
 	var reported newsSoFar
 	t.hasNews = func() bool {
 		before := reported
+		fx.observer.look(nil)
 		reported = fx.news.read()
 		return reported != before
 	}

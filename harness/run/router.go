@@ -46,14 +46,14 @@ type router struct {
 	network   network.Network
 	password  string // for the databases; empty in a private network, where nobody else reaches them
 	peers     *peers
-	listensAt scenario.Places            // where the worker itself listens; the peers' mutex guards it
-	listening chan struct{}              // closed when the worker listens, or if that can't be known
-	gone      chan struct{}              // closed when the worker's processes have ended
-	listeners map[string]store.Listener  // by store
-	storeURLs map[*store.Kind][]*url.URL // where the worker finds these listeners
-	proxy     *proxy.Listener            // for peer calls that are not HTTP
-	services  map[string]*fakes.Server   // by service, otherPrograms or anyHost
-	onRefused chan<- struct{}            // gets a value after a refusal, unless it is full or nil
+	listensAt scenario.Places           // where the worker itself listens; the peers' mutex guards it
+	listening chan struct{}             // closed when the worker listens, or if that can't be known
+	gone      chan struct{}             // closed when the worker's processes have ended
+	listeners map[string]store.Listener // by store
+	storeURLs map[string]*url.URL       // where the worker finds these listeners
+	proxy     *proxy.Listener           // for peer calls that are not HTTP
+	services  map[string]*fakes.Server  // by service, otherPrograms or anyHost
+	onRefused chan<- struct{}           // gets a value after a refusal, unless it is full or nil
 
 	mutex   sync.Mutex // guards refused
 	refused []RefusedConnection
@@ -87,7 +87,7 @@ func (shared *Shared) connect(
 	r := &router{time: t, shared: shared, system: system, program: program, authority: authority,
 		abort: abort, sandbox: box, network: &network.Shared{},
 		peers: others, listensAt: slices.Clone(definition.Host), listening: make(chan struct{}), gone: make(chan struct{}),
-		listeners: map[string]store.Listener{}, storeURLs: map[*store.Kind][]*url.URL{},
+		listeners: map[string]store.Listener{}, storeURLs: map[string]*url.URL{},
 		services: map[string]*fakes.Server{}}
 	if box == nil {
 		r.password = rand.Text()
@@ -299,7 +299,7 @@ func (r *router) dial(callee *router, host string, port uint16) (net.Conn, error
 
 // toService handles connections to the host of a service.
 func (r *router) toService(conn *network.Connection) bool {
-	if kind := kindAt(conn.Port); len(r.storeURLs[kind]) > 0 && kind.Recognize != nil && kind.Recognize(conn.Peek) {
+	if kind := kindAt(conn.Port); len(r.storesOf(kind)) > 0 && kind.Recognize != nil && kind.Recognize(conn.Peek) {
 		return false // an emulator such as LocalStack has a store and services at one address
 	}
 	for _, service := range r.system.Services.Entries {
@@ -344,13 +344,20 @@ func (r *router) listen(
 		if err != nil {
 			return err
 		}
-		r.listeners[name] = listener
-		address, err := r.network.Serve(name, kind.Ports[0], listener.Serve)
+		if r.listeners[name] = listener; definition.Kind.Embedded {
+			continue
+		}
+		serve := listener.Serve
+		if r.isPrivate() && kind.Requested != nil && len(r.storesOf(kind)) > 1 && r.system.DefaultOf(kind.Name) == name {
+			// Programs get its host in a variable, and may ask for another database there.
+			serve = func(conn net.Conn) { go r.toStoreOf(kind, conn, name, kind.Ports[0]) }
+		}
+		address, err := r.network.Serve(name, kind.Ports[0], serve)
 		if err != nil {
 			return err
 		}
 		values.addStore(name, listener.URL(address))
-		r.storeURLs[kind] = append(r.storeURLs[kind], listener.URL(address))
+		r.storeURLs[name] = listener.URL(address)
 	}
 	return nil
 }
@@ -362,11 +369,17 @@ func (r *router) storeEnvironment() map[string]string {
 		authorityFile = ""
 	}
 	for _, kind := range all.Kinds {
-		var only *url.URL
-		if len(r.storeURLs[kind]) == 1 {
-			only = r.storeURLs[kind][0]
+		only := r.storeURLs[r.system.DefaultOf(kind.Name)]
+		open := slices.DeleteFunc(r.storesOf(kind), func(each scenario.Store) bool { return r.storeURLs[each.Name] == nil })
+		if len(open) == 1 { // a setup program may have only the one that it prepares
+			only = r.storeURLs[open[0].Name]
 		}
-		maps.Copy(variables, kind.Environment(only, authorityFile))
+		if kind.Environment != nil {
+			maps.Copy(variables, kind.Environment(only, authorityFile))
+		}
+	}
+	if r.isPrivate() && r.system.HasOwnURL() {
+		delete(variables, "DATABASE_URL")
 	}
 	return variables
 }
@@ -395,13 +408,13 @@ func kindAt(port uint16) *store.Kind {
 
 // toStore handles connections that speak the protocol of a store, whatever their address.
 func (r *router) toStore(conn *network.Connection) bool {
-	if len(conn.Peek(1)) == 0 && len(r.storeURLs[kindAt(conn.Port)]) > 0 {
+	if len(conn.Peek(1)) == 0 && len(r.storesOf(kindAt(conn.Port))) > 0 {
 		_ = conn.Close() // the worker exited before it sent anything, such as a cancel request
 		return true
 	}
 	for _, kind := range all.Kinds {
 		if kind.Recognize != nil && kind.Recognize(conn.Peek) {
-			r.toStoreOf(kind, conn)
+			r.toStoreOf(kind, conn, conn.Host, conn.Port)
 			return true
 		}
 	}
@@ -421,43 +434,37 @@ func (r *router) toGreetingStore(conn *network.Connection) bool {
 	if kind == nil || kind.Recognize != nil {
 		return false
 	}
-	r.toStoreOf(kind, conn)
+	r.toStoreOf(kind, conn, conn.Host, conn.Port)
 	return true
+}
+
+func (r *router) storesOf(kind *store.Kind) []scenario.Store {
+	return slices.DeleteFunc(r.system.Stores(), func(each scenario.Store) bool { return kindOf(each) != kind })
 }
 
 // toStoreOf leads a connection to the store of its kind. If the system has several, the address and the name that the
 // client asks for decide which one is meant.
-func (r *router) toStoreOf(kind *store.Kind, conn *network.Connection) {
-	candidates := slices.DeleteFunc(r.system.Stores(), func(each scenario.Store) bool { return kindOf(each) != kind })
-	refused := RefusedConnection{Host: conn.Host, Port: conn.Port, Store: kind}
-	switch {
-	case len(candidates) == 1 && r.listeners[candidates[0].Name] != nil:
-		r.listeners[candidates[0].Name].Serve(conn)
-		return
-	case kind.Recognize == nil:
-		for _, each := range candidates {
-			if listener := r.listeners[each.Name]; listener != nil && each.Places.Match(conn.Host, conn.Port) {
-				listener.Serve(conn)
-				return
-			}
-		}
-	case len(candidates) > 1:
-		client, requested, err := kind.Requested(context.Background(), conn, r.authority.Authority)
-		if err != nil {
+func (r *router) toStoreOf(kind *store.Kind, conn net.Conn, host string, port uint16) {
+	client, meant := conn, r.system.DefaultOf(kind.Name)
+	refused := RefusedConnection{Host: host, Port: port, Store: kind}
+	if len(r.storesOf(kind)) > 1 && kind.Requested != nil {
+		var err error
+		if client, refused.Database, err = kind.Requested(context.Background(), conn, r.authority.Authority); err != nil {
 			_ = conn.Close()
 			return
 		}
-		for _, each := range candidates {
-			if listener := r.listeners[each.Name]; listener != nil &&
-				each.Places.MatchDatabase(conn.Host, conn.Port, requested) {
-				listener.Serve(client)
-				return
-			}
+	}
+	for _, each := range slices.Backward(r.storesOf(kind)) {
+		if each.Places.MatchDatabase(host, port, refused.Database) || kind.Requested == nil && each.Places.Match(host, port) {
+			meant = each.Name
 		}
-		refused.Database = requested
+	}
+	if listener := r.listeners[meant]; listener != nil {
+		listener.Serve(client)
+		return
 	}
 	r.refuse(refused)
-	conn.Reset()
+	network.Reset(conn)
 }
 
 // usesStores reports whether the worker has connected to a store, or may have to a sidecar.
@@ -654,7 +661,16 @@ func (fx *Fixture) RefusedConnections() []RefusedConnection {
 			}
 		}
 	}
-	return all
+	return append(all, otherDatabase(fx.aborted)...)
+}
+
+// otherDatabase returns the connection for which a context has ended, if its cause is a store.OtherDatabase.
+func otherDatabase(ctx context.Context) []RefusedConnection {
+	other, ok := errors.AsType[store.OtherDatabase](context.Cause(ctx))
+	if !ok {
+		return nil
+	}
+	return []RefusedConnection{{Store: kindNamed(other.Kind), Database: other.Second}}
 }
 
 // UntilUnknownCall returns a context that also ends when a worker makes a call for which there is no fake, or which the

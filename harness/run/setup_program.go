@@ -29,23 +29,57 @@ type holdNothing struct{}
 // Decide lets every event pass.
 func (holdNothing) Decide(history.Event) *fault.Breakpoint { return nil }
 
+// prepareStore lets the driver prepare a store. Its setup programs get the other kinds of stores too, which they may need
+// to start at all, and the databases with the same setup that they can ask for by name. What they write there does not
+// reach the scenario. So a program that makes the tables of several databases runs once for each.
+func (shared *Shared) prepareStore(
+	ctx context.Context, s *scenario.Scenario, definition scenario.Store, t *Timeline,
+) (err error) {
+	var siblings, strangers []scenario.Store
+	hasName := func(place scenario.Place) bool { return place.Database != "" }
+	for _, other := range s.System.Stores() {
+		hasSetup := len(other.Setup) > 0
+		sharesSetup := hasSetup && slices.Equal(scenario.Names(other.Setup).Values(), scenario.Names(definition.Setup).Values())
+		switch other.Setup = nil; {
+		case other.Name == definition.Name || other.Kind.Embedded || hasSetup && !sharesSetup:
+		case other.Kind != definition.Kind:
+			strangers = append(strangers, other)
+		case sharesSetup && slices.ContainsFunc(slices.Concat(other.Places, definition.Places), hasName):
+			siblings = append(siblings, other)
+		}
+	}
+	var own Stores
+	cleanUp := context.WithoutCancel(ctx)
+	defer func() { err = errors.Join(err, own.close(cleanUp)) }()
+	spec := shared.storeSpec(s, definition, t)
+	if spec.Saved == "" && shared.filesOfSetup(shared.setupKey(s, definition.Name)) == nil {
+		// A driver can start none while it prepares.
+		if err := own.start(ctx, shared, t, "setup:"+shared.nameRun(s), false, siblings); err != nil {
+			return err
+		}
+	}
+	spec.RunSetup = func(ctx context.Context, program string, target store.Store) error {
+		var others Stores
+		err := others.start(ctx, shared, t, "setup:"+shared.nameRun(s), false, strangers)
+		if err == nil {
+			stores := map[string]store.Store{definition.Name: target}
+			maps.Copy(stores, own.byName)
+			maps.Copy(stores, others.byName)
+			err = shared.runSetupProgram(ctx, s, definition, program, stores, t)
+		}
+		return errors.Join(err, others.close(cleanUp))
+	}
+	return shared.drivers.byKind[kindOf(definition)].Prepare(ctx, spec)
+}
+
 // runSetupProgram runs one of the system's programs, such as a migration, on a store that becomes a template.
 func (shared *Shared) runSetupProgram(
-	ctx context.Context, s *scenario.Scenario, definition scenario.Store, program string, target store.Store,
+	ctx context.Context, s *scenario.Scenario, definition scenario.Store, program string, stores map[string]store.Store,
 	t *Timeline,
 ) (err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	run, cleanUp := "setup:"+shared.nameRun(s), context.WithoutCancel(ctx)
-	// The program may need the other kinds of stores to start at all. What it writes there does not reach the scenario.
-	var others Stores
-	defer func() { err = errors.Join(err, others.close(cleanUp)) }()
-	err = others.start(ctx, shared, t, run, false, slices.DeleteFunc(s.System.Stores(), func(other scenario.Store) bool {
-		return other.Kind == definition.Kind || len(other.Setup) > 0
-	}))
-	if err != nil {
-		return err
-	}
+	run := "setup:" + shared.nameRun(s)
 	key := shared.setupKey(s, definition.Name)
 	var earlier []sandbox.Layer
 	if definition.Setup[0].Value != program {
@@ -65,8 +99,7 @@ func (shared *Shared) runSetupProgram(
 	defer routes.fakeAll(client.Gate)()
 	routes.proxy = proxy.New(ctx, proxy.Config{Worker: program, Gate: client.Gate})
 	defer func() { err = errors.Join(err, finishRequests(ctx, routes, err == nil)) }()
-	stores, values := maps.Clone(others.byName), newPlaceholders(program)
-	stores[definition.Name] = target
+	values := newPlaceholders(program)
 	if err := routes.listen(ctx, stores, client, func(string) bool { return false }, values); err != nil {
 		return err
 	}
@@ -76,7 +109,12 @@ func (shared *Shared) runSetupProgram(
 	}
 	spec.Name = "setup program " + program
 	spec.Marker = process.Marker(shared.runID, run+":"+program, 1)
-	if err = runToCompletion(ctx, spec, t); err == nil { // then its refused calls did no harm
+	err = runToCompletion(ctx, spec, t)
+	for _, call := range otherDatabase(ctx) {
+		shared.wantedBySetup.Store(s.System, call)
+		return context.Cause(ctx)
+	}
+	if err == nil { // then its refused calls did no harm
 		written, err := box.Save()
 		shared.setupFiles.Store(key, slices.Concat(earlier, written))
 		return err

@@ -57,8 +57,10 @@ func (shared *Shared) KeptDatabases() []string {
 }
 
 // kindOf returns the implementation of a store in system.yaml.
-func kindOf(definition scenario.Store) *store.Kind {
-	return all.Kinds[slices.IndexFunc(all.Kinds, func(kind *store.Kind) bool { return kind.Name == definition.Kind.Name })]
+func kindOf(definition scenario.Store) *store.Kind { return kindNamed(definition.Kind.Name) }
+
+func kindNamed(name string) *store.Kind {
+	return all.Kinds[slices.IndexFunc(all.Kinds, func(kind *store.Kind) bool { return kind.Name == name })]
 }
 
 // storeSpec returns what a driver must know to prepare a store.
@@ -66,9 +68,6 @@ func (shared *Shared) storeSpec(s *scenario.Scenario, definition scenario.Store,
 	return store.Spec{
 		Store: definition, Scenario: s, Variant: shared.VariantOf(s), Slot: t.slot, Clock: t.clock, Work: t.work,
 		Saved: shared.savedStore(s, definition), Time: storeTime{t},
-		RunSetup: func(ctx context.Context, program string, target store.Store) error {
-			return shared.runSetupProgram(ctx, s, definition, program, target, t)
-		},
 	}
 }
 
@@ -84,7 +83,7 @@ func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.
 		entry, err := shared.setupEntry(ctx, s)
 		for _, definition := range s.System.Stores() {
 			if err == nil {
-				err = shared.drivers.byKind[kindOf(definition)].Prepare(ctx, shared.storeSpec(s, definition, t))
+				err = shared.prepareStore(ctx, s, definition, t)
 			}
 		}
 		if err == nil {
@@ -103,7 +102,8 @@ type Stores struct {
 	// Incomplete is history.History.Incomplete. TearDown sets it.
 	Incomplete map[string]string
 
-	effects bool // they are recorded
+	effects bool             // they are recorded
+	files   *sandbox.Sandbox // see store.Spec.Files
 	system  *scenario.System
 	byName  map[string]store.Store
 
@@ -119,7 +119,7 @@ func (st *Stores) start(
 	st.system, st.byName, st.effects = s.System, map[string]store.Store{}, effects
 	for _, definition := range definitions {
 		spec := shared.storeSpec(s, definition, t)
-		spec.Run, spec.Effects = run, effects
+		spec.Run, spec.Effects, spec.Files = run, effects, st.files
 		spec.Marker = process.Marker(shared.runID, run+":"+definition.Name, 1)
 		started, err := shared.drivers.byKind[kindOf(definition)].Start(ctx, spec)
 		if err != nil {

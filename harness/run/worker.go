@@ -276,6 +276,7 @@ func (w *Worker) TerminateHeld(ctx context.Context, grace time.Duration) error {
 // Continue lets a stopped worker go on.
 func (w *Worker) Continue(ctx context.Context) error {
 	w.stopped = false
+	w.fixture.observer.wake(w.originalID)
 	return asInconclusive(w.group.Continue(ctx))
 }
 

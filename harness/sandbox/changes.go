@@ -97,3 +97,48 @@ func describe(path string) map[string]string {
 	}
 	return nil
 }
+
+// Find returns the files that begin with a text, among those that the sandbox's programs have opened for writing. With
+// a layer, it looks only at the files of that. It leaves out caches. A nil sandbox has none.
+func (b *Sandbox) Find(magic string, layer Layer) ([]string, error) {
+	if b == nil {
+		return nil, nil
+	}
+	request := findFiles{View: b.view, Projects: b.projects, Magic: magic, Layer: layer}
+	_, err := b.maker.spawner.Call(&request, b.files[rootFile], b.files[layerFile])
+	return request.Paths, err
+}
+
+// findFiles is the request for Find. It brings the view's rootFile and layerFile.
+type findFiles struct {
+	View     makeView
+	Projects []string
+	Magic    string
+	Layer    Layer
+	Paths    []string // the result
+}
+
+func (r *findFiles) Execute(attached []*os.File) ([]*os.File, error) {
+	view, caches := pathOf(attached[0]), cacheRule{Projects: r.Projects}
+	visit := func(path, stored string, info fs.FileInfo) error {
+		if !info.Mode().IsRegular() || caches.kindOf(view, filepath.Dir(path)) != noCache {
+			return nil
+		}
+		if file, err := os.Open(stored); err == nil { // otherwise a program has just removed it
+			defer file.Close()
+			if start, _ := io.ReadAll(io.LimitReader(file, int64(len(r.Magic)))); string(start) == r.Magic {
+				r.Paths = append(r.Paths, path)
+			}
+		}
+		return nil
+	}
+	if r.Layer == "" {
+		return nil, walkLayer(pathOf(attached[1]), r.View.Overlays, visit)
+	}
+	return nil, filepath.Walk(string(r.Layer), func(stored string, info fs.FileInfo, err error) error {
+		if err != nil {
+			return nil // there is nothing that programs could read
+		}
+		return visit(strings.TrimPrefix(stored, string(r.Layer)), stored, info)
+	})
+}

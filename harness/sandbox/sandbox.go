@@ -38,7 +38,7 @@ func Main() {
 	containedMain()
 	spawner.Main(append(network.Requests(),
 		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{},
-		&pack{}, &unpack{},
+		&findFiles{}, &pack{}, &unpack{},
 		&makeClockFile{}, &tryClock{})...)
 }
 

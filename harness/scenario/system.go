@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -56,11 +57,12 @@ type System struct {
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {
 	At        yaml.Position `key:"-"`
-	Server    string        `key:"server" enum:"postgres,mysql" doc:"Its kind. For mysql, MariaDB must be installed. Default: postgres."`
+	Server    string        `key:"server" enum:"postgres,mysql,sqlite" doc:"Its kind. For mysql, MariaDB must be installed. Default: postgres."`
+	File      string        `key:"file" doc:"For sqlite, the file that your programs open. Default: NAME.sqlite3."`
 	Schema    Names         `key:"schema" doc:"SQL files or dumps that make the tables, in order."`
 	Setup     []yaml.Text   `key:"setup" doc:"Programs that make the tables, such as migrations, in order."`
 	Ignore    []string      `key:"ignore" doc:"Statements that give no events, such as select 1."`
-	Places    Places        `key:"at" doc:"Its address. Needed if a program uses several databases."`
+	Places    Places        `key:"at" doc:"Its address. Of several databases of one kind, all but one need it."`
 	Superuser bool          `key:"superuser" doc:"Log in as a superuser, not as the database's owner."`
 }
 
@@ -206,8 +208,15 @@ func (s *System) validate(problems *problemList) {
 
 func validateDatabase(s *System, problems *problemList, entry yaml.Entry[Database]) {
 	database := entry.Value
-	if database.Superuser && database.kind() != PostgresKind {
-		problems.addf(database.At, "in %s, every login has all rights: leave superuser out", database.kind().Name)
+	switch kind := database.kind(); {
+	case !kind.Embedded && database.File != "":
+		problems.addf(database.At, "%s has no file: add server: %s, or leave file out", kind.Name, SQLiteKind.Server)
+	case kind.Embedded && (database.Superuser || len(database.Places)+len(database.Ignore) > 0):
+		problems.addf(database.At, "%s has no connections: leave at, ignore and superuser out", kind.Name)
+	case kind.Embedded && len(database.Schema) > 0 && len(database.Setup) > 0:
+		problems.addf(database.At, "a schema replaces the file that a setup has made: give only one of them")
+	case database.Superuser && kind != PostgresKind:
+		problems.addf(database.At, "in %s, every login has all rights: leave superuser out", kind.Name)
 	}
 	for _, file := range database.Schema {
 		content, err := input.ReadFile(s.Path(file.Value))
@@ -434,6 +443,8 @@ type StoreKind struct {
 	Codes bool
 	// Broker is true if it has queues.
 	Broker bool
+	// Embedded is true if it is a file that programs open themselves: see System.FileOf.
+	Embedded bool
 	// Server is its value for Database.Server, and Schemes begin its URLs. Both are empty for the default.
 	Server  string
 	Schemes []string
@@ -445,13 +456,15 @@ var (
 		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"}}
 	MySQLKind = &StoreKind{Name: "MySQL", Noun: "the database", SQL: true, Codes: true, Fields: PostgresKind.Fields,
 		ReadOnly: "25006", Deadlock: "40001", Server: "mysql", Schemes: []string{"mysql", "mariadb", "trilogy"}}
+	SQLiteKind = &StoreKind{Name: "SQLite", Noun: "the database", SQL: true, Embedded: true, Server: "sqlite",
+		Schemes: []string{"sqlite", "file:"}}
 	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Codes: true, ReadOnly: "READONLY",
 		Fields: []string{"host", "port", "url"}}
 	SQSKind = &StoreKind{Name: "SQS", Noun: "SQS", Codes: true, Broker: true, Fields: RedisKind.Fields}
 )
 
 // otherDatabaseKinds are the kinds that a database can have instead of the default.
-var otherDatabaseKinds = []*StoreKind{MySQLKind}
+var otherDatabaseKinds = []*StoreKind{MySQLKind, SQLiteKind}
 
 func (d Database) kind() *StoreKind {
 	for _, kind := range otherDatabaseKinds {
@@ -500,27 +513,52 @@ func (s *System) Stores() []Store {
 	return stores
 }
 
-// AddStore gives a system with one database a store of a kind, by the kind's name. If that is a kind of database, it
-// replaces the default kind. It returns false if the system has one already, or if the database has another kind.
+// AddStore gives a system a store of a kind, by the kind's name. It returns false if the system has one already.
 func (s *System) AddStore(kind string) bool {
+	if s.HasStore(kind) {
+		return false
+	}
 	for _, key := range s.ownKeys() {
-		if key.kind.Name == kind && *key.server == nil {
+		if key.kind.Name == kind {
 			*key.server = &Server{}
-			return true
 		}
 	}
-	if s.Databases.Len() == 0 && !s.HasStore(kind) {
-		s.Databases.Set("main", Database{})
-		return kind == PostgresKind.Name || s.AddStore(kind)
+	if IsDatabase(kind) {
+		s.Databases.Set("main", Database{Server: ServerOf(kind)})
 	}
-	other := slices.IndexFunc(otherDatabaseKinds, func(each *StoreKind) bool { return each.Name == kind })
-	switch {
-	case s.HasStore(kind):
-		return false
-	case other >= 0 && s.Databases.Entries[0].Value.Server == "":
-		s.Databases.Entries[0].Value.Server = otherDatabaseKinds[other].Server
+	return true
+}
+
+// ServerOf returns the Database.Server for a kind of database, by the kind's name.
+func ServerOf(kind string) string {
+	for _, each := range otherDatabaseKinds {
+		if each.Name == kind {
+			return each.Server
+		}
 	}
-	return s.HasStore(kind)
+	return ""
+}
+
+// IsDatabase reports whether a kind of store belongs among a system's databases, by the kind's name.
+func IsDatabase(kind string) bool { return kind == PostgresKind.Name || ServerOf(kind) != "" }
+
+// DefaultOf returns the name of the store that programs get if they don't say which of a kind they mean: the only one, or
+// else the only one without an address. It is empty if there is none.
+func (s *System) DefaultOf(kind string) string {
+	stores := slices.DeleteFunc(s.Stores(), func(store Store) bool { return store.Kind.Name != kind })
+	if len(stores) > 1 {
+		stores = slices.DeleteFunc(stores, func(store Store) bool { return len(store.Places) > 0 })
+	}
+	if len(stores) != 1 {
+		return ""
+	}
+	return stores[0].Name
+}
+
+// HasOwnURL reports whether the user's DATABASE_URL leads to one of the databases that are not of the default kind.
+func (s *System) HasOwnURL() bool {
+	server := ServerAt(s.variables.Lookup("DATABASE_URL"))
+	return server != "" && slices.ContainsFunc(s.Stores(), func(store Store) bool { return store.Server == server })
 }
 
 // HasStore reports whether the system has a store of a kind, by the kind's name.
@@ -566,6 +604,17 @@ func (s *System) broker(problems *problemList, at yaml.Position, name yaml.Text)
 	}
 	return brokers[0]
 }
+
+// NeedsServer reports a step that can't apply to a store, because that is only a file.
+func (p *Plan) NeedsServer(at yaml.Position, name yaml.Text) {
+	if store, found := p.System.StoreOf(name); found && store.Kind.Embedded {
+		p.Problemf(at, "database %s is a file of %s, so it has no server that could fail: leave this step out",
+			store.Name, store.Kind.Name)
+	}
+}
+
+// FileOf returns the path of an embedded store.
+func (s *System) FileOf(store Store) string { return s.Path(cmp.Or(store.File, store.Name+".sqlite3")) }
 
 // HasStoreWithCodes reports whether the system has a store whose errors have codes other than an SQLSTATE.
 func (s *System) HasStoreWithCodes() bool {

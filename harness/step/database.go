@@ -47,6 +47,7 @@ func (s *Database) Plan(p *scenario.Plan) {
 	if !found {
 		return
 	}
+	p.NeedsServer(s.At, s.Name)
 	name := target.Name
 	s.noun = target.Kind.Noun
 	p.MarkCrashed(name, s.Action == "promote")

@@ -50,6 +50,7 @@ func (s *Outage) Plan(p *scenario.Plan) {
 	for _, store := range p.System.Stores() {
 		if names = append(names, store.Name); store.Name == s.Of.Value {
 			s.kind = store.Kind
+			p.NeedsServer(s.At, s.Of)
 		}
 	}
 	switch {

@@ -43,6 +43,7 @@ func (s *Refuse) endingWorker() yaml.Text {
 // Plan checks, after all steps are planned, that the worker can still connect, and that the event can still come.
 func (s *Refuse) Plan(p *scenario.Plan) {
 	database := p.Database(s.At, s.Database)
+	p.NeedsServer(s.At, s.Database)
 	p.ValidateEvent(s.Until.Event)
 	// Note now which workers have ended. When the AtEnd function runs, later steps have changed Worker.Alive.
 	atRefusal, hadEnded := map[string]*scenario.Worker{}, map[string]bool{}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/history"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -16,6 +17,13 @@ import (
 type Saver interface {
 	// Save makes the folder, and writes into it what Prepare has made.
 	Save(ctx context.Context, spec Spec, folder string) error
+}
+
+// Embedded is a Store that programs use as a file, without a server. No request leads to it, so no fault can hit one.
+type Embedded interface {
+	// Writes returns what the workers have saved since the last call, as operations that are Observed and have no
+	// worker yet. It is called before each event, from any goroutine, so it must be quick if nothing has changed.
+	Writes() []history.Operation
 }
 
 // Standby is a Store with a second server that can take over, if the scenario has planned that: see
@@ -57,6 +65,8 @@ func (r Rejected) Error() string { return string(r) }
 // Sampler is a Store with Sessions that can make up a job for a program that polls it. The scenario must be
 // DiscoveryOnly.
 type Sampler interface {
+	// Tables lists the objects for Sample.
+	Tables(ctx context.Context) ([]string, error)
 	// Sample returns statements that add something to an object, such as a table, which the polls so far would
 	// find. Each nth, from 1, gives other values: amounts are a little higher, except for Twin. The result is empty
 	// if there is no such object.

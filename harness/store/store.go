@@ -11,6 +11,7 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/url"
 	"time"
@@ -30,6 +31,10 @@ import (
 type Kind struct {
 	// Name is the name of its scenario.StoreKind.
 	Name string
+	// Magic begins the file of an Embedded store, and Companions end the names of the further files beside it. Such a kind
+	// needs no other field but NewDriver.
+	Magic      string
+	Companions []string
 	// Ports are the usual ports of its servers. The first is the default.
 	Ports []uint16
 	// ALPN has the protocol's names in a TLS handshake (RFC 7301), if clients insist on one.
@@ -43,7 +48,7 @@ type Kind struct {
 	Requested func(ctx context.Context, conn net.Conn, authority *trust.Authority) (net.Conn, string, error)
 	// Advice says what system.yaml lacks if a worker calls such a server at this place, and finds no store there.
 	Advice func(place string) string
-	// Environment returns the variables that every program gets. Only is the address of the program's only store of this
+	// Environment returns the variables that every program gets. Only is the address of the default store of this
 	// kind, or nil. AuthorityFile is the run's certificate authority, or "" if programs trust that anyway.
 	Environment func(only *url.URL, authorityFile string) map[string]string
 	// Hides reports whether one of the user's own variables would lead a program that gets these away from its store. It
@@ -101,6 +106,8 @@ type Spec struct {
 	Time Time
 	// Work counts what lostreply does for the run. A connection that a Listener opens must count: see network.Track.
 	Work *clock.Work
+	// Files has the run's files, among them that of an Embedded store.
+	Files *sandbox.Sandbox
 	// Marker lets the keeper find the store's processes: see process.Marker.
 	Marker string
 	// Effects says that Store.Effects will be called. Otherwise the store need not keep a record.
@@ -116,6 +123,8 @@ type Time interface {
 	Now() time.Time
 	// After calls ring when a length of time has passed. A virtual clock stands still until ring returns.
 	After(length time.Duration, ring func()) (stop func() bool)
+	// Sleep keeps a task of Spec.Work waiting for a length of time, or until abort is closed.
+	Sleep(length time.Duration, abort <-chan struct{})
 }
 
 // Store is a store during one run. Steps call it one at a time, but workers use it meanwhile.
@@ -150,8 +159,20 @@ type Client struct {
 	Authority *trust.Authority
 	// Refuses is called once for each new connection. If it returns true, the connection must be turned away.
 	Refuses func() bool
-	// Abort ends the run as inconclusive.
+	// Abort ends the run as inconclusive. The reason may be an OtherDatabase.
 	Abort func(why error)
+}
+
+// OtherDatabase is the error for programs that ask one store for two databases.
+type OtherDatabase struct {
+	Kind          string // its name
+	First, Second string
+}
+
+// Error says what system.yaml lacks.
+func (o OtherDatabase) Error() string {
+	return fmt.Sprintf("the programs use two databases, %s and %s: add `%[2]s: {at: /%[2]s}` to databases in system.yaml",
+		o.First, o.Second)
 }
 
 // Listener is the proxy between a worker and a store. It reports requests and replies to the gate, and applies the

@@ -146,8 +146,8 @@ func raceSecondJob(s *script, p point) {
 func commitLate(s *script, p point) {
 	const session = "early"
 	if s.job.command == "" {
-		s.add("sql", &step.SQL{Session: session, Run: "begin; " + s.job.sql[0]})
-		s.add("sql", &step.SQL{Run: s.job.sql[1]})
+		s.runSQL(session, "begin; "+s.job.sql[0])
+		s.runSQL("", s.job.sql[1])
 	} else {
 		s.add("start", s.sender(1))
 		s.add("breakpoint", &step.Breakpoint{
@@ -159,7 +159,7 @@ func commitLate(s *script, p point) {
 	}
 	s.startWorkers()
 	if s.rest(); s.job.command == "" {
-		s.add("sql", &step.SQL{Session: session, Run: "commit"})
+		s.runSQL(session, "commit")
 	} else {
 		s.add("release", &step.Release{HeldEvent: step.HeldEvent{Target: step.Target{Worker: text(jobProgram)}}})
 	}

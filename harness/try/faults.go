@@ -107,7 +107,7 @@ var faults = []fault{
 		words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
 	{name: silence, at: atCall | atRead, phase: history.Reply, steps: blackhole, needsClock: true,
 		words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
-	{name: frozen, at: atWrite, only: isClaim, phase: history.Reply, steps: freeze, needsClock: true,
+	{name: frozen, at: atCall | atWrite, only: mayFreeze, phase: history.Reply, steps: freeze, needsClock: true,
 		words: "is frozen here until its lease has expired", shows: "goes on with a job that is no longer its own"},
 	{name: slow, at: atCall | atRead, only: followsClaim, phase: history.Reply, steps: outliveLease, needsClock: true,
 		words: "waits so long for the reply that its lease expires", shows: "both workers do the job"},
@@ -185,6 +185,11 @@ func differsFromKillBefore(t *trial, p point) bool {
 
 func isClaim(t *trial, p point) bool { return p.sequel != "" && !p.inRequest && !t.job.once }
 
+// mayFreeze selects the claims, or the calls after one that can't be held.
+func mayFreeze(t *trial, p point) bool {
+	return p.place == atWrite && isClaim(t, p) || p.place == atCall && p.afterObserved && followsClaim(t, p)
+}
+
 func followsClaim(t *trial, p point) bool { return p.claimed && isClaim(t, p) }
 
 func exitsByItself(t *trial, p point) bool {
@@ -230,7 +235,9 @@ func (t *trial) jobPoint() (p point, ok bool) {
 			p.nth++
 		}
 	}
-	inTransactions := t.job.command == "" && t.job.sql[0] != "" || p.nth > 0 && t.job.sql[0] == "" && !t.job.requests
+	target, _ := t.system.loaded().StoreOf(text(t.job.database)) // a file has one writer at a time
+	inTransactions := t.job.command == "" && t.job.sql[0] != "" && !target.Kind.Embedded ||
+		p.nth > 0 && t.job.sql[0] == "" && !t.job.requests
 	return p, inTransactions && t.twoJobs != nil && len(judge.Records(t.twoJobs.History)) > len(judge.Records(t.clean()))
 }
 
@@ -280,7 +287,7 @@ func (t *trial) applicable() (all []planned) {
 	turns := map[place]int{}
 	for _, f := range faults {
 		own := slices.DeleteFunc(slices.Clone(points), func(p point) bool {
-			return f.at&p.place == 0 || f.only != nil && !f.only(t, p)
+			return f.at&p.place == 0 || p.Observed || f.only != nil && !f.only(t, p)
 		})
 		if len(own) == 0 {
 			continue

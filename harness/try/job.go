@@ -21,6 +21,7 @@ type job struct {
 	noun string // what messages call it: order, letter, job, run
 
 	sql      [store.Twin]string // the statements that add the first job, the second, and for a guess the twin of the first
+	database string             // where they run
 	command  string             // the program jobProgram runs it
 	requests bool               // that program sends requests to a worker, so the workers must start first
 	guessed  string             // the table for which lostreply has made up the statements
@@ -50,7 +51,7 @@ func newJob(o Options) (job, error) {
 	if o.Scenario != nil {
 		return jobOf(o.Scenario)
 	}
-	j := job{noun: "job"}
+	j := job{noun: "job", database: mainDatabase}
 	var statements, commands []string
 	for _, each := range o.Jobs {
 		if jobSQL.MatchString(each) {
@@ -72,7 +73,7 @@ func newJob(o Options) (job, error) {
 // jobOf takes the steps of a scenario as the job. Checks are left out. No step waits for something particular, because
 // a fault may keep that from happening: each waits for rest instead.
 func jobOf(s *scenario.Scenario) (job, error) {
-	j, w, names := job{noun: "job"}, &script{}, map[string]int{}
+	j, w, names := job{noun: "job", database: mainDatabase}, &script{}, map[string]int{}
 	for _, each := range s.Steps {
 		switch each.Kind {
 		case "check", "note":

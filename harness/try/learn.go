@@ -28,6 +28,7 @@ type idle struct {
 	listening      []string // the programs that listen on a port
 	ports          []string // where they listen
 	guesses        []job    // jobs for the tables that they poll, the most likely first
+	unseen         []job    // jobs for the tables that they may poll unseen: see findPolled
 	ignored        int      // how many addresses they call in vain
 }
 
@@ -83,6 +84,7 @@ func (t learner) learn(ctx context.Context) error {
 	}
 	e.Clean[0] = clean.History
 	t.findPoints(clean.History, without)
+	t.notTested = append(t.notTested, t.unseen(clean)...)
 	t.say("it %s", describeWork(t.points))
 	if e.Clean[1], err = t.runAgain(ctx); err != nil {
 		return err
@@ -119,7 +121,13 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 		if h := fx.History(); !t.job.isAdded() && t.Scenario == nil {
 			h.Start, h.RealTime, h.Effects = fx.Time.Start, t.date.IsZero(), slices.Concat(h.Effects, fx.Stores.AllEffects(ctx))
 			_, restart := middle.split(h.WithKnownReads())
-			without.guesses, err = t.guessJobs(ctx, fx, pollsOf(restart))
+			without.guesses, err = t.guessJobs(ctx, fx, pollsOf(restart), maxGuesses)
+			tables, tablesErr := tablesOfFiles(ctx, fx)
+			if err = cmp.Or(err, tablesErr); err == nil {
+				without.unseen, err = t.guessJobs(ctx, fx, tables, len(tables))
+			}
+		} else if t.job.sql[0] != "" {
+			t.job.database = t.job.findDatabase(ctx, fx)
 		}
 		return err
 	})
@@ -144,16 +152,17 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 }
 
 // guessJobs makes up jobs for the tables that the workers poll.
-func (t learner) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll) (guesses []job, err error) {
+func (t learner) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll, limit int) (guesses []job, err error) {
 	for _, each := range polls {
 		sampler, ok := fx.Stores.Get(text(each.store)).(store.Sampler)
 		guess := t.job
+		guess.database = each.store
 		guess.guessed, guess.noun = strings.TrimPrefix(each.object, "public."), rowNoun(each.object)
 		for i := 0; ok && i < len(guess.sql) && err == nil; i++ {
 			guess.sql[i], err = sampler.Sample(ctx, each.object, i+1)
 		}
 		// A cron job reads many tables. Only one in which it finds nothing can be that of its jobs.
-		if guess.isAdded() && len(guesses) < maxGuesses && (each.empty || each.count > maxCronReads) {
+		if guess.isAdded() && len(guesses) < limit && (each.empty || each.count > maxCronReads) {
 			guesses = append(guesses, guess)
 		}
 	}
@@ -185,7 +194,16 @@ func (t learner) findJob(ctx context.Context, without *idle) (*observation, erro
 	}
 	exits := without.exits()
 	hasWork := len(changesOf(without.start, judge.Heartbeats(without.restart))) > 0
-	var problem error
+	var problem, noRow error
+	if len(without.unseen) > 0 {
+		polled, err := t.findPolled(ctx, without.unseen)
+		if err != nil {
+			return nil, err
+		}
+		if without.guesses = append(polled, without.guesses...); len(polled) == 0 {
+			noRow = askForRow(without.unseen)
+		}
+	}
 	for _, guess := range without.guesses {
 		if exits && hasWork {
 			t.notTested = append(t.notTested, "new rows in table "+guess.guessed+" (--job 'insert …' adds one)")
@@ -218,7 +236,10 @@ func (t learner) findJob(ctx context.Context, without *idle) (*observation, erro
 	}
 	clean, err := t.runClean(ctx, *without)
 	if errors.As(err, new(ignoredJob)) { // it has no work of its own either, so the guess explains more
-		err = cmp.Or(problem, err)
+		err = cmp.Or(problem, noRow, err)
+	}
+	if noRow != nil {
+		t.notTested = append(t.notTested, "new rows in a database without a server (--job 'insert …' adds one)")
 	}
 	return clean, err
 }
@@ -252,6 +273,9 @@ func (t learner) askForJob(without idle) error {
 				op.Server, requests)
 		}
 	}
+	if len(without.unseen) > 0 && requests == "" {
+		return askForRow(without.unseen)
+	}
 	if requests != "" {
 		return needsInputf("your worker does nothing without a job.%s", requests)
 	}
@@ -276,8 +300,8 @@ func (t learner) runClean(ctx context.Context, without idle) (*observation, erro
 	}
 	if why := r.problem(); t.job.guessed != "" && len(r.History.Workers) == 0 {
 		return nil, ignoredJob{NeedsInput{fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
-			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job \"%s\"",
-			why, t.job.guessed, valuesClause.ReplaceAllString(t.job.sql[0], " values (…)$2"))}}
+			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
+			why, t.job.guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.job.sql[0], " values (…)$2")))}}
 	}
 	if err := t.checkRun(r); err != nil {
 		return nil, err
@@ -325,7 +349,7 @@ func (t *trial) withoutSenders(h history.History) history.History {
 }
 
 // noTable matches the error for a table that does not exist.
-var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) exist`)
+var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) exist|no such table`)
 
 // checkRun rejects a run without a fault that did not finish, or in which a worker failed.
 func (t learner) checkRun(r *observation) error {
@@ -357,7 +381,7 @@ func (t learner) jobAdvice(h history.History) (advice string) {
 		}
 	}
 	if t.job.guessed != "" {
-		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job \"%s\"", t.job.sql[0])
+		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job %s", inDoubleQuotes(t.job.sql[0]))
 	}
 	return advice
 }

@@ -55,12 +55,13 @@ type point struct {
 	// dullness is higher for a point that is less likely to show something new.
 	dullness int
 
-	store       *scenario.StoreKind // nil for a call
-	afterRead   bool                // since its last change, the worker has read something for the job
-	afterChange bool                // its last change lasts, and is a point too
-	claimed     bool                // it has saved something for the job before
-	lastWrite   bool                // it is the last statement that writes before a commit, or commits by itself
-	straddles   bool                // it commits a transaction during which another change was made
+	store         *scenario.StoreKind // nil for a call
+	afterRead     bool                // since its last change, the worker has read something for the job
+	afterChange   bool                // its last change lasts, and is a point too
+	afterObserved bool                // its last change is history.Operation.Observed
+	claimed       bool                // it has saved something for the job before
+	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
+	straddles     bool                // it commits a transaction during which another change was made
 	// sequel is the event that shows that a worker has done the job from here on. It is empty if nothing is left to do.
 	sequel string
 
@@ -182,6 +183,9 @@ func (t *trial) findPoints(clean history.History, without idle) {
 		all, shapes = append(all, p), append(shapes, each.shape)
 	}
 	relate(all, reads, t.requests)
+	for i := range all { // the reads of a store whose writes are only observed may be anywhere
+		all[i].afterRead = all[i].afterRead || slices.ContainsFunc(all, func(p point) bool { return p.Observed })
+	}
 	t.points = t.choose(all, shapes)
 }
 
@@ -216,7 +220,8 @@ func relate(points []point, reads []*history.Operation, requests []*request) {
 		earlier, later, since := own(points[:i]), own(points[i+1:]), 0
 		if len(earlier) > 0 {
 			previous := earlier[len(earlier)-1]
-			since, p.afterChange = previous.Reply.Sequence, previous.place != inTransaction && !previous.OneWay
+			since, p.afterObserved = previous.Reply.Sequence, previous.Observed
+			p.afterChange = previous.place != inTransaction && !previous.Observed && !previous.OneWay
 		}
 		p.claimed = slices.ContainsFunc(earlier, func(o point) bool { return o.place == atWrite })
 		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
@@ -230,7 +235,7 @@ func relate(points []point, reads []*history.Operation, requests []*request) {
 			p.sequel = p.event
 		case call >= 0:
 			p.sequel = later[call].event
-		case len(later) > 0:
+		case len(later) > 0 && !later[len(later)-1].Observed:
 			p.sequel = later[len(later)-1].event
 		}
 		if p.request, p.inRequest = causeOf(p.Operation, requests); p.request != nil && p.place != atRead {
@@ -255,7 +260,7 @@ func (t *trial) choose(all []point, shapes []string) (points []point) {
 	}
 	for i, p := range all {
 		shape, why := p.Worker+shapes[i], p.reach(t)
-		if seen[shape]++; why != "" && seen[shape] == 1 {
+		if seen[shape]++; why != "" && seen[shape] == 1 && !p.Observed {
 			t.notTested = append(t.notTested, "faults "+why)
 		}
 		wanted := seen[shape] <= maxPointsPerShape

@@ -22,6 +22,9 @@ type observation struct {
 	report.Result
 	complete bool // all steps ran
 	refused  []run.RefusedConnection
+	// These are known only for runs without a fault.
+	hasTables bool            // see hasTables
+	files     []run.StoreFile // the embedded databases that the system lacks
 }
 
 // probe is a step with which try looks into a run. It is in no file, and in no history.
@@ -46,6 +49,7 @@ const maxNewCalls = 40
 func (t *trial) run(
 	ctx context.Context, build func(*scenario.System) (*scenario.Scenario, error),
 ) (*observation, error) {
+	hasRepeated := false
 	for range maxNewCalls {
 		system := t.system.loaded()
 		s, err := build(system)
@@ -59,9 +63,11 @@ func (t *trial) run(
 		if err := t.system.addCalls(r, t.say); err != nil {
 			return nil, err
 		}
-		if t.system.loaded() == system {
-			return r, nil
+		inDoubt, err := t.system.addFiles(r)
+		if err != nil || t.system.loaded() == system && (!inDoubt || hasRepeated) {
+			return r, err
 		}
+		hasRepeated = hasRepeated || inDoubt
 	}
 	return nil, needsInputf("your worker makes more than %d different calls, which is too many for `try`", maxNewCalls)
 }
@@ -88,8 +94,8 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var fixture *run.Fixture
-	watch := probe(func(_ context.Context, fx *run.Fixture) error {
-		fixture = fx
+	watch := probe(func(during context.Context, fx *run.Fixture) error {
+		fixture, r.hasTables = fx, t.Scenario == nil && !t.system.hasLearnt && hasTables(during, fx)
 		unknown, release := fx.UntilUnknownCall(ctx)
 		context.AfterFunc(unknown, func() { stop(errUnknownCall); release() })
 		return nil
@@ -98,7 +104,12 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 	atStep, end := t.waits.begin(t.Setup != "", func(what string) { t.WaitsFor(t.system.conceal(what)) })
 	defer end()
 	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, Step: atStep,
-		End: func(context.Context, *run.Fixture) error { r.complete = true; return nil }})
+		End: func(_ context.Context, fx *run.Fixture) (err error) {
+			if r.complete = true; !t.system.hasLearnt {
+				r.files, err = fx.Files.UnknownStores()
+			}
+			return err
+		}})
 	r.History = r.History.WithKnownReads()
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
 	if fixture != nil {

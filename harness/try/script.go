@@ -93,8 +93,12 @@ func (s *script) open(jobs ...int) {
 
 func (s *script) addSQL(n int) {
 	if s.job.sql[n-1] != "" {
-		s.add("sql", &step.SQL{Run: s.job.sql[n-1]})
+		s.runSQL("", s.job.sql[n-1])
 	}
+}
+
+func (s *script) runSQL(session, statements string) {
+	s.add("sql", &step.SQL{Database: text(s.job.database), Session: session, Run: statements})
 }
 
 // addSender runs or starts the --job command, if there is one.
@@ -153,7 +157,7 @@ func (s *script) holdAt(p point, phase string) {
 
 func (s *script) breakAt(p point, phase string) {
 	breakpoint := &step.Breakpoint{Worker: scenario.Names{text(p.Worker)}, Event: text(p.event), Phase: phase}
-	if p.nth > 1 {
+	if p.nth > 1 || s.job.database != "" && p.event == history.CommitName { // it may be in any of several databases
 		breakpoint.Nth = p.nth
 	}
 	s.add("breakpoint", breakpoint)
@@ -234,6 +238,9 @@ const patience = 5 * time.Minute
 // scenarioOf returns a scenario with the steps that write adds, and a day for the workers to finish.
 func (t *trial) scenarioOf(write func(*script)) *scenario.Scenario {
 	s := &script{job: t.job}
+	if t.system.loaded().Databases.Len() < 2 {
+		s.job.database = ""
+	}
 	write(s)
 	s.settle()
 	result := &scenario.Scenario{

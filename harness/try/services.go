@@ -23,6 +23,7 @@ import (
 func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 	var warnings []string
 	err := s.change(func() error {
+		s.noteUse(r)
 		for _, call := range r.refused {
 			place := scenario.Place{Host: call.Host, Port: call.Port}
 			switch {
@@ -36,9 +37,7 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 					s.described.Ignore = append(s.described.Ignore, place)
 				}
 			case call.Store != nil:
-				if err := s.addStore(call.Store.Name, place, r.History); err != nil {
-					return err
-				}
+				s.addStore(call)
 			case call.Request.Verb != "":
 				s.addCall(s.serviceAt(call), call.Request)
 			case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
@@ -69,21 +68,6 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			"       If its jobs come from there, write a scenario: see \"Other protocols\" in docs/LIMITS.md", each)
 	}
 	return err
-}
-
-// addStore adds a store that a run has called at a place. It may replace the database, if the run has not used that.
-func (s *system) addStore(kind string, place scenario.Place, h history.History) error {
-	with, database := s.described, s.described.Stores()[0]
-	with.Databases.Entries = slices.Clone(with.Databases.Entries)
-	with.AddStore(kind)
-	isUsed := h.Any(func(op *history.Operation) bool { return op.To == database.Name })
-	if !with.HasStore(kind) || isUsed && !with.HasStore(database.Kind.Name) {
-		return needsInputf("your worker uses %s, and also %s at %s, but `try` offers one database.\n"+
-			"Write a scenario with both, and try that. If the job does not need the second, add:  --ignore %[3]s",
-			database.Kind.Name, kind, place)
-	}
-	s.described = with
-	return nil
 }
 
 // unsupported lists queues and databases that try can't run, by their usual port or the first part of their host.

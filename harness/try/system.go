@@ -33,6 +33,9 @@ type system struct {
 	current   *scenario.System // the file, loaded
 	secrets   *secret.Set
 
+	isMainUsed bool     // see mainDatabase
+	filesSeen  []string // see addFiles
+
 	installAdvice string // ends the error of a try whose worker has called a package registry
 }
 
@@ -74,7 +77,8 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 		s.described.Programs.Set(each.Name, program)
 	}
 	main.Server = scenario.ServerAt(variables.Lookup("DATABASE_URL"))
-	s.described.Databases.Set("main", main)
+	s.described.Databases.Set(mainDatabase, main)
+	s.isMainUsed = main.Server != "" && !s.described.Stores()[0].Kind.Embedded
 	if j.command != "" { // its exit status is ignored: a client such as curl fails if the worker crashes during a request
 		program := programOf(strings.ReplaceAll(j.command, jobNumber, "${args.n}") + " || true")
 		if strings.Contains(j.command, jobNumber) {

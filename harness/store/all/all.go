@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/store/mysql"
 	"lostreply/harness/store/postgres"
 	"lostreply/harness/store/redis"
+	"lostreply/harness/store/sqlite"
 	"lostreply/harness/store/sqltext"
 	"lostreply/harness/store/sqs"
 )
@@ -19,6 +20,7 @@ var Kinds = []*store.Kind{
 	mysql.Kind,
 	postgres.Kind,
 	redis.Kind,
+	sqlite.Kind,
 	sqs.Kind,
 }
 

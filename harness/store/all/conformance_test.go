@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
+	"github.com/ncruces/go-sqlite3"
 	"github.com/redis/go-redis/v9"
 
 	"lostreply/harness/history"
@@ -74,6 +76,18 @@ var subjects = map[string]subject{
 		},
 		read: []string{"select n from kept"}, write: []string{"delete from kept returning n"}, effects: rowEffects,
 	},
+	"SQLite": {
+		keys:   "databases: {main: {server: sqlite, schema: schema.sql}}",
+		schema: "create table kept (id int primary key, n int)", name: "main",
+		set: func(ctx context.Context, path string, number int) error {
+			conn, err := sqlite3.OpenContext(ctx, path)
+			if err != nil {
+				return err
+			}
+			return errors.Join(conn.Exec(fmt.Sprintf("replace into kept values (7, %d)", number)), conn.Close())
+		},
+		read: []string{"select n from kept"}, write: []string{"delete from kept returning n"}, effects: rowEffects,
+	},
 	"Redis": {
 		keys: "redis: {}", name: "redis",
 		set: func(ctx context.Context, url string, number int) error {
@@ -126,6 +140,9 @@ func (b bench) has(in store.Store, rows string) {
 	b.Must(err)
 	b.Expect(fmt.Sprint(table.Rows), rows)
 }
+
+// embeddedKeeps are the promises that apply to a file. The others are about a server, or about the run's sandbox.
+var embeddedKeeps = []string{"a query changes nothing", "effects are plain values"}
 
 var promises = map[string]func(bench){
 	"a worker's write has events, and a query finds it": func(b bench) {
@@ -218,6 +235,9 @@ func TestConformance(t *testing.T) {
 			continue
 		}
 		for name, promise := range promises {
+			if kind.Magic != "" && !slices.ContainsFunc(embeddedKeeps, func(s string) bool { return strings.HasPrefix(name, s) }) {
+				continue
+			}
 			t.Run(kind.Name+"/"+name, func(t *testing.T) {
 				promise(bench{storetest.New(t, kind, subject.keys, subject.schema), subject})
 			})

@@ -21,6 +21,18 @@ const (
 		where constraint_schema not in ` + systemDatabases
 )
 
+// Tables lists the tables: see store.Sampler.
+func (d *Database) Tables(ctx context.Context) (names []string, _ error) {
+	err := d.borrow(ctx, func(c *client) error {
+		rows, err := c.texts(ctx, tablesSQL)
+		for _, row := range rows {
+			names = append(names, row[1])
+		}
+		return err
+	})
+	return names, err
+}
+
 // Sample returns statements that add a row to a table: see store.Sampler.
 func (d *Database) Sample(ctx context.Context, object string, nth int) (statements string, err error) {
 	home, err := d.home(ctx)

@@ -26,7 +26,7 @@ import (
 //	       --copy--> server of slot 1 --clone--> ...
 type driver struct {
 	host store.Host
-	// names has, by system file, the name by which the programs connect to the system's only database.
+	// names has, by system file, the name by which the programs connect to the system's default database.
 	names sync.Map
 
 	mutex    sync.Mutex
@@ -57,6 +57,7 @@ type templateKey struct {
 	schema, system, database, variant string
 	superuser, frozen                 bool
 	start                             time.Time
+	stores                            int // how many the system had; 0 unless it has failed
 }
 
 // template is a database with a schema, or why it could not be made.
@@ -130,6 +131,11 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 		d.host.Log(fmt.Sprintf("%s asks for PostgreSQL %d, but this run uses %s", system.File, system.Postgres, actual))
 	}
 	key := keyOf(spec)
+	failed := key // with another store, a setup may succeed
+	failed.stores = len(system.Stores())
+	if made, found := v.templates[failed]; found {
+		return v, "", made.err
+	}
 	made, found := v.templates[key]
 	if !found && spec.Saved != "" {
 		name, err := os.ReadFile(spec.Saved + savedName)
@@ -140,8 +146,10 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 		if err := d.makeTemplate(ctx, v.origin, made.name, spec); err != nil {
 			made.err = fmt.Errorf("database %s of system %s: %w", spec.Name, system.Name.Value, err)
 		}
-		if made.err == nil || ctx.Err() == nil {
+		if made.err == nil {
 			v.templates[key] = made
+		} else if ctx.Err() == nil {
+			v.templates[failed] = made
 		}
 	}
 	return v, made.name, made.err

@@ -52,16 +52,15 @@ func (d *Database) sessionBase() uint32 {
 	return pidLimit * uint32(slices.Index(d.spec.Scenario.System.Databases.Names(), d.spec.Name))
 }
 
-// checkName aborts the run if system.yaml has only one database, but the programs connect by two different names. They
+// checkName aborts the run if the programs connect to the default database by two different names. They
 // then expect two databases. A name that system.yaml lists for the database is always allowed.
 func (d *Database) checkName(name string, abort func(error)) {
 	system := d.spec.Scenario.System
-	if system.OnlyDatabase() == "" || d.spec.Places.HasDatabase(name) {
+	if system.DefaultOf(d.spec.Kind.Name) != d.spec.Name || d.spec.Places.HasDatabase(name) {
 		return
 	}
 	if first, known := d.driver.names.LoadOrStore(system.File, name); known && first != name {
-		abort(fmt.Errorf("the programs use two databases, %s and %s: say where each is, in %s: "+
-			"databases: {%s: {at: /%s}, %s: {at: /%s}}", first, name, system.File, d.spec.Name, first, name, name))
+		abort(store.OtherDatabase{Kind: d.spec.Kind.Name, First: first.(string), Second: name})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	_ "embed" // sample.sql
+	"slices"
 	"strings"
 
 	"lostreply/harness/store/sample"
@@ -11,6 +12,15 @@ import (
 
 //go:embed sample.sql
 var columnsSQL string
+
+// Tables lists the tables: see store.Sampler.
+func (d *Database) Tables(ctx context.Context) (names []string, _ error) {
+	columns, err := d.Query(ctx, columnsSQL)
+	for _, row := range columns.Rows {
+		names = append(names, sample.Unquoted(columnOf(row).Table))
+	}
+	return slices.Compact(names), err
+}
 
 // Sample returns statements that add a row to a table: see store.Sampler.
 func (d *Database) Sample(ctx context.Context, object string, nth int) (string, error) {

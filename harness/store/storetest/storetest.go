@@ -128,10 +128,19 @@ func (realTime) After(length time.Duration, ring func()) (stop func() bool) {
 	}
 }
 
+func (realTime) Sleep(length time.Duration, abort <-chan struct{}) {
+	timer, cancel := clock.WithDeadline(context.Background(), length)
+	defer cancel()
+	select {
+	case <-timer.Done():
+	case <-abort:
+	}
+}
+
 // Worker is how a test reaches a store through its listener.
 type Worker struct {
 	store.Listener
-	URL  string
+	URL  string // for an embedded store, the path of its file
 	Gate *fault.Gate
 	// Refused makes the listener refuse new connections.
 	Refused atomic.Bool
@@ -148,6 +157,10 @@ func (b *Bench) Listen(to store.Store) *Worker {
 		Authority: authority, Password: b.Password,
 	})
 	b.Must(err)
+	if b.kind.Magic != "" {
+		w.URL = b.system.FileOf(b.system.Stores()[0])
+		return w
+	}
 	ports := &network.Shared{}
 	b.Cleanup(ports.Close)
 	address, err := ports.Serve("", 0, func(conn net.Conn) {
