@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -579,6 +580,23 @@ func (c RefusedConnection) Installs() string {
 	return ""
 }
 
+// sidecarServers lists queues and databases that are no stores, by their usual port or the first part of their host.
+var sidecarServers = map[string]string{
+	"5671": "RabbitMQ", "5672": "RabbitMQ",
+	"9092": "Kafka", "9093": "Kafka", "9094": "Kafka", "9096": "Kafka", "9098": "Kafka", "29092": "Kafka", "kafka": "Kafka",
+	"27017": "MongoDB", "27018": "MongoDB", "27019": "MongoDB", "mongo": "MongoDB", "mongodb": "MongoDB",
+	"4222": "NATS", "1883": "MQTT", "7233": "Temporal", "pubsub": "Google Pub/Sub",
+}
+
+// SidecarAdvice is the remedy for RefusedConnection.NeedsSidecar.
+const SidecarAdvice = "run the server as a sidecar, as lostreply's examples/sidecar/system.yaml does"
+
+// NeedsSidecar returns a name such as "Kafka" if the connection was to a well-known server that is no store; otherwise "".
+func (c RefusedConnection) NeedsSidecar() string {
+	first, _, _ := strings.Cut(c.Host, ".")
+	return cmp.Or(sidecarServers[strconv.Itoa(int(c.Port))], sidecarServers[first])
+}
+
 // remedy says what the user can do about the refused connection.
 func (c RefusedConnection) remedy() string {
 	method, path := c.Request.Verb, c.Request.Object
@@ -591,6 +609,9 @@ func (c RefusedConnection) remedy() string {
 		return fmt.Sprintf("it wants to download a package: run `%s` first, and start what that installs", c.Installs())
 	case c.Store != nil:
 		return c.Store.Advice(strings.TrimSuffix(c.yamlAddress()+"/"+c.Database, "/"))
+	case c.NeedsSidecar() != "" && method == "":
+		return fmt.Sprintf("that is %s: %s, or put `ignore: [%s]` in system.yaml", c.NeedsSidecar(), SidecarAdvice,
+			c.yamlAddress())
 	case c.GRPC:
 		return fmt.Sprintf("add to services `NAME: {host: %s, proto: FILE}`, with the .proto file of that service, or put "+
 			"`ignore: [%s]` in system.yaml", c.Host, c.yamlAddress())

@@ -459,7 +459,8 @@ func (t learner) distrust(without idle) error {
 		}
 	}
 	for i, place := range t.system.loaded().Ignore { // first those of --ignore, then those of the run without a job
-		if t.job.isAdded() && i >= len(t.Ignore) && i < without.ignored && unsupportedAt(place) == "" {
+		call := run.RefusedConnection{Host: place.Host, Port: place.Port}
+		if t.job.isAdded() && i >= len(t.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
 			t.notes = append(t.notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
 		} else {
 			t.notTested = append(t.notTested, place.String())

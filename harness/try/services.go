@@ -31,7 +31,7 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 				return needsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s\n"+
 					"If the job does not need it, add:  --ignore %[1]s", place, call.Distrust)
 			case call.Installs() != "":
-				s.installAdvice = fmt.Sprintf("\nYour worker can't reach %s here. If it needs packages from there, "+
+				s.lastAdvice = fmt.Sprintf("\nYour worker can't reach %s here. If it needs packages from there, "+
 					"run `%s` first", call.Host, call.Installs())
 				if !s.described.Ignore.Match(call.Host, call.Port) { // it may only look for updates
 					s.described.Ignore = append(s.described.Ignore, place)
@@ -43,8 +43,10 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
 				s.described.Ignore = append(s.described.Ignore, place)
 			}
-			if name := unsupportedAt(place); name != "" {
-				warnings = append(warnings, name+" at "+place.String())
+			if name := call.NeedsSidecar(); name != "" {
+				warning := fmt.Sprintf("your worker connects to %s at %s, which `try` can't run.\n"+
+					"If the job needs it, write a scenario, and try that: %s", name, place, run.SidecarAdvice)
+				warnings, s.lastAdvice = append(warnings, warning), "\nBut "+warning
 			}
 		}
 		for _, op := range r.History.Operations {
@@ -64,21 +66,9 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 		return nil
 	})
 	for _, each := range warnings {
-		say("your worker connects to %s, which `try` can't run.\n"+
-			"       If its jobs come from there, write a scenario: see \"Other protocols\" in docs/LIMITS.md", each)
+		say("%s", strings.ReplaceAll(each, "\n", "\n       "))
 	}
 	return err
-}
-
-// unsupported lists queues and databases that try can't run, by their usual port or the first part of their host.
-var unsupported = map[string]string{
-	"5671": "RabbitMQ", "5672": "RabbitMQ", "9092": "Kafka", "4222": "NATS", "1883": "MQTT", "7233": "Temporal",
-	"27017": "MongoDB", "pubsub": "Google Pub/Sub",
-}
-
-func unsupportedAt(place scenario.Place) string {
-	first, _, _ := strings.Cut(place.Host, ".")
-	return cmp.Or(unsupported[strconv.Itoa(int(place.Port))], unsupported[first])
 }
 
 // serviceAt returns the name of the service at the host of a call, and adds it if it is new.

@@ -36,7 +36,7 @@ type system struct {
 	isMainUsed bool     // see mainDatabase
 	filesSeen  []string // see addFiles
 
-	installAdvice string // ends the error of a try whose worker has called a package registry
+	lastAdvice string // ends the error of a try whose worker has called a package registry, or needs a sidecar
 }
 
 // newSystem describes the programs. Their services are not known yet, so it has all that are ready made.

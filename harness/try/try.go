@@ -167,7 +167,7 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 			folder.restore()
 		}
 		if errors.As(err, new(NeedsInput)) && t.system != nil {
-			err = NeedsInput{errors.New(t.system.conceal(err.Error() + t.system.installAdvice))}
+			err = NeedsInput{errors.New(t.system.conceal(err.Error() + t.system.lastAdvice))}
 		}
 	}()
 	if t.job, err = newJob(options); err != nil {

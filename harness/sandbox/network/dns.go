@@ -79,7 +79,8 @@ func (n *nameServer) serve(conn *net.UDPConn, current func() *clock.Work) {
 	})
 }
 
-// reply makes the reply to a DNS query. Every name has an IPv4 address, and nothing else.
+// reply makes the reply to a DNS query. Every name has an IPv4 address. A client of mongodb+srv:// first asks for
+// its servers, and gives up without any. So it gets one, and its connection shows what it wants.
 func (n *nameServer) reply(packet []byte) ([]byte, error) {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(packet)
@@ -99,6 +100,12 @@ func (n *nameServer) reply(packet []byte) ([]byte, error) {
 		reply.Answers = []dnsmessage.Resource{{
 			Header: dnsmessage.ResourceHeader{Name: question.Name, Class: question.Class, TTL: 60},
 			Body:   &dnsmessage.AResource{A: n.addressOf(question.Name.String()).As4()},
+		}}
+	}
+	if host, ok := strings.CutPrefix(question.Name.String(), "_mongodb._tcp."); ok && question.Type == dnsmessage.TypeSRV {
+		reply.Answers = []dnsmessage.Resource{{
+			Header: dnsmessage.ResourceHeader{Name: question.Name, Class: question.Class, TTL: 60},
+			Body:   &dnsmessage.SRVResource{Port: 27017, Target: dnsmessage.MustNewName(host)},
 		}}
 	}
 	return reply.Pack()
