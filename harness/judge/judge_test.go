@@ -511,3 +511,25 @@ func TestFailedCleanRun(t *testing.T) {
 		}
 	}
 }
+
+func TestACallThatComesAnyway(t *testing.T) {
+	const job = `orders 1 {"state": "paid"};`
+	for _, c := range []struct {
+		name, one, two string
+		compared       bool
+	}{
+		{"telemetry", `{"orders": "few"}`, `{"orders": "few"}`, false},
+		{"a batch", `{"orders": [1]}`, `{"orders": [1, 2]}`, true},
+		{"a batch that drops the second job", `{"orders": ["A7"]}`, `{"orders": ["A7"]}`, true},
+	} {
+		run := func(script string) history.History { return historyOf(t, "2026-05-05", script) }
+		clean := run(job + "POST partner.sync " + c.one)
+		norm := Learn(Experiments{
+			Start: run(`POST partner.sync {"orders": "none"}`), Clean: [2]history.History{clean, clean},
+			Two: run(job + "POST partner.sync " + c.two), Marks: []string{"A7"},
+		})
+		if compared := slices.Contains(norm.Compared(), "POST /sync at partner"); compared != c.compared {
+			t.Errorf("%s: compared is %t, want %t", c.name, compared, c.compared)
+		}
+	}
+}

@@ -18,6 +18,9 @@ type Experiments struct {
 	Start, Restart history.History
 	// Clean are two runs with one job, at different dates.
 	Clean [2]history.History
+	// Two is a run with two different jobs; empty if there can be none. Marks are the words that only the first job has.
+	Two   history.History
+	Marks []string
 	// Noun is what messages call a job, such as "order".
 	Noun string
 	// Senders are the programs that add the job. They are not under test.
@@ -58,8 +61,28 @@ func Learn(e Experiments) *Norm {
 	n.learnViews(other, presence)
 	n.learnValues()
 	n.learnViews(other, mentions) // which needs the amounts
+	n.learnReports()
 	n.learnMeters()
 	return n
+}
+
+// learnReports adds those calls to the background that the programs make anyway, although the job changes what they say.
+// Telemetry with "customers: 1-100" is one. Unlike a batch, such a call is the same for two jobs, and names neither.
+func (n *Norm) learnReports() {
+	without, all, two := grouped(Records(n.Start)), grouped(Records(n.Clean[0])), n.results(n.Two)
+	for group, records := range n.clean {
+		missing, extra := unmatched(records, two[group], n.equal, nil)
+		if n.Seeded || records[0].call == nil || len(all[group]) > len(without[group]) || len(missing)+len(extra) > 0 ||
+			slices.ContainsFunc(records, func(r *Record) bool { return n.carriesJob(r) || mentionsAny(r, n.Marks) }) {
+			continue
+		}
+		n.background.added[group] = map[string]map[string]bool{}
+		for _, name := range fieldsOf(slices.Concat(without[group], all[group])) {
+			n.background.added[group][name] = nil
+		}
+		delete(n.clean, group)
+		delete(n.once, group)
+	}
 }
 
 // Against returns the norm for runs that are to end like another run, such as one with two jobs.

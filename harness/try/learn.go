@@ -89,6 +89,9 @@ func (t learner) learn(ctx context.Context) error {
 	if e.Clean[1], err = t.runAgain(ctx); err != nil {
 		return err
 	}
+	if t.twoJobs != nil && t.job.isMarked() {
+		e.Two, e.Marks = t.twoJobs.History, t.job.marks()
+	}
 	e.Unavoidable, e.MadeUp = t.system.unavoidable(), t.system.madeUp()
 	t.norm, t.system.hasLearnt = judge.Learn(e), true
 	t.job.takesOneAtATime = t.takesOneAtATime()
@@ -308,6 +311,11 @@ func (t learner) runClean(ctx context.Context, without idle) (*observation, erro
 	}
 	everyone := func(history.Worker) bool { return true }
 	if ignored := t.system.loaded().Ignore; len(ignored) > without.ignored {
+		if place := ignored[without.ignored]; place.IsLocal() && t.job.command != "" && len(without.ports) == 0 {
+			return nil, needsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
+				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
+				place, lastLines(r.History, everyone))
+		}
 		return nil, needsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
 			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], lastLines(r.History, everyone))
 	}
