@@ -181,7 +181,9 @@ func (l Line) String() string {
 // without the other dropped lines.
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
-	lines = slices.CompactFunc(slices.DeleteFunc(slices.Clone(all), isSQL), sameText)
+	lines = slices.CompactFunc(slices.DeleteFunc(slices.Clone(all), isSQL), func(a, b Line) bool {
+		return sameText(a, b) && (!a.Main || a.Database || a.Done == "" || a.Again) // two such calls may be the finding
+	})
 	for i, each := range lines {
 		for j, earlier := range lines[:i] {
 			if each.Again && earlier.What == each.What && earlier.To == each.To {

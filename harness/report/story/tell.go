@@ -262,6 +262,8 @@ type changes struct {
 	events []int // the sequence numbers of the statements
 }
 
+const unknownTables = "its work"
+
 // with returns c plus what the statement of e changes. It has the name history.CommitName if it commits a transaction
 // that wrote something. If no table is known by then, an SQL function did the writing. The story then says "saves its
 // work".
@@ -272,7 +274,7 @@ func (c changes) with(e history.Event) changes {
 	case len(e.Writes) > 0:
 		return c.concat(changes{e.Writes, []int{e.Sequence}})
 	case e.Has(history.CommitName) && len(c.tables) == 0:
-		return changes{tables: []string{"its work"}}
+		return changes{tables: []string{unknownTables}}
 	}
 	return c
 }
@@ -283,7 +285,11 @@ func (c changes) concat(more changes) changes {
 
 // String lists the tables: "jobs and orders".
 func (c changes) String() string {
-	return strings.Join(slices.Compact(slices.Sorted(slices.Values(c.tables))), " and ")
+	tables := slices.Compact(slices.Sorted(slices.Values(c.tables)))
+	if len(tables) > 1 {
+		tables = slices.DeleteFunc(tables, func(table string) bool { return table == unknownTables })
+	}
+	return strings.Join(tables, " and ")
 }
 
 // addSaved collects what a transaction changes, and adds a line when the transaction is committed. Several transactions
