@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -30,10 +31,10 @@ import (
 	"lostreply/harness/store/all"
 )
 
-// Launch starts a worker for each name, all at once: its first incarnation, or the next one. It returns when they are
-// ready, as `ready` in system.yaml defines it.
+// Launch starts a worker for each name, all at once: its first incarnation, or the next one. Unless early is true, it
+// returns when they are ready, as `ready` in system.yaml defines it.
 func (fx *Fixture) Launch(
-	ctx context.Context, program string, names []string, arguments yaml.Map[yaml.Value],
+	ctx context.Context, program string, names []string, arguments yaml.Map[yaml.Value], early bool,
 ) ([]*Worker, error) {
 	fx.observer.look(nil)
 	fx.Time.spend(callTime)
@@ -45,8 +46,8 @@ func (fx *Fixture) Launch(
 			return err
 		})
 	}
-	if err := group.Wait(); err != nil {
-		return nil, err
+	if err := group.Wait(); err != nil || early {
+		return started, err
 	}
 	return started, awaitReady(ctx, started)
 }
@@ -303,6 +304,8 @@ func standardEnvironment(values placeholders, private bool) map[string]string {
 	environment := map[string]string{"LOSTREPLY_WORKER_NAME": values[scenario.WorkerName]}
 	if file := values[authorityFileKey]; private {
 		maps.Copy(environment, trust.Files{PEM: file}.Variables())
+		// An application starts once for each run. The sandbox keeps this cache between runs, which saves a quarter.
+		environment["NODE_COMPILE_CACHE"] = filepath.Join(os.TempDir(), "node-compile-cache")
 	} else if file != "" { // no SSL_CERT_FILE: the program may also call real services
 		environment["NODE_EXTRA_CA_CERTS"] = file
 	}

@@ -35,7 +35,7 @@ func (s *Run) Plan(p *scenario.Plan) {
 
 // Do runs the program, once for each worker.
 func (s *Run) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	started, err := launch(ctx, fx, s.Program, s.As, s.Args)
+	started, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, false)
 	if err != nil {
 		return nil, err
 	}

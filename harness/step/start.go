@@ -15,6 +15,7 @@ type Start struct {
 	Program yaml.Text            `key:"program,required" doc:"A program of the system."`
 	As      scenario.Names       `key:"as" doc:"The worker's name, or several. Default: the program's name."`
 	Args    yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
+	Early   bool                 `key:"early" doc:"Go on before it is ready, to reach a breakpoint in its start-up."`
 }
 
 // Doc is the step's line in the reference.
@@ -25,14 +26,6 @@ func (s *Start) Plan(p *scenario.Plan) { p.MarkStarted(s.At, s.Program, s.As, s.
 
 // Do starts the workers.
 func (s *Start) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	_, err := launch(ctx, fx, s.Program, s.As, s.Args)
+	_, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, s.Early)
 	return nil, err
-}
-
-// launch starts a worker for each name, all at once. Without names, the only worker has the program's name.
-func launch(
-	ctx context.Context, fx *run.Fixture, program yaml.Text, as scenario.Names,
-	args yaml.Map[yaml.Value],
-) ([]*run.Worker, error) {
-	return fx.Launch(ctx, program.Value, as.Or(program).Values(), args)
 }

@@ -141,7 +141,7 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool { return e.name == silence && isUnfinished(e.Difference) && !e.wentOn() },
-		why:  "the call has no timeout, so the worker waits for ever",
+		why:  "the worker never goes on without the reply: the call may have no timeout",
 		fix:  "give it one, and then repeat it with the same key", suffix: "-no-timeout",
 	},
 	{

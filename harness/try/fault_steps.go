@@ -46,6 +46,18 @@ func kill(down time.Duration) func(*script, point) {
 	}
 }
 
+// killStartUp kills a server before it is ready. It gets no job, as it may never start again.
+func killStartUp(s *script, p point) {
+	for _, worker := range s.job.workers {
+		start := *worker
+		start.Early = nameOf(worker) == p.Worker
+		if s.add("start", &start); start.Early {
+			s.breakAt(p, string(history.Reply))
+			s.add("kill", &step.Kill{Target: target(p)})
+		}
+	}
+}
+
 func terminate(s *script, p point) { s.add("terminate", &step.Terminate{HeldEvent: held(p)}) }
 
 func cutOf(p point) step.Cut { return step.Cut{Fault: step.Fault{HeldEvent: held(p)}} }

@@ -131,6 +131,8 @@ var faults = []fault{
 		words: "loses its connection before this arrives", shows: "never repeats the call"},
 	{name: cutOff, at: atWrite, phase: history.Request, steps: sever,
 		words: "loses its connection before this is saved", shows: "takes it for saved"},
+	{name: killed, at: atStartUp, steps: killStartUp,
+		words: "is killed while it starts", shows: "a migration that can't be repeated"},
 	{name: lateCommit, at: atJob, steps: commitLate,
 		words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
 }

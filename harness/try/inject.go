@@ -103,9 +103,11 @@ func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
 	default:
 		if p.name == lateCommit || p.name == secondWorker && t.job.once {
 			o.norm = t.norm.Against(t.twoJobs.History)
+		} else if p.place == atStartUp {
+			o.norm = t.norm.Against(t.norm.Start)
 		}
 		o.differences = o.norm.Judge(r.History, history.History{})
-		if slices.ContainsFunc(o.differences, func(d judge.Difference) bool { return d.Unsure }) {
+		if slices.ContainsFunc(o.differences, func(d judge.Difference) bool { return d.Unsure }) && p.place != atStartUp {
 			o.differences = o.norm.Judge(r.History, t.refused(ctx, t.callNear(p)))
 		}
 	}

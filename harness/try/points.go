@@ -22,6 +22,7 @@ const (
 	atRead                          // a call that only reads, and that the job causes
 	atWrite                         // a write or a COMMIT that lasts
 	atRoutine                       // a write that lasts, and that the workers make without the job too
+	atStartUp                       // such a write before a server is ready
 	inTransaction                   // a write that a crash would roll back
 	atRequest                       // a request of the job to a worker
 	atSender                        // a lasting change of the program that adds the job, after its first
@@ -33,7 +34,8 @@ const (
 func (p place) String() string {
 	var names []string
 	for i, name := range []string{
-		"call", "call", "read", "write", "write", "write", "request", "write of `--job`", "the job", "the job",
+		"call", "call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
+		"the job", "the job",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -260,6 +262,12 @@ func (t *trial) choose(all []point, shapes []string) (points []point) {
 	}
 	for i, p := range all {
 		shape, why := p.Worker+shapes[i], p.reach(t)
+		if why == beforeReady(p.Worker) && t.job.requests && p.routine && p.Kind == history.Query {
+			if why = ""; p.place != atRoutine {
+				continue
+			}
+			p.place = atStartUp
+		}
 		if seen[shape]++; why != "" && seen[shape] == 1 && !p.Observed {
 			t.notTested = append(t.notTested, "faults "+why)
 		}
@@ -380,7 +388,7 @@ func (p *point) reach(t *trial) (why string) {
 		p.pauses = nil
 		if start := step.StartOf(steps[p.before].Action); start != nil && nameOf(start) == p.Worker {
 			if program, _ := system.Programs.Get(start.Program.Value); program.Ready != nil {
-				return "before " + p.Worker + " is ready"
+				return beforeReady(p.Worker)
 			}
 		}
 		if steps[p.before].Kind == "send" {
@@ -393,3 +401,5 @@ func (p *point) reach(t *trial) (why string) {
 	p.before = min(p.before, len(steps))
 	return ""
 }
+
+func beforeReady(worker string) string { return "before " + worker + " is ready" }
