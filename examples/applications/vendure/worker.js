@@ -1,0 +1,1 @@
+require('@vendure/core').bootstrapWorker(require('./config')).then((worker) => worker.startJobQueue());
