@@ -92,8 +92,8 @@ func (d Difference) Headline() string {
 // Compare orders differences: money first, then calls before columns, then by kind. Notes are last.
 func Compare(a, b Difference) int {
 	rank := func(d Difference) int {
-		return slices.Index([]bool{d.Kind != Note && d.Money && d.Call != nil, d.Kind != Note && d.Call != nil,
-			d.Kind != Note, true}, true)
+		isCall := d.Kind != Note && d.Call != nil // a wrong detail in a call may only follow from a row that is doubled
+		return slices.Index([]bool{isCall && d.Money, isCall && d.Kind != Wrong, d.Kind != Note, true}, true)
 	}
 	first := func(is bool) int { return slices.Index([]bool{is, true}, true) }
 	return cmp.Or(rank(a)-rank(b), int(a.Kind-b.Kind), first(a.Money)-first(b.Money),
@@ -237,6 +237,11 @@ func (h *hearing) conclude() {
 		h.add(state.Difference)
 	case len(h.midway) > 0: // what is missing would follow
 		h.found = append(h.found, h.midway...)
+		for _, d := range h.missing { // but a client that was told "accepted" relies on the call
+			if d.Call != nil && len(h.sendings(h.reference)) > 0 && !slices.ContainsFunc(h.midway, isMidway) {
+				h.add(d)
+			}
+		}
 	default:
 		h.found = append(h.found, h.missing...)
 		for _, each := range h.own {
@@ -248,6 +253,9 @@ func (h *hearing) conclude() {
 		}
 	}
 }
+
+// isMidway reports whether a record shows that the job was begun, and is not done.
+func isMidway(d Difference) bool { return d.Shape == Midway }
 
 func programOf(h history.History, worker string) string {
 	for _, each := range h.Workers {
