@@ -29,6 +29,7 @@ require (
 	github.com/redis/go-redis/v9 v9.24.1 // Redis's client
 	github.com/rogpeppe/go-internal v1.16.0 // tests that are scripts
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // checks the published JSON Schema, in tests
+	github.com/willabides/kongplete v0.4.0 // completion in shells
 	go.yaml.in/yaml/v3 v3.0.6 // YAML with positions; continues the archived gopkg.in/yaml.v3
 	golang.org/x/net v0.65.0 // DNS and HTTP/2
 	golang.org/x/sync v0.25.0 // groups of goroutines with one error
@@ -58,6 +59,8 @@ require (
 	github.com/go-openapi/swag/jsonname v0.25.5 // indirect
 	github.com/go-viper/mapstructure/v2 v2.4.0 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
+	github.com/hashicorp/errwrap v1.1.0 // indirect
+	github.com/hashicorp/go-multierror v1.1.1 // indirect
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
@@ -77,7 +80,9 @@ require (
 	github.com/oasdiff/yaml v0.1.1 // indirect
 	github.com/oasdiff/yaml3 v0.0.14 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
+	github.com/posener/complete v1.2.3 // indirect
 	github.com/rhysd/actionlint v1.7.12 // indirect
+	github.com/riywo/loginshell v0.0.0-20200815045211-7d26008be1ab // indirect
 	github.com/robfig/cron/v3 v3.0.1 // indirect
 	github.com/sirupsen/logrus v1.10.1 // indirect
 	github.com/xhit/go-str2duration/v2 v2.1.0 // indirect

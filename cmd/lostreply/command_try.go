@@ -38,7 +38,7 @@ type tryCommand struct {
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
 	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/TRY.md lists them." placeholder:"KIND"`
 	Skip        []string          `help:"Leave these kinds of faults out." placeholder:"KIND"`
-	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out." placeholder:"I/N"`
+	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out, and then use join." placeholder:"I/N"`
 	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
 	Verbose     bool              `short:"v" help:"List the faults before trying them."`
 	JSON        bool              `name:"json" help:"Print the findings as JSON."`
@@ -100,19 +100,28 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if c.JSON {
-		if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
-			return err
-		}
-	} else {
-		printSummary(result, c.Variant, ctx.Err() != nil)
+	return conclusion{asJSON: c.JSON, variant: c.Variant, interrupted: ctx.Err() != nil, isShard: shards > 0}.print(result)
+}
+
+// conclusion says how to print the end of a try.
+type conclusion struct {
+	variant                      string
+	asJSON, interrupted, isShard bool
+}
+
+// print prints the result, and returns its exit status.
+func (c conclusion) print(result try.Report) error {
+	if !c.asJSON {
+		printSummary(result, c.variant, c.interrupted)
+	} else if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
+		return err
 	}
 	switch {
 	case len(result.Findings) > 0:
 		return status(exitFailed)
-	case ctx.Err() != nil:
+	case c.interrupted:
 		return status(exitInterrupted)
-	case len(result.Inconclusive) > 0 || result.Tried == 0 && shards == 0: // a shard may get nothing to try
+	case len(result.Inconclusive) > 0 || result.Tried == 0 && !c.isShard: // a shard may get nothing to try
 		return status(exitInconclusive)
 	}
 	return nil
@@ -173,6 +182,8 @@ func printSummary(r try.Report, variant string, interrupted bool) {
 		fmt.Println("NO VERDICT: no fault was judged")
 	case len(r.Inconclusive) > 0:
 		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
+	case r.BeyondLimit > 0:
+		fmt.Printf("NOTHING FOUND with %d of %d faults (--max-faults 0 tries all)\n", r.Tried, r.Tried+r.BeyondLimit)
 	default:
 		fmt.Printf("NOTHING FOUND with %d faults\n", r.Tried)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/alecthomas/kong"
 	"github.com/fatih/color"
+	"github.com/willabides/kongplete"
 
 	"lostreply/harness/report"
 	"lostreply/harness/sandbox"
@@ -25,17 +26,19 @@ import (
 
 // commands is the command line: one field for each command. Kong fills in its flags, and calls its method Run.
 type commands struct {
-	Try      tryCommand      `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
-	Run      runCommand      `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
-	Show     showCommand     `cmd:"" help:"Run one scenario, and draw what happened."`
-	Report   reportCommand   `cmd:"" help:"Write a bug report: one Markdown page with a failing scenario and the files to run it."`
-	List     listCommand     `cmd:"" help:"List scenarios without running them."`
-	Lint     lintCommand     `cmd:"" help:"Look for mistakes in the YAML files, without running anything."`
-	Schema   schemaCommand   `cmd:"" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
-	Evidence evidenceCommand `cmd:"" help:"Run scenarios, and compare the results with saved ones (golden files)."`
-	Diff     diffCommand     `cmd:"" help:"Show what changed between two saved results."`
-	Variants variantsCommand `cmd:"" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`
-	Doctor   doctorCommand   `cmd:"" help:"Say what this machine allows, and how to close each gap."`
+	Try        tryCommand        `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
+	Join       joinCommand       `cmd:"" help:"Make one verdict and one page from the results of try --shard."`
+	Run        runCommand        `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
+	Show       showCommand       `cmd:"" help:"Run one scenario, and draw what happened."`
+	Report     reportCommand     `cmd:"" help:"Write a bug report: one Markdown page with a failing scenario and the files to run it."`
+	List       listCommand       `cmd:"" help:"List scenarios without running them."`
+	Lint       lintCommand       `cmd:"" help:"Look for mistakes in the YAML files, without running anything."`
+	Schema     schemaCommand     `cmd:"" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
+	Evidence   evidenceCommand   `cmd:"" help:"Run scenarios, and compare the results with saved ones (golden files)."`
+	Diff       diffCommand       `cmd:"" help:"Show what changed between two saved results."`
+	Variants   variantsCommand   `cmd:"" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`
+	Doctor     doctorCommand     `cmd:"" help:"Say what this machine allows, and how to close each gap."`
+	Completion completionCommand `cmd:"" help:"Print the lines that make your shell complete commands and flags."`
 
 	Version kong.VersionFlag `help:"Print the version."`
 }
@@ -98,6 +101,7 @@ func execute(ctx context.Context, arguments []string) int {
 	if err != nil {
 		return reportError(fmt.Errorf("the flags are defined wrongly, which is a bug in lostreply: %w", err))
 	}
+	kongplete.Complete(parser) // it exits if a shell has asked
 	if err := checkCommandTypo(parser, arguments); err != nil {
 		return reportError(err)
 	}

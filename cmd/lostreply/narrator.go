@@ -106,7 +106,7 @@ func (n *narrator) progress(done, planned int) {
 	if n.planned == 0 {
 		n.firstFaultBegan = n.now()
 	}
-	n.done, n.planned = done, planned
+	n.done, n.planned = max(done, n.done), planned
 }
 
 // print prints a text above the live line.

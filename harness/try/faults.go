@@ -2,8 +2,6 @@ package try
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
 	"net/http"
 	"slices"
@@ -322,7 +320,7 @@ func (t *trial) plan() []planned {
 		t.say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
 		t.notTested = append(t.notTested,
 			fmt.Sprintf("%d less harmful faults (--max-faults 0): %s", len(all)-limit, countKinds(all[limit:])))
-		all = all[:limit]
+		all, t.beyondLimit = all[:limit], len(all)-limit
 	} else {
 		t.say("trying %d faults, such as crashes and lost replies", len(all))
 	}
@@ -343,16 +341,4 @@ func countKinds(all []planned) string {
 		}
 	}
 	return strings.Join(parts, ", ")
-}
-
-// inShard returns the faults of the shard. It selects them by a hash, not by their position in the list: a worker with
-// several connections does things in another order on each machine.
-func (o Options) inShard(all []planned) []planned {
-	if o.Shards == 0 {
-		return all
-	}
-	return slices.DeleteFunc(slices.Clone(all), func(p planned) bool {
-		sum := sha256.Sum256(fmt.Append(nil, p.Worker, p.event, p.nth, p.name, p.phase))
-		return int(binary.BigEndian.Uint32(sum[:]))%o.Shards != o.Shard-1
-	})
 }

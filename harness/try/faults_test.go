@@ -10,7 +10,7 @@ import (
 func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
 	t.Parallel()
 	var all []planned
-	for _, f := range faults {
+	for _, f := range faults[:8] {
 		for _, event := range []string{"update jobs", "insert orders"} {
 			all = append(all, planned{fault: f, point: point{Operation: &history.Operation{}, event: event}})
 		}
@@ -19,8 +19,8 @@ func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
 	for shard := 1; shard <= 2; shard++ {
 		slices.Reverse(all)
 		part := Options{Shard: shard, Shards: 2}.inShard(all)
-		if tried += len(part); len(part) == 0 {
-			t.Errorf("shard %d has no fault", shard)
+		if tried += len(part); len(part) != len(all)/2 {
+			t.Errorf("shard %d has %d of %d faults", shard, len(part), len(all))
 		}
 	}
 	if tried != len(all) {

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
@@ -32,17 +33,18 @@ type outcome struct {
 // tryAll runs every fault. It reports them in order, so that the output is the same each time.
 func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 	r.Planned = len(all)
-	if err := r.tryPairs(ctx); err != nil {
-		return err
-	}
 	r.Progress(0, len(all))
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.SetLimit(runtime.NumCPU() + 1) // and the one that reports. More runs would only delay the first finding
+	var done atomic.Int64
 	outcomes := make([]chan *outcome, len(all))
 	for i := range outcomes {
 		outcomes[i] = make(chan *outcome, 1)
 	}
 	group.Go(func() error {
+		if err := r.tryPairs(groupCtx); err != nil {
+			return err
+		}
 		for _, next := range outcomes {
 			o := <-next
 			if o == nil {
@@ -51,7 +53,6 @@ func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 			if err := r.add(groupCtx, o); err != nil {
 				return err
 			}
-			r.Progress(r.Tried, len(all))
 		}
 		return nil
 	})
@@ -61,6 +62,7 @@ func (r *reporter) tryAll(ctx context.Context, all []planned) error {
 			if groupCtx.Err() != nil {
 				return nil
 			}
+			defer func() { r.Progress(int(done.Add(1)), len(all)) }() // a finding keeps later ones from being reported
 			run, err := r.runValue(groupCtx, func(s *script) { p.write(s, string(p.phase)) }, nil)
 			if errors.As(err, new(NeedsInput)) { // the worker calls something after the fault that can have no fake
 				outcomes[i] <- &outcome{planned: p, doubt: err.Error()}

@@ -40,8 +40,8 @@ func (r *reporter) drawRun(o *outcome, d judge.Difference, isFinding bool) repor
 	return report.DrawRun(result, r.cleanStory, differences, isFinding)
 }
 
-// addCell adds a fault that was tried to the page's grid.
-func (r *reporter) addCell(o *outcome, failed bool) {
+// noteCell keeps a fault that was tried for the page's grid.
+func (r *reporter) noteCell(o *outcome, failed bool) {
 	cell := r.cellOf(o.planned)
 	switch cell.Run = r.drawRun(o, judge.Difference{}, false); {
 	case o.doubt != "":
@@ -62,7 +62,7 @@ func (r *reporter) cellOf(p planned) report.TrialFault {
 }
 
 // Verdict returns the result in one sentence.
-func (r Report) Verdict() string {
+func (r *Report) Verdict() string {
 	var headlines []string
 	for _, each := range r.Findings {
 		headlines = append(headlines, each.Headline)
@@ -77,42 +77,62 @@ func (r Report) Verdict() string {
 		return "There is no verdict, as no fault was judged."
 	case r.Judged < r.Planned || len(r.Inconclusive) > 0:
 		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned)
+	case r.BeyondLimit > 0:
+		return fmt.Sprintf("Nothing was found with %d of %d faults.", r.Tried, r.Tried+r.BeyondLimit)
 	}
 	return fmt.Sprintf("Nothing was found with %d faults.", r.Tried)
 }
 
-// draw writes the page.
+// draw writes the page, and for a shard what Join needs.
 func (r *reporter) draw() error {
-	page := report.Trial{
-		Verdict: r.Verdict(), Class: check.Pass.String(), Kinds: Kinds(), Faults: r.cells,
-		Lists: []report.TrialList{
-			{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
-			{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
-			{Heading: "Set aside", Items: r.SetAside}, {Heading: "Replies made up", Items: r.MadeUp},
-		},
-	}
-	if r.Judged == 0 || r.Judged < r.Planned || len(r.Inconclusive) > 0 {
-		page.Class = check.Inconclusive.String()
-	}
+	page := report.Trial{Faults: r.cells}
 	for _, each := range r.Findings {
-		page.Class = check.Fail.String()
 		page.Findings = append(page.Findings, report.TrialFinding{
 			Headline: each.Headline, Summary: each.Summary, Why: each.Why, Fix: each.Fix, Run: each.run,
 			Again: r.Rerun.CommandFor(report.Result{File: each.File, Scenario: each.Name}),
 		})
 	}
-	all := r.inShard(r.applicable())
-	slices.SortStableFunc(all, func(a, b planned) int { return a.Request.Sequence - b.Request.Sequence })
-	for _, p := range all {
-		cell := r.cellOf(p)
-		if !slices.Contains(page.Points, cell.Point) {
-			page.Points = append(page.Points, cell.Point)
-		}
-		if !slices.ContainsFunc(r.cells, func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words }) {
-			page.Faults = append(page.Faults, cell)
-		}
+	for _, p := range inOrder(r.inShard(r.applicable())) {
+		addCell(&page, r.cellOf(p))
 	}
-	r.Picture = filepath.Join(r.Folder, "report.html")
+	if err := r.writePage(r.Folder, page); err != nil || r.Shards == 0 {
+		return err
+	}
+	return r.saveShard(page)
+}
+
+// inOrder sorts faults by the job's steps.
+func inOrder(all []planned) []planned {
+	slices.SortStableFunc(all, func(a, b planned) int { return a.Request.Sequence - b.Request.Sequence })
+	return all
+}
+
+// addCell adds a fault and its row to the grid, unless they are there. It reports whether the fault is new.
+func addCell(page *report.Trial, cell report.TrialFault) (isNew bool) {
+	if !slices.Contains(page.Points, cell.Point) {
+		page.Points = append(page.Points, cell.Point)
+	}
+	if slices.ContainsFunc(page.Faults, func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words }) {
+		return false
+	}
+	page.Faults = append(page.Faults, cell)
+	return true
+}
+
+// writePage adds the verdict to a page with findings and faults, and writes it into a folder.
+func (r *Report) writePage(folder string, page report.Trial) error {
+	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), Kinds()
+	page.Lists = []report.TrialList{
+		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
+		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
+		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Replies made up", Items: r.MadeUp},
+	}
+	if len(r.Findings) > 0 {
+		page.Class = check.Fail.String()
+	} else if r.Judged == 0 || r.Judged < r.Planned || len(r.Inconclusive) > 0 {
+		page.Class = check.Inconclusive.String()
+	}
+	r.Picture = filepath.Join(folder, "report.html")
 	file, err := os.Create(r.Picture)
 	if err != nil {
 		return fmt.Errorf("write the page: %w", err)

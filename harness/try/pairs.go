@@ -30,7 +30,6 @@ func (r *reporter) tryPairs(ctx context.Context) error {
 	if r.twoJobs == nil || !r.job.isMarked() || r.Shard > 1 {
 		return nil
 	}
-	r.Stage("comparing two jobs with one")
 	if err := r.add(ctx, r.judge(ctx, noFault, r.twoJobs)); err != nil {
 		return err
 	}

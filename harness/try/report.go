@@ -51,7 +51,7 @@ func (r *reporter) add(ctx context.Context, o *outcome) error {
 	}
 	if isFault {
 		r.Tried++
-		r.addCell(o, len(causes) > 0)
+		r.noteCell(o, len(causes) > 0)
 	}
 	if o.doubt != "" {
 		what := strings.Replace(o.planned.String(), ": ", ", ", 1) // the command splits at the first colon
@@ -101,7 +101,7 @@ func (r *reporter) causes(o *outcome) (causes []judge.Difference) {
 
 // noteUnusedAccepts says which names under `accept` no fault has shown. It can't know that if faults were left out.
 func (r *reporter) noteUnusedAccepts() {
-	if r.Shards > 0 || r.Tried < r.Planned || r.Planned == r.MaxFaults {
+	if r.Shards > 0 || r.Tried < r.Planned || r.BeyondLimit > 0 {
 		return
 	}
 	for _, name := range r.system.loaded().Accept.Names() {
@@ -288,18 +288,11 @@ func (r *reporter) finish() (Report, error) {
 		}
 	}
 	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.norm.Compared(), r.norm.SetAside()
+	r.BeyondLimit = r.beyondLimit
 	r.noteUnusedAccepts()
 	r.Notes = append(r.notes, r.Notes...)
 	r.NotTested, r.Inconclusive = append(r.notTested, r.NotTested...), append(r.doubts, r.Inconclusive...)
-	for _, list := range []*[]string{&r.Compared, &r.SetAside, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive} {
-		var unique []string
-		for _, each := range *list {
-			if each = r.system.conceal(each); each != "" && !slices.Contains(unique, each) {
-				unique = append(unique, each)
-			}
-		}
-		*list = unique
-	}
+	r.tidy(r.system.conceal)
 	var err error
 	if r.harmless != nil && r.folder.isEmpty() {
 		_, err = r.folder.save(nameFrom(r.job.noun, "-"),
@@ -308,4 +301,21 @@ func (r *reporter) finish() (Report, error) {
 	}
 	err = errors.Join(err, r.draw())
 	return r.Report, err
+}
+
+func (r *Report) lists() []*[]string {
+	return []*[]string{&r.Compared, &r.SetAside, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive}
+}
+
+// tidy removes secrets and repeats from the lists.
+func (r *Report) tidy(conceal func(string) string) {
+	for _, list := range r.lists() {
+		var unique []string
+		for _, each := range *list {
+			if each = conceal(each); each != "" && !slices.Contains(unique, each) {
+				unique = append(unique, each)
+			}
+		}
+		*list = unique
+	}
 }

@@ -9,7 +9,7 @@
 //   - script.go turns an experiment or a fault into a scenario; run.go runs it, and waits.go says what it waits for
 //   - system.go describes the programs, and adds a fake for each service that they call
 //   - inject.go tries the faults; report.go, advice.go and files.go describe and save what they have shown
-//   - page.go draws all of it
+//   - page.go draws all of it, and join.go splits the faults into shards and joins their results
 package try
 
 import (
@@ -64,7 +64,7 @@ type Options struct {
 	// Found is called for each finding as soon as it is confirmed. Finding.Faults is not known yet then.
 	Found func(Finding)
 	// Stage is called when an experiment begins, and Progress before the first fault and after each. WaitsFor is called
-	// with what the oldest run waits for, whenever that changes, from any goroutine.
+	// with what the oldest run waits for, whenever that changes. These two are called from any goroutine.
 	Stage    func(name string)
 	Progress func(done, planned int)
 	WaitsFor func(what string)
@@ -99,6 +99,8 @@ type Report struct {
 	Tried   int `json:"tried"`
 	Planned int `json:"planned"`
 	Judged  int `json:"judged"`
+	// BeyondLimit is how many more faults there are than MaxFaults allows.
+	BeyondLimit int `json:"beyond_limit,omitempty"`
 	// Findings has those about money first.
 	Findings []Finding `json:"findings"`
 	// Picture is the file of the page that shows the verdict, the findings and all faults.
@@ -131,15 +133,16 @@ type trial struct {
 	date   time.Time // at which runs start; zero if the clock is real
 	job    job
 
-	norm       *judge.Norm
-	twoJobs    *observation    // a run with two jobs and no fault; nil if there can be none
-	heartbeats map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
-	cleanSteps []history.Step
-	requests   []*request
-	points     []point
-	notTested  []string
-	notes      []string
-	doubts     []string // why no fault can be fully judged
+	norm        *judge.Norm
+	twoJobs     *observation    // a run with two jobs and no fault; nil if there can be none
+	heartbeats  map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
+	cleanSteps  []history.Step
+	requests    []*request
+	points      []point
+	notTested   []string
+	notes       []string
+	beyondLimit int      // see Report
+	doubts      []string // why no fault can be fully judged
 
 	waits      waits
 	references sync.Map // by name, a func() history.History: see reference

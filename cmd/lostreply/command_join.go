@@ -1,0 +1,28 @@
+package main
+
+import (
+	"errors"
+
+	"lostreply/harness/try"
+)
+
+// joinCommand makes one verdict from the shards of a try.
+type joinCommand struct {
+	Folder string `arg:"" help:"The folder in which you have collected the --out of each shard."`
+	JSON   bool   `name:"json" help:"Print the findings as JSON."`
+}
+
+func (c *joinCommand) Run() error {
+	result, err := try.Join(c.Folder)
+	if errors.As(err, new(try.NeedsInput)) {
+		return usageError{err}
+	}
+	if err != nil {
+		return err
+	}
+	narrator := newNarrator(c.JSON)
+	for _, each := range result.Findings {
+		narrator.found(each)
+	}
+	return conclusion{asJSON: c.JSON, interrupted: result.Tried < result.Planned}.print(result)
+}

@@ -1,0 +1,148 @@
+package try
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/input"
+	"lostreply/harness/judge"
+	"lostreply/harness/report"
+)
+
+// inShard returns the faults of the shard. They are dealt in the order of their names, not in that of the list: a
+// worker with several connections does things in another order on each machine.
+func (o Options) inShard(all []planned) []planned {
+	if o.Shards == 0 {
+		return all
+	}
+	keyOf := func(p planned) string { return fmt.Sprintln(p.name, p.where(), p.words) }
+	var keys []string
+	for _, p := range all {
+		keys = append(keys, keyOf(p))
+	}
+	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
+	return slices.DeleteFunc(slices.Clone(all), func(p planned) bool {
+		return slices.Index(keys, keyOf(p))%o.Shards != o.Shard-1
+	})
+}
+
+// shard is what one shard leaves for Join. Its texts have no secrets.
+type shard struct {
+	Number, Of int
+	Report     Report
+	Page       report.Trial
+	Ranks      []judge.Difference  // of the findings, with only what judge.Compare needs
+	All        []report.TrialFault // of all shards, as this one sees them
+}
+
+const shardFile = "shard-%v-of-%v.json"
+
+func (r *reporter) saveShard(page report.Trial) error {
+	saved := shard{Number: r.Shard, Of: r.Shards, Report: r.Report, Page: page}
+	for _, each := range r.Findings {
+		d := each.difference
+		rank := judge.Difference{Kind: d.Kind, Shape: d.Shape, Money: d.Money}
+		if d.Call != nil {
+			rank.Call = &history.Operation{}
+		}
+		saved.Ranks = append(saved.Ranks, rank)
+	}
+	for _, p := range inOrder(r.applicable()) {
+		saved.All = append(saved.All, r.cellOf(p))
+	}
+	text, err := json.Marshal(saved)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(r.Folder, fmt.Sprintf(shardFile, r.Shard, r.Shards)), text, 0o644)
+}
+
+// readShards returns the shards in a folder and below it, in order. Its error says which are missing.
+func readShards(folder string) (all []shard, err error) {
+	err = filepath.WalkDir(folder, func(path string, _ fs.DirEntry, err error) error {
+		if is, _ := filepath.Match(fmt.Sprintf(shardFile, "*", "*"), filepath.Base(path)); err != nil || !is {
+			return err
+		}
+		var each shard
+		text, err := input.ReadFile(path)
+		if err == nil && (json.Unmarshal(text, &each) != nil || len(each.Ranks) != len(each.Report.Findings) ||
+			len(each.Ranks) != len(each.Page.Findings)) {
+			err = fmt.Errorf("%s is damaged: run that shard again", path)
+		}
+		all = append(all, each)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, fmt.Errorf("%s has no result of a shard: collect there what `try --shard I/N --out DIR` writes", folder)
+	}
+	slices.SortFunc(all, func(a, b shard) int { return a.Number - b.Number })
+	var missing []string
+	for i, each := range all {
+		if each.Of != all[0].Of || i > 0 && each.Number == all[i-1].Number {
+			return nil, fmt.Errorf("%s has the shards of more than one try: delete the older ones", folder)
+		}
+	}
+	for number := 1; number <= all[0].Of; number++ {
+		if !slices.ContainsFunc(all, func(each shard) bool { return each.Number == number }) {
+			missing = append(missing, fmt.Sprintf("%d/%d", number, all[0].Of))
+		}
+	}
+	if len(missing) > 0 {
+		return nil, fmt.Errorf("%s lacks the result of --shard %s, so there is no verdict", folder, strings.Join(missing, " and "))
+	}
+	return all, nil
+}
+
+// Join makes one report from the results of all shards in a folder, and writes its page there. It runs nothing. Its
+// error is NeedsInput if a shard is missing.
+func Join(folder string) (Report, error) {
+	shards, err := readShards(folder)
+	if err != nil {
+		return Report{}, NeedsInput{err}
+	}
+	joined, page, drawn := Report{Findings: []Finding{}}, report.Trial{}, map[string]report.TrialFinding{}
+	for _, each := range shards {
+		r := each.Report
+		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
+		joined.BeyondLimit += r.BeyondLimit
+		for i, list := range joined.lists() {
+			*list = append(*list, *r.lists()[i]...)
+		}
+		for i, f := range r.Findings {
+			if at := slices.IndexFunc(joined.Findings, func(other Finding) bool { return other.Name == f.Name }); at >= 0 {
+				joined.Findings[at].Faults += f.Faults
+				continue
+			}
+			f.difference, drawn[f.Name] = each.Ranks[i], each.Page.Findings[i]
+			joined.Findings = append(joined.Findings, f)
+		}
+		page.Faults = append(page.Faults, each.Page.Faults...)
+	}
+	for _, each := range shards {
+		for _, cell := range each.All {
+			if addCell(&page, cell) {
+				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf(
+					"%s, %s: no shard has tried it, as their runs without a fault differ", cell.Point, cell.Words))
+			}
+		}
+	}
+	slices.SortStableFunc(joined.Findings, func(a, b Finding) int {
+		return cmp.Or(judge.Compare(a.difference, b.difference), strings.Compare(a.Name, b.Name))
+	})
+	for _, f := range joined.Findings {
+		page.Findings = append(page.Findings, drawn[f.Name])
+	}
+	joined.tidy(func(text string) string { return text })
+	err = joined.writePage(folder, page)
+	return joined, err
+}
