@@ -171,7 +171,7 @@ func (h *hearing) aboutCall(kind Kind, want *Record) Difference {
 	default:
 		d.Text = fmt.Sprintf("1 %s, %s", h.Noun, counted(got, noun))
 	}
-	if d.Expectation = h.expectationOf(want); d.Expectation.holds(Records(h.run)) {
+	if d.Expectation = h.expectationOf(want); d.Expectation.holds(h.all) {
 		d.Expectation = h.expectationOf(want, keysOf(want.Final())...)
 	}
 	if kind == Lost && h.undoneBy != "" {

@@ -149,7 +149,7 @@ func (n *Norm) JudgeTwins(run, others history.History) (found []Difference) {
 // twice expects the records like r that two jobs leave, if each has its own.
 func (n *Norm) twice(r *Record) Expectation {
 	e := Expectation{Group: r.Group}
-	e.Count = 2*len(e.Matching(Records(n.reference))) - len(e.Matching(Records(n.Start)))
+	e.Count = 2*len(e.Matching(n.whole)) - len(e.Matching(Records(n.Start)))
 	return e
 }
 

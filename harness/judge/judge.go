@@ -104,7 +104,8 @@ func Compare(a, b Difference) int {
 type hearing struct {
 	*Norm
 	run      history.History
-	got      groups
+	all      []*Record            // its records
+	got      groups               // those without the background
 	refused  groups               // the records of a run in which a service refuses the job; nil if there was none
 	refusals history.History      // that run
 	faults   []*history.Operation // the operations that were hit, in order
@@ -136,7 +137,7 @@ func (n *Norm) Judge(run, refused history.History) []Difference {
 }
 
 func (n *Norm) hear(h *hearing) []Difference {
-	h.Norm, h.got, h.faults = n, n.results(h.run), faultsOf(h.run)
+	h.Norm, h.all, h.got, h.faults = n, Records(h.run), n.results(h.run), faultsOf(h.run)
 	h.compareCalls()
 	h.compareReads()
 	h.compareStores()
@@ -298,7 +299,7 @@ func (h *hearing) comparePrograms() {
 // Expectations returns what a saved scenario checks: the calls, the subject of a finding, and the results in the stores
 // that this run has left too. The finding may be the zero value.
 func (n *Norm) Expectations(run history.History, finding Difference) []Expectation {
-	records, reference := Records(run), Records(n.reference)
+	records, reference := Records(run), n.whole
 	var calls, others []Expectation
 	for _, group := range keysOf(n.clean) {
 		r := n.clean[group][0]
@@ -339,7 +340,7 @@ func (n *Norm) expectationOf(r *Record, named ...string) Expectation {
 			e.With[name] = value
 		}
 	}
-	e.Count = len(e.Matching(Records(n.reference)))
+	e.Count = len(e.Matching(n.whole))
 	return e
 }
 

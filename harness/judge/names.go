@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // This file has every name that the judge knows. A name only breaks a tie that no experiment can: a number that has
@@ -45,10 +46,13 @@ var (
 )
 
 // vocabulary matches whole words.
-type vocabulary struct{ *regexp.Regexp }
+type vocabulary struct {
+	*regexp.Regexp
+	known *sync.Map // the results of in, by name: a JSON column has hundreds of fields, and each is asked about often
+}
 
 func words(patterns string) vocabulary {
-	return vocabulary{regexp.MustCompile(`^(` + strings.Join(strings.Fields(patterns), "|") + `)$`)}
+	return vocabulary{regexp.MustCompile(`^(` + strings.Join(strings.Fields(patterns), "|") + `)$`), &sync.Map{}}
 }
 
 var (
@@ -61,7 +65,14 @@ func wordsOf(name string) []string {
 }
 
 // in reports whether a name has one of the words: "lock" is in job_lock and jobLock, but not in blocks.
-func (v vocabulary) in(name string) bool { return slices.ContainsFunc(wordsOf(name), v.MatchString) }
+func (v vocabulary) in(name string) bool {
+	has, known := v.known.Load(name)
+	if !known {
+		has = slices.ContainsFunc(wordsOf(name), v.MatchString)
+		v.known.Store(name, has)
+	}
+	return has.(bool)
+}
 
 // ends reports whether a name ends with one of the words, which then says what the thing is: payment_attempts are
 // attempts, but lease_payments are payments.

@@ -37,6 +37,7 @@ type Experiments struct {
 type Norm struct {
 	Experiments
 	reference history.History // the run with which others are compared
+	whole     []*Record       // all its records
 	clean     groups          // its records, without the background
 	once      groups          // the records that a run without a job has too, such as those of a migration
 
@@ -47,7 +48,7 @@ type Norm struct {
 
 // Learn finds out from the experiments what is a result of the job, and what is noise.
 func Learn(e Experiments) *Norm {
-	n := &Norm{Experiments: e, reference: e.Clean[0], unstable: map[string]bool{}, lens: lens{
+	n := &Norm{Experiments: e, reference: e.Clean[0], whole: Records(e.Clean[0]), unstable: map[string]bool{}, lens: lens{
 		background: learnBackground(Records(e.Start), Records(e.Restart)),
 		views:      map[field]view{}, amounts: map[float64]bool{}, recipients: map[string]bool{},
 	}}
@@ -88,7 +89,7 @@ func (n *Norm) learnReports() {
 // Against returns the norm for runs that are to end like another run, such as one with two jobs.
 func (n *Norm) Against(reference history.History) *Norm {
 	changed := *n
-	changed.reference, changed.clean = reference, n.results(reference)
+	changed.reference, changed.whole, changed.clean = reference, Records(reference), n.results(reference)
 	return &changed
 }
 

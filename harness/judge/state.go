@@ -126,7 +126,7 @@ func (h *hearing) aboutCount(kind Kind, r *Record) Difference {
 	if count(h.got) == count(h.clean) {
 		d.Text = fmt.Sprintf("one %s %s %s is doubled, and another is missing", noun, verb, r.object)
 	}
-	if d.Expectation.holds(Records(h.run)) {
+	if d.Expectation.holds(h.all) {
 		d.Expectation = h.expectationOf(r, keysOf(r.Final())...)
 	}
 	if isTally(r) && max(count(h.got), count(h.clean)) == 1 { // several are the items of a list
@@ -181,7 +181,7 @@ func (h *hearing) addExtra(r *Record) {
 	key, _, _ := strings.Cut(r.object, "[")
 	own := ownState{name: key, asRefused: len(lasting(h.refused[r.Group])) > 0, Difference: Difference{
 		Kind: Wrong, Subject: r.Group, Text: "it adds to " + key, Money: h.carriesAmount(r),
-		Expectation: Expectation{Group: r.Group, Count: len(Expectation{Group: r.Group}.Matching(Records(h.reference)))},
+		Expectation: Expectation{Group: r.Group, Count: len(Expectation{Group: r.Group}.Matching(h.whole))},
 	}}
 	if !r.added {
 		own.Text = "it changes " + key
@@ -301,9 +301,9 @@ func (h *hearing) compareRecords(want, got *Record) {
 			Kind: Wrong, Subject: want.Group, Field: name, Expectation: h.expectationOf(want, name),
 			Text: fmt.Sprintf("%s is %s, and not %s", describe(want, name), shown(value), shown(wanted)),
 		}
-		if d.Expectation.holds(Records(h.run)) { // the right value varies, so expect that the wrong one is not there
+		if d.Expectation.holds(h.all) { // the right value varies, so expect that the wrong one is not there
 			d.Expectation = Expectation{Group: want.Group, With: State{name: got.Final()[name]}}
-			d.Expectation.Count = len(d.Expectation.Matching(Records(h.reference)))
+			d.Expectation.Count = len(d.Expectation.Matching(h.whole))
 		}
 		_, wantsNumber := number(wanted)
 		_, isNumber := number(value)
@@ -394,7 +394,7 @@ func (h *hearing) compareLeftover(want, got *Record) {
 	if !maps.Equal(got.Final(), got.states[0]) {
 		d.Shape = Midway
 	}
-	d.Expectation.Count = len(d.Expectation.Matching(Records(h.reference)))
+	d.Expectation.Count = len(d.Expectation.Matching(h.whole))
 	h.midway = append(h.midway, d)
 }
 
