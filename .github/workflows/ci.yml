@@ -1,15 +1,28 @@
-# Every change runs .ci/run. Tags and manual runs also run .ci/long.
+# Every change runs .ci/run. Each night, and for tags and manual runs, the parts of .ci/long run beside it.
 name: ci
 on:
   push: {branches: [main], tags: ["*"]}
   pull_request:
   workflow_dispatch:
+  schedule: [{cron: "0 2 * * *"}]
 permissions: {contents: read}
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.ref }}-${{ github.event_name }}
   cancel-in-progress: true
 jobs:
-  all:
+  parts:
+    runs-on: ubuntu-latest
+    outputs: {parts: "${{ steps.list.outputs.parts }}"}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        env: {LONG: "${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}"}
+        run: | # The applications need Debian 12 and root.
+          parts=$(echo run && if $LONG; then .ci/long --list | grep -vx applications | sed 's/^/long /'; fi)
+          echo "parts=$(jq -cRn '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
+  check:
+    needs: parts
+    strategy: {fail-fast: false, matrix: {part: "${{ fromJSON(needs.parts.outputs.parts) }}"}}
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
@@ -23,10 +36,7 @@ jobs:
           key: lostreply-${{ runner.os }}-${{ hashFiles('go.sum') }}
           restore-keys: lostreply-${{ runner.os }}-
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows sandboxes
-      - run: .ci/run
-        timeout-minutes: 30
-      - run: .ci/long
-        if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
+      - run: .ci/${{ matrix.part }}
       - uses: actions/upload-artifact@v4
         if: always()
-        with: {name: results, path: out, if-no-files-found: ignore}
+        with: {name: "results-${{ matrix.part }}", path: out, if-no-files-found: ignore}
