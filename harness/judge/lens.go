@@ -90,8 +90,10 @@ func (l *lens) equal(want, got *Record) bool {
 	return true
 }
 
+// isOwnID reports whether a field has the records' ids. One without a digit is a name, such as that of a queue. That
+// comes from no sequence, and says which record it is.
 func isOwnID(want, got *Record, name string) bool {
-	return want.id != "" && want.Final()[name] == want.id && got.Final()[name] == got.id
+	return digits.MatchString(want.id) && want.Final()[name] == want.id && got.Final()[name] == got.id
 }
 
 var digits = regexp.MustCompile(`\d+`)
