@@ -164,6 +164,13 @@ func TestVerdicts(t *testing.T) {
 		"a read twice": {clean: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
 		"another body": {clean: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0, and not 4900"},
 		"a later id":   {clean: `POST crm.note {"invoice_id": 1, "text": "for ch_1"}`, run: `POST crm.note {"invoice_id": 2, "text": "for ch_2"}`},
+		"a reference to a later id": {
+			clean: `events 2 {"kind": "invite"}; revisions 1 {"event": 2}`, run: `events 3 {"kind": "invite"}; revisions 1 {"event": 3}`,
+		},
+		"a number that only looks like one": {
+			clean: `events 2 {"kind": "invite"}; parcels 1 {"items": 2}`, run: `events 2 {"kind": "invite"}; parcels 1 {"items": 3}`,
+			want: "WRONG: parcels.items is 3, and not 2",
+		},
 		"a dated text": {
 			clean: charge + `POST crm.note {"text": "DATE: 49.00 paid"}`, run: charge + `POST crm.note {"text": "DATE: 0.00 paid"}`,
 			want: "WRONG: the call to crm has text 2026-05-05: 0.00 paid, and not 2026-01-01: 49.00 paid",

@@ -289,7 +289,7 @@ func (h *hearing) compareRecords(want, got *Record) {
 		h.compareLeftover(want, got)
 		return
 	}
-	changed := h.changedFields(want, got)
+	changed := slices.DeleteFunc(h.changedFields(want, got), func(name string) bool { return h.followsID(want, got, name) })
 	// The record is done if it has reached a state that says so. What differs beside that may be left from an attempt.
 	isState := func(name string) bool {
 		return want.moves(name) > 0 && h.isWhole(want, name) && !bookkeepingWords.in(name) && !counterWords.in(name)
@@ -471,4 +471,19 @@ func movesWithClaim(r *Record, name string) bool {
 		}
 	}
 	return true
+}
+
+// followsID reports whether a field of a new row refers to another new row, which has got another id in this run. A
+// sequence skips numbers after a rollback, and jobs that overlap draw them in another order.
+func (h *hearing) followsID(want, got *Record, name string) bool {
+	old, now := want.Final()[name], got.Final()[name]
+	if !want.added || want.moves(name) > 1 || got.moves(name) > want.moves(name) || !digits.MatchString(old) {
+		return false
+	}
+	return slices.ContainsFunc(h.whole, func(target *Record) bool {
+		has := func(id string) bool {
+			return slices.ContainsFunc(h.all, func(r *Record) bool { return r.id == id && h.equal(target, r) })
+		}
+		return target.added && target.id == old && target.Group != want.Group && has(now) && !has(old)
+	})
 }
