@@ -337,6 +337,8 @@ func (e evidence) isRepeatedAtOnce() bool {
 		case op.ID <= hit.ID || op.Session != 0 && op.Session == hit.Session || op.To == scenario.MailName && !op.MayChange():
 		case op.Label() == hit.Label():
 			return op.Request.Time-hit.Request.Time < atOnce
+		case op.Kind == history.Query && op.Transactional && op.Access == history.Reads && op.Object == "":
+			// A driver reads the server's settings when it connects.
 		case !op.Reply.Idle && op.Reply.ErrorCode == "" && op.Access != history.Configures:
 			return false
 		}
