@@ -26,6 +26,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.3 // a real broker, for scenarios of the outbox
 	github.com/nats-io/nats.go v1.55.0 // its client
 	github.com/ncruces/go-sqlite3 v0.38.0 // SQLite without cgo
+	github.com/rabbitmq/amqp091-go v1.17.0 // a client of RabbitMQ, in tests
 	github.com/redis/go-redis/v9 v9.24.1 // Redis's client
 	github.com/rogpeppe/go-internal v1.16.0 // tests that are scripts
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // checks the published JSON Schema, in tests

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -174,12 +175,14 @@ func (c *connection) forwardReplies() error {
 		case err != nil:
 			return c.forwardRaw(&c.fromServer, fmt.Errorf("a server sent worker %s data that can't be parsed: %w",
 				c.listener.config.Worker, err))
-		case size == 0:
+		case size == 0 && parsed.Replacement == nil:
 			if err = c.deliver(); err == nil {
 				err = c.fromServer.Fill()
 			}
+		case parsed.Event != nil:
+			err = c.handlePushed(&parsed, size)
 		case parsed.Pushed || oldest == nil:
-			c.fromServer.Pass(size)
+			pass(&c.fromServer, size, parsed.Replacement)
 		default:
 			err = c.handleReply(&parsed, size)
 		}
@@ -196,14 +199,17 @@ func (c *connection) forwardReplies() error {
 // not have the reply yet.
 func (c *connection) handleReply(parsed *Reply, size int) error {
 	c.mutex.Lock()
-	c.queue[0].Replies--
-	req := c.queue[0]
-	if req.Replies == 0 {
-		c.queue = c.queue[1:]
+	req := pending{Request: Request{NoEvent: true}}
+	if at := slices.IndexFunc(c.queue, func(each pending) bool { return each.Key == parsed.Key }); at >= 0 {
+		c.queue[at].Replies--
+		if req = c.queue[at]; req.Replies == 0 {
+			copy(c.queue[1:at+1], c.queue[:at])
+			c.queue = c.queue[1:]
+		}
 	}
 	c.mutex.Unlock()
 	if req.Replies > 0 || req.NoEvent && req.failure == nil {
-		c.fromServer.Pass(size)
+		pass(&c.fromServer, size, parsed.Replacement)
 		return nil
 	}
 	if req.failure != nil {
@@ -211,9 +217,35 @@ func (c *connection) handleReply(parsed *Reply, size int) error {
 		c.fromServer.Replace(size, req.failure)
 		return c.fromServer.Flush()
 	}
-	c.reply = heldReply{connection: c, size: size}
+	return c.reportReply(*req.op, parsed, size)
+}
+
+// handlePushed reports both events of a pushed message. The worker has it after neither.
+func (c *connection) handlePushed(parsed *Reply, size int) error {
+	op, decision, held, err := c.arrive(&c.fromServer, c.operation(parsed.Event), history.Request)
+	if err != nil {
+		return err
+	}
+	c.reply = heldReply{connection: c, decision: decision, held: held}
+	if decision.ApplyTo(&c.reply); c.reply.err != nil || c.blackholed.Load() {
+		c.listener.config.Gate.CountMissingReplies(op)
+		return c.reply.err
+	}
+	return c.reportReply(*op, parsed, size)
+}
+
+// pass lets a message go on, or its replacement if there is one.
+func pass(s *network.Stream, size int, replacement []byte) {
+	if replacement == nil {
+		s.Pass(size)
+	} else {
+		s.Replace(size, replacement)
+	}
+}
+
+func (c *connection) reportReply(op history.Operation, parsed *Reply, size int) error {
+	c.reply = heldReply{connection: c, size: size, replacement: parsed.Replacement}
 	r := &c.reply
-	op := *req.op
 	op.Reply = history.Message{
 		Idle: parsed.Idle, EmptyWrite: parsed.EmptyWrite, InTransaction: parsed.InTransaction, ErrorCode: parsed.Error,
 		Raw: parsed.Raw,
@@ -245,7 +277,7 @@ func (c *connection) operation(req *Request) history.Operation {
 		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
 		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server, Session: c.session,
 		Command: req.Command, Item: req.Item, Story: req.Story, Names: c.listener.namesOf(req, server),
-		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling,
+		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling, OneWay: req.OneWay,
 		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw},
 	}
 	if sql := req.SQL; sql != nil {
@@ -335,11 +367,7 @@ func (r *heldRequest) Release() {
 	if r.Replies > 0 {
 		r.enqueue(&r.pending)
 	}
-	if r.Replacement == nil {
-		r.fromWorker.Pass(r.size)
-	} else {
-		r.fromWorker.Replace(r.size, r.Replacement)
-	}
+	pass(&r.fromWorker, r.size, r.Replacement)
 	if r.held {
 		r.err = r.fromWorker.Flush()
 		r.decision.ReportApplied()
@@ -406,15 +434,16 @@ func (r *heldRequest) drop() {
 // fault.Target.
 type heldReply struct {
 	*connection
-	decision fault.Decision
-	size     int
-	held     bool  // a breakpoint has delayed it
-	err      error // stops forwardReplies
+	decision    fault.Decision
+	size        int
+	replacement []byte
+	held        bool  // a breakpoint has delayed it
+	err         error // stops forwardReplies
 }
 
 // Release sends the reply to the worker. If it was not held, it is buffered until the next flush.
 func (r *heldReply) Release() {
-	r.fromServer.Pass(r.size)
+	pass(&r.fromServer, r.size, r.replacement)
 	if r.held {
 		r.err = r.deliver()
 		r.decision.ReportApplied()
@@ -423,7 +452,7 @@ func (r *heldReply) Release() {
 
 // Fail is not supported: the step `fail` takes only requests.
 func (r *heldReply) Fail(string) {
-	r.decision.ReportUnsupported(errors.New("fail works only on a request"))
+	r.decision.ReportUnsupported(errors.New("fail works only on a request that the worker has sent"))
 	r.Sever()
 }
 

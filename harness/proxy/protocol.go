@@ -55,8 +55,11 @@ type Request struct {
 	Blocking bool
 	// Polls says that it takes work if there is any. The server replies at once.
 	Polls bool
-	// Handling is that of history.Operation.
+	// Handling and OneWay are those of history.Operation.
 	Handling history.Handling
+	OneWay   bool
+	// Key is repeated in its Reply, if the server does not reply in order. Otherwise it is 0.
+	Key uint64
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.
 	Replies int
 	// SQL is nil unless it has statements.
@@ -82,6 +85,12 @@ const MaxDetail = 100
 type Reply struct {
 	// Pushed says that it belongs to no request, such as a message to a subscriber.
 	Pushed bool
+	// Event makes a pushed message an operation, as if the worker had asked for it. It may be nil.
+	Event *Request
+	// Key is that of its Request.
+	Key uint64
+	// Replacement is what the worker gets instead; nil for the message itself. With one, the size may be 0.
+	Replacement []byte
 	// Idle says that the request did nothing, such as a poll that found no work. The gate doesn't count it.
 	Idle bool
 	// Error is the server's error code. It is empty on success.

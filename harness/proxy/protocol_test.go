@@ -1,6 +1,7 @@
 package proxy_test
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -46,7 +47,7 @@ func TestARequestEndsWithItsReply(t *testing.T) {
 	more, _, _ := speaks.Request([]byte("and more"))
 	reply, size, _ := speaks.Reply([]byte("done"), &first)
 	next, _, _ := speaks.Request([]byte("insert"))
-	if greeting != reply || size != 4 || first.NoEvent || first.Replies != 1 || next.NoEvent ||
+	if !reflect.DeepEqual(greeting, reply) || size != 4 || first.NoEvent || first.Replies != 1 || next.NoEvent ||
 		!more.NoEvent || more.Replies != 0 {
 		t.Errorf("asked were %+v, %+v and, after %d bytes, %+v", first, more, size, next)
 	}

@@ -582,7 +582,6 @@ func (c RefusedConnection) Installs() string {
 
 // sidecarServers lists queues and databases that are no stores, by their usual port or the first part of their host.
 var sidecarServers = map[string]string{
-	"5671": "RabbitMQ", "5672": "RabbitMQ",
 	"9092": "Kafka", "9093": "Kafka", "9094": "Kafka", "9096": "Kafka", "9098": "Kafka", "29092": "Kafka", "kafka": "Kafka",
 	"27017": "MongoDB", "27018": "MongoDB", "27019": "MongoDB", "mongo": "MongoDB", "mongodb": "MongoDB",
 	"4222": "NATS", "1883": "MQTT", "7233": "Temporal", "pubsub": "Google Pub/Sub",

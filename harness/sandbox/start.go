@@ -1,10 +1,12 @@
 package sandbox
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"runtime"
 	"slices"
@@ -38,6 +40,14 @@ func (p Program) Stopped(pid int) (some, all bool) {
 		return p.Clock.Stopped(pid)
 	}
 	return process.Stopped(pid)
+}
+
+// Dial connects to a TCP address of a program from Maker.Server, for a server that has no Unix socket.
+func (p Program) Dial(ctx context.Context, address string) (net.Conn, error) {
+	if p.Sandbox == nil {
+		return new(net.Dialer).DialContext(ctx, "tcp", address)
+	}
+	return p.maker.networks.DialIn(p.namespaces[len(p.namespaces)-1], address)
 }
 
 // ForkExec is syscall.ForkExec. The program is a child of this process. It ends with this process, so Pdeathsig has no

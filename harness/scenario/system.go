@@ -31,6 +31,7 @@ type System struct {
 	Clock     Clock                `key:"clock" doc:"How the clock of each scenario is set."`
 	Databases yaml.Map[Database]   `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
 	Redis     *Server              `key:"redis" doc:"An empty Redis server for each scenario. {} is enough."`
+	RabbitMQ  *Server              `key:"rabbitmq" doc:"An empty RabbitMQ for each scenario. {} is enough."`
 	SQS       *Server              `key:"sqs" doc:"A fake of Amazon SQS for each scenario. {} is enough."`
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
@@ -460,6 +461,8 @@ var (
 		Schemes: []string{"sqlite", "file:"}}
 	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Codes: true, ReadOnly: "READONLY",
 		Fields: []string{"host", "port", "url"}}
+	RabbitMQKind = &StoreKind{Name: "RabbitMQ", Noun: "RabbitMQ", Broker: true,
+		Fields: []string{"host", "password", "port", "url", "user"}}
 	SQSKind = &StoreKind{Name: "SQS", Noun: "SQS", Codes: true, Broker: true, Fields: RedisKind.Fields}
 )
 
@@ -496,7 +499,7 @@ type ownKey struct {
 }
 
 func (s *System) ownKeys() []ownKey {
-	return []ownKey{{redisName, RedisKind, &s.Redis}, {"sqs", SQSKind, &s.SQS}}
+	return []ownKey{{redisName, RedisKind, &s.Redis}, {"rabbitmq", RabbitMQKind, &s.RabbitMQ}, {"sqs", SQSKind, &s.SQS}}
 }
 
 // Stores returns the system's stores.

@@ -21,6 +21,11 @@ type Upstream struct {
 	Protocol func() proxy.Protocol
 }
 
+// Wrapper is a proxy.Protocol that adds a layer to its connection to the server, for example to see its end.
+type Wrapper interface {
+	Wrap(server net.Conn) net.Conn
+}
+
 // Forward makes the Listener of a store whose protocol package proxy can follow. That includes messages which the
 // server pushes, and requests without a reply, such as acknowledgements.
 func Forward(ctx context.Context, spec Spec, client Client, to Upstream) Listener {
@@ -41,7 +46,11 @@ func (f *forwarder) Serve(conn net.Conn) {
 	f.connections.Add(1)
 	if !f.client.Refuses() {
 		if server, err := f.to.Dial(context.Background()); err == nil {
-			f.Listener.Serve(conn, network.Track(server, f.work), f.to.Protocol())
+			server, protocol := network.Track(server, f.work), f.to.Protocol()
+			if wrapper, ok := protocol.(Wrapper); ok {
+				server = wrapper.Wrap(server)
+			}
+			f.Listener.Serve(conn, server, protocol)
 			return
 		}
 	}

@@ -241,25 +241,30 @@ func (p *Private) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if !net.ParseIP(host).IsLoopback() {
 		hosts = []string{"127.0.0.1", "::1"} // the server may listen on only one of them
 	}
-	var files []*os.File
+	var conn net.Conn
 	for _, host := range hosts {
-		files, err = p.maker.spawner.Call(&dial{Address: net.JoinHostPort(host, port)}, p.namespace.file)
-		if err == nil {
+		if conn, err = p.maker.DialIn(p.namespace.file, net.JoinHostPort(host, port)); err == nil {
 			break
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	defer spawner.CloseAll(files)
 	if p.ctx.Err() != nil { // closed meanwhile, so the server may be the next worker's
+		_ = conn.Close()
 		return nil, p.ctx.Err()
 	}
-	conn, err := net.FileConn(files[0])
+	return Track(conn, p.watcher.Work), nil
+}
+
+// DialIn connects to a TCP address in a network namespace.
+func (m *Maker) DialIn(namespace *os.File, address string) (net.Conn, error) {
+	files, err := m.spawner.Call(&dial{Address: address}, namespace)
 	if err != nil {
 		return nil, err
 	}
-	return Track(conn, p.watcher.Work), nil
+	defer spawner.CloseAll(files)
+	return net.FileConn(files[0])
 }
 
 // Refused returns the localhost ports at which the worker's last attempt to connect found nobody listening. A port that

@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/store"
 	"lostreply/harness/store/mysql"
 	"lostreply/harness/store/postgres"
+	"lostreply/harness/store/rabbitmq"
 	"lostreply/harness/store/redis"
 	"lostreply/harness/store/sqlite"
 	"lostreply/harness/store/sqltext"
@@ -19,6 +20,7 @@ import (
 var Kinds = []*store.Kind{
 	mysql.Kind,
 	postgres.Kind,
+	rabbitmq.Kind,
 	redis.Kind,
 	sqlite.Kind,
 	sqs.Kind,

@@ -15,12 +15,14 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 	"github.com/ncruces/go-sqlite3"
+	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/redis/go-redis/v9"
 
 	"lostreply/harness/history"
 	"lostreply/harness/store"
 	"lostreply/harness/store/all"
 	"lostreply/harness/store/storetest"
+	"lostreply/harness/testinput"
 )
 
 // subject says how to keep a number in a kind of store. Each kind needs one.
@@ -35,6 +37,8 @@ type subject struct {
 	effects [3]string
 	// keepsAll is true for a queue, in which a number does not replace the one before.
 	keepsAll bool
+	// slow is true if the server takes seconds to start. It is then left to long runs.
+	slow bool
 }
 
 var messageEffects = [3]string{
@@ -100,6 +104,29 @@ var subjects = map[string]subject{
 		},
 		read: []string{"GET", "kept"}, write: []string{"GETDEL", "kept"},
 		effects: [3]string{`1 kept() [null,"1"]`, `2 kept() ["1","2"]`, `3 kept() ["2","3"]`},
+	},
+	"RabbitMQ": {
+		keys: "rabbitmq: {}", name: "rabbitmq", slow: true,
+		set: func(ctx context.Context, url string, number int) error {
+			conn, err := amqp.Dial(url)
+			if err != nil {
+				return err
+			}
+			channel, err := conn.Channel()
+			if err == nil {
+				_, err = channel.QueueDeclare("kept", true, false, false, false, nil)
+			}
+			if err != nil {
+				return err
+			}
+			err = channel.Confirm(false)
+			confirms := channel.NotifyPublish(make(chan amqp.Confirmation, 1))
+			err = errors.Join(err, channel.PublishWithContext(ctx, "", "kept", false, false,
+				amqp.Publishing{DeliveryMode: amqp.Persistent, Body: fmt.Append(nil, number)}))
+			<-confirms
+			return errors.Join(err, conn.Close())
+		},
+		read: []string{"kept"}, effects: messageEffects, keepsAll: true,
 	},
 	"SQS": {
 		keys: "sqs: {}", name: "sqs",
@@ -232,6 +259,9 @@ func TestConformance(t *testing.T) {
 		subject, found := subjects[kind.Name]
 		if !found {
 			t.Errorf("%s has no subject in this file", kind.Name)
+			continue
+		}
+		if subject.slow && !testinput.Long() {
 			continue
 		}
 		for name, promise := range promises {

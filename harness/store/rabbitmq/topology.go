@@ -1,0 +1,211 @@
+package rabbitmq
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// In production, queues and exchanges are there before a program starts. In a run, the first program finds none. So one
+// that is used without a declaration is made, and a message that comes before its queue is put there later.
+
+// topology is what the workers of a run have declared.
+type topology struct {
+	queues    map[string]*queue
+	exchanges map[string]*exchange
+
+	// early are the messages that had no queue, or that came before the first consumer.
+	early       []*earlyMessage
+	reversed    int // how many of them a step has reversed
+	hasConsumer bool
+}
+
+type queue struct {
+	name string
+	// A temporary queue ends with its consumer. What happens there is no event and no effect.
+	temporary, exists, assumed, keepsOrder bool
+
+	entries []*entry
+	origins map[string][]origin // by body, for the messages that lostreply has put here
+}
+
+type exchange struct {
+	kind     string // empty if lostreply can't tell where it routes
+	assumed  bool
+	bindings []binding
+}
+
+// binding leads to a queue, or else to another exchange.
+type binding struct {
+	key      string
+	queue    *queue
+	exchange string
+}
+
+type earlyMessage struct {
+	message
+	reached []*queue
+	effect  int // while it has reached no queue, it counts as left at its exchange
+}
+
+// builtIn begins the names that belong to the server.
+const builtIn = "amq."
+
+func newTopology() topology {
+	return topology{queues: map[string]*queue{}, exchanges: map[string]*exchange{
+		"amq.direct": {kind: "direct"}, "amq.fanout": {kind: "fanout"}, "amq.topic": {kind: "topic"},
+		"amq.headers": {}, "amq.match": {},
+	}}
+}
+
+// originOf returns the origin that the delivery of a message must show.
+func (q *queue) originOf(m message) origin {
+	put := q.origins[string(m.body)]
+	if m.exchange != "" || len(put) == 0 {
+		return m.origin
+	}
+	q.origins[string(m.body)] = put[1:]
+	return origin{m.redelivered || put[0].redelivered, put[0].exchange, put[0].key}
+}
+
+// addQueue notes a queue, unless it is known. Only a temporary one counts as existing from now on.
+func (t *topology) addQueue(name string, bits byte, arguments []byte) *queue {
+	if t.queues[name] == nil {
+		temporary := bits&(exclusive|autoDelete) != 0 || strings.HasPrefix(name, builtIn)
+		t.queues[name] = &queue{
+			name: name, temporary: temporary, exists: temporary, origins: map[string][]origin{},
+			keepsOrder: bytes.Contains(arguments, []byte("x-single-active-consumer")),
+		}
+	}
+	return t.queues[name]
+}
+
+// queue returns a queue that a worker uses. It makes one that nobody has declared.
+func (b *broker) queue(name string) *queue {
+	isNew := b.queues[name] == nil
+	q := b.addQueue(name, 0, nil)
+	if isNew && !q.temporary {
+		q.assumed, q.exists = true, true
+		b.assume(queueDeclare, reserved, name, durable, noTable)
+		b.routeEarly()
+	}
+	return q
+}
+
+// exchange is like queue. A topic exchange also routes as a direct one does.
+func (b *broker) exchange(name string) *exchange {
+	if b.exchanges[name] == nil {
+		b.exchanges[name] = &exchange{kind: "topic", assumed: true}
+		b.assume(exchangeDeclare, reserved, name, "topic", durable, noTable)
+	}
+	return b.exchanges[name]
+}
+
+// assume declares something for a worker. If the server refuses that, it will refuse the worker too.
+func (b *broker) assume(declaration method, arguments ...any) {
+	if b.server.admin != nil {
+		_, _ = b.server.admin.call(declaration, arguments...)
+	}
+}
+
+// route returns the queues that a message reaches. If isSure is false, the server may know more.
+func (t *topology) route(from, key string, passed ...string) (queues []*queue, isSure bool) {
+	if q := t.queues[key]; from == "" && q != nil && q.exists {
+		return []*queue{q}, true
+	}
+	x := t.exchanges[from]
+	if x == nil || slices.Contains(passed, from) {
+		return nil, from != "" || !strings.HasPrefix(key, builtIn)
+	}
+	isSure = x.kind != ""
+	for _, each := range x.bindings {
+		switch {
+		case x.kind != "fanout" && (x.kind != "direct" || each.key != key) &&
+			(x.kind != "topic" || !matches(strings.Split(each.key, "."), strings.Split(key, "."))):
+		case each.queue != nil:
+			queues = append(queues, each.queue)
+		default:
+			more, sure := t.route(each.exchange, key, append(passed, from)...)
+			queues, isSure = append(queues, more...), isSure && sure
+		}
+	}
+	return queues, isSure
+}
+
+// matches reports whether the words of a routing key fit those of a topic's binding.
+func matches(pattern, words []string) bool {
+	switch {
+	case len(pattern) == 0:
+		return len(words) == 0
+	case pattern[0] == "#":
+		return matches(pattern[1:], words) || len(words) > 0 && matches(pattern, words[1:])
+	}
+	return len(words) > 0 && (pattern[0] == "*" || pattern[0] == words[0]) && matches(pattern[1:], words[1:])
+}
+
+// addEarly keeps a message for queues that may still be declared.
+func (b *broker) addEarly(m message, reached []*queue) {
+	early := &earlyMessage{message: m, reached: reached}
+	if len(reached) == 0 {
+		early.effect = b.log.Add(m.target(), string(m.body), false)
+	}
+	b.early = append(b.early, early)
+	b.routeEarly()
+	b.forgetEarly()
+}
+
+// target is the exchange of a message or, for the default exchange, its queue.
+func (o origin) target() string {
+	if o.exchange == "" {
+		return o.key
+	}
+	return o.exchange
+}
+
+// routeEarly puts the early messages into the queues that they would reach now.
+func (b *broker) routeEarly() {
+	for _, q := range b.lasting() {
+		order := slices.Clone(b.early)
+		if !q.keepsOrder {
+			slices.Reverse(order[:b.reversed])
+		}
+		for _, m := range order {
+			if now, _ := b.route(m.exchange, m.key); !slices.Contains(now, q) || slices.Contains(m.reached, q) {
+				continue
+			}
+			if m.reached, b.gap = append(m.reached, q), errors.Join(b.gap, b.put(q, m.message)); m.effect != 0 {
+				b.log.Remove(m.effect)
+				m.effect = 0
+			}
+		}
+	}
+}
+
+// forgetEarly stops counting the early messages that only temporary queues would reach. Those are for whoever listens
+// at the moment, like a heartbeat, so they are no results.
+func (b *broker) forgetEarly() {
+	for _, m := range b.early {
+		if now, _ := b.route(m.exchange, m.key); len(now) > 0 && m.effect != 0 {
+			b.log.Remove(m.effect)
+			m.effect = 0
+		}
+	}
+}
+
+func (b *broker) deleteAll() error {
+	for name := range b.queues {
+		if _, err := b.server.admin.call(queueDelete, reserved, name, byte(0)); err != nil {
+			return err
+		}
+	}
+	for name := range b.exchanges {
+		if name == "" || strings.HasPrefix(name, builtIn) {
+			continue
+		}
+		if _, err := b.server.admin.call(exchangeDelete, reserved, name, byte(0)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
