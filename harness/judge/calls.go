@@ -293,7 +293,7 @@ func Heartbeats(restart history.History) map[string]bool {
 	shapes := map[string]bool{}
 	for _, op := range restart.Operations {
 		onlyCommits := op.Has(history.CommitName) && len(op.Then) == 0 // all COMMITs look alike
-		gotNothing := op.Reply.Idle || op.Handling == history.Receives && !op.Replied()
+		gotNothing := op.Reply.Idle || (op.Blocking || op.Handling == history.Receives) && !op.Replied()
 		if op.MayChange() && !gotNothing && !onlyCommits {
 			shapes[ShapeOf(op)] = true
 		}

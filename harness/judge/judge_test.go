@@ -525,18 +525,25 @@ func TestACallThatComesAnyway(t *testing.T) {
 		name, one, two string
 		compared       bool
 	}{
-		{"telemetry", `{"orders": "few"}`, `{"orders": "few"}`, false},
+		{"telemetry", `{"orders": "few", "memory": 24}`, `{"orders": "few", "memory": 24}`, false},
 		{"a batch", `{"orders": [1]}`, `{"orders": [1, 2]}`, true},
 		{"a batch that drops the second job", `{"orders": ["A7"]}`, `{"orders": ["A7"]}`, true},
 	} {
 		run := func(script string) history.History { return historyOf(t, "2026-05-05", script) }
 		clean := run(job + "POST partner.sync " + c.one)
 		norm := Learn(Experiments{
-			Start: run(`POST partner.sync {"orders": "none"}`), Clean: [2]history.History{clean, clean},
+			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Clean: [2]history.History{clean, clean},
 			Two: run(job + "POST partner.sync " + c.two), Marks: []string{"A7"},
 		})
 		if compared := slices.Contains(norm.Compared(), "POST /sync at partner"); compared != c.compared {
 			t.Errorf("%s: compared is %t, want %t", c.name, compared, c.compared)
 		}
+	}
+}
+
+func TestAPollWithoutAReplyIsNoHeartbeat(t *testing.T) {
+	poll := &history.Operation{Kind: history.Query, Blocking: true, Command: history.Command{Verb: "brpop"}}
+	if beats := Heartbeats(history.History{Operations: []*history.Operation{poll}}); len(beats) > 0 {
+		t.Errorf("%v would get no fault when it takes a job", beats)
 	}
 }

@@ -73,8 +73,14 @@ func (n *Norm) learnReports() {
 	without, all, two := grouped(Records(n.Start)), grouped(Records(n.Clean[0])), n.results(n.Two)
 	for group, records := range n.clean {
 		missing, extra := unmatched(records, two[group], n.equal, nil)
+		namesJob := func(r *Record) bool { // what it says without a job too, such as a size of memory, is no amount
+			news, part := maps.Clone(r.Final()), *r
+			maps.DeleteFunc(news, func(name, value string) bool { return valuesOf(without[group], name)[value] })
+			part.states = []State{news}
+			return n.carriesJob(&part) || mentionsAny(&part, n.Marks)
+		}
 		if n.Seeded || records[0].call == nil || len(all[group]) > len(without[group]) || len(missing)+len(extra) > 0 ||
-			slices.ContainsFunc(records, func(r *Record) bool { return n.carriesJob(r) || mentionsAny(r, n.Marks) }) {
+			slices.ContainsFunc(records, namesJob) {
 			continue
 		}
 		n.background.added[group] = map[string]map[string]bool{}
@@ -83,6 +89,8 @@ func (n *Norm) learnReports() {
 		}
 		delete(n.clean, group)
 		delete(n.once, group)
+		clear(n.amounts)
+		n.learnValues()
 	}
 }
 
