@@ -54,8 +54,8 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (_ store.Store, err
 		if s, err = d.newServer(ctx, spec); err != nil {
 			return nil, fmt.Errorf("make a place for RabbitMQ: %w", err)
 		}
-		if err := s.start(ctx); err != nil {
-			return nil, err
+		if err := s.start(ctx); err != nil { // it must not stay busy on the slot's clock
+			return nil, errors.Join(err, s.crash(context.WithoutCancel(ctx)))
 		}
 	}
 	return newBroker(spec, s, func() {
