@@ -15,6 +15,7 @@ import (
 //	TABLE ID {JSON}        sets these fields of a row; an id with * has existed before, with the fields after |
 //	TABLE ID gone          removes it
 //	redis KEY JSON         sets a key
+//	queue NAME JSON        adds a message to a queue; "queue NAME gone" removes the last one
 //	POST SERVICE.CALL {…}  is a call that takes effect; so are PUT and DELETE
 //	READ, REPLAY, REFUSED  are calls that do not; the field key of a call is its idempotency key
 //	fault                  kills the worker at the last reply
@@ -80,6 +81,15 @@ func historyOf(t *testing.T, date, script string) history.History {
 			}
 			h.Effects = append(h.Effects, history.Effect{Place: service, Kind: history.CallEffect, Object: name, Operation: op.ID,
 				After: map[string]any{"method": first, "path": op.Object, "fields": parse(rest)}})
+		case "queue":
+			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "send"}})
+			e := history.Effect{Place: "broker", Kind: history.MessageEffect, Object: second, ID: fmt.Sprint(sequence)}
+			if last, _ := values[second].(history.Effect); rest == "gone" {
+				e.ID, e.Before = last.ID, last.After
+			} else {
+				e.After = parse(rest)
+			}
+			h.Effects, values[second] = append(h.Effects, e), e
 		case "redis":
 			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "set"}})
 			h.Effects = append(h.Effects, history.Effect{
@@ -118,7 +128,7 @@ func normOf(t *testing.T, idle, clean string) *Norm {
 	return Learn(Experiments{
 		Start: historyOf(t, "2026-01-01", idle), Restart: historyOf(t, "2026-01-02", idle),
 		Clean: [2]history.History{historyOf(t, "2026-01-01", clean), historyOf(t, "2027-02-03", clean)},
-		Noun:  "order", Senders: []string{"job"}, Unavoidable: []string{"smtp.send"},
+		Noun:  "order", Senders: []string{"job"}, Unavoidable: []string{"smtp.send", "broker"},
 	})
 }
 
@@ -326,6 +336,22 @@ func TestVerdicts(t *testing.T) {
 		"parked after two charges": {
 			clean: due + charge + paid, run: due + charge + charge + `orders 1 {"status": "unknown"}`,
 			want: "DONE TWICE: 1 order, 2 calls",
+		},
+		"a word that no step of the job sets is no state, and excuses nothing": {
+			clean: `orders 1 {"status": "due", "via": "shop"};` + charge + paid, run: `orders 1 {"status": "due", "via": "app"}; fault;` + paid,
+			want: "LOST: 1 order, no call to stripe; WRONG: orders.via is app, and not shop",
+		},
+		"a dead message, but charged": {
+			clean: `queue jobs {"body": "1"};` + charge + `queue jobs gone`,
+			run:   `queue jobs {"body": "1"};` + charge + `fault; queue jobs gone; queue attic {"body": "1", "dead": true}`,
+			want:  "LOST: 1 call arrived, and its message is dead, in attic",
+		},
+		"the same message again": {
+			clean: `queue news {"body": "1"}`, run: `queue news {"body": "1"}; fault; queue news {"body": "1"}`, want: "note",
+		},
+		"a message again, with another id": {
+			clean: `queue news {"body": "id-DAY-1"}`, run: `queue news {"body": "id-DAY-1"}; fault; queue news {"body": "id-DAY-2"}`,
+			want: "DONE TWICE: 2 messages in news, and not 1",
 		},
 		"a dead letter, but charged": {
 			clean: due + charge + "orders 1 gone", run: due + charge + `fault; orders 1 gone; dead_letters 1 {"job": 1}`,

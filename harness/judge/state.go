@@ -350,7 +350,7 @@ func (h *hearing) addState(want, got *Record, d Difference) {
 	case passed >= 0:
 		d.Kind = Lost
 		h.missing = append(h.missing, d)
-	case isWord(value) && (isJob || failedWords.in(value) || parkedWords.in(value)):
+	case isWord(value) && (isJob && want.moves(name)+got.moves(name) > 0 || failedWords.in(value) || parkedWords.in(value)):
 		d.Text = fmt.Sprintf("%s is %s", describe(want, name), value)
 		h.own = append(h.own, ownState{Difference: d, name: value, isState: true, asRefused: h.refusedHas(got, name)})
 	default:
