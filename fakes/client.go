@@ -215,8 +215,11 @@ func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientRe
 	if decision.Abandoned || err != nil {
 		return nil
 	}
-	r.Header, r.Close = http.Header(sent.Header).Clone(), true
+	r.Header = http.Header(sent.Header).Clone() // no header may differ: a program may save them all with its job
 	r.Header.Del("Expect")
+	if r.Header["User-Agent"] == nil {
+		r.Header["User-Agent"] = []string{""} // or net/http would add its own
+	}
 	stop := c.Time.After(clientTimeout, func() {
 		c.Work.Begin()
 		_ = conn.Close()
