@@ -7,8 +7,8 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
@@ -189,14 +189,14 @@ func (shared *Shared) provideRequirements(
 		return err
 	}
 	if required.Interpreter {
-		python, err := shared.python(required.Python).get(ctx)
+		python, err := shared.installs.python(ctx, shared.RequireSandbox(ctx) == nil, required.Python)
 		if err != nil {
 			return err
 		}
 		values[scenario.PythonName] = python
 	}
 	if len(required.Packages) > 0 {
-		folder, err := shared.packages(required.Packages).get(ctx)
+		folder, err := shared.installs.packages(ctx, required.Packages)
 		if err != nil {
 			return err
 		}
@@ -205,35 +205,26 @@ func (shared *Shared) provideRequirements(
 	return nil
 }
 
-func (shared *Shared) python(modules []string) *once[string] {
-	return shared.installOnce("python "+strings.Join(modules, " "), func(ctx context.Context) (string, error) {
-		isolation, err := shared.isolation.get(ctx)
-		if err != nil {
-			return "", err
-		}
-		return build.FindPython(ctx, environmentOf(isolation.whyShared == nil, nil), modules)
+// installs finds or installs each thing that programs require only once.
+type installs struct {
+	npm    build.Installer
+	byName sync.Map // *once[string]
+}
+
+func (i *installs) python(ctx context.Context, hasSandbox bool, modules []string) (string, error) {
+	return i.get(ctx, "python "+strings.Join(modules, " "), func(ctx context.Context) (string, error) {
+		return build.FindPython(ctx, environmentOf(hasSandbox, nil), modules)
 	})
 }
 
-func (shared *Shared) packages(packages map[string]string) *once[string] {
-	list := make([]string, 0, len(packages))
-	for name, version := range packages {
-		list = append(list, name+"@"+version)
-	}
-	slices.Sort(list)
-	return shared.installOnce("npm "+strings.Join(list, " "), func(ctx context.Context) (string, error) {
-		return shared.installer.Install(ctx, packages)
-	})
+func (i *installs) packages(ctx context.Context, packages map[string]string) (string, error) {
+	name := fmt.Sprint("npm ", packages) // a map is printed in the order of its keys
+	return i.get(ctx, name, func(ctx context.Context) (string, error) { return i.npm.Install(ctx, packages) })
 }
 
-// installOnce returns a lazy value that finds or installs something once. Calls with the same name share it.
-func (shared *Shared) installOnce(name string, find func(context.Context) (string, error)) *once[string] {
-	shared.mutex.Lock()
-	defer shared.mutex.Unlock()
-	if shared.installs[name] == nil {
-		shared.installs[name] = newOnce(find)
-	}
-	return shared.installs[name]
+func (i *installs) get(ctx context.Context, name string, find func(context.Context) (string, error)) (string, error) {
+	lazy, _ := i.byName.LoadOrStore(name, newOnce(find))
+	return lazy.(*once[string]).get(ctx)
 }
 
 // runnable returns the scenarios that can run on this machine. The others are reported when their turn comes.

@@ -55,8 +55,8 @@ type Shared struct {
 	releaseCache func() error
 	runs         atomic.Int64 // how many runs of scenarios nameRun has named
 
-	builder   build.Builder
-	installer *build.Installer
+	builder  build.Builder
+	installs installs
 
 	authority *once[savedAuthority]
 	isolation *once[isolation]
@@ -70,9 +70,8 @@ type Shared struct {
 	// wantedBySetup has a RefusedConnection by *scenario.System: see StoreWantedBySetup.
 	wantedBySetup sync.Map
 
-	mutex    sync.Mutex // guards the fields below
-	installs map[string]*once[string]
-	closers  []func(context.Context) error // see onClose
+	mutex   sync.Mutex                    // guards closers
+	closers []func(context.Context) error // see onClose
 }
 
 // Open starts the keeper. Everything else starts when a scenario needs it. Call Close at the end.
@@ -91,13 +90,12 @@ func Open(options Options) (*Shared, error) {
 	shared := &Shared{
 		options: options, runID: hex.EncodeToString(name), cache: folder, releaseCache: release,
 		builder:  build.Builder{CacheDir: folder},
-		installs: map[string]*once[string]{},
+		installs: installs{npm: build.Installer{CacheDir: folder, Log: options.Log}},
 	}
 	shared.authority = newOnce(shared.makeAuthority)
 	shared.isolation = newOnce(shared.isolate)
 	shared.clocks.whyReal = newOnce(shared.chooseClock)
 	shared.clocks.bySlot, shared.clocks.setupEnds = map[int]*virtual.Clock{}, map[time.Time]time.Time{}
-	shared.installer = &build.Installer{CacheDir: folder, Log: options.Log}
 	keeper, err := process.StartKeeper(shared.runID)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("prepare the run: %w", err), release())
