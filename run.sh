@@ -1,18 +1,48 @@
 #!/usr/bin/env bash
 # Builds lostreply and runs it with the given arguments. Without a subcommand, it runs all scenarios.
 # LOSTREPLY_BIN overrides the binary's path, which is bin/lostreply by default.
+# With LOSTREPLY_IMAGE, it runs in a container of that image: see docs/ENVIRONMENT.md.
 set -euo pipefail
 fail() { echo "run.sh: $1" >&2; exit 3; }
-[ "$(uname)" = Linux ] || fail "lostreply needs Linux. On macOS, run it in a container:
-  docker run --rm -v \"\$PWD:/src\" -w /src --privileged golang ./run.sh"
+self=$(printf %q "$0")
 here=$(dirname -- "$(realpath -- "${BASH_SOURCE[0]}")")
+
+build() {
+  command -v go >/dev/null || fail "Go is needed, and no go is in PATH: install it from https://go.dev/dl"
+  [ -e "$1" ] || echo "run.sh: building lostreply; the first time this takes minutes on a small machine" >&2
+  # Two runs may build at once. With GOTMPDIR on the same file system, go build replaces the binary atomically.
+  # The leading dot hides a killed build's leftovers from `go test ./...`.
+  local temporary=${1%/*}/.lostreply-build
+  mkdir -p "$temporary" && GOTMPDIR=$temporary go -C "$here" build -buildvcs=false -o "$1" ./cmd/lostreply ||
+    fail "lostreply does not build, see above; if a folder can't be written to, name another in LOSTREPLY_BIN"
+}
+
+if [ -n "${LOSTREPLY_IMAGE:-}" ]; then
+  engine=$(command -v docker || command -v podman) || fail "LOSTREPLY_IMAGE needs docker or podman, and neither is in PATH"
+  context=$here/bin/container
+  GOOS=linux CGO_ENABLED=0 build "$context/bin/lostreply"
+  image=lostreply:$(printf %s "$LOSTREPLY_IMAGE" | tr -c 'A-Za-z0-9_.' -)
+  "$engine" image inspect "$image" >/dev/null 2>&1 || echo "run.sh: adding PostgreSQL and Redis to $LOSTREPLY_IMAGE" >&2
+  "$engine" build --quiet --tag "$image" --build-arg "BASE=$LOSTREPLY_IMAGE" --file "$here/Dockerfile" "$context" >/dev/null ||
+    fail "the image does not build, see above; LOSTREPLY_IMAGE must name an image of Debian or Ubuntu, such as node:22"
+  terminal=false
+  [ -t 0 ] && [ -t 1 ] && terminal=true
+  # Git for Windows would rewrite each argument that looks like a path.
+  MSYS_NO_PATHCONV=1 exec "$engine" run --rm --privileged --interactive=$terminal --tty=$terminal \
+    --volume "$(pwd -W 2>/dev/null || pwd):/project" --volume lostreply-cache:/cache --env CI --env NO_COLOR \
+    --env "LOSTREPLY_COMMAND=LOSTREPLY_IMAGE=$LOSTREPLY_IMAGE $self" --entrypoint lostreply "$image" "${@:-run}"
+fi
+
+if [ "$(uname)" != Linux ]; then
+  again=$self
+  for word; do
+    case $word in '' | *[!A-Za-z0-9_./=:-]*) word=\'$(printf %s "$word" | sed "s/'/'\\\\''/g")\' ;; esac
+    again="$again $word"
+  done
+  fail "lostreply needs Linux, so it must run in a container. Name an image that has your worker's language:
+  LOSTREPLY_IMAGE=node:22 $again"
+fi
 binary=${LOSTREPLY_BIN:-$here/bin/lostreply}
 case $binary in /*) ;; *) binary=$PWD/$binary ;; esac
-command -v go >/dev/null || fail "Go is needed, and no go is in PATH: install it from https://go.dev/dl"
-[ -e "$binary" ] || echo "run.sh: building lostreply; the first time this takes minutes on a small machine" >&2
-# Two runs may build at once. With GOTMPDIR on the same file system, go build replaces the binary atomically.
-# The leading dot hides a killed build's leftovers from `go test ./...`.
-temporary=${binary%/*}/.lostreply-build
-mkdir -p "$temporary" && GOTMPDIR=$temporary go -C "$here" build -buildvcs=false -o "$binary" ./cmd/lostreply ||
-  fail "lostreply does not build, see above; if a folder can't be written to, name another in LOSTREPLY_BIN"
-LOSTREPLY_COMMAND=$(printf %q "$0") exec "$binary" "$@"
+build "$binary"
+LOSTREPLY_COMMAND=$self exec "$binary" "$@"

@@ -1,4 +1,4 @@
-//go:build packages
+//go:build tutorial || release
 
 package docs
 
@@ -10,19 +10,36 @@ import (
 	"testing"
 )
 
-// TestTutorial runs the tutorial's commands and checks the output that it shows.
 func TestTutorial(t *testing.T) {
 	beside := t.TempDir()
-	if err := os.Symlink(moduleRoot(t), filepath.Join(beside, "lostreply")); err != nil {
+	if err := os.Mkdir(filepath.Join(beside, "lostreply"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	printed, folder := "", beside
-	for _, each := range blocks(read(t, "docs/TUTORIAL.md")) {
+	if err := os.Symlink(filepath.Dir(command(t)), filepath.Join(beside, "lostreply", "bin")); err != nil {
+		t.Fatal(err)
+	}
+	followTutorial(t, beside, "sh")
+}
+
+// followTutorial types the tutorial's commands into one shell, and checks the output that the page shows.
+func followTutorial(t *testing.T, folder string, shell ...string) {
+	const next = "-- the next block --"
+	page, typed := blocks(read(t, "docs/TUTORIAL.md")), ""
+	for _, each := range page {
 		if each.info == "sh" {
-			run := exec.Command("sh", "-c", each.text)
-			run.Dir, run.Env, run.Stderr = folder, append(os.Environ(), "NO_COLOR=1"), os.Stderr
-			out, _ := run.Output() // some commands fail on purpose
-			printed, folder = sameEachTime(string(out)), filepath.Join(beside, "shop")
+			typed += each.text + "echo '" + next + "'\n"
+		}
+	}
+	run := exec.Command(shell[0], append(shell[1:], "-c", typed)...)
+	run.Dir, run.Env, run.Stderr = folder, append(os.Environ(), "NO_COLOR=1"), os.Stderr
+	out, err := run.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	printed, rest := "", sameEachTime(string(out))
+	for _, each := range page {
+		if each.info == "sh" {
+			printed, rest, _ = strings.Cut(rest, next)
 			continue
 		}
 		for line := range strings.Lines(sameEachTime(each.text)) {

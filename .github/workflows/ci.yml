@@ -1,4 +1,5 @@
 # Every change runs .ci/run. Each night, and for tags and manual runs, the parts of .ci/long run beside it.
+# A tag also builds the release. It is kept with the run, and not published.
 name: ci
 on:
   push: {branches: [main], tags: ["*"]}
@@ -36,7 +37,34 @@ jobs:
           key: lostreply-${{ runner.os }}-${{ hashFiles('go.sum') }}
           restore-keys: lostreply-${{ runner.os }}-
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows sandboxes
-      - run: .ci/${{ matrix.part }}
+      - if: matrix.part == 'long release' || matrix.part == 'long recipes'
+        uses: mamba-org/setup-micromamba@v2
+      - if: matrix.part != 'long release'
+        run: .ci/${{ matrix.part }}
+      - if: matrix.part == 'long release'
+        run: sudo env "PATH=$PATH" sh -c 'git config --global safe.directory "$PWD" && .ci/long release'
       - uses: actions/upload-artifact@v4
         if: always()
         with: {name: "results-${{ matrix.part }}", path: out, if-no-files-found: ignore}
+  release:
+    needs: check
+    if: github.ref_type == 'tag'
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0}
+      - uses: actions/setup-go@v5
+        with: {go-version-file: go.mod}
+      - uses: goreleaser/goreleaser-action@v6
+        with: {version: v2.11.2, args: release}
+      - run: docker save lostreply | gzip >out/release/image.tar.gz
+      - run: tar -C out/release -czf out/release/npm.tar.gz npm # an artifact would lose the files' modes
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: |
+            out/release/*.tar.gz
+            out/release/*.deb
+            out/release/*.rpm
+            out/release/*.whl
+            out/release/checksums.txt

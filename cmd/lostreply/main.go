@@ -55,7 +55,7 @@ Exit status:
   3    inconclusive, or an error in lostreply
   130  interrupted`
 
-// version is set by cmd/packages for a release.
+// version is set by goreleaser.
 var version = "(built from a checkout)"
 
 // commandName is the command with which the user started lostreply, for a shell.

@@ -1,7 +1,7 @@
-// Command packages builds lostreply for each platform, and the packages for npm and Python that contain it. It
-// publishes nothing:
+// Command packages wraps a binary of lostreply in the packages for npm and Python, which goreleaser can't make. It is
+// a hook in .goreleaser.yaml, and runs in the checkout:
 //
-//	go run ./cmd/packages 0.1.0
+//	go run ./cmd/packages VERSION GOARCH BINARY FOLDER
 package main
 
 import (
@@ -10,21 +10,17 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 )
 
-// platform is a build target, with its names in Go, npm and Python.
-type platform struct {
-	goos, goarch, cpu string
-	wheelTags         []string // a static binary runs with any C library
-}
+// platform has the names of a CPU in npm and in Python.
+type platform struct{ npm, python string }
 
-var platforms = []platform{
-	{"linux", "amd64", "x64", []string{"manylinux_2_17_x86_64", "musllinux_1_1_x86_64"}},
-	{"linux", "arm64", "arm64", []string{"manylinux_2_17_aarch64", "musllinux_1_1_aarch64"}},
-}
+// platforms has an entry for each goarch of .goreleaser.yaml.
+var platforms = map[string]platform{"amd64": {"x64", "x86_64"}, "arm64": {"arm64", "aarch64"}}
+
+func (p platform) npmPackage() string { return "@lostreply/linux-" + p.npm }
 
 const summary = "Tests whether a job worker loses or repeats work when it crashes, or when a reply is lost"
 
@@ -35,45 +31,37 @@ var launcher []byte
 var plainVersion = regexp.MustCompile(`^\d+\.\d+\.\d+$`)
 
 func main() {
-	if len(os.Args) != 2 || !plainVersion.MatchString(os.Args[1]) {
-		fmt.Fprintln(os.Stderr, "usage, in the checkout: go run ./cmd/packages VERSION    (such as 0.1.0)")
+	if len(os.Args) != 5 || !plainVersion.MatchString(os.Args[1]) || platforms[os.Args[2]] == (platform{}) {
+		fmt.Fprintln(os.Stderr, "usage: packages VERSION GOARCH BINARY FOLDER    (such as 0.1.0 amd64 bin/lostreply out)")
 		os.Exit(2)
 	}
-	folder := filepath.Join("out", "packages")
-	err := os.RemoveAll(folder) // so that no stale package gets published
-	if err == nil {
-		err = write(".", folder, os.Args[1], platforms)
-	}
-	if err != nil {
+	if err := write(os.Args[4], os.Args[1], platforms[os.Args[2]], os.Args[3]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-// write builds the packages for the platforms: a folder for each npm package, and the Python wheels.
-func write(checkout, folder, version string, platforms []platform) error {
-	readme, err := os.ReadFile(filepath.Join(checkout, "README.md"))
-	license, licenseErr := os.ReadFile(filepath.Join(checkout, "LICENSE"))
-	if err := errors.Join(err, licenseErr); err != nil {
+// write makes a platform's wheel, and the folder of its npm package. With amd64 comes the npm package that users install.
+func write(folder, version string, p platform, binaryPath string) error {
+	binary, binaryErr := os.ReadFile(binaryPath)
+	readme, readmeErr := os.ReadFile("README.md")
+	license, licenseErr := os.ReadFile("LICENSE")
+	if err := errors.Join(binaryErr, readmeErr, licenseErr); err != nil {
+		return err
+	}
+	tags := []string{"manylinux_2_17_" + p.python, "musllinux_1_1_" + p.python} // a static binary runs with any C library
+	err := errors.Join(
+		writeNPMPackage(filepath.Join(folder, "npm", "linux-"+p.npm), binary, license, map[string]any{
+			"name": p.npmPackage(), "version": version, "license": "Apache-2.0",
+			"description": "lostreply for Linux on " + p.npm, "os": []string{"linux"}, "cpu": []string{p.npm},
+		}),
+		writeWheel(folder, version, tags, binary, readme, license))
+	if err != nil || p != platforms["amd64"] {
 		return err
 	}
 	optional := map[string]string{}
-	for _, p := range platforms {
-		binary, err := build(checkout, version, p)
-		if err != nil {
-			return fmt.Errorf("build lostreply for %s/%s: %w", p.goos, p.goarch, err)
-		}
-		name := p.goos + "-" + p.cpu
-		optional["@lostreply/"+name] = version
-		err = errors.Join(
-			writeNPMPackage(filepath.Join(folder, "npm", name), binary, license, map[string]any{
-				"name": "@lostreply/" + name, "version": version, "license": "Apache-2.0",
-				"description": "lostreply for " + name, "os": []string{p.goos}, "cpu": []string{p.cpu},
-			}),
-			writeWheel(folder, version, p.wheelTags, binary, readme, license))
-		if err != nil {
-			return err
-		}
+	for _, each := range platforms {
+		optional[each.npmPackage()] = version
 	}
 	main := filepath.Join(folder, "npm", "lostreply")
 	err = writeNPMPackage(main, launcher, license, map[string]any{
@@ -81,24 +69,6 @@ func write(checkout, folder, version string, platforms []platform) error {
 		"os": []string{"linux"}, "bin": "lostreply", "optionalDependencies": optional,
 	})
 	return errors.Join(err, os.WriteFile(filepath.Join(main, "README.md"), readme, 0o644))
-}
-
-// build returns a static binary, which runs without shared libraries.
-func build(checkout, version string, p platform) ([]byte, error) {
-	folder, err := os.MkdirTemp("", "lostreply-packages-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(folder)
-	binary := filepath.Join(folder, "lostreply")
-	command := exec.Command("go", "build", "-trimpath", "-buildvcs=false",
-		"-ldflags=-s -w -X main.version="+version, "-o", binary, "./cmd/lostreply")
-	command.Dir = checkout
-	command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.goos, "GOARCH="+p.goarch)
-	if output, err := command.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("%w\n%s", err, output)
-	}
-	return os.ReadFile(binary)
 }
 
 // writeNPMPackage writes the folder of a package that npm can publish.

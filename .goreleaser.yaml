@@ -1,0 +1,35 @@
+# `goreleaser release` builds the release of a tag into out/release. `.ci/long release` tests it.
+version: 2
+project_name: lostreply
+dist: out/release
+snapshot: {version_template: 0.0.0} # npm and Python disagree on how to write anything but three numbers
+builds:
+  - main: ./cmd/lostreply
+    binary: bin/lostreply # where a clone has it too
+    env: [CGO_ENABLED=0]
+    goos: [linux]
+    goarch: [amd64, arm64]
+    flags: [-trimpath]
+    ldflags: ["-s -w -X main.version={{ .Version }}"]
+    mod_timestamp: "{{ .CommitTimestamp }}"
+    hooks:
+      post: go run ./cmd/packages {{ .Version }} {{ .Arch }} {{ .Path }} out/release
+archives:
+  - wrap_in_directory: lostreply
+    files: [LICENSE, "*.md", docs/*.md, docs/*.svg, docs/*.json]
+nfpms:
+  - formats: [deb, rpm]
+    description: Tests whether a job worker loses or repeats work when it crashes, or when a reply is lost
+    maintainer: The lostreply authors
+    license: Apache-2.0
+    suggests: [postgresql, mariadb-server, rabbitmq-server]
+    contents:
+      - {src: LICENSE, dst: /usr/share/doc/lostreply/copyright}
+      - {src: docs/*.md, dst: /usr/share/doc/lostreply/docs/}
+dockers:
+  - image_templates: ["lostreply:{{ .Version }}"]
+checksum:
+  name_template: checksums.txt
+  extra_files: [glob: out/release/*.whl]
+changelog: {disable: true} # CHANGELOG.md is written by hand
+release: {disable: true} # nothing is published
