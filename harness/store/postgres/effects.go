@@ -37,11 +37,12 @@ func (d *Database) recordEffects(ctx context.Context) error {
 
 const (
 	// flushSQL commits something, and so writes out the log. Otherwise it could lack the last commits of a worker that has
-	// turned synchronous_commit off.
-	flushSQL = `SELECT set_config('synchronous_commit', 'on', true), pg_logical_emit_message(true, 'lostreply', '')`
+	// turned synchronous_commit off. It returns the position up to which the log is then complete.
+	flushSQL = `SELECT set_config('synchronous_commit', 'on', true), pg_logical_emit_message(true, 'lostreply', '')::text`
 	// changesSQL reads the log without consuming it. So a failed read, a crash or a failover can't lose or repeat
-	// anything.
-	changesSQL = `SELECT data FROM pg_logical_slot_peek_binary_changes(current_database(), NULL, NULL,
+	// anything. It must stop at that position. Beyond it, the server may have written only a part of a record, and would
+	// wait for the rest until its clock moves.
+	changesSQL = `SELECT data FROM pg_logical_slot_peek_binary_changes(current_database(), $1::text::pg_lsn, NULL,
 		'proto_version', '1', 'publication_names', 'lostreply')`
 	// tablesSQL lists each table with the one of which it is a partition, and with its primary key.
 	tablesSQL = `SELECT c.oid, n.nspname, root.relname, ARRAY(
@@ -67,9 +68,12 @@ func (d *Database) Effects(ctx context.Context, after int) ([]history.Effect, er
 	log, gaps := decoder{place: d.spec.Name, tables: map[uint32]*table{}}, ""
 	err := d.borrow(ctx, func(conn *pgx.Conn) error {
 		var oid uint32
-		var schema, name string
+		var schema, name, end string
 		var key []string
 		var message []byte
+		if err := conn.QueryRow(ctx, flushSQL).Scan(nil, &end); err != nil {
+			return err
+		}
 		batch := &pgx.Batch{}
 		batch.Queue(gapsSQL).QueryRow(func(row pgx.Row) error { return row.Scan(&gaps) })
 		batch.Queue(tablesSQL).Query(func(rows pgx.Rows) error {
@@ -79,13 +83,10 @@ func (d *Database) Effects(ctx context.Context, after int) ([]history.Effect, er
 			})
 			return err
 		})
-		batch.Queue(changesSQL).Query(func(rows pgx.Rows) error {
+		batch.Queue(changesSQL, end).Query(func(rows pgx.Rows) error {
 			_, err := pgx.ForEachRow(rows, []any{&message}, func() error { log.read(message); return nil })
 			return err
 		})
-		if _, err := conn.Exec(ctx, flushSQL); err != nil {
-			return err
-		}
 		return conn.SendBatch(ctx, batch).Close()
 	})
 	if err != nil {
