@@ -29,15 +29,34 @@ func (r *reporter) drawRun(o *outcome, d judge.Difference, isFinding bool) repor
 	result.History = r.forStory(o, d)
 	result.Conceal(r.system.conceal)
 	var differences []string
-	for _, each := range o.differences {
-		if text := r.system.conceal(each.Text); !slices.Contains(differences, text) {
-			differences = append(differences, text)
-		}
+	for _, text := range listed(o.differences) {
+		differences = append(differences, r.system.conceal(text))
 	}
 	if why := cmp.Or(o.doubt, o.notTested); why != "" {
 		differences = []string{"not known: " + r.system.conceal(why)}
 	}
 	return report.DrawRun(result, r.cleanStory, differences, isFinding)
+}
+
+// listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.
+func listed(all []judge.Difference) (texts []string) {
+	document := func(d judge.Difference) string {
+		if column, _, isPart := strings.Cut(d.Field, "."); isPart {
+			return d.Subject + " " + column
+		}
+		return ""
+	}
+	for i, d := range all {
+		isSame := func(other judge.Difference) bool { return document(d) != "" && document(other) == document(d) }
+		if slices.ContainsFunc(all[:i], isSame) || slices.Contains(texts, d.Text) {
+			continue
+		}
+		if more := len(all[i+1:]) - len(slices.DeleteFunc(slices.Clone(all[i+1:]), isSame)); more > 0 {
+			d.Text += fmt.Sprintf(" (and %d more in that document)", more)
+		}
+		texts = append(texts, d.Text)
+	}
+	return texts
 }
 
 // noteCell keeps a fault that was tried for the page's grid.
@@ -65,13 +84,15 @@ func (r *reporter) cellOf(p planned) report.TrialFault {
 func (r *Report) Verdict() string {
 	var headlines []string
 	for _, each := range r.Findings {
-		headlines = append(headlines, each.Headline)
+		if !slices.Contains(headlines, each.Headline) {
+			headlines = append(headlines, each.Headline)
+		}
 	}
 	switch {
-	case len(headlines) == 1:
+	case len(r.Findings) == 1:
 		return fmt.Sprintf("%d faults were tried, and there is one finding: %s.", r.Tried, headlines[0])
-	case len(headlines) > 1:
-		return fmt.Sprintf("%d faults were tried, and there are %d findings: %s.", r.Tried, len(headlines),
+	case len(r.Findings) > 1:
+		return fmt.Sprintf("%d faults were tried, and there are %d findings: %s.", r.Tried, len(r.Findings),
 			strings.Join(headlines, ", "))
 	case r.Judged == 0:
 		return "There is no verdict, as no fault was judged."
