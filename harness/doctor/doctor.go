@@ -113,7 +113,9 @@ func start(ctx context.Context, shared *run.Shared, kind string) (gap string, is
 
 func scenarioIn(folder, kind string) (*scenario.Scenario, error) {
 	described := scenario.System{Name: yaml.Text{Value: "doctor"}}
-	described.Programs.Set("shell", scenario.Program{Command: []yaml.Text{{Value: "sh"}, {Value: "-c"}, {Value: ":"}}})
+	described.Programs.Set("shell", scenario.Program{
+		Command: []yaml.Text{{Value: "sh"}, {Value: "-c"}, {Value: ":"}}, Databases: &[]yaml.Text{},
+	})
 	if kind != "" {
 		described.AddStore(kind)
 	}
