@@ -22,6 +22,7 @@ nfpms:
     description: Tests whether a job worker loses or repeats work when it crashes, or when a reply is lost
     maintainer: The lostreply authors
     license: Apache-2.0
+    bindir: /usr # the binary's name has the rest
     suggests: [postgresql, mariadb-server, rabbitmq-server]
     contents:
       - {src: LICENSE, dst: /usr/share/doc/lostreply/copyright}

@@ -22,7 +22,7 @@ func TestRelease(t *testing.T) {
 	t.Setenv("CONTAINERS_CONF", filepath.Join(tools, "containers.conf"))
 	profiles := sh(t, tools, "go mod download "+dockerSeccomp+" && go list -m -f '{{.Dir}}' "+dockerSeccomp)
 	write(t, os.Getenv("CONTAINERS_CONF"), "[containers]\nseccomp_profile = '"+profiles+"/default.json'\n"+
-		"netns = 'host'\ncgroups = 'disabled'\ndefault_ulimits = []\n")
+		"netns = 'host'\ndefault_ulimits = []\n[engine]\nruntime = 'runc'\n") // Docker's runtime
 	t.Cleanup(func() { sh(t, tools, "! mountpoint -q images/overlay || umount images/overlay") })
 	sh(t, tools, "mmdebstrap --quiet --variant=apt bookworm base.tar && docker import base.tar docker.io/library/debian:bookworm-slim")
 
