@@ -402,6 +402,12 @@ func becomeRoot(folder string) error {
 	}
 	if err == nil {
 		err = unix.Unmount(".", unix.MNT_DETACH)
+	} else if errors.Is(err, unix.EPERM) {
+		// Docker's seccomp profile forbids that call. Then the folder covers the old root, as in switch_root(8). Unlike a
+		// plain chroot, this leaves no way out: the highest that ".." can reach is the covered root.
+		if err = unix.Mount(".", "/", "", unix.MS_MOVE, ""); err == nil {
+			err = unix.Chroot(".")
+		}
 	}
 	return os.NewSyscallError("change the root", err)
 }
