@@ -30,6 +30,8 @@ type Effect struct {
 	Transaction int `json:"transaction"`
 	// Committed is the date of the commit by the server's own clock; zero if that is not known.
 	Committed time.Time `json:"committed,omitzero"`
+	// Roughly means that Committed may be off by seconds.
+	Roughly bool `json:"roughly,omitempty"`
 	// Operation is the ID of the operation that caused it; 0 if that is not known.
 	Operation int `json:"operation,omitempty"`
 }

@@ -18,7 +18,7 @@ func (h History) WithKnownReads() History {
 	commits, unknown := map[string][]time.Duration{}, map[string]bool{}
 	for _, e := range h.Effects {
 		commits[e.Place] = append(commits[e.Place], e.Committed.Sub(h.Start))
-		unknown[e.Place] = unknown[e.Place] || e.Committed.IsZero()
+		unknown[e.Place] = unknown[e.Place] || e.Committed.IsZero() || e.Roughly
 	}
 	reads := map[int]bool{}
 	type session struct {

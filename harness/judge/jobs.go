@@ -139,7 +139,7 @@ func (n *Norm) JudgeTwins(run, others history.History) (found []Difference) {
 		found = append(found, Difference{
 			Kind: Lost, Shape: Merged, Subject: group, Call: one[0].call, Money: true,
 			Text:        "2 " + n.Noun + "s with equal amounts, " + counted(count-len(lasting(n.once[group])), nounOfRecord(one[0])),
-			Expectation: Expectation{Group: group, Count: len(Expectation{Group: group}.Matching(Records(others))), OrMore: true},
+			Expectation: Expectation{Group: group, Count: len(Expectation{Group: group}.Matching(n.records(others))), OrMore: true},
 		})
 	}
 	slices.SortStableFunc(found, Compare)
@@ -149,7 +149,7 @@ func (n *Norm) JudgeTwins(run, others history.History) (found []Difference) {
 // twice expects the records like r that two jobs leave, if each has its own.
 func (n *Norm) twice(r *Record) Expectation {
 	e := Expectation{Group: r.Group}
-	e.Count = 2*len(e.Matching(n.whole)) - len(e.Matching(Records(n.Start)))
+	e.Count = 2*len(e.Matching(n.whole)) - len(e.Matching(n.records(n.Start)))
 	return e
 }
 
@@ -162,7 +162,7 @@ func (n *Norm) SecondJob(run history.History, first []Expectation) (second []Exp
 			continue
 		}
 		e := n.twice(records[0])
-		if e.OrMore = each.OrMore; e.Count > 0 && len(e.Matching(Records(run))) == e.Count &&
+		if e.OrMore = each.OrMore; e.Count > 0 && len(e.Matching(n.records(run))) == e.Count &&
 			(records[0].call != nil || len(records[0].states) == 1) {
 			second = append(second, e)
 		}

@@ -5,6 +5,7 @@
 //
 //   - record.go joins the effects of a run to records: a row, a key or a call, with each state that it went through
 //   - norm.go learns from the runs without a fault which records and fields are results of the job
+//   - expiry.go finds the results that a program deletes when they are old
 //   - calls.go and state.go compare the calls and the stores of a run with that norm, and meters.go the numbers that
 //     also move without a job
 //   - this file puts their differences together, and jobs.go judges a run with two jobs
@@ -137,7 +138,7 @@ func (n *Norm) Judge(run, refused history.History) []Difference {
 }
 
 func (n *Norm) hear(h *hearing) []Difference {
-	h.Norm, h.all, h.got, h.faults = n, Records(h.run), n.results(h.run), faultsOf(h.run)
+	h.Norm, h.all, h.got, h.faults = n, n.records(h.run), n.results(h.run), faultsOf(h.run)
 	h.compareCalls()
 	h.compareReads()
 	h.compareStores()
@@ -299,7 +300,7 @@ func (h *hearing) comparePrograms() {
 // Expectations returns what a saved scenario checks: the calls, the subject of a finding, and the results in the stores
 // that this run has left too. The finding may be the zero value.
 func (n *Norm) Expectations(run history.History, finding Difference) []Expectation {
-	records, reference := Records(run), n.whole
+	records, reference := n.records(run), n.whole
 	var calls, others []Expectation
 	for _, group := range keysOf(n.clean) {
 		r := n.clean[group][0]

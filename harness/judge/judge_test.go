@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"lostreply/harness/history"
 )
@@ -18,14 +19,17 @@ import (
 //	queue NAME JSON        adds a message to a queue; "queue NAME gone" removes the last one
 //	POST SERVICE.CALL {…}  is a call that takes effect; so are PUT and DELETE
 //	READ, REPLAY, REFUSED  are calls that do not; the field key of a call is its idempotency key
+//	file PATH              writes a file
+//	later                  lets two hours pass
 //	fault                  kills the worker at the last reply
 //	start, crash, exit     begin and end an incarnation of the worker
 //	request STATUS         is a request of the job's sender; "again STATUS" is a copy of the last one
 //	step KIND TEXT         is a step of the scenario
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
-	var h history.History
+	h := history.History{Start: time.Unix(1e9, 0)}
 	var sendings int
+	var passed time.Duration
 	values, sequence, worker := map[string]any{}, 0, history.WorkerID{Worker: "worker", Incarnation: 1}
 	h.Workers = []history.Worker{{WorkerID: worker, Program: "worker"}}
 	parse := func(text string) any {
@@ -37,7 +41,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 	}
 	add := func(op history.Operation) *history.Operation {
 		op.ID, op.WorkerID, sequence = len(h.Operations)+1, worker, sequence+2
-		op.Request.Sequence, op.Reply.Sequence = sequence-1, sequence
+		op.Request.Sequence, op.Reply.Sequence, op.Request.Time, op.Reply.Time = sequence-1, sequence, passed, passed
 		h.Operations = append(h.Operations, &op)
 		return &op
 	}
@@ -45,6 +49,10 @@ func historyOf(t *testing.T, date, script string) history.History {
 		words := append(strings.SplitN(strings.TrimSpace(line), " ", 3), "", "")
 		switch first, second, rest := words[0], words[1], words[2]; first {
 		case "":
+		case "later":
+			passed += 2 * time.Hour
+		case "file":
+			h.Effects = append(h.Effects, history.Effect{Kind: history.FileEffect, Object: second, After: "digest"})
 		case "fault":
 			h.Operations[len(h.Operations)-1].Fault = "kill"
 		case "start":
@@ -103,6 +111,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 				values[first+id] = parse(old)
 			}
 			e := history.Effect{Place: "main", Kind: history.RowEffect, Object: first, ID: id, Before: values[first+id]}
+			e.Committed = h.Start.Add(passed)
 			if rest != "gone" {
 				row := map[string]any{"id": json.Number(id)}
 				before, _ := e.Before.(map[string]any)
@@ -361,6 +370,34 @@ func TestVerdicts(t *testing.T) {
 			clean: due + charge + paid, run: due + `fault; oops 1 {"text": "reset"};` + paid, want: "LOST: 1 order, no call to stripe",
 		},
 
+		"a result that expires is lost": {
+			clean: `request 200; posts 1 {"text": "hi"}; later; posts 1 gone`, run: "request 200; later",
+			want: "LOST: no row in posts, and not 1",
+		},
+		"a result that expires is doubled": {
+			clean: `posts 1 {"text": "hi"}; later; posts 1 gone`,
+			run:   `posts 1 {"text": "hi"}; fault; posts 2 {"text": "hi"}; later; posts 1 gone; posts 2 gone`,
+			want:  "DONE TWICE: 2 rows in posts, and not 1",
+		},
+		"a result that expires is undone at once, and made again": {
+			clean: `posts 1 {"text": "hi"}; later; posts 1 gone`,
+			run:   `posts 1 {"text": "hi"}; fault; posts 1 gone; posts 2 {"text": "hi"}; later; posts 2 gone`,
+		},
+		"a job that waits for hours does not expire": {
+			clean: `jobs 1 {"kind": "remind"}; later;` + mail + "jobs 1 gone", run: `jobs 1 {"kind": "remind"}; later;` + mail + "fault",
+			want: "STUCK: the job stays in jobs",
+		},
+		"one of many rows is missing": {
+			clean: `options 1 {"name": "a"}; options 2 {"name": "b"}; options 3 {"name": "salt"}`,
+			run:   `options 1 {"name": "a"}; options 2 {"name": "b"}`, want: "LOST: 2 rows in options, and not 3 (none has name salt)",
+		},
+		"a file makes the copy a conflict": {
+			clean: "request 201; file /data/package;" + charge, run: "request 0; file /data/package; again 409",
+			want: "LOST: 1 order, no call to stripe",
+		},
+		"a file, and the login is forgotten": {
+			clean: "request 201; file /data/package;" + charge, run: "request 0; file /data/package; again 401", want: "note",
+		},
 		"accepted, and lost":      {clean: "request 202;" + charge, run: "request 202", want: "LOST: 1 order, no call to stripe"},
 		"not accepted, and gone":  {clean: "request 202;" + due + charge, run: "request 0", want: "note"},
 		"not accepted, half done": {clean: "request 202;" + due + charge, run: "request 0;" + due, want: "LOST: 1 order, no call to stripe"},
@@ -407,6 +444,7 @@ func TestVerdicts(t *testing.T) {
 				t.Errorf("got %q, want %q\n%+v", got, c.want, found)
 			}
 			for _, d := range found {
+				d.Expectation.Expired = norm.Expires(d.Expectation.Group)
 				if e := d.Expectation; d.Kind != Note && e.Group != "" && (e.holds(Records(run)) || !e.holds(Records(norm.Clean[1]))) {
 					t.Errorf("%+v does not tell the run from a clean one", e)
 				}

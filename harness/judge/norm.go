@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -43,15 +44,25 @@ type Norm struct {
 
 	lens
 	unstable map[string]bool // groups whose size differs between the clean runs
+	expiring map[string]bool // groups whose rows are deleted when they are old: see expiry.go
 	meters   []meter
 }
 
 // Learn finds out from the experiments what is a result of the job, and what is noise.
 func Learn(e Experiments) *Norm {
-	n := &Norm{Experiments: e, reference: e.Clean[0], whole: Records(e.Clean[0]), unstable: map[string]bool{}, lens: lens{
+	n := learn(e, nil)
+	if expiring := n.findExpiring(); len(expiring) > 0 {
+		return learn(e, expiring)
+	}
+	return n
+}
+
+func learn(e Experiments, expiring map[string]bool) *Norm {
+	n := &Norm{Experiments: e, reference: e.Clean[0], expiring: expiring, unstable: map[string]bool{}, lens: lens{
 		background: learnBackground(Records(e.Start), Records(e.Restart)),
 		views:      map[field]view{}, amounts: map[float64]bool{}, recipients: map[string]bool{},
 	}}
+	n.whole = n.records(e.Clean[0])
 	if n.clean = n.results(e.Clean[0]); !e.Seeded {
 		n.once = n.results(e.Start)
 	}
@@ -70,7 +81,7 @@ func Learn(e Experiments) *Norm {
 // learnReports adds those calls to the background that the programs make anyway, although the job changes what they say.
 // Telemetry with "customers: 1-100" is one. Unlike a batch, such a call is the same for two jobs, and names neither.
 func (n *Norm) learnReports() {
-	without, all, two := grouped(Records(n.Start)), grouped(Records(n.Clean[0])), n.results(n.Two)
+	without, all, two := grouped(n.records(n.Start)), grouped(n.records(n.Clean[0])), n.results(n.Two)
 	for group, records := range n.clean {
 		missing, extra := unmatched(records, two[group], n.equal, nil)
 		namesJob := func(r *Record) bool { // what it says without a job too, such as a size of memory, is no amount
@@ -97,13 +108,13 @@ func (n *Norm) learnReports() {
 // Against returns the norm for runs that are to end like another run, such as one with two jobs.
 func (n *Norm) Against(reference history.History) *Norm {
 	changed := *n
-	changed.reference, changed.whole, changed.clean = reference, Records(reference), n.results(reference)
+	changed.reference, changed.whole, changed.clean = reference, n.records(reference), n.results(reference)
 	return &changed
 }
 
 // results returns the records of a run without the background.
 func (n *Norm) results(h history.History) groups {
-	return grouped(slices.DeleteFunc(Records(h), n.background.has))
+	return grouped(slices.DeleteFunc(n.records(h), n.background.has))
 }
 
 // learnViews gives each field the widest view in which the two clean runs agree. A field that is not whole gets the
@@ -290,7 +301,7 @@ func describeCall(op *history.Operation) string {
 
 // SetAside lists what is not compared, each with the reason.
 func (n *Norm) SetAside() []string {
-	var anyway, varying, logs, uneven []string
+	var anyway, varying, logs, uneven, files []string
 	name := func(group string) string { // for a store, the table or the key is enough
 		isCall := func(op *history.Operation) bool { return op.Has(group) }
 		if place, object, _ := strings.Cut(group, "."); place != "/" && !n.reference.Any(isCall) && !n.Restart.Any(isCall) {
@@ -311,6 +322,9 @@ func (n *Norm) SetAside() []string {
 		records := n.clean[group]
 		switch {
 		case records[0].kind == history.FileEffect:
+			if len(lasting(records)) > 0 {
+				files = append(files, path.Base(records[0].object))
+			}
 		case n.unstable[group]:
 			uneven = append(uneven, name(group))
 		case records[0].call == nil && n.isLog(records):
@@ -331,7 +345,7 @@ func (n *Norm) SetAside() []string {
 		why   string
 	}{
 		{anyway, "what also changes without a job"}, {varying, "values that differ in each run"},
-		{uneven, "what has another size in each run"}, {logs, "logs"},
+		{uneven, "what has another size in each run"}, {logs, "logs"}, {files, "files, which give only notes"},
 	} {
 		if slices.Sort(each.names); len(each.names) > 0 {
 			lines = append(lines, each.why+": "+strings.Join(slices.Compact(each.names), ", "))

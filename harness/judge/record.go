@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 )
@@ -27,6 +28,8 @@ type Record struct {
 	added  bool    // it did not exist before the run
 	states []State // if it was not added, the first is the state before the run
 	call   *history.Operation
+	// dates has, for each state, when the record got it. It is zero if that is not known.
+	dates []time.Time
 	// For a field of a hash, beside counts for each change the other fields that changed with it, and key counts all
 	// changes of the hash.
 	beside []int
@@ -124,6 +127,9 @@ func Records(h history.History) []*Record {
 		operations[op.ID] = op
 	}
 	for _, e := range h.Effects {
+		if op := operations[e.Operation]; op != nil && e.Committed.IsZero() && !h.Start.IsZero() {
+			e.Committed = h.Start.Add(op.Request.Time)
+		}
 		switch e.Kind {
 		case history.CallEffect:
 			b.addCall(e, operations[e.Operation])
@@ -156,10 +162,10 @@ func (b *builder) add(e history.Effect, object, id string, before, after any) *R
 	if record == nil {
 		record = &Record{Group: e.Place + "." + object, kind: e.Kind, object: object, id: id, added: before == nil}
 		if b.records = append(b.records, record); before != nil {
-			record.states = []State{stateOf(before)}
+			record.states, record.dates = []State{stateOf(before)}, []time.Time{{}}
 		}
 	}
-	record.states = append(record.states, stateOf(after))
+	record.states, record.dates = append(record.states, stateOf(after)), append(record.dates, e.Committed)
 	if id != "" {
 		b.byID[target+id] = record
 	} else if after != nil {
@@ -230,7 +236,7 @@ func (b *builder) addCall(e history.Effect, op *history.Operation) {
 	state.add(bodyField, content["body"])
 	b.records = append(b.records, &Record{
 		Group: e.Place + "." + e.Object, kind: e.Kind, object: e.Object, added: true, states: []State{state},
-		call: op,
+		dates: []time.Time{e.Committed}, call: op,
 	})
 }
 
@@ -321,11 +327,13 @@ type Expectation struct {
 	Count int
 	// OrMore allows more records than Count.
 	OrMore bool
+	// Expired counts the rows that have expired too, with their last values.
+	Expired bool
 }
 
 // Matching returns the records that the expectation counts.
 func (e Expectation) Matching(records []*Record) []*Record {
-	return slices.DeleteFunc(slices.Clone(records), func(r *Record) bool {
+	return slices.DeleteFunc(withExpired(records, map[string]bool{e.Group: e.Expired}), func(r *Record) bool {
 		return r.Group != e.Group || r.Final() == nil || slices.ContainsFunc(keysOf(e.With), func(field string) bool {
 			return r.Final()[field] != e.With[field]
 		})

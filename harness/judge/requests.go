@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"net/http"
 	"slices"
 
 	"lostreply/harness/history"
@@ -41,10 +42,25 @@ func (h *hearing) senderKnows() bool {
 		return h.leftover(h.faults[0].Has(history.CommitName)) == nil
 	}
 	failed, any := h.failedSendings()
+	if slices.ContainsFunc(failed, h.isBlockedByFile) {
+		return false
+	}
 	if any && len(h.sendings(h.reference)) == 1 {
 		return h.leftover(false) == nil
 	}
 	return any && !slices.ContainsFunc(failed, h.isHalfDone) && !h.lacksAcknowledged()
+}
+
+// isBlockedByFile reports whether the copy of a request was refused, while a file of the job is left. A file alone may
+// be a draft. But this one keeps the client from ever getting the rest.
+func (h *hearing) isBlockedByFile(s history.Sending) bool {
+	status := s[len(s)-1].Status
+	isRefused := len(s) > 1 && status >= http.StatusBadRequest && status < http.StatusInternalServerError &&
+		!slices.Contains([]int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}, status)
+	return isRefused && slices.ContainsFunc(keysOf(h.got), func(group string) bool {
+		return h.got[group][0].kind == history.FileEffect && len(lasting(h.clean[group])) > 0 &&
+			len(lasting(h.got[group])) > len(lasting(h.once[group]))
+	})
 }
 
 // lacksAcknowledged reports whether a request has succeeded, but one of its changes was never made. A later request that

@@ -143,6 +143,8 @@ func (h *hearing) addMissing(want *Record) {
 	d := h.aboutCount(Lost, want)
 	if want.Final() == nil {
 		d.Text = fmt.Sprintf("nothing is removed from %s", want.object)
+	} else if name := h.nameAmongOthers(want); name != "" {
+		d.Text += fmt.Sprintf(" (none has %s %s)", name, shown(want.Final()[name]))
 	}
 	if want.added || want.Final() == nil {
 		h.missing = append(h.missing, d)
@@ -151,6 +153,19 @@ func (h *hearing) addMissing(want *Record) {
 	untouched := *want
 	untouched.states = want.states[:1]
 	h.compareRecords(want, &untouched)
+}
+
+// nameAmongOthers returns a field by which a reader finds a missing row among many; empty if there is none.
+func (h *hearing) nameAmongOthers(want *Record) string {
+	const many = 3
+	for _, name := range keysOf(want.Final()) {
+		value := want.Final()[name]
+		if want.added && want.kind == history.RowEffect && len(h.clean[want.Group]) >= many && h.isWhole(want, name) &&
+			!isID(want, name, value) && !valuesOf(h.got[want.Group], name)[value] && len(h.got[want.Group]) > 0 {
+			return name
+		}
+	}
+	return ""
 }
 
 // addExtra adds a record for which the clean run has no partner.

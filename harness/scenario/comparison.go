@@ -21,6 +21,8 @@ type Subject struct {
 	Field    string    `key:"field" doc:"The column to compare. Default: the only one."`
 	// With is for Effects.
 	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, and an empty text is no value."`
+	// Expired is for Effects.
+	Expired bool `key:"expired" doc:"With effects: also count the rows that were deleted a minute or more after their last change."`
 }
 
 // Comparison is what the subject must be. It has exactly one of these keys, with two exceptions: `event` must come with
@@ -95,7 +97,7 @@ func comparisonsFor(worker bool) string {
 
 // ValidateComparison reports the mistakes of a subject and its comparison.
 func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
-	validateSubject(p, subject)
+	validateSubject(p, at, subject)
 	kinds := comparison.kinds()
 	isWorker := len(subject.Worker) > 0
 	countsForWorker := isWorker && len(kinds) == 2 && kinds[0] == "count" && (kinds[1] == "event" || kinds[1] == "line")
@@ -144,7 +146,7 @@ func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison
 	}
 }
 
-func validateSubject(p *Plan, subject *Subject) {
+func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 	if subject.Fact.Value != "" {
 		p.ValidateFact(subject.Fact)
 	}
@@ -158,6 +160,8 @@ func validateSubject(p *Plan, subject *Subject) {
 		validateEffects(p, subject.Effects)
 	} else if subject.With.Len() > 0 {
 		p.Problemf(subject.With.At, "with is for effects: leave it out")
+	} else if subject.Expired {
+		p.Problemf(at, "expired is for effects: leave it out")
 	}
 	for _, name := range subject.Worker {
 		p.startedWorker(name)

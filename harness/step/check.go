@@ -198,7 +198,7 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 }
 
 func wantedEffects(subject *scenario.Subject) judge.Expectation {
-	wanted := judge.Expectation{Group: subject.Effects.Value, With: judge.State{}}
+	wanted := judge.Expectation{Group: subject.Effects.Value, With: judge.State{}, Expired: subject.Expired}
 	for _, entry := range subject.With.Entries {
 		wanted.With[entry.Name] = entry.Value
 	}

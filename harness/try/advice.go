@@ -234,6 +234,13 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
+			return e.lostCall() && e.isOneOf(cutOff, rateLimit, unavailable, batch) && e.event == e.Subject
+		},
+		why: "the call failed, and the worker neither repeats it nor lets the client do so",
+		fix: "save the pending call with the JOB, and retry it until it succeeds",
+	},
+	{
+		fits: func(e evidence) bool {
 			return e.Difference.Kind == judge.Lost && e.place == atWrite && !e.Transactional && e.Blocking &&
 				e.Handling == ""
 		},
@@ -252,6 +259,13 @@ var rules = []rule{
 		fits: func(e evidence) bool { return e.lostCall() && e.name == killed },
 		why:  "the JOB counts as done, and nothing that lasts shows that the call is still pending",
 		fix:  "save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.Difference.Kind == judge.Lost && e.name == killedAfterReply && !e.wasResent()
+		},
+		why: "the client has its success before the JOB is saved, so it never asks again",
+		fix: "reply only after the commit",
 	},
 	{
 		fits: func(e evidence) bool { return e.Shape == judge.Midway && e.name == killed },

@@ -51,14 +51,16 @@ const (
 	frozen       = "frozen"
 	race         = "race"
 	senderKilled = "sender-killed"
-	senderSlow   = "sender-slow"
-	repeated     = "repeated"
-	doubleClick  = "double-click"
-	overlap      = "overlap"
-	reordered    = "reordered"
-	earlyWebhook = "early-webhook"
-	redelivered  = "redelivered"
-	outOfOrder   = "out-of-order"
+
+	killedAfterReply = "killed-after-reply"
+	senderSlow       = "sender-slow"
+	repeated         = "repeated"
+	doubleClick      = "double-click"
+	overlap          = "overlap"
+	reordered        = "reordered"
+	earlyWebhook     = "early-webhook"
+	redelivered      = "redelivered"
+	outOfOrder       = "out-of-order"
 )
 
 // faults are all that are tried, the most harmful first. To add one, add it here, and its steps to fault_steps.go.
@@ -93,7 +95,7 @@ var faults = []fault{
 		words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
 	{name: killed, at: atWrite | atRoutine, phase: history.Reply, steps: kill(0),
 		words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
-	{name: "killed-after-reply", at: atWrite, only: mayFollowReply, phase: history.Request, steps: kill(0),
+	{name: killedAfterReply, at: atWrite, only: mayFollowReply, phase: history.Request, steps: kill(0),
 		words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
 	{name: killed, at: atCall, only: differsFromKillBefore, phase: history.Request, steps: kill(0),
 		words: "is killed before this arrives", shows: "a queue in memory"},

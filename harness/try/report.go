@@ -203,7 +203,7 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 	if bothPhases {
 		phase = "${matrix.phase}"
 	}
-	checks := checksOf(expected)
+	checks := checksOf(r.norm, expected)
 	if d.Kind == judge.WontStart || d.Shape == judge.Hangs || len(checks) == 0 {
 		checks = append([]scenario.Step{endingCheck(r.clean(), cmp.Or(d.Subject, o.Worker))}, checks...)
 	}
@@ -223,7 +223,7 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 			s.settle()
 			s.addAll(checks)
 			s.open(r.job.follower())
-			checks = checksOf(second)
+			checks = checksOf(r.norm, second)
 		}
 	})
 	if bothPhases {

@@ -192,9 +192,10 @@ func (s *script) settle() {
 }
 
 // checksOf returns a check for each expectation.
-func checksOf(all []judge.Expectation) (checks []scenario.Step) {
+func checksOf(norm *judge.Norm, all []judge.Expectation) (checks []scenario.Step) {
 	for _, each := range all {
 		check := &step.Check{}
+		check.Expired = norm.Expires(each.Group)
 		check.Effects, check.Count = text(each.Group), &scenario.Count{Amount: scenario.Amount{Min: int64(each.Count)}}
 		if !each.OrMore {
 			check.Count.Max = &check.Count.Min

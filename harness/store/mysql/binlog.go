@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // binlog reads a server's binary log: https://mariadb.com/kb/en/2-binlog-event-header. It has only what was committed,
@@ -30,6 +31,7 @@ type binlog struct {
 // change is one row that has changed. If it has no values at all, the table was truncated.
 type change struct {
 	transaction   int
+	date          time.Time // of its statement, in whole seconds
 	table         *table
 	before, after image
 }
@@ -136,7 +138,7 @@ func (b *binlog) readTransaction(events [][]byte) {
 			t := readTable(f)
 			b.tables[t.id], t.event = t, event
 		case insertEvent, updateEvent, deleteEvent:
-			b.readRows(event[typeOffset], f, number)
+			b.readRows(event[typeOffset], f, change{transaction: number, date: dateOf(event)})
 		case xaPrepareEvent:
 			b.gap = errors.New("a worker has used an XA transaction, whose rows are logged before it commits")
 		case queryEvent:
@@ -177,7 +179,12 @@ func (b *binlog) readStatement(database, text string, transaction int, savepoint
 	}
 }
 
-func (b *binlog) readRows(kind byte, f *fields, transaction int) {
+// dateOf returns the date with which each event begins.
+func dateOf(event []byte) time.Time {
+	return time.Unix(int64(binary.LittleEndian.Uint32(event)), 0).UTC()
+}
+
+func (b *binlog) readRows(kind byte, f *fields, common change) {
 	t := b.tables[f.uint(6)]
 	f.next(2) // flags
 	count := int(f.length())
@@ -190,7 +197,8 @@ func (b *binlog) readRows(kind byte, f *fields, transaction int) {
 		}
 	}
 	for len(f.rest) > 0 {
-		c := change{transaction: transaction, table: t}
+		c := common
+		c.table = t
 		if kind != insertEvent {
 			c.before = t.readImage(f)
 		}

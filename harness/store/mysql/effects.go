@@ -41,6 +41,7 @@ const allRows = "all rows"
 
 func (c change) effect(place, home string) history.Effect {
 	e := history.Effect{Place: place, Kind: history.RowEffect, Transaction: c.transaction, Object: c.table.name}
+	e.Committed, e.Roughly = c.date, true
 	if c.table.database != home {
 		e.Object = c.table.database + "." + e.Object
 	}

@@ -163,6 +163,7 @@ func plain(value any) any {
 // compare adds the effects and the writes that lead from the last look to these tables.
 func (d *Database) compare(tables []table) {
 	e := history.Effect{Place: d.spec.Name, Kind: history.RowEffect, Transaction: 1}
+	e.Committed, e.Roughly = d.spec.Time.Now().UTC(), true
 	if len(d.effects) > 0 {
 		e.Transaction += d.effects[len(d.effects)-1].Transaction
 	}

@@ -1,0 +1,1 @@
+create table posts (id serial primary key, text text not null, made timestamptz not null default now());
