@@ -38,6 +38,15 @@ const user = "lostreply"
 const erlangOptions = "+S 1:1 +SDcpu 1:1 +SDio 1 +sbwt none +sbwtdcpu none +sbwtdio none +IOs false +c false " +
 	"+C multi_time_warp +P 65536 -kernel inet_dist_use_interface {127,0,0,1}"
 
+// rareTicks slows the check of the virtual host, which comes every 4 ms for each second of this setting. After a pause,
+// Erlang makes up for each tick that it has missed: ten million for a month.
+const rareTicks = " -kernel net_ticktime 1000000"
+
+// stopMonitors runs when the server has started, and stops what has no setting. The first monitor also makes up for its
+// ticks. The others start a program at each: one a whole Erlang, and one df.
+const stopMonitors = `-eval '[catch supervisor:terminate_child(Parent, Monitor) || {Parent, Monitor} <- [` +
+	`{sysmon_handler_sup, sysmon_handler_filter}, {rabbit_sup, rabbit_epmd_monitor_sup}, {rabbit_sup, rabbit_disk_monitor_sup}]]'`
+
 // configuration is in Erlang, which the server reads much faster than its own format. Monitors and statistics are
 // rare, as each timer costs real time.
 const configuration = `[{rabbit, [{tcp_listeners, [{"127.0.0.1", %d}]}, {default_user, <<"%s">>}, {default_pass, <<"%s">>},
@@ -86,7 +95,8 @@ func (s *server) start(ctx context.Context) error {
 			"HOME": s.folder, "PATH": filepath.Dir(program) + ":" + os.Getenv("PATH"), "LANG": "C.UTF-8",
 			"RABBITMQ_NODENAME": "rabbit@localhost", "RABBITMQ_DIST_PORT": fmt.Sprint(ports[1]),
 			"ERL_EPMD_PORT": fmt.Sprint(ports[2]), "ERL_EPMD_ADDRESS": "127.0.0.1",
-			"RABBITMQ_SERVER_ERL_ARGS": erlangOptions, "RABBITMQ_CONFIG_FILE": file("rabbitmq.config"),
+			"RABBITMQ_SERVER_ERL_ARGS": erlangOptions + rareTicks, "ERL_ZFLAGS": stopMonitors,
+			"RABBITMQ_CONFIG_FILE":   file("rabbitmq.config"),
 			"RABBITMQ_CONF_ENV_FILE": file("none"), "RABBITMQ_ADVANCED_CONFIG_FILE": file("none"),
 			"RABBITMQ_ENABLED_PLUGINS_FILE": file("plugins"), "RABBITMQ_MNESIA_BASE": file("data"),
 			"RABBITMQ_LOG_BASE": s.folder, "RABBITMQ_LOGS": "-",
