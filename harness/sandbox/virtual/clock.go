@@ -33,7 +33,7 @@ type Role uint8
 const (
 	// Worker is a program under test. Its waits end only when the clock has moved.
 	Worker Role = iota
-	// Server is a store. Its waits also end when their length has passed in real time, though the clock stands still. A
+	// Server is a store. Its sleeps also end when their length has passed in real time, though the clock stands still. A
 	// server sleeps between attempts when it starts, stops or drops a database, and nobody moves the clock then.
 	Server
 )

@@ -391,7 +391,8 @@ func (t *thread) borrow(fd uint64) int {
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
 		t.lose("has a timeout on a descriptor, and pidfd_getfd is not allowed here")
 	}
-	if first := t.threads[t.pid]; err != nil && first != nil && first.state() == 'Z' && t.state() != 'Z' {
+	// If the whole process is exiting, this thread was woken before the first one ended.
+	if first := t.threads[t.pid]; err != nil && first != nil && first.state() == 'Z' && (t.state() == 't' || t.state() == 'S') {
 		t.lose("has a timeout on a descriptor, and its first thread has ended")
 	}
 	if err != nil {

@@ -143,8 +143,10 @@ const longestSpin = int64(5 * time.Microsecond)
 // beginWait lets the kernel do the call, but without a timeout. At the deadline, the tracer interrupts it.
 func (t *thread) beginWait(r *registers, w *wait) {
 	t.wait, t.interrupted, t.atExit, w.armed = w, nil, t.endWait, true
+	// A futex is woken when there is work. Its timeout only serves timers, so it would end again and again in vain.
+	mayPoll := t.role == Server && r.number() != unix.SYS_FUTEX
 	switch call := waitCalls[r.number()]; {
-	case !w.absolute && (t.role == Server || w.deadline-w.set <= longestSpin): // it keeps its real timeout
+	case !w.absolute && (mayPoll || w.deadline-w.set <= longestSpin): // it keeps its real timeout
 	case r.number() == unix.SYS_NANOSLEEP || r.number() == unix.SYS_CLOCK_NANOSLEEP:
 		r.setNumber(unix.SYS_PPOLL) // for no descriptor
 		for n := range 4 {
