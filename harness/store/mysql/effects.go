@@ -23,7 +23,7 @@ func (d *Database) Effects(_ context.Context, after int) (effects []history.Effe
 	home := d.slot.original.home
 	for _, each := range log.changes {
 		if home = cmp.Or(home, each.table.database); each.transaction > after {
-			effects = append(effects, each.effect(d.spec.Name, home))
+			effects = append(effects, each.effects(d.spec.Name, home)...)
 		}
 	}
 	if err = log.gap; err == nil && len(d.slot.original.cascades) > 0 {
@@ -38,6 +38,17 @@ func (d *Database) Effects(_ context.Context, after int) (effects []history.Effe
 
 // allRows is Effect.Before for a TRUNCATE. The log does not have the rows.
 const allRows = "all rows"
+
+// effects has two for a row that gets another key. That is how the log shows most uses of REPLACE.
+func (c change) effects(place, home string) []history.Effect {
+	removal, addition := c, c
+	removal.after, addition.before = image{}, image{}
+	both := []history.Effect{removal.effect(place, home), addition.effect(place, home)}
+	if c.before.values != nil && c.after.values != nil && both[0].ID != both[1].ID {
+		return both
+	}
+	return []history.Effect{c.effect(place, home)}
+}
 
 func (c change) effect(place, home string) history.Effect {
 	e := history.Effect{Place: place, Kind: history.RowEffect, Transaction: c.transaction, Object: c.table.name}
