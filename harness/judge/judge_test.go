@@ -362,6 +362,15 @@ func TestVerdicts(t *testing.T) {
 			clean: `queue news {"body": "id-DAY-1"}`, run: `queue news {"body": "id-DAY-1"}; fault; queue news {"body": "id-DAY-2"}`,
 			want: "DONE TWICE: 2 messages in news, and not 1",
 		},
+		"the same message again, with a later time": {
+			clean: `queue news {"body": "1", "at": 100000000DAY000}`, want: "note",
+			run: `queue news {"body": "1", "at": 1000000001000}; fault; queue news {"body": "1", "at": 1000000900000}`,
+		},
+		"a message again, with an id that is as long as a time": {
+			clean: `queue news {"body": "1", "n": 200000000000000000DAY}`,
+			run:   `queue news {"body": "1", "n": 2000000000000000007}; fault; queue news {"body": "1", "n": 2000000000000000008}`,
+			want:  "DONE TWICE: 2 messages in news, and not 1",
+		},
 		"a dead letter, but charged": {
 			clean: due + charge + "orders 1 gone", run: due + charge + `fault; orders 1 gone; dead_letters 1 {"job": 1}`,
 			want: "LOST: 1 call arrived, and it adds to dead_letters",

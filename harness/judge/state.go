@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 )
@@ -215,7 +216,7 @@ func (h *hearing) judgeMessage(r *Record) (isJudged bool) {
 	isCopy := func(other *Record) bool {
 		return other != r && !slices.ContainsFunc(keysOf(r.Final(), other.Final()), func(name string) bool {
 			a, b := r.Final()[name], other.Final()[name]
-			return a != b && !(timestamp.MatchString(a) && timestamp.MatchString(b))
+			return a != b && !(h.isTimeOfRun(a) && h.isTimeOfRun(b))
 		})
 	}
 	place, _, _ := strings.Cut(r.Group, ".")
@@ -231,6 +232,18 @@ func (h *hearing) judgeMessage(r *Record) (isJudged bool) {
 		return false
 	}
 	return true
+}
+
+// isTimeOfRun reports whether a value is a date, or a Unix time during the run in s, ms, µs or ns. Any other large number
+// may be an id.
+func (h *hearing) isTimeOfRun(value string) bool {
+	const near = 7 * 24 * time.Hour
+	seconds, isNumber := number(value)
+	for start := float64(h.run.Start.Unix()); isNumber && seconds > 10*math.Abs(start); {
+		seconds /= 1000
+	}
+	return timestamp.MatchString(value) && (!isNumber && strings.Index(value, "-") == len("2006") ||
+		math.Abs(seconds-float64(h.run.Start.Unix())) < near.Seconds())
 }
 
 // addRepeat adds a record that is there too often. One with an amount is a log only if three things say so: its name;
