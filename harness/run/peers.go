@@ -116,5 +116,8 @@ func (p *peers) listeningAt(host string, port uint16) (found []*router, inSystem
 	return found, p.addresses.Match(host, port)
 }
 
-// Ports returns the known ports on which the worker listens.
-func (w *Worker) Ports() []uint16 { return w.fixture.peers.listeningPorts(w.router) }
+// Ports returns the known ports on which the worker listens now. Some libraries listen only for a moment, to get a pair
+// of sockets.
+func (w *Worker) Ports() []uint16 {
+	return slices.DeleteFunc(w.fixture.peers.listeningPorts(w.router), w.group.HasClosedPort)
+}
