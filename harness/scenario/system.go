@@ -440,6 +440,8 @@ type StoreKind struct {
 	SQL, Standby bool
 	// ReadOnly and Deadlock are its codes for these errors. Deadlock is empty if it has no transactions that wait.
 	ReadOnly, Deadlock string
+	// LockTimeout is the code of an error that undoes only its statement, and leaves the transaction open; empty for none.
+	LockTimeout string
 	// Codes is true if its errors have codes other than an SQLSTATE.
 	Codes bool
 	// Broker is true if it has queues.
@@ -456,7 +458,8 @@ var (
 	PostgresKind = &StoreKind{Name: "PostgreSQL", Noun: "the database", SQL: true, Standby: true,
 		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"}}
 	MySQLKind = &StoreKind{Name: "MySQL", Noun: "the database", SQL: true, Codes: true, Fields: PostgresKind.Fields,
-		ReadOnly: "25006", Deadlock: "40001", Server: "mysql", Schemes: []string{"mysql", "mariadb", "trilogy"}}
+		ReadOnly: "25006", Deadlock: "40001", LockTimeout: "1205", Server: "mysql",
+		Schemes: []string{"mysql", "mariadb", "trilogy"}}
 	SQLiteKind = &StoreKind{Name: "SQLite", Noun: "the database", SQL: true, Embedded: true, Server: "sqlite",
 		Schemes: []string{"sqlite", "file:"}}
 	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Codes: true, ReadOnly: "READONLY",

@@ -50,8 +50,8 @@ var rules = []rule{
 	{fits: func(e evidence) bool { return e.name == noFault.name }, suffix: "-two-jobs"},
 	{
 		fits: func(e evidence) bool { return e.name == lateCommit },
-		why:  "a job gets its id before it is committed, and the worker looks only for higher ids than it has seen",
-		fix:  "look for all unfinished jobs, whatever their id", suffix: "-" + lateCommit,
+		why:  "a job gets its id before it is committed, and the worker looks only for higher ids, or in an old snapshot",
+		fix:  "look for all unfinished jobs, whatever their id, and each time in a new transaction", suffix: "-" + lateCommit,
 	},
 	{
 		fits: func(e evidence) bool { return e.Shape == judge.Refused },
@@ -67,6 +67,16 @@ var rules = []rule{
 		fits: func(e evidence) bool { return e.name == outOfOrder },
 		why:  "messages can overtake each other, and the worker relies on their order",
 		fix:  "ignore a message that is older than what is saved, and put off one that comes too early", suffix: "-order",
+	},
+	{
+		fits: func(e evidence) bool { return e.twice() && e.name == redelivered && e.phase == history.Request },
+		why:  "two workers have the same message, and both look whether it is done before either has written",
+		fix:  "save the message's id under a unique index first, and go on only if that has added a row", suffix: "-at-once",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == lockTimeout && e.Difference.Kind != judge.Stuck },
+		why:  "this error undoes only its statement, and the worker goes on in the same transaction",
+		fix:  "roll back before you try again", suffix: "-" + lockTimeout,
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.name == redelivered && !e.honoursKeys },
@@ -256,9 +266,11 @@ var rules = []rule{
 		fix: "pass the error on, so that the JOB is repeated",
 	},
 	{
-		fits: func(e evidence) bool { return e.lostCall() && e.name == killed },
-		why:  "the JOB counts as done, and nothing that lasts shows that the call is still pending",
-		fix:  "save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards",
+		fits: func(e evidence) bool {
+			return e.name == killed && (e.lostCall() || e.Difference.Kind == judge.Lost && e.afterObserved)
+		},
+		why: "the JOB counts as done, and nothing that lasts shows that the call is still pending",
+		fix: "save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards",
 	},
 	{
 		fits: func(e evidence) bool {

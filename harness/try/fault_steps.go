@@ -86,6 +86,10 @@ func failQuery(s *script, p point, code string) {
 
 func failWithDeadlock(s *script, p point) { failQuery(s, p, p.store.Deadlock) }
 
+func failWithLockTimeout(s *script, p point) {
+	s.add("fail", &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Code: p.store.LockTimeout})
+}
+
 func failReadOnly(s *script, p point) {
 	s.add("outage", &step.Outage{Of: text(p.To), For: outageLength, ReadOnly: true})
 	failQuery(s, p, p.store.ReadOnly)
@@ -138,6 +142,12 @@ func outliveLease(s *script, p point) {
 		startSecond(s, p)
 		s.rest()
 	}
+	release(s, p)
+}
+
+// outliveDelivery holds a write until the broker has given the same message to a second worker, and that is done with it.
+func outliveDelivery(s *script, p point) {
+	awaitTakeover(s, p)
 	release(s, p)
 }
 

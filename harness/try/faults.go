@@ -46,6 +46,7 @@ const (
 	slowConnect  = "slow-connect"
 	deployment   = "deployment"
 	deadlock     = "deadlock"
+	lockTimeout  = "lock-timeout"
 	readOnly     = "read-only"
 	storeDown    = "store-down"
 	frozen       = "frozen"
@@ -97,6 +98,8 @@ var faults = []fault{
 		words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
 	{name: killedAfterReply, at: atWrite, only: mayFollowReply, phase: history.Request, steps: kill(0),
 		words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
+	{name: killed, at: atWrite, only: followsUnheldWrite, phase: history.Request, steps: kill(0),
+		words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
 	{name: killed, at: atCall, only: differsFromKillBefore, phase: history.Request, steps: kill(0),
 		words: "is killed before this arrives", shows: "a queue in memory"},
 	{name: senderSlow, at: atSender, only: commitsAfterPush, steps: holdSender,
@@ -105,6 +108,9 @@ var faults = []fault{
 		words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
 	{name: race, at: atCall | atWrite | inTransaction, only: mayRace, phase: history.Request, steps: raceSecondJob,
 		words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+	{name: redelivered, at: atWrite | inTransaction, only: checksMessage, phase: history.Request, steps: outliveDelivery,
+		needsClock: true, words: "is slow here, until a second worker has the same message",
+		shows: "looks whether it is done, without a lock"},
 	{name: silence, at: atCall | atRead, phase: history.Reply, steps: blackhole, needsClock: true,
 		words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
 	{name: frozen, at: atCall | atWrite, only: mayFreeze, phase: history.Reply, steps: freeze, needsClock: true,
@@ -119,6 +125,8 @@ var faults = []fault{
 		steps: overtake, words: "is slow here, and a second worker starts", shows: "a claim that both can win"},
 	{name: deadlock, at: atWrite | inTransaction, only: mayDeadlock, phase: history.Request, steps: failWithDeadlock,
 		words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
+	{name: lockTimeout, at: inTransaction, only: mayTimeOut, phase: history.Request, steps: failWithLockTimeout,
+		words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
 	{name: deployment, at: atCall, only: keepsRunning, phase: history.Request, steps: terminate, needsClock: true,
 		words: "gets SIGTERM, and SIGKILL 30 s later", shows: "each deployment loses or repeats a job"},
 	{name: slowConnect, at: atCall, only: exitsByItself, phase: history.Request, steps: delay,
@@ -185,6 +193,14 @@ func differsFromKillBefore(t *trial, p point) bool {
 		slices.ContainsFunc(t.clean().Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
 }
 
+// followsUnheldWrite selects a write after one at whose reply no kill can come.
+func followsUnheldWrite(t *trial, p point) bool { return p.afterObserved && !mayFollowReply(t, p) }
+
+// checksMessage selects a write that follows the receipt of a message, and then a read.
+func checksMessage(t *trial, p point) bool {
+	return p.received && p.afterRead && p.Handling == "" && isClaim(t, p)
+}
+
 func isClaim(t *trial, p point) bool { return p.sequel != "" && !p.inRequest && !t.job.once }
 
 // mayFreeze selects the claims, or the calls after one that can't be held.
@@ -209,6 +225,8 @@ func mayBeReadOnly(t *trial, p point) bool { return isLastWrite(t, p) && p.store
 func isAcknowledgement(_ *trial, p point) bool { return p.Handling == history.Acknowledges }
 
 func mayDeadlock(t *trial, p point) bool { return isLastWrite(t, p) && p.store.Deadlock != "" }
+
+func mayTimeOut(t *trial, p point) bool { return isLastWrite(t, p) && p.store.LockTimeout != "" }
 
 // mayRace does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
 func mayRace(t *trial, p point) bool {

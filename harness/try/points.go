@@ -62,6 +62,7 @@ type point struct {
 	afterChange   bool                // its last change lasts, and is a point too
 	afterObserved bool                // its last change is history.Operation.Observed
 	claimed       bool                // it has saved something for the job before
+	received      bool                // it has got the job from a broker
 	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
 	straddles     bool                // it commits a transaction during which another change was made
 	// sequel is the event that shows that a worker has done the job from here on. It is empty if nothing is left to do.
@@ -226,6 +227,7 @@ func relate(points []point, reads []*history.Operation, requests []*request) {
 			p.afterChange = previous.place != inTransaction && !previous.Observed && !previous.OneWay
 		}
 		p.claimed = slices.ContainsFunc(earlier, func(o point) bool { return o.place == atWrite })
+		p.received = slices.ContainsFunc(earlier, func(o point) bool { return o.Handling == history.Receives })
 		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
 			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since && read.Reply.Sequence < p.Request.Sequence
 		})
