@@ -6,11 +6,12 @@ tags: [stale-holder]
 steps:
   - start: {program: work, as: late}
   - breakpoint: {worker: late, event: shop.order, phase: reply}
-  - advance: {by: 61s}
+  - stop: {worker: late} # or it would notice that its time is up
+  - advance: {by: 61s, pause: true}
   - run: {program: supervise}
   - start: {program: work, as: next}
   - breakpoint: {worker: next, event: shop.order, phase: reply}
-  - release: {worker: late}
+  - continue: {worker: late}
   - wait: {worker: late}
   - check: {fact: job, row: {state: active, retry_count: 1}} # the next worker holds the job
   - release: {worker: next}
