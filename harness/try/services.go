@@ -40,6 +40,9 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 				s.addStore(call)
 			case call.Request.Verb != "":
 				s.addCall(s.serviceAt(call), call.Request)
+			case slices.ContainsFunc(r.refused, func(other run.RefusedConnection) bool {
+				return other.Host == call.Host && other.Port == call.Port && other.Request.Verb != ""
+			}): // a retry, which the end of the run has cut off before its request
 			case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
 				s.described.Ignore = append(s.described.Ignore, place)
 			}
