@@ -74,9 +74,11 @@ var rules = []rule{
 		fix:  "save the message's id under a unique index first, and go on only if that has added a row", suffix: "-at-once",
 	},
 	{
-		fits: func(e evidence) bool { return e.name == lockTimeout && e.Difference.Kind != judge.Stuck },
-		why:  "this error undoes only its statement, and the worker goes on in the same transaction",
-		fix:  "roll back before you try again", suffix: "-" + lockTimeout,
+		fits: func(e evidence) bool {
+			return e.name == lockTimeout && e.Difference.Kind != judge.Stuck && e.Difference.Call == nil
+		},
+		why: "this error undoes only its statement, and the worker goes on in the same transaction",
+		fix: "roll back before you try again", suffix: "-" + lockTimeout,
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.name == redelivered && !e.honoursKeys },
