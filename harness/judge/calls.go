@@ -206,7 +206,7 @@ func (h *hearing) arrived() string {
 func (h *hearing) timesInFlight(want *Record) (count int) {
 	heartbeats := Heartbeats(h.Restart)
 	for _, fault := range h.faults {
-		call := h.inFlight(fault, heartbeats)
+		call := inFlight(h.run, fault, heartbeats)
 		if call != nil && slices.ContainsFunc(h.got[want.Group], func(got *Record) bool {
 			return got.call.ID == call.ID && h.original(got) == want
 		}) {
@@ -219,8 +219,8 @@ func (h *hearing) timesInFlight(want *Record) (count int) {
 // inFlight returns the call that was in flight at a fault, or nil. A call is in flight until its worker's next write
 // commits, or its next changing call begins. For a worker that is frozen after a write, it is the next call: no check
 // can come late enough to stop that.
-func (h *hearing) inFlight(fault *history.Operation, heartbeats map[string]bool) *history.Operation {
-	events, last := h.run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
+func inFlight(run history.History, fault *history.Operation, heartbeats map[string]bool) *history.Operation {
+	events, last := run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
 	isFrozen := fault.Fault == "" && fault.Kind == history.Query
 	if !isFrozen {
 		slices.Reverse(events)

@@ -166,8 +166,8 @@ func faultsOf(run history.History) []*history.Operation {
 }
 
 // hasStep reports whether the run has a step of a kind whose text begins like this.
-func (h *hearing) hasStep(kind, text string) bool {
-	return slices.ContainsFunc(h.run.Steps, func(s history.Step) bool {
+func hasStep(run history.History, kind, text string) bool {
+	return slices.ContainsFunc(run.Steps, func(s history.Step) bool {
 		return s.Kind == kind && strings.HasPrefix(s.Text, text)
 	})
 }
@@ -198,7 +198,7 @@ func (h *hearing) conclude() {
 	waiting := find(func(o ownState) bool { return unfinished && waitingWords.in(o.name) })
 	// After a kill, a broken connection or beside a slow worker, a program can't know whether its call was made.
 	// After "too many requests", it can.
-	wasLimited := h.hasStep("fail", strconv.Itoa(http.StatusTooManyRequests))
+	wasLimited := hasStep(h.run, "fail", strconv.Itoa(http.StatusTooManyRequests))
 	inDoubt := len(h.callsOf(h.clean)) > 0 && !wasLimited && !h.reordered
 	if wasLimited && parked == nil {
 		failed = cmp.Or(failed, state)
@@ -213,7 +213,7 @@ func (h *hearing) conclude() {
 	case parked != nil && unfinished && wasLimited:
 		parked.Kind = Stuck
 		h.add(parked.Difference)
-	case failed != nil && h.hasStep("outage", "") && h.leftover(true) == nil:
+	case failed != nil && hasStep(h.run, "outage", "") && h.leftover(true) == nil:
 		h.note(failed.Subject, "it gives up during an outage, before anything is done: %s", failed.Text)
 	case failed != nil:
 		if failed.Field != "" && failed.isState && h.leftover(true) != nil { // to park the job is a fix too

@@ -14,8 +14,8 @@ import (
 // a request that never got a success leaves all its effects or none, and one that was refused leaves none. The same
 // holds for a program that adds the job, and is killed.
 
-func (n *Norm) sendings(h history.History) []history.Sending {
-	return h.Sendings(func(id history.WorkerID) bool { return slices.Contains(n.Senders, programOf(h, id.Worker)) })
+func (x *Experiments) sendings(h history.History) []history.Sending {
+	return h.Sendings(func(id history.WorkerID) bool { return slices.Contains(x.Senders, programOf(h, id.Worker)) })
 }
 
 // failedSendings returns the requests without a success, if the clean run has more that succeed.
@@ -110,19 +110,19 @@ func (h *hearing) leftover(rolledBack bool) *Record {
 }
 
 // lastingChanges returns the shapes of what was saved or accepted from a request until the next other one.
-func (n *Norm) lastingChanges(h history.History, s history.Sending) map[string]bool {
+func (x *Experiments) lastingChanges(h history.History, s history.Sending) map[string]bool {
 	end := math.MaxInt
-	for _, other := range n.sendings(h) {
+	for _, other := range x.sendings(h) {
 		if began := other[0].Request.Sequence; began > s[len(s)-1].Request.Sequence {
 			end = min(end, began)
 		}
 	}
-	return n.changesBetween(h, s[0].Request.Sequence, end)
+	return x.changesBetween(h, s[0].Request.Sequence, end)
 }
 
 // changesBetween returns the shapes of what was saved or accepted between two events.
-func (n *Norm) changesBetween(h history.History, begin, end int) map[string]bool {
-	shapes, open, heartbeats := map[string]bool{}, map[string][]string{}, Heartbeats(n.Restart)
+func (x *Experiments) changesBetween(h history.History, begin, end int) map[string]bool {
+	shapes, open, heartbeats := map[string]bool{}, map[string][]string{}, Heartbeats(x.Restart)
 	for _, e := range h.Replies() {
 		if e.Sequence < begin || e.Sequence > end || heartbeats[ShapeOf(e.Operation)] {
 			continue

@@ -216,7 +216,7 @@ func (h *hearing) judgeMessage(r *Record) (isJudged bool) {
 	isCopy := func(other *Record) bool {
 		return other != r && !slices.ContainsFunc(keysOf(r.Final(), other.Final()), func(name string) bool {
 			a, b := r.Final()[name], other.Final()[name]
-			return a != b && !(h.isTimeOfRun(a) && h.isTimeOfRun(b))
+			return a != b && !(isTimeOfRun(h.run, a) && isTimeOfRun(h.run, b))
 		})
 	}
 	place, _, _ := strings.Cut(r.Group, ".")
@@ -236,14 +236,14 @@ func (h *hearing) judgeMessage(r *Record) (isJudged bool) {
 
 // isTimeOfRun reports whether a value is a date, or a Unix time during the run in s, ms, µs or ns. Any other large number
 // may be an id.
-func (h *hearing) isTimeOfRun(value string) bool {
+func isTimeOfRun(run history.History, value string) bool {
 	const near = 7 * 24 * time.Hour
 	seconds, isNumber := number(value)
-	for start := float64(h.run.Start.Unix()); isNumber && seconds > 10*math.Abs(start); {
+	for start := float64(run.Start.Unix()); isNumber && seconds > 10*math.Abs(start); {
 		seconds /= 1000
 	}
 	return timestamp.MatchString(value) && (!isNumber && strings.Index(value, "-") == len("2006") ||
-		math.Abs(seconds-float64(h.run.Start.Unix())) < near.Seconds())
+		math.Abs(seconds-float64(run.Start.Unix())) < near.Seconds())
 }
 
 // addRepeat adds a record that is there too often. One with an amount is a log only if three things say so: its name;
