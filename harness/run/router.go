@@ -349,7 +349,7 @@ func (r *router) listen(
 			continue
 		}
 		serve := listener.Serve
-		if r.isPrivate() && kind.Requested != nil && len(r.storesOf(kind)) > 1 && r.system.DefaultOf(kind.Name) == name {
+		if r.isPrivate() && kind.Requested != nil && len(r.storesOf(kind)) > 1 && r.system.Stores().DefaultOf(kind.Name) == name {
 			// Programs get its host in a variable, and may ask for another database there.
 			serve = func(conn net.Conn) { go r.toStoreOf(kind, conn, name, kind.Ports[0]) }
 		}
@@ -370,7 +370,7 @@ func (r *router) storeEnvironment() map[string]string {
 		authorityFile = ""
 	}
 	for _, kind := range all.Kinds {
-		only := r.storeURLs[r.system.DefaultOf(kind.Name)]
+		only := r.storeURLs[r.system.Stores().DefaultOf(kind.Name)]
 		open := slices.DeleteFunc(r.storesOf(kind), func(each scenario.Store) bool { return r.storeURLs[each.Name] == nil })
 		if len(open) == 1 { // a setup program may have only the one that it prepares
 			only = r.storeURLs[open[0].Name]
@@ -446,7 +446,7 @@ func (r *router) storesOf(kind *store.Kind) []scenario.Store {
 // toStoreOf leads a connection to the store of its kind. If the system has several, the address and the name that the
 // client asks for decide which one is meant.
 func (r *router) toStoreOf(kind *store.Kind, conn net.Conn, host string, port uint16) {
-	client, meant := conn, r.system.DefaultOf(kind.Name)
+	client, meant := conn, r.system.Stores().DefaultOf(kind.Name)
 	refused := RefusedConnection{Host: host, Port: port, Store: kind}
 	if len(r.storesOf(kind)) > 1 && kind.Requested != nil {
 		var err error

@@ -47,7 +47,7 @@ func (s *System) isLabel(event string) bool {
 // hasOtherServers returns true if workers may talk to a server that takes no SQL. Each protocol has labels of its
 // own, so their form can't be checked.
 func (s *System) hasOtherServers() bool {
-	return s.hasStoreWithoutSQL() || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
+	return !s.Stores().takeOnlySQL() || slices.ContainsFunc(s.Programs.Entries, func(program yaml.Entry[Program]) bool {
 		return program.Value.Sidecar && len(program.Value.Host) > 0
 	})
 }

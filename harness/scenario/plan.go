@@ -441,9 +441,9 @@ func (p *Plan) markConcurrent(startedTogether []string) {
 	}
 }
 
-// MarkOverlapping notes that a worker serves several requests at once. Unless it is held, the order of its events
+// MarkOverlapping notes that the worker serves several requests at once. Unless it is held, the order of its events
 // can then differ from run to run.
-func (p *Plan) MarkOverlapping(worker *Worker) { worker.concurrent = true }
+func (w *Worker) MarkOverlapping() { w.concurrent = true }
 
 // WorkerNames returns the sorted names of the workers that earlier steps have started.
 func (p *Plan) WorkerNames() []string { return slices.Sorted(maps.Keys(p.workers)) }

@@ -57,7 +57,7 @@ func (s *Fail) Plan(p *scenario.Plan) {
 
 // hasOtherServer returns true if a system has a server whose errors have codes of their own.
 func hasOtherServer(system *scenario.System) bool {
-	return system.HasStoreWithCodes() ||
+	return system.Stores().HaveCodes() ||
 		slices.ContainsFunc(system.Programs.Entries, func(e yaml.Entry[scenario.Program]) bool {
 			return e.Value.Sidecar || len(e.Value.Host) > 0
 		})

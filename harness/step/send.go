@@ -148,7 +148,7 @@ func (s *Send) register(p *scenario.Plan) {
 	all := scenario.State[requests](p)
 	for _, other := range all.named {
 		if other.to == worker.WorkerID && !other.awaited {
-			p.MarkOverlapping(worker)
+			worker.MarkOverlapping()
 		}
 		if other.As.Value == s.As.Value {
 			p.Problemf(s.As.At, "a second request is called %s", s.As.Value)

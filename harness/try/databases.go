@@ -27,7 +27,7 @@ func (s *system) addStore(call run.RefusedConnection) {
 	switch {
 	case !scenario.IsDatabase(kind):
 		s.described.AddStore(kind)
-	case !s.described.HasStore(kind):
+	case !s.described.Stores().Have(kind):
 		s.addDatabase(strings.ToLower(kind), database)
 	case call.Database != "" && !slices.ContainsFunc(s.described.Stores(), func(each scenario.Store) bool {
 		return slices.Contains(each.Places, place)

@@ -56,7 +56,7 @@ func (d *Database) sessionBase() uint32 {
 // then expect two databases. A name that system.yaml lists for the database is always allowed.
 func (d *Database) checkName(name string, abort func(error)) {
 	system := d.spec.Scenario.System
-	if system.DefaultOf(d.spec.Kind.Name) != d.spec.Name || d.spec.Places.HasDatabase(name) {
+	if system.Stores().DefaultOf(d.spec.Kind.Name) != d.spec.Name || d.spec.Places.HasDatabase(name) {
 		return
 	}
 	if first, known := d.driver.names.LoadOrStore(system.File, name); known && first != name {

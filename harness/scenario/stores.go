@@ -1,0 +1,268 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/scenario/yaml"
+)
+
+// Store is a real server that keeps a system's state, whichever key of system.yaml asks for it. Only this file knows
+// these keys. Steps call every store a database.
+type Store struct {
+	Name string
+	Kind *StoreKind
+	// Database has the settings. Those that a kind has no keys for are empty.
+	Database
+}
+
+// StoreKind is what must be known about a kind of store to find mistakes in files.
+type StoreKind struct {
+	Name string
+	// Noun is how a story calls it.
+	Noun string
+	// Fields are its placeholders: url stands for ${NAME.url}.
+	Fields []string
+	// SQL is true if its requests are SQL statements. Standby is true if a second server can take over.
+	SQL, Standby bool
+	// ReadOnly and Deadlock are its codes for these errors. Deadlock is empty if it has no transactions that wait.
+	ReadOnly, Deadlock string
+	// LockTimeout is the code of an error that undoes only its statement, and leaves the transaction open; empty for none.
+	LockTimeout string
+	// Codes is true if its errors have codes other than an SQLSTATE.
+	Codes bool
+	// Broker is true if it has queues.
+	Broker bool
+	// Embedded is true if it is a file that programs open themselves: see System.FileOf.
+	Embedded bool
+	// Server is its value for Database.Server, and Schemes begin its URLs. Both are empty for the default.
+	Server  string
+	Schemes []string
+}
+
+// The kinds of stores.
+var (
+	PostgresKind = &StoreKind{Name: "PostgreSQL", Noun: "the database", SQL: true, Standby: true,
+		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"}}
+	MySQLKind = &StoreKind{Name: "MySQL", Noun: "the database", SQL: true, Codes: true, Fields: PostgresKind.Fields,
+		ReadOnly: "25006", Deadlock: "40001", LockTimeout: "1205", Server: "mysql",
+		Schemes: []string{"mysql", "mariadb", "trilogy"}}
+	SQLiteKind = &StoreKind{Name: "SQLite", Noun: "the database", SQL: true, Embedded: true, Server: "sqlite",
+		Schemes: []string{"sqlite", "file:"}}
+	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Codes: true, ReadOnly: "READONLY",
+		Fields: []string{"host", "port", "url"}}
+	RabbitMQKind = &StoreKind{Name: "RabbitMQ", Noun: "RabbitMQ", Broker: true,
+		Fields: []string{"host", "password", "port", "url", "user"}}
+	SQSKind = &StoreKind{Name: "SQS", Noun: "SQS", Codes: true, Broker: true, Fields: RedisKind.Fields}
+)
+
+// otherDatabaseKinds are the kinds that a database can have instead of the default.
+var otherDatabaseKinds = []*StoreKind{MySQLKind, SQLiteKind}
+
+func (d Database) kind() *StoreKind {
+	for _, kind := range otherDatabaseKinds {
+		if kind.Server == d.Server {
+			return kind
+		}
+	}
+	return PostgresKind
+}
+
+// ServerAt returns the Database.Server for a URL, such as mysql+pymysql://db/shop.
+func ServerAt(url string) string {
+	for _, kind := range otherDatabaseKinds {
+		if slices.ContainsFunc(kind.Schemes, func(scheme string) bool { return strings.HasPrefix(url, scheme) }) {
+			return kind.Server
+		}
+	}
+	return ""
+}
+
+// redisName is the name of the system's Redis.
+const redisName = "redis"
+
+// ownKey is a kind of store that has a key of its own in system.yaml. The key is also the store's name.
+type ownKey struct {
+	name   string
+	kind   *StoreKind
+	server **Server
+}
+
+func (s *System) ownKeys() []ownKey {
+	return []ownKey{{redisName, RedisKind, &s.Redis}, {"rabbitmq", RabbitMQKind, &s.RabbitMQ}, {"sqs", SQSKind, &s.SQS}}
+}
+
+// Stores are the stores of a system, its databases first.
+type Stores []Store
+
+// Stores returns the system's stores, in a new slice.
+func (s *System) Stores() Stores {
+	var stores Stores
+	for _, database := range s.Databases.Entries {
+		stores = append(stores, Store{database.Name, database.Value.kind(), database.Value})
+	}
+	for _, key := range s.ownKeys() {
+		if server := *key.server; server != nil {
+			stores = append(stores, Store{key.name, key.kind, Database{At: server.At, Places: server.Places}})
+		}
+	}
+	return stores
+}
+
+// AddStore gives a system a store of a kind, by the kind's name. It returns false if the system has one already.
+func (s *System) AddStore(kind string) bool {
+	if s.Stores().Have(kind) {
+		return false
+	}
+	for _, key := range s.ownKeys() {
+		if key.kind.Name == kind {
+			*key.server = &Server{}
+		}
+	}
+	if IsDatabase(kind) {
+		s.Databases.Set("main", Database{Server: ServerOf(kind)})
+	}
+	return true
+}
+
+// ServerOf returns the Database.Server for a kind of database, by the kind's name.
+func ServerOf(kind string) string {
+	for _, each := range otherDatabaseKinds {
+		if each.Name == kind {
+			return each.Server
+		}
+	}
+	return ""
+}
+
+// IsDatabase reports whether a kind of store belongs among a system's databases, by the kind's name.
+func IsDatabase(kind string) bool { return kind == PostgresKind.Name || ServerOf(kind) != "" }
+
+// DefaultOf returns the name of the store that programs get if they don't say which of a kind they mean: the only one, or
+// else the only one without an address. It is empty if there is none.
+func (all Stores) DefaultOf(kind string) string {
+	stores := slices.DeleteFunc(slices.Clone(all), func(store Store) bool { return store.Kind.Name != kind })
+	if len(stores) > 1 {
+		stores = slices.DeleteFunc(stores, func(store Store) bool { return len(store.Places) > 0 })
+	}
+	if len(stores) != 1 {
+		return ""
+	}
+	return stores[0].Name
+}
+
+// HasOwnURL reports whether the user's DATABASE_URL leads to one of the databases that are not of the default kind.
+func (s *System) HasOwnURL() bool {
+	server := ServerAt(s.variables.Lookup("DATABASE_URL"))
+	return server != "" && slices.ContainsFunc(s.Stores(), func(store Store) bool { return store.Server == server })
+}
+
+// Have reports whether there is a store of a kind, by the kind's name.
+func (all Stores) Have(kind string) bool {
+	return slices.ContainsFunc(all, func(store Store) bool { return store.Kind.Name == kind })
+}
+
+// StoreOf returns the store that a step means: the named one, or else the only database, or else the only store.
+func (s *System) StoreOf(name yaml.Text) (store Store, found bool) {
+	wanted, stores := s.DatabaseOf(name), s.Stores()
+	for _, each := range stores {
+		if each.Name == wanted || wanted == "" && len(stores) == 1 {
+			return each, true
+		}
+	}
+	return Store{}, false
+}
+
+// Store returns the store that a step means. It reports an unknown name, and a missing one if there is a choice.
+func (p *Plan) Store(at yaml.Position, name yaml.Text) (store Store, found bool) {
+	if store, found = p.System.StoreOf(name); !found {
+		p.System.validateDatabaseName(p.problems, at, name)
+	}
+	return store, found
+}
+
+// Broker returns the broker that a step means: the named one, or else the only one. It reports it if there is none.
+func (p *Plan) Broker(at yaml.Position, name yaml.Text) Store {
+	return p.System.Stores().broker(p.problems, at, name)
+}
+
+func (all Stores) broker(problems *problemList, at yaml.Position, name yaml.Text) Store {
+	brokers := slices.DeleteFunc(slices.Clone(all), func(each Store) bool {
+		return !each.Kind.Broker || name.Value != "" && each.Name != name.Value
+	})
+	switch len(brokers) {
+	case 0:
+		problems.addf(at, "the system has no %s: add sqs: {} or rabbitmq: {} to it", strings.TrimSpace("broker "+name.Value))
+		return Store{}
+	case 1:
+	default:
+		problems.addf(at, "which broker? name %s or %s", brokers[0].Name, brokers[1].Name)
+	}
+	return brokers[0]
+}
+
+// NeedsServer reports a step that can't apply to a store, because that is only a file.
+func (p *Plan) NeedsServer(at yaml.Position, name yaml.Text) {
+	if store, found := p.System.StoreOf(name); found && store.Kind.Embedded {
+		p.Problemf(at, "database %s is a file of %s, so it has no server that could fail: leave this step out",
+			store.Name, store.Kind.Name)
+	}
+}
+
+// FileOf returns the path of an embedded store.
+func (s *System) FileOf(store Store) string { return s.Path(cmp.Or(store.File, store.Name+".sqlite3")) }
+
+// HaveCodes reports whether there is a store whose errors have codes other than an SQLSTATE.
+func (all Stores) HaveCodes() bool {
+	return slices.ContainsFunc(all, func(store Store) bool { return store.Kind.Codes })
+}
+
+// takeOnlySQL reports whether the requests to all stores are SQL statements.
+func (all Stores) takeOnlySQL() bool {
+	return !slices.ContainsFunc(all, func(store Store) bool { return !store.Kind.SQL })
+}
+
+// QueryOf returns the store that a fact reads, and its query.
+func (s *System) QueryOf(fact Fact) (store string, query []string) {
+	if len(fact.Redis) > 0 {
+		return redisName, fact.Redis
+	}
+	if fact.Queue != "" {
+		return s.Stores().broker(&problemList{}, fact.At, fact.Database).Name, []string{fact.Queue}
+	}
+	return s.DatabaseOf(fact.Database), []string{fact.SQL}
+}
+
+// Server is a store of which a system has at most one, such as Redis.
+type Server struct {
+	At     yaml.Position `key:"-"`
+	Places Places        `key:"at" doc:"Its address. Needed unless it has the usual port."`
+}
+
+// Command is a Redis command. A file gives one text, or a list of words if one of them has a space.
+type Command []string
+
+// DecodeStrict reads a text or a list of texts.
+func (c *Command) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	words := decodeOneOrMany[string](dec, node)
+	if len(words) == 1 {
+		words = strings.Fields(words[0])
+	}
+	if len(words) == 0 {
+		dec.Problem(node, "expected a Redis command, such as LLEN jobs")
+	}
+	*c = words
+}
+
+// StrictSchema describes a text or a list of texts.
+func (Command) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
+
+// validateStores reports a database with the name of another store.
+func validateStores(s *System, problems *problemList) {
+	for _, store := range s.Stores()[s.Databases.Len():] {
+		if _, taken := s.Databases.Get(store.Name); taken {
+			problems.addf(store.At, "a database is called %s, too: give it another name", store.Name)
+		}
+	}
+}
