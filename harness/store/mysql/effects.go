@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/store"
 )
 
 // Effects returns the rows that were committed, with their values before and after. The server writes its binary log
@@ -20,10 +21,11 @@ import (
 func (d *Database) Effects(_ context.Context, after int) (effects []history.Effect, err error) {
 	log := &d.slot.log
 	log.catchUp(d.slot.folder)
-	home := d.slot.original.home
+	home, tables := d.slot.original.home, map[string]*store.Rows{}
 	for _, each := range log.changes {
-		if home = cmp.Or(home, each.table.database); each.transaction > after {
-			effects = append(effects, each.effects(d.spec.Name, home)...)
+		home = cmp.Or(home, each.table.database)
+		if own := each.effects(d.spec.Name, home, tables); each.transaction > after {
+			effects = append(effects, own...)
 		}
 	}
 	if err = log.gap; err == nil && len(d.slot.original.cascades) > 0 {
@@ -36,41 +38,29 @@ func (d *Database) Effects(_ context.Context, after int) (effects []history.Effe
 	return effects, err
 }
 
-// allRows is Effect.Before for a TRUNCATE. The log does not have the rows.
-const allRows = "all rows"
-
-// effects has two for a row that gets another key. That is how the log shows most uses of REPLACE.
-func (c change) effects(place, home string) []history.Effect {
-	removal, addition := c, c
-	removal.after, addition.before = image{}, image{}
-	both := []history.Effect{removal.effect(place, home), addition.effect(place, home)}
-	if c.before.values != nil && c.after.values != nil && both[0].ID != both[1].ID {
-		return both
-	}
-	return []history.Effect{c.effect(place, home)}
-}
-
-func (c change) effect(place, home string) history.Effect {
+// effects must be called for each change of the log, in order, with the same tables.
+func (c change) effects(place, home string, tables map[string]*store.Rows) []history.Effect {
 	e := history.Effect{Place: place, Kind: history.RowEffect, Transaction: c.transaction, Object: c.table.name}
 	e.Committed, e.Roughly = c.date, true
 	if c.table.database != home {
 		e.Object = c.table.database + "." + e.Object
 	}
-	row := c.after.values
+	if tables[e.Object] == nil {
+		tables[e.Object] = &store.Rows{}
+	}
 	if c.before.values != nil {
 		e.Before = c.before.values
 	}
-	if row != nil {
-		e.After = row
-	} else if row = c.before.values; row == nil {
-		e.Before = allRows
+	if c.after.values != nil {
+		e.After = c.after.values
+	} else if e.Before == nil {
+		return tables[e.Object].Truncated(e)
 	}
 	var key []string
 	for _, index := range c.table.key {
-		key = append(key, fmt.Sprint(row[c.table.columns[index].name]))
+		key = append(key, c.table.columns[index].name)
 	}
-	e.ID = strings.Join(key, ", ")
-	return e
+	return tables[e.Object].Changed(e, key)
 }
 
 // state is all by which a server could tell one run about another, unless its log is irreversible.

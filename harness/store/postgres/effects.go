@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"lostreply/harness/history"
+	"lostreply/harness/store"
 )
 
 //go:embed effects.sql
@@ -106,6 +107,7 @@ type table struct {
 	root    string   // the table of which it is a partition, or itself
 	key     []string // the columns of its primary key
 	columns []column
+	rows    store.Rows
 }
 
 type column struct {
@@ -126,9 +128,6 @@ type decoder struct {
 
 // epoch is the date from which PostgreSQL counts.
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
-
-// allRows is Effect.Before for a TRUNCATE. The log does not have the rows.
-const allRows = "all rows"
 
 func (d *decoder) read(message []byte) {
 	m := &fields{message[1:]}
@@ -151,7 +150,10 @@ func (d *decoder) read(message []byte) {
 		d.readRow(d.tables[m.uint32()], m)
 	case 'T': // truncate
 		for m.next(4 + 1); len(m.rest) > 0; {
-			d.add(history.Effect{Object: d.tables[m.uint32()].name, Before: allRows})
+			t := d.tables[m.uint32()]
+			for _, each := range t.rows.Truncated(history.Effect{Object: cmp.Or(t.root, t.name)}) {
+				d.add(each)
+			}
 		}
 	}
 }
@@ -180,12 +182,9 @@ func (d *decoder) readRow(t *table, m *fields) {
 			effect.Before = row
 		}
 	}
-	var key []string
-	for _, name := range t.key {
-		key = append(key, fmt.Sprint(row[name]))
+	for _, each := range t.rows.Changed(effect, t.key) {
+		d.add(each)
 	}
-	effect.ID = strings.Join(key, ", ")
-	d.add(effect)
 }
 
 func (d *decoder) add(effect history.Effect) {

@@ -73,8 +73,23 @@ func TestEffects(t *testing.T) {
 			`1 bare() [null,{"n":-1}]`},
 		{"partitions, and truncate", "insert into shop.job values (1, 'new') | truncate shop.low, bare", `
 			1 shop.job(1) [null,{"id":1,"state":"new"}]
-			2 shop.low() ["all rows",null]
+			2 shop.job(1) [{"id":1,"state":"new"},null]
+			2 shop.job() ["all rows",null]
 			2 bare() ["all rows",null]`},
+		{"truncate after changes", "insert into bare values (-1), (-1), (-2); update bare set n = -3 where n = -2 | truncate bare", `
+			1 bare() [null,{"n":-1}]
+			1 bare() [null,{"n":-1}]
+			1 bare() [null,{"n":-2}]
+			1 bare() [{"n":-2},{"n":-3}]
+			2 bare() [{"n":-1},null]
+			2 bare() [{"n":-1},null]
+			2 bare() [{"n":-3},null]
+			2 bare() ["all rows",null]`},
+		{"odd keys", "create table pair (a text, b text, primary key (a, b)); insert into pair values ('a, b', 'c') | " +
+			"update pair set a = 'a', b = 'b, c'", `
+			1 pair("a, b", c) [null,{"a":"a, b","b":"c"}]
+			2 pair("a, b", c) [{"a":"a, b","b":"c"},null]
+			2 pair(a, "b, c") [null,{"a":"a","b":"b, c"}]`},
 		{"tables that the worker makes", "create table own (n int); insert into own values (1); update own set n = 2 | " +
 			"alter table own replica identity nothing, add m int | delete from own | drop table own | " +
 			"create table copied as select 1 as n | create index concurrently on copied (n) | update copied set n = 2 | " +

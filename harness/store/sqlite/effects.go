@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/store"
 )
 
 // Effects returns how the rows have changed from each look to the next. All commits between two looks are one
@@ -136,7 +137,7 @@ func (t *table) read(c *conn) error {
 				parts = append(parts, fmt.Sprint(values[i]))
 			}
 		}
-		r.id = strings.Join(parts, ", ")
+		r.id = store.RowID(parts)
 		key := fmt.Sprintf("%q%v", parts, values[len(columns.Rows):])
 		for t.rows[key].values != nil { // SQLite allows NULL in a primary key, any number of times
 			key += "+"
