@@ -57,6 +57,11 @@ func TestACallIsWorkUnlessItIsHeld(t *testing.T) {
 				hold.name = "smtp.send"
 				s = newMailService(t, "", hold)
 			}
+			s.gate.BeforeRequest = func(op *history.Operation) {
+				if becomesIdle(20 * time.Millisecond) {
+					t.Errorf("there is no work while %s is handled", op.Label())
+				}
+			}
 			serve := s.server.Serve
 			if name == "peer" {
 				serve = servePeer(t, s.gate, work)
@@ -66,11 +71,6 @@ func TestACallIsWorkUnlessItIsHeld(t *testing.T) {
 				t.Fatal(err)
 			}
 			s.url = "http://" + address
-			s.gate.BeforeRequest = func(op *history.Operation) {
-				if becomesIdle(20 * time.Millisecond) {
-					t.Errorf("there is no work while %s is handled", op.Label())
-				}
-			}
 			done := make(chan struct{})
 			go func() {
 				defer close(done)
