@@ -119,7 +119,7 @@ func TestFinalConcealsAllButNames(t *testing.T) {
 	}
 	search("", plain)
 	want := map[string]bool{}
-	for _, key := range strings.Fields(`worker program ending expected kind to server names name does done place
+	for _, key := range strings.Fields(`worker program ending expected kind to names name does done place
 		fault outcome refusal error_code key_header handling`) {
 		want[key] = true
 	}

@@ -51,7 +51,7 @@ var (
 )
 
 // parts returns the variable, and the parts that a program may use on their own: NAME.password, the NAME.path of a URL,
-// and NAME.3 for the third word if it may be a token.
+// its NAME.host in lower case if it has capitals, and NAME.3 for the third word if it may be a token.
 func (v Variable) parts() []Variable {
 	parts := []Variable{v}
 	add := func(suffix, value string) { parts = append(parts, Variable{v.Source, v.Name + "." + suffix, value}) }
@@ -60,6 +60,11 @@ func (v Variable) parts() []Variable {
 	}
 	if match := pathPattern.FindStringSubmatch(v.Value); match != nil {
 		add("path", match[1])
+	}
+	if parsed, err := url.Parse(v.Value); err == nil && tokenPattern.MatchString(parsed.Hostname()) {
+		if host := strings.ToLower(parsed.Hostname()); host != parsed.Hostname() {
+			add("host", host)
+		}
 	}
 	for i, at := range wordPattern.FindAllStringIndex(v.Value, -1) {
 		before, word, after := v.Value[:at[0]], v.Value[at[0]:at[1]], v.Value[at[1]:]

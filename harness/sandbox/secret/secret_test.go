@@ -19,7 +19,7 @@ func variables() (all []secret.Variable) {
 		"ConnectionStrings__Shop=Host=db;Username=app;Password=dotnet-99;Pooling=true",
 		"SENTRY_DSN=https://8d1f0c@sentry.example/7", "GREETING=opensesame", "ACCOUNT=31536000",
 		"HOOK=https://hooks.example/services/T0/xY12abcd34?auth=swordfish", "QUEUE_DSN=amqp://app:rabbit-55x@mq",
-		"ODD=ab<c/é&defg",
+		"BIN=http://eo7Xk2Qp9.bins.example/x", "ODD=ab<c/é&defg",
 		"POSTGRES_USER=postgres", "API_KEY=test", "SORT_KEY=customer_id", "NODE_ENV=production",
 		"PATH=/nowhere/bin:/usr/bin", "LOG=/usr/shop-12.log", "SOURCE=secret_test.go",
 	} {
@@ -41,6 +41,7 @@ func TestSecretsAreShownByTheirNames(t *testing.T) {
 		{"MIIEvQIBADANBgkqhkiG9w0", "$SIGNING_KEY.3"},
 		{"opensesame 31536000", "$GREETING $ACCOUNT"},
 		{`"a\nopensesame"`, `"a\n$GREETING"`},
+		{"at eo7xk2qp9.bins.example", "at $BIN.host"},
 		{"POST /services/T0/xY12abcd34", "POST $HOOK.path"},
 		{"/botxY12abcd34/send?a=swordfish", "/bot$HOOK.5/send?a=$HOOK.7"},
 		{fmt.Sprintf(`$1 = \x00%x`, "sk_live_51H/x+Zq"), `$1 = \x00$STRIPE_SECRET_KEY`},
