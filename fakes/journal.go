@@ -44,6 +44,7 @@ func Journal(calls []*history.Operation) check.Table {
 	count("requests", func(c *history.Call) bool { return c.Kind == history.RequestCall }) // refused ones too
 	count("acceptances", func(c *history.Call) bool { return c.Accepted })
 	count("effects", func(c *history.Call) bool { return c.Accepted && !c.Replayed })
+	count("conflicts", func(c *history.Call) bool { return c.Conflict })
 	count("reads", func(c *history.Call) bool { return c.Kind == history.ReadCall })
 	count("strays", func(c *history.Call) bool { return c.Kind == history.StrayCall })
 	count("violations", func(c *history.Call) bool { return c.Violation != "" })

@@ -160,6 +160,7 @@ type acceptance struct {
 	date        time.Time      // when that was accepted
 	replyFields map[string]any // the fields of the first reply, which a replay gets again
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
+	conflict    bool           // it was refused, as another request has used its key
 }
 
 // accept carries out a call, and records its effect under the ID of its operation. If the call has a known idempotency
@@ -189,7 +190,7 @@ func (s *Service) accept(operation int, call call) (accepted acceptance, refused
 			return acceptance{}, new(keyRefusal(settings.InUse, "idempotency_key_in_use",
 				"the key "+call.Key+" is in use by a request that is still in progress"))
 		case accepted.request != request && !replaces:
-			return acceptance{}, new(keyRefusal(reused, "", "the key "+call.Key+" was used before, for another request"))
+			return acceptance{conflict: true}, new(keyRefusal(reused, "", "the key "+call.Key+" was used before, for another request"))
 		}
 	}
 	if !accepted.replayed {

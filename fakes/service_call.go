@@ -40,6 +40,7 @@ func (c *serviceCall) run() connAction {
 	reply, accepted := c.process()
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
+		call.Conflict = accepted.conflict
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})
 	c.decision.ReportApplied()

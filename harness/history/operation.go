@@ -350,6 +350,8 @@ type Call struct {
 	// with the same key, and did nothing new.
 	Accepted bool `json:"accepted,omitempty"`
 	Replayed bool `json:"replayed,omitempty"`
+	// Conflict is true if it was refused because another request had used its key.
+	Conflict bool `json:"conflict,omitempty"`
 	// Recalled is true for a read whose reply shows what earlier calls have made: an object, or a list, even an empty
 	// one. The reply to any other read comes from system.yaml, or is a guess.
 	Recalled bool `json:"recalled,omitempty"`

@@ -219,7 +219,7 @@ func validateEnded(p *Plan, ended *Ended) {
 
 // JournalCounts returns the names of a journal's counts, in the order in which reports show them.
 func JournalCounts() []string {
-	return []string{"requests", "acceptances", "effects", "reads", "strays", "violations"}
+	return []string{"requests", "acceptances", "effects", "conflicts", "reads", "strays", "violations"}
 }
 
 // Amount is how many there must be: from Min to Max. A file gives a number, or bounds such as {min: 1}.

@@ -208,6 +208,14 @@ func checksOf(norm *judge.Norm, all []judge.Expectation) (checks []scenario.Step
 	return checks
 }
 
+// noConflictCheck checks that no two different requests of a call had the same key.
+func noConflictCheck(call string) scenario.Step {
+	check := &step.Check{}
+	check.Journal, check.Count = text(call), &scenario.Count{ByName: &yaml.Map[scenario.Amount]{}}
+	check.Count.ByName.Set("conflicts", scenario.Amount{Max: new(int64)})
+	return scenario.Step{Kind: "check", Action: check}
+}
+
 // endingCheck checks that a worker's last start ends as in the clean run.
 func endingCheck(clean history.History, worker string) scenario.Step {
 	check := &step.Check{Title: worker + " runs until the test ends it"}
