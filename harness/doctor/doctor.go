@@ -36,7 +36,7 @@ type Part struct {
 func Examine(ctx context.Context, log func(string), found func(Part)) (err error) {
 	var mutex sync.Mutex
 	var layerGaps []string
-	shared, err := run.Open(run.Options{Log: func(line string) {
+	shared, err := run.Open(run.Options{Effects: true, Log: func(line string) {
 		mutex.Lock()
 		defer mutex.Unlock()
 		if warning, ok := strings.CutPrefix(line, "warning: "); ok {
