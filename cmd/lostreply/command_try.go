@@ -49,6 +49,9 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := try.RemoveShard(c.Out, shard, shards); err != nil {
+		return err
+	}
 	if c.MaxFaults < 0 {
 		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
 	}
@@ -89,6 +92,9 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip = c.Only, c.Skip
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
+	if shards > 0 {
+		options.Subject = c.sameForAllShards(ctx)
+	}
 	options.Rerun = report.Rerun{Command: commandName()}
 	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
 	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
@@ -101,6 +107,14 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 		return err
 	}
 	return conclusion{asJSON: c.JSON, variant: c.Variant, interrupted: ctx.Err() != nil, isShard: shards > 0}.print(result)
+}
+
+// sameForAllShards returns the flags that decide the result, lostreply's version and, with git, the project's commit.
+func (c *tryCommand) sameForAllShards(ctx context.Context) string {
+	flags := *c
+	flags.Shard, flags.Out, flags.Verbose, flags.JSON, flags.Fresh = "", "", false, false, false
+	commit, _ := exec.CommandContext(ctx, "git", "rev-parse", "HEAD").Output()
+	return fmt.Sprintf("%#v %s %s", flags, version, commit)
 }
 
 // conclusion says how to print the end of a try.
@@ -121,7 +135,7 @@ func (c conclusion) print(result try.Report) error {
 		return status(exitFailed)
 	case c.interrupted:
 		return status(exitInterrupted)
-	case len(result.Inconclusive) > 0 || result.Tried == 0 && !c.isShard: // a shard may get nothing to try
+	case len(result.Inconclusive) > 0 || result.Judged == 0 && !c.isShard: // a shard may get nothing to try
 		return status(exitInconclusive)
 	}
 	return nil
@@ -183,9 +197,9 @@ func printSummary(r try.Report, variant string, interrupted bool) {
 	case len(r.Inconclusive) > 0:
 		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
 	case r.BeyondLimit > 0:
-		fmt.Printf("NOTHING FOUND with %d of %d faults (--max-faults 0 tries all)\n", r.Tried, r.Tried+r.BeyondLimit)
+		fmt.Printf("NOTHING FOUND with %d of %d faults (--max-faults 0 tries all)\n", r.Judged, r.Tried+r.BeyondLimit)
 	default:
-		fmt.Printf("NOTHING FOUND with %d faults\n", r.Tried)
+		fmt.Println("NOTHING FOUND with " + try.Faults(r.Judged))
 	}
 	if r.Tried < r.Planned && len(r.Findings) > 0 {
 		fmt.Printf("   It was interrupted: %d of %d were not tried.\n", r.Planned-r.Tried, r.Planned)

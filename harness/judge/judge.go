@@ -207,7 +207,7 @@ func (h *hearing) conclude() {
 	case isRefused:
 		h.add(refused)
 	case unfinished && h.senderKnows():
-		h.note("", "if its sender has no success, the %s may not be done", h.Noun)
+		h.note("", "after some faults the %s is not done, but its sender knows that, so it can try again", h.Noun)
 	case parked != nil && unfinished && inDoubt:
 		h.note(parked.Subject, "after an outcome that it could not know, the %s is parked: %s", h.Noun, parked.Text)
 	case parked != nil && unfinished && wasLimited:

@@ -142,7 +142,9 @@ var rules = []rule{
 		fix:  "make both in one transaction, or let the worker look for rows without a job", suffix: "-sender",
 	},
 	{
-		fits: func(e evidence) bool { return e.twice() && (e.name == slow || e.name == frozen) && !e.honoursKeys },
+		fits: func(e evidence) bool {
+			return e.twice() && (e.name == slow && !e.gaveUpWaiting() || e.name == frozen) && !e.honoursKeys
+		},
 		why:  "the lease expired, a second worker took the JOB, and the first one went on",
 		fix:  "renew the lease while the JOB runs, and check that it is still held before each call and write",
 	},

@@ -266,6 +266,9 @@ type planned struct {
 	fault
 	point
 	turn int // how many faults of its entry in the list come before it
+	rank int // how many faults of any kind do, also in other shards
+	// hasTwin is true for a call whose method and path another service gets too.
+	hasTwin bool
 }
 
 // write adds the fault's steps to a script, with its breakpoint at a phase.
@@ -286,6 +289,8 @@ func (p planned) where() string {
 		return "the worker"
 	case p.place == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
+	case p.Kind == history.ServiceCall && p.hasTwin:
+		where = p.Label() + " of " + p.To
 	case p.Kind == history.ServiceCall:
 		where = p.Label()
 	}
@@ -316,10 +321,15 @@ func (t *trial) applicable() (all []planned) {
 		first := turns[own[0].place] % best
 		turns[own[0].place]++
 		for i, p := range slices.Concat(own[first:best], own[:first], own[best:]) {
-			all = append(all, planned{f, p, i})
+			all = append(all, planned{fault: f, point: p, turn: i, hasTwin: slices.ContainsFunc(points, func(other point) bool {
+				return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
+			})})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b planned) int { return cmp.Or(a.dullness/dull-b.dullness/dull, a.turn-b.turn) })
+	for i := range all {
+		all[i].rank = i
+	}
 	return all
 }
 
@@ -328,21 +338,19 @@ func (t *trial) plan() []planned {
 	all := t.inShard(t.applicable())
 	leaveOut := func(why string, unwanted func(planned) bool) {
 		if left := slices.DeleteFunc(slices.Clone(all), func(p planned) bool { return !unwanted(p) }); len(left) > 0 {
-			t.notTested = append(t.notTested, fmt.Sprintf(why, len(left))+": "+countKinds(left))
+			t.notTested = append(t.notTested, Faults(len(left))+" "+why+": "+countKinds(left))
 			all = slices.DeleteFunc(all, unwanted)
 		}
 	}
-	leaveOut("%d faults that --only or --skip leave out", func(p planned) bool {
-		return slices.Contains(t.Skip, p.name) || len(t.Only) > 0 && !slices.Contains(t.Only, p.name)
-	})
-	leaveOut("%d faults that need the virtual clock", func(p planned) bool { return p.needsClock && t.date.IsZero() })
+	leaveOut("that --only or --skip leave out", func(p planned) bool { return t.leavesOut(p.name) })
+	leaveOut("that need the virtual clock", func(p planned) bool { return p.needsClock && t.date.IsZero() })
 	if limit := t.MaxFaults; limit > 0 && limit < len(all) {
 		t.say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
 		t.notTested = append(t.notTested,
 			fmt.Sprintf("%d less harmful faults (--max-faults 0): %s", len(all)-limit, countKinds(all[limit:])))
 		all, t.beyondLimit = all[:limit], len(all)-limit
 	} else {
-		t.say("trying %d faults, such as crashes and lost replies", len(all))
+		t.say("trying %s, such as crashes and lost replies", Faults(len(all)))
 	}
 	if t.ListFaults {
 		for _, each := range all {
@@ -350,6 +358,16 @@ func (t *trial) plan() []planned {
 		}
 	}
 	return all
+}
+
+func (o Options) leavesOut(kind string) bool {
+	return slices.Contains(o.Skip, kind) || len(o.Only) > 0 && !slices.Contains(o.Only, kind)
+}
+
+// triesToo reports whether a kind of fault is tried at the point of another, here or in another shard.
+func (t *trial) triesToo(kind string, at planned) bool {
+	return t.Shards > 0 && t.MaxFaults == 0 && !t.leavesOut(kind) ||
+		slices.ContainsFunc(t.chosen, func(p planned) bool { return p.name == kind && p.where() == at.where() })
 }
 
 // countKinds returns a text such as "2 killed, 1 race".

@@ -26,7 +26,8 @@ type outcome struct {
 	differences []judge.Difference
 	doubt       string // why the run proves nothing; empty if it does
 	notTested   string
-	hadMoreTime bool // it replaces a run that has left work unfinished
+	remark      string // for the page only
+	hadMoreTime bool   // it replaces a run that has left work unfinished
 	norm        *judge.Norm
 }
 
@@ -219,8 +220,8 @@ func (t *trial) setAside(o *outcome) {
 	if noSecond {
 		o.notTested = cannotStartSecond
 	}
-	if o.name == slow && t.gaveUpWaiting(o) { // that is the fault silence
-		o.differences = nil
+	if o.name == slow && o.gaveUpWaiting() && t.triesToo(silence, o.planned) { // which has the better advice
+		o.differences, o.remark = nil, "not judged: the worker stops waiting, so this is the fault "+silence
 	}
 	o.differences = slices.DeleteFunc(o.differences, func(d judge.Difference) bool {
 		if d.Kind == judge.Stuck && t.date.IsZero() {
@@ -248,7 +249,7 @@ func (o *outcome) heldFor() (*history.Operation, history.Step) {
 }
 
 // gaveUpWaiting reports whether a worker has ended, or has repeated a call, while the reply to that was held.
-func (t *trial) gaveUpWaiting(o *outcome) bool {
+func (o *outcome) gaveUpWaiting() bool {
 	call, release := o.heldFor()
 	return o.History.Of(call.WorkerID).Any(func(op *history.Operation) bool {
 		at := max(op.Request.Sequence, op.Reply.Sequence)

@@ -3,7 +3,9 @@ package try
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -36,23 +38,36 @@ func (o Options) inShard(all []planned) []planned {
 // shard is what one shard leaves for Join. Its texts have no secrets.
 type shard struct {
 	Number, Of int
+	Subject    string // the checksum of Options.Subject
 	Report     Report
 	Page       report.Trial
 	Ranks      []judge.Difference  // of the findings, with only what judge.Compare needs
+	First      []int               // for each finding, the rank of its first fault
 	All        []report.TrialFault // of all shards, as this one sees them
 }
 
 const shardFile = "shard-%v-of-%v.json"
 
+// RemoveShard removes the result that a shard has left in a folder. Call it first: if the shard then fails, Join must not
+// take the old result for the new one.
+func RemoveShard(folder string, number, of int) error {
+	err := os.Remove(filepath.Join(folder, fmt.Sprintf(shardFile, number, of)))
+	if errors.Is(err, fs.ErrNotExist) || of == 0 {
+		return nil
+	}
+	return err
+}
+
 func (r *reporter) saveShard(page report.Trial) error {
 	saved := shard{Number: r.Shard, Of: r.Shards, Report: r.Report, Page: page}
+	saved.Subject = fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(r.Subject)))
 	for _, each := range r.Findings {
 		d := each.difference
 		rank := judge.Difference{Kind: d.Kind, Shape: d.Shape, Money: d.Money}
 		if d.Call != nil {
 			rank.Call = &history.Operation{}
 		}
-		saved.Ranks = append(saved.Ranks, rank)
+		saved.Ranks, saved.First = append(saved.Ranks, rank), append(saved.First, each.rank)
 	}
 	for _, p := range inOrder(r.applicable()) {
 		saved.All = append(saved.All, r.cellOf(p))
@@ -73,13 +88,13 @@ func readShards(folder string) (all []shard, err error) {
 		var each shard
 		text, err := input.ReadFile(path)
 		if err == nil && (json.Unmarshal(text, &each) != nil || len(each.Ranks) != len(each.Report.Findings) ||
-			len(each.Ranks) != len(each.Page.Findings)) {
+			len(each.Ranks) != len(each.Page.Findings) || len(each.Ranks) != len(each.First)) {
 			err = fmt.Errorf("%s is damaged: run that shard again", path)
 		}
 		all = append(all, each)
 		return err
 	})
-	if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	if len(all) == 0 {
@@ -90,6 +105,10 @@ func readShards(folder string) (all []shard, err error) {
 	for i, each := range all {
 		if each.Of != all[0].Of || i > 0 && each.Number == all[i-1].Number {
 			return nil, fmt.Errorf("%s has the shards of more than one try: delete the older ones", folder)
+		}
+		if each.Subject != all[0].Subject {
+			return nil, fmt.Errorf("shards %d and %d in %s differ in their flags, their commit or the version of lostreply: "+
+				"run the older one again", all[0].Number, each.Number, folder)
 		}
 	}
 	for number := 1; number <= all[0].Of; number++ {
@@ -108,23 +127,29 @@ func readShards(folder string) (all []shard, err error) {
 func Join(folder string) (Report, error) {
 	shards, err := readShards(folder)
 	if err != nil {
+		_ = os.Remove(filepath.Join(folder, pageFile)) // if there is one, it has an older verdict
 		return Report{}, NeedsInput{err}
 	}
 	joined, page, drawn := Report{Findings: []Finding{}}, report.Trial{}, map[string]report.TrialFinding{}
 	for _, each := range shards {
 		r := each.Report
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
-		joined.BeyondLimit += r.BeyondLimit
+		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
 		for i, list := range joined.lists() {
 			*list = append(*list, *r.lists()[i]...)
 		}
 		for i, f := range r.Findings {
-			if at := slices.IndexFunc(joined.Findings, func(other Finding) bool { return other.Name == f.Name }); at >= 0 {
-				joined.Findings[at].Faults += f.Faults
+			f.difference, f.rank = each.Ranks[i], each.First[i]
+			at := slices.IndexFunc(joined.Findings, func(other Finding) bool { return other.Name == f.Name })
+			if at < 0 {
+				joined.Findings, drawn[f.Name] = append(joined.Findings, f), each.Page.Findings[i]
 				continue
 			}
-			f.difference, drawn[f.Name] = each.Ranks[i], each.Page.Findings[i]
-			joined.Findings = append(joined.Findings, f)
+			known := &joined.Findings[at]
+			if f.Faults += known.Faults; f.rank < known.rank { // one run would have saved this one
+				*known, drawn[f.Name] = f, each.Page.Findings[i]
+			}
+			known.Faults = f.Faults
 		}
 		page.Faults = append(page.Faults, each.Page.Faults...)
 	}

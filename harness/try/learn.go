@@ -316,6 +316,10 @@ func (t learner) runClean(ctx context.Context, without idle) (*observation, erro
 				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
 				place, lastLines(r.History, everyone))
 		}
+		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.job.command, fmt.Sprint(":", place.Port)) {
+			return nil, needsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
+				place, strings.Join(without.ports, " and "))
+		}
 		return nil, needsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
 			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], lastLines(r.History, everyone))
 	}

@@ -35,6 +35,9 @@ func (r *reporter) drawRun(o *outcome, d judge.Difference, isFinding bool) repor
 	if why := cmp.Or(o.doubt, o.notTested); why != "" {
 		differences = []string{"not known: " + r.system.conceal(why)}
 	}
+	if o.remark != "" {
+		differences = append(differences, o.remark)
+	}
 	return report.DrawRun(result, r.cleanStory, differences, isFinding)
 }
 
@@ -68,7 +71,7 @@ func (r *reporter) noteCell(o *outcome, failed bool) {
 	case failed:
 		cell.Outcome = report.Failed
 	case o.notTested != "":
-	case len(o.differences) > 0:
+	case len(o.differences) > 0 || o.remark != "":
 		cell.Outcome = report.Noted
 	default:
 		cell.Outcome = report.Passed
@@ -90,18 +93,30 @@ func (r *Report) Verdict() string {
 	}
 	switch {
 	case len(r.Findings) == 1:
-		return fmt.Sprintf("%d faults were tried, and there is one finding: %s.", r.Tried, headlines[0])
+		return fmt.Sprintf("With %s, there is one finding: %s.", Faults(r.Tried), headlines[0])
 	case len(r.Findings) > 1:
-		return fmt.Sprintf("%d faults were tried, and there are %d findings: %s.", r.Tried, len(r.Findings),
+		return fmt.Sprintf("With %s, there are %d findings: %s.", Faults(r.Tried), len(r.Findings),
 			strings.Join(headlines, ", "))
 	case r.Judged == 0:
 		return "There is no verdict, as no fault was judged."
-	case r.Judged < r.Planned || len(r.Inconclusive) > 0:
+	case !r.isComplete():
 		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned)
 	case r.BeyondLimit > 0:
-		return fmt.Sprintf("Nothing was found with %d of %d faults.", r.Tried, r.Tried+r.BeyondLimit)
+		return fmt.Sprintf("Nothing was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
 	}
-	return fmt.Sprintf("Nothing was found with %d faults.", r.Tried)
+	return "Nothing was found with " + Faults(r.Judged) + "."
+}
+
+func (r *Report) isComplete() bool {
+	return r.Judged+r.Impossible >= r.Planned && len(r.Inconclusive) == 0
+}
+
+// Faults returns a text such as "1 fault" or "20 faults".
+func Faults(count int) string {
+	if count == 1 {
+		return "1 fault"
+	}
+	return fmt.Sprint(count, " faults")
 }
 
 // draw writes the page, and for a shard what Join needs.
@@ -140,6 +155,8 @@ func addCell(page *report.Trial, cell report.TrialFault) (isNew bool) {
 	return true
 }
 
+const pageFile = "report.html"
+
 // writePage adds the verdict to a page with findings and faults, and writes it into a folder.
 func (r *Report) writePage(folder string, page report.Trial) error {
 	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), Kinds()
@@ -150,10 +167,10 @@ func (r *Report) writePage(folder string, page report.Trial) error {
 	}
 	if len(r.Findings) > 0 {
 		page.Class = check.Fail.String()
-	} else if r.Judged == 0 || r.Judged < r.Planned || len(r.Inconclusive) > 0 {
+	} else if r.Judged == 0 || !r.isComplete() {
 		page.Class = check.Inconclusive.String()
 	}
-	r.Picture = filepath.Join(folder, "report.html")
+	r.Picture = filepath.Join(folder, pageFile)
 	file, err := os.Create(r.Picture)
 	if err != nil {
 		return fmt.Errorf("write the page: %w", err)

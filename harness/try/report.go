@@ -58,7 +58,9 @@ func (r *reporter) add(ctx context.Context, o *outcome) error {
 		r.Inconclusive = append(r.Inconclusive, what+": "+o.doubt)
 		return nil
 	}
-	if isFault {
+	if isFault && o.notTested != "" && len(causes) == 0 {
+		r.Impossible++
+	} else if isFault {
 		r.Judged++
 	}
 	r.NotTested = append(r.NotTested, o.notTested)
@@ -67,7 +69,7 @@ func (r *reporter) add(ctx context.Context, o *outcome) error {
 			r.Notes = append(r.Notes, d.Text)
 		}
 	}
-	if r.harmless == nil && isFault && o.notTested == "" &&
+	if r.harmless == nil && isFault && o.notTested == "" && o.remark == "" &&
 		(len(o.differences) == 0 || o.differences[0].Kind == judge.Note) {
 		r.harmless = o
 	}
@@ -165,7 +167,7 @@ func (r *reporter) announce(o *outcome, d judge.Difference, name string, again *
 	result.Conceal(hide)
 	finding := Finding{
 		Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
-		Story: story.Text(storyOf(result, d)), difference: d, run: r.drawRun(o, d, true),
+		Story: story.Text(storyOf(result, d)), difference: d, rank: o.rank, run: r.drawRun(o, d, true),
 	}
 	comment := fmt.Sprintf("# %s: %s. This test fails whenever the worker has this bug.\n"+
 		"# To accept it instead, add to system.yaml:  accept: {%s: YOUR REASON}\n", finding.Headline, finding.Summary, name)
@@ -188,7 +190,7 @@ func isUnfinished(d judge.Difference) bool {
 //
 //   - It has a second case, in which the worker is killed before its request arrives. That loses a job that is marked
 //     as done too early.
-//   - A second job follows. That is lost if all jobs have the same key.
+//   - A second job follows. If all jobs have the same key, that is lost, or refused until the key expires.
 //
 // A key that contains the hour needs no guard: see startOfRuns.
 func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
@@ -224,6 +226,9 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 			s.addAll(checks)
 			s.open(r.job.follower())
 			checks = checksOf(r.norm, second)
+			if isCall && call.Key != nil {
+				checks = append(checks, noConflictCheck(d.Subject))
+			}
 		}
 	})
 	if bothPhases {

@@ -55,6 +55,9 @@ type Options struct {
 	ListFaults bool
 	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
 	Shard, Shards int
+	// Subject is any text that is the same for the shards of one try, such as the command line and the version of the
+	// project. Only its checksum is saved.
+	Subject string
 	// Folder is the folder for the scenarios and the report.
 	Folder string
 	// Rerun is the command that runs a scenario again, for the report.
@@ -89,6 +92,7 @@ type Finding struct {
 	File     string   `json:"file"`   // the scenario that shows it
 
 	difference judge.Difference
+	rank       int // of its first fault
 	run        report.TrialRun
 }
 
@@ -99,6 +103,8 @@ type Report struct {
 	Tried   int `json:"tried"`
 	Planned int `json:"planned"`
 	Judged  int `json:"judged"`
+	// Impossible is how many of the tried faults could not happen to these programs. NotTested says why.
+	Impossible int `json:"impossible,omitempty"`
 	// BeyondLimit is how many more faults there are than MaxFaults allows.
 	BeyondLimit int `json:"beyond_limit,omitempty"`
 	// Findings has those about money first.
@@ -139,6 +145,7 @@ type trial struct {
 	cleanSteps  []history.Step
 	requests    []*request
 	points      []point
+	chosen      []planned // the faults that are tried
 	notTested   []string
 	notes       []string
 	beyondLimit int      // see Report
@@ -190,7 +197,8 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 		t.say("removed %s, which names what your worker no longer has", file)
 	}
 	r := &reporter{trial: t, folder: folder}
-	if err := r.tryAll(ctx, t.plan()); err != nil {
+	t.chosen = t.plan()
+	if err := r.tryAll(ctx, t.chosen); err != nil {
 		return Report{}, err
 	}
 	return r.finish()
