@@ -16,7 +16,7 @@ builds:
       post: go run ./cmd/packages {{ .Version }} {{ .Arch }} {{ .Path }} out/release
 archives:
   - wrap_in_directory: lostreply
-    files: [LICENSE, "*.md", docs/*.md, docs/*.svg, docs/*.json]
+    files: [LICENSE, "*.md", run.sh, Dockerfile, docs/*.md, docs/*.svg, docs/*.json]
 nfpms:
   - formats: [deb, rpm]
     description: Tests whether a job worker loses or repeats work when it crashes, or when a reply is lost
@@ -29,6 +29,7 @@ nfpms:
       - {src: docs/*.md, dst: /usr/share/doc/lostreply/docs/}
 dockers:
   - image_templates: ["lostreply:{{ .Version }}"]
+    skip_push: true
 checksum:
   name_template: checksums.txt
   extra_files: [glob: out/release/*.whl]

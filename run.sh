@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Builds lostreply and runs it with the given arguments. Without a subcommand, it runs all scenarios.
+# In a release's archive, it takes the binary that is there.
 # LOSTREPLY_BIN overrides the binary's path, which is bin/lostreply by default.
 # With LOSTREPLY_IMAGE, it runs in a container of that image: see docs/ENVIRONMENT.md.
 set -euo pipefail
@@ -8,6 +9,11 @@ self=$(printf %q "$0")
 here=$(dirname -- "$(realpath -- "${BASH_SOURCE[0]}")")
 
 build() {
+  if [ ! -e "$here/go.mod" ]; then
+    [ "$1" -ef "$here/bin/lostreply" ] || { mkdir -p "${1%/*}" && cp "$here/bin/lostreply" "$1"; } ||
+      fail "$here is neither a clone nor a whole archive: unpack it again"
+    return
+  fi
   command -v go >/dev/null || fail "Go is needed, and no go is in PATH: install it from https://go.dev/dl"
   [ -e "$1" ] || echo "run.sh: building lostreply; the first time this takes minutes on a small machine" >&2
   # Two runs may build at once. With GOTMPDIR on the same file system, go build replaces the binary atomically.
