@@ -16,11 +16,12 @@ runs:
       id: cache
       shell: bash
       run: echo "key=$(sha256sum <"$GITHUB_ACTION_PATH/go.sum" | cut -c-16)" >>"$GITHUB_OUTPUT"
-    - uses: actions/cache@v4
+    - uses: actions/cache@v4 # without what --setup has made, which may hold secrets
       with:
         key: lostreply-${{ runner.arch }}-${{ steps.cache.outputs.key }}
         path: |
-          ~/.cache/lostreply
+          ~/.cache/lostreply/*
+          !~/.cache/lostreply/setup
           ~/.cache/go-build
           ~/go/pkg/mod
     - name: Allow namespaces
