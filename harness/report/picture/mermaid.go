@@ -31,7 +31,7 @@ func (p Picture) Mermaid() string {
 			fmt.Fprintf(&out, "  Note over %s: … %d more lines …\n", allLanes, len(each.folded))
 			continue
 		}
-		from, to := names[workerLane(each.Line)], names[lane{otherSide: each.To}]
+		from, to := names[workerLane(each.Line)], names[otherLane(each.Line)]
 		text := escape(strings.TrimSpace(each.Request() + " " + each.Outcome()))
 		switch each.Shape() {
 		case story.TimeNote, story.GeneralNote:

@@ -21,7 +21,8 @@ import (
 type Picture struct {
 	Title string
 	Lines []story.Line
-	// Starts gives the order of the workers' lanes. If it is empty, they are in order of appearance.
+	// Starts gives the order of the workers' lanes; later starts come right after the first. If it is empty,
+	// they are in order of appearance.
 	Starts []history.WorkerID
 	// ComparedWith is the story of another run, for `lostreply diff`. Lines that only this run has are highlighted.
 	// If ComparedWith is nil, nothing is highlighted.
@@ -44,6 +45,9 @@ type lane struct {
 
 func workerLane(line story.Line) lane { return lane{worker: line.WorkerID} }
 
+// otherLane is where a line's arrow ends.
+func otherLane(line story.Line) lane { return lane{worker: line.Receiver, otherSide: line.To} }
+
 func (l lane) name() string {
 	if l.otherSide != "" {
 		return l.otherSide
@@ -65,6 +69,8 @@ func lanes(p Picture) []lane {
 			addOnce(&workers, workerLane(line))
 		}
 		switch {
+		case line.Receiver.Worker != "":
+			addOnce(&workers, otherLane(line))
 		case line.To == "":
 		case line.Database:
 			addOnce(&databases, lane{otherSide: line.To})
@@ -72,7 +78,9 @@ func lanes(p Picture) []lane {
 			addOnce(&services, lane{otherSide: line.To})
 		}
 	}
-	started := func(l lane) int { return slices.Index(p.Starts, l.worker) }
+	started := func(l lane) int {
+		return slices.Index(p.Starts, history.WorkerID{Worker: l.worker.Worker, Incarnation: 1})
+	}
 	slices.SortStableFunc(workers, func(a, b lane) int { return started(a) - started(b) })
 	return slices.Concat(databases, workers, services)
 }

@@ -102,3 +102,12 @@ func TestAChangedLineIsNotFolded(t *testing.T) {
 		t.Errorf("only the charge is new, but these rows are coloured: %q", coloured)
 	}
 }
+
+func TestAClientsRequestIsAnArrowToItsServer(t *testing.T) {
+	drawn := picture.Picture{Lines: []story.Line{
+		{WorkerID: a, Receiver: history.WorkerID{Worker: "web", Incarnation: 1}, What: "sends POST /orders"},
+	}}.Mermaid()
+	if want := "participant p1 as web\n  p0->>p1: sends POST /orders"; !strings.Contains(drawn, want) {
+		t.Errorf("the picture lacks %s:\n%s", want, drawn)
+	}
+}

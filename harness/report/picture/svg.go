@@ -102,6 +102,9 @@ func (d *drawing) bars(column lane) {
 			}
 		}
 	}
+	if first < 0 { // it only gets requests
+		return
+	}
 	d.bar("running", x, first, last)
 	stopped := -1 // the row of the `stop`, while the worker is paused
 	for i, row := range d.rows {
@@ -146,7 +149,7 @@ func (d *drawing) row(i int, each row) {
 	case shape == story.WorkerNote:
 		d.beside(from, y+4, each.note())
 	default:
-		d.arrow(from, d.x[lane{otherSide: each.To}], y, each)
+		d.arrow(from, d.x[otherLane(each.Line)], y, each)
 	}
 	d.out.WriteString("</g>\n")
 }
@@ -348,7 +351,7 @@ func (l *layout) gaps() []int {
 		gaps[i] = max(minLaneGap, halfName(l.lanes[i])+textGap+halfName(l.lanes[i+1]))
 	}
 	for _, row := range l.rows {
-		from, to := slices.Index(l.lanes, workerLane(row.Line)), slices.Index(l.lanes, lane{otherSide: row.To})
+		from, to := slices.Index(l.lanes, workerLane(row.Line)), slices.Index(l.lanes, otherLane(row.Line))
 		if from < 0 || to < 0 { // the row has no arrow
 			continue
 		}

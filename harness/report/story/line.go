@@ -17,6 +17,8 @@ type Line struct {
 	// To is the other side: a service or a store. It is empty for none. On the line of a fault, it is the side whose
 	// reply was lost.
 	To string
+	// Receiver is the worker to which a client sends a request. To is empty then.
+	Receiver history.WorkerID
 	// Database marks a To that saves changes in transactions.
 	Database bool
 	// What is the text without the outcome: "charges 49.00 EUR".
@@ -64,7 +66,7 @@ func (l Line) Shape() Shape {
 		return TimeNote
 	case l.Worker == "":
 		return GeneralNote
-	case l.To == "":
+	case l.To == "" && l.Receiver.Worker == "":
 		return WorkerNote
 	case l.Fault:
 		return LostReply

@@ -121,6 +121,11 @@ func (t *teller) addSending(e history.Event) {
 		return
 	}
 	line, id := noteLine(e, "sends "+e.Label()), fmt.Sprint(e.WorkerID, " ", e.Sending)
+	for _, w := range t.workers {
+		if w.Program == e.To && w.After < e.Sequence && w.Incarnation > line.Receiver.Incarnation {
+			line.Receiver = w.WorkerID
+		}
+	}
 	if t.accepted[id] {
 		line.What += " again"
 	}
