@@ -150,6 +150,14 @@ func (s *Spawner) acquireConn() (*conn, error) {
 	return c, s.control.send([]*os.File{childEnd}, true)
 }
 
+// No request may get the main thread. /proc/self describes it, and it never ends, so a clock that it had joined would wait
+// for it forever. In Main it is too late to keep it: on a busy machine, the goroutine may have moved to another by then.
+func init() { //nolint:gochecknoinits // see runtime.LockOSThread
+	if os.Getenv(variable) == "1" {
+		runtime.LockOSThread()
+	}
+}
+
 // Main must be called at the start of the program, with one request of each type. In a process that was started as a
 // spawner, it never returns.
 func Main(requests ...Request) {
@@ -159,7 +167,6 @@ func Main(requests ...Request) {
 	if os.Getenv(variable) != "1" {
 		return
 	}
-	runtime.LockOSThread() // no request may get the main thread: that never ends, and /proc/self describes it
 	// Workers must not inherit the files and sockets that lostreply has inherited.
 	_ = unix.CloseRange(controlFD, math.MaxInt32, unix.CLOSE_RANGE_CLOEXEC)
 	// No signal of a worker may end the spawner. It catches them, because its children would inherit "ignore".
