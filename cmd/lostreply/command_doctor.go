@@ -27,3 +27,6 @@ func (*doctorCommand) Run(ctx context.Context) error {
 	}
 	return verdict
 }
+
+// seeDoctor ends an error or a warning about the machine.
+func seeDoctor() string { return "`" + commandName() + " doctor` checks this machine" }

@@ -76,7 +76,7 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	narrator := newNarrator(c.JSON)
 	hush := narrator.keepTalking(ctx)
 	defer hush()
-	settings := run.Options{Effects: true, Variant: c.Variant, Log: narrator.log}
+	settings := run.Options{Effects: true, Variant: c.Variant, Log: narrator.log, Advice: seeDoctor()}
 	if c.Setup != "" {
 		settings.SetupCache = map[bool]run.SetupCache{false: run.UseSetupCache, true: run.RefreshSetupCache}[c.Fresh]
 	}
@@ -86,8 +86,8 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	if err := shared.RequireSandbox(ctx); err != nil {
-		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n"+
-			"`%s doctor` checks this machine", err, commandName())
+		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
+			err, seeDoctor())
 	}
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip = c.Only, c.Skip

@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/input"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
 )
 
 // The exit statuses. docs/COMMANDS.md explains them.
@@ -39,7 +40,9 @@ func reportError(err error) int {
 	if errors.As(err, &code) {
 		return int(code)
 	}
-	fmt.Fprintln(os.Stderr, err)
+	if fmt.Fprintln(os.Stderr, err); errors.As(err, new(store.NoServer)) && !errors.Is(err, context.Canceled) {
+		fmt.Fprintln(os.Stderr, seeDoctor())
+	}
 	switch {
 	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)),
 		errors.Is(err, scenario.ErrNothingSelected), errors.Is(err, input.ErrIrregular):

@@ -41,7 +41,7 @@ func (f *runFlags) runScenarios(
 	parallel := parallelOrDefault(f.Parallel)
 	shared, err := run.Open(run.Options{
 		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults, Effects: f.saveResults,
-		Log: logToStderr,
+		Log: logToStderr, Advice: seeDoctor(),
 	})
 	if err != nil {
 		return 0, err

@@ -40,7 +40,7 @@ type batch struct {
 // run runs all batches on the same servers. It starts them in this order: the clean runs (without a variant), each
 // variant, and the negative controls without their bug.
 func (r *variantsRun) run(ctx context.Context, parallel int) (err error) {
-	shared, err := run.Open(run.Options{HideFacts: true, Log: logToStderr})
+	shared, err := run.Open(run.Options{HideFacts: true, Log: logToStderr, Advice: seeDoctor()})
 	if err != nil {
 		return err
 	}

@@ -43,6 +43,14 @@ type Options struct {
 	SetupCache SetupCache
 	// Log gets a line for each slow operation, and for warnings. It may be nil.
 	Log func(line string)
+	// Advice is logged once, after the first warning about the machine. It may be empty.
+	Advice string
+}
+
+func (o Options) warnOfMachine(line string) {
+	if o.Log(line); o.Advice != "" {
+		o.Log(o.Advice)
+	}
 }
 
 // Shared holds the resources that all scenarios of one lostreply command share.
@@ -251,7 +259,7 @@ func (shared *Shared) openSandbox(
 		return nil, err
 	}
 	if errors.As(isolation.whyShared, new(sandbox.Forbidden)) {
-		shared.options.Log(fmt.Sprintf("programs get no sandbox, and can reach real services and files: %v",
+		shared.options.warnOfMachine(fmt.Sprintf("programs get no sandbox, and can reach real services and files: %v",
 			isolation.whyShared))
 	}
 	options := sandbox.Options{Below: below}

@@ -177,7 +177,7 @@ func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slo
 		return nil, err
 	}
 	if whyReal != "" {
-		shared.options.Log("programs run in real time, and `advance` moves only the stores' clocks: " + whyReal)
+		shared.options.warnOfMachine("programs run in real time, and `advance` moves only the stores' clocks: " + whyReal)
 		return t, nil
 	}
 	if t.clock, err = shared.clocks.of(shared.sandboxes, slot); err != nil {

@@ -163,6 +163,13 @@ type Client struct {
 	Abort func(why error)
 }
 
+// NoServer is the error of a Driver that can't get its server on this machine, whatever the scenario.
+type NoServer struct{ Why error }
+
+func (n NoServer) Error() string { return n.Why.Error() }
+
+func (n NoServer) Unwrap() error { return n.Why }
+
 // OtherDatabase is the error for programs that ask one store for two databases.
 type OtherDatabase struct {
 	Kind          string // its name

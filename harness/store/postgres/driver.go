@@ -165,7 +165,9 @@ func (v *version) startOrigin(ctx context.Context, host store.Host, key versionK
 		Major: key.major, Directory: os.Getenv(cluster.DirectoryVariable), CacheDir: host.CacheDir, Log: host.Log,
 		Sandboxes: sandboxes,
 	})
-	if err == nil {
+	if err != nil {
+		err = store.NoServer{Why: err}
+	} else {
 		err = cluster.SweepStale(ctx)
 	}
 	if err == nil && key.saved != "" {
