@@ -55,7 +55,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 	summary.NotRun = notRun
 	if err != nil {
 		end.Error = err.Error()
-		fmt.Fprintln(os.Stderr, err)
+		printError(err)
 	}
 	if closeErr := reporters.close(end); closeErr != nil {
 		fmt.Fprintln(os.Stderr, closeErr)

@@ -40,9 +40,7 @@ func reportError(err error) int {
 	if errors.As(err, &code) {
 		return int(code)
 	}
-	if fmt.Fprintln(os.Stderr, err); errors.As(err, new(store.NoServer)) && !errors.Is(err, context.Canceled) {
-		fmt.Fprintln(os.Stderr, seeDoctor())
-	}
+	printError(err)
 	switch {
 	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)),
 		errors.Is(err, scenario.ErrNothingSelected), errors.Is(err, input.ErrIrregular):
@@ -51,5 +49,12 @@ func reportError(err error) int {
 		return exitInterrupted
 	default:
 		return exitInconclusive
+	}
+}
+
+func printError(err error) {
+	fmt.Fprintln(os.Stderr, err)
+	if errors.As(err, new(store.NoServer)) && !errors.Is(err, context.Canceled) {
+		fmt.Fprintln(os.Stderr, seeDoctor())
 	}
 }
