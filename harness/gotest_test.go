@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness"
+	"lostreply/harness/testinput"
 )
 
 func TestMain(m *testing.M) { harness.Main(m) }
@@ -90,6 +91,9 @@ func TestAnotherModule(t *testing.T) {
 // TestTheCacheNoticesChangedWorkers changes a file that a shell worker reads. The next go test must run the
 // scenarios again, and not answer from its cache.
 func TestTheCacheNoticesChangedWorkers(t *testing.T) {
+	if !testinput.CI() {
+		t.Skip("it takes LOSTREPLY_TEST=ci")
+	}
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)

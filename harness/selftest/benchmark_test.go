@@ -22,6 +22,9 @@ const (
 
 // TestBenchmark runs try on small programs whose right verdict is known: see testdata/bench/README.md.
 func TestBenchmark(t *testing.T) {
+	if !testinput.CI() {
+		t.Skip("it takes LOSTREPLY_TEST=ci, or long for all cases")
+	}
 	t.Parallel()
 	if err := lookAtSources(); err != nil {
 		t.Fatal(err)

@@ -24,7 +24,7 @@ import (
 //	says TEXT                    the last command must have printed TEXT
 //	needs PACKAGES               skips the script unless they are installed: see testinput.Need
 //
-// -update rewrites the expected output of each `cmp`.
+// The conditions [ci] and [long] are testinput.CI and testinput.Long. -update rewrites the expected output of each `cmp`.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	if err := lookAtSources(); err != nil {
@@ -46,10 +46,11 @@ func TestScripts(t *testing.T) {
 			return nil
 		},
 		Condition: func(name string) (bool, error) {
-			if name != "long" {
+			holds, known := map[string]bool{"ci": testinput.CI(), "long": testinput.Long()}[name]
+			if !known {
 				return false, fmt.Errorf("unknown condition %s", name)
 			}
-			return testinput.Long(), nil
+			return holds, nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"lostreply": func(ts *testscript.TestScript, _ bool, arguments []string) {

@@ -51,6 +51,9 @@ func isSkipped(folder string) bool {
 // Long reports whether long test runs are enabled: LOSTREPLY_TEST=long go test ./...
 func Long() bool { return os.Getenv("LOSTREPLY_TEST") == "long" }
 
+// CI reports whether the slower tests that each change must pass are enabled: LOSTREPLY_TEST=ci, as in .ci/run, or long.
+func CI() bool { return os.Getenv("LOSTREPLY_TEST") == "ci" || Long() }
+
 // Rounds returns long if Long is true, and usual otherwise.
 func Rounds(usual, long int) int {
 	if Long() {
