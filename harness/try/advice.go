@@ -145,8 +145,8 @@ var rules = []rule{
 		fits: func(e evidence) bool {
 			return e.twice() && (e.name == slow && !e.gaveUpWaiting() || e.name == frozen) && !e.honoursKeys
 		},
-		why:  "the lease expired, a second worker took the JOB, and the first one went on",
-		fix:  "renew the lease while the JOB runs, and check that it is still held before each call and write",
+		why: "the lease expired, a second worker took the JOB, and the first one went on",
+		fix: "renew the lease while the JOB runs, and check that it is still held before each call and write",
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.name == batch },
