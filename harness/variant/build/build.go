@@ -46,7 +46,13 @@ type Builder struct {
 	// CacheDir is the folder for the binaries.
 	CacheDir string
 
-	sourceHashes sync.Map // by Program: a hash of its sources when the Builder first saw them
+	sources sync.Map // *sources by Program
+}
+
+// sources has a hash of a program's sources, as the Builder first saw them.
+type sources struct {
+	mutex sync.Mutex // is held while the toolchain is asked, so that a program's mutations ask only once
+	hash  string
 }
 
 // Build returns the path of a program's binary. If mutation is nil, it builds the unchanged program. It calls onCompile
@@ -96,17 +102,19 @@ func onlyFile(folder string) (string, error) {
 
 // sourceHash is a hash of everything that a program without a mutation is built from.
 func (b *Builder) sourceHash(ctx context.Context, program Program) (string, error) {
-	if cached, found := b.sourceHashes.Load(program); found {
-		return cached.(string), nil
+	entry, _ := b.sources.LoadOrStore(program, &sources{})
+	known := entry.(*sources)
+	known.mutex.Lock()
+	defer known.mutex.Unlock()
+	if known.hash == "" {
+		packages, err := goCommand(ctx, program, "list", "-buildvcs=false", "-deps", "-export",
+			"-f", "{{.ImportPath}} {{.BuildID}}", program.Package)
+		if err != nil {
+			return "", err
+		}
+		known.hash = digest(program.Root, program.Package, program.Settings, os.Getenv("GOFLAGS"), string(packages))
 	}
-	packages, err := goCommand(ctx, program, "list", "-deps", "-export", "-f", "{{.ImportPath}} {{.BuildID}}",
-		program.Package)
-	if err != nil {
-		return "", err
-	}
-	hash := digest(program.Root, program.Package, program.Settings, os.Getenv("GOFLAGS"), string(packages))
-	b.sourceHashes.Store(program, hash)
-	return hash, nil
+	return known.hash, nil
 }
 
 // compile builds a program into a folder of the cache. It works in a temporary folder and renames that at the end, so
