@@ -54,6 +54,7 @@ func ResolverFiles() map[string]string {
 // netNamespace is a network namespace with its sockets. It is reused when its worker has ended.
 type netNamespace struct {
 	file            *os.File
+	link            string // what /proc/PID/ns/net says for its processes: see namespaces(7)
 	acceptor        *acceptor
 	dnsSocket       net.PacketConn // the name server's
 	redirectedPorts []uint16       // the localhost ports that lead to lostreply
@@ -88,7 +89,9 @@ func (m *Maker) newNamespace(redirectedPorts []uint16) (*netNamespace, error) {
 	}
 	namespace, tcpSocket, dnsSocket := files[0], files[1], files[2]
 	ns := &netNamespace{file: namespace, redirectedPorts: redirectedPorts, singleUse: request.SingleUse}
-	ns.dnsSocket, err = net.FilePacketConn(dnsSocket)
+	if ns.link, err = os.Readlink(fmt.Sprintf("/proc/self/fd/%d", namespace.Fd())); err == nil {
+		ns.dnsSocket, err = net.FilePacketConn(dnsSocket)
+	}
 	_ = dnsSocket.Close()
 	if err != nil {
 		spawner.CloseAll(files[:2])
@@ -186,12 +189,9 @@ func (p *Private) Has(pid int) bool {
 	if p.namespace.owner.Load() != p {
 		return false // the namespace is another worker's by now
 	}
-	processNS, err := os.Stat(fmt.Sprintf("/proc/%d/ns/net", pid))
-	if err != nil || pid == p.maker.spawner.PID() { // the spawner's threads enter the network too
-		return false
-	}
-	workerNS, err := p.namespace.file.Stat()
-	return err == nil && os.SameFile(processNS, workerNS)
+	// This is asked about every process of the machine. To read the link is much faster than to follow it.
+	link, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", pid))
+	return err == nil && link == p.namespace.link && pid != p.maker.spawner.PID() // its threads enter the network too
 }
 
 // Close ends the network. Call it after all its programs have ended. Connections that have a handler stay open.

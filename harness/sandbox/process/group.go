@@ -92,7 +92,7 @@ func (g *Group) Ending() Ending {
 // isMember reports whether a process is a member of the worker: see the package's comment.
 func (g *Group) isMember(pid int) bool {
 	switch group, err := unix.Getpgid(pid); {
-	case err != nil:
+	case err != nil || group == 0: // 0 is for the kernel's threads, which are most of a machine's processes
 		return false
 	case group == g.leader || pid == g.leader || g.isKnownOutsider(pid):
 		return true
