@@ -99,12 +99,8 @@ func signed(comment, text string) string {
 
 // isOurs reports whether a scenario is as try wrote it.
 func isOurs(text []byte) bool {
-	found := signature.FindSubmatchIndex(text)
-	if found == nil {
-		return false
-	}
-	rest := append(append([]byte{}, text[:found[0]]...), text[found[1]:]...)
-	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(rest)) == string(text[found[2]:found[3]])
+	found := signature.FindIndex(text)
+	return found != nil && signed(string(text[:found[0]]), string(text[found[1]:])) == string(text)
 }
 
 // breakpointStep matches the step that says where a scenario has its fault.
