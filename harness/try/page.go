@@ -20,14 +20,9 @@ func (r *reporter) drawRun(o *outcome, d judge.Difference, isFinding bool) repor
 		return report.TrialRun{Differences: []string{r.system.conceal(o.doubt)}}
 	}
 	if r.cleanStory == nil {
-		clean := report.Result{History: r.clean()}
-		clean.History = r.forStory(&outcome{observation: &observation{Result: clean}}, judge.Difference{})
-		clean.Conceal(r.system.conceal)
-		r.cleanStory = clean.Story()
+		clean := &observation{Result: report.Result{History: r.clean()}}
+		r.cleanStory = r.forStory(&outcome{observation: clean}, judge.Difference{}).Story()
 	}
-	result := o.Result
-	result.History = r.forStory(o, d)
-	result.Conceal(r.system.conceal)
 	var differences []string
 	for _, text := range listed(o.differences) {
 		differences = append(differences, r.system.conceal(text))
@@ -38,7 +33,7 @@ func (r *reporter) drawRun(o *outcome, d judge.Difference, isFinding bool) repor
 	if o.remark != "" {
 		differences = append(differences, o.remark)
 	}
-	return report.DrawRun(result, r.cleanStory, differences, isFinding)
+	return report.DrawRun(r.forStory(o, d), r.cleanStory, differences, isFinding)
 }
 
 // listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.

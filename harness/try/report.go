@@ -162,9 +162,7 @@ func (r *reporter) announce(o *outcome, d judge.Difference, name string, again *
 	if !again.failsACheck() {
 		r.NotTested = append(r.NotTested, name+" by its saved scenario, whose checks don't show it")
 	}
-	hide, advice, result := r.system.conceal, r.explain(o, d), o.Result
-	result.History = r.forStory(o, d)
-	result.Conceal(hide)
+	hide, advice, result := r.system.conceal, r.explain(o, d), r.forStory(o, d)
 	finding := Finding{
 		Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
 		Story: story.Text(storyOf(result, d)), difference: d, rank: o.rank, run: r.drawRun(o, d, true),
@@ -241,10 +239,10 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 	return s
 }
 
-// forStory returns a run's history without what would distract from a finding. Heartbeats are marked as idle, and not
-// removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
-func (r *reporter) forStory(o *outcome, d judge.Difference) history.History {
-	h := o.History
+// forStory returns a run without secrets, and without what would distract from a finding. Heartbeats are marked as idle,
+// and not removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
+func (r *reporter) forStory(o *outcome, d judge.Difference) report.Result {
+	result, h := o.Result, o.History
 	work, showsExit := map[int]bool{}, d.Kind == judge.WontStart
 	for _, each := range changesOf(r.withoutSenders(h), r.heartbeats) {
 		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
@@ -255,7 +253,7 @@ func (r *reporter) forStory(o *outcome, d judge.Difference) history.History {
 	for _, each := range changesOf(r.withoutSenders(h), judge.Heartbeats(r.norm.Restart)) {
 		work[each.ID] = true
 	}
-	return h.Where(func(op *history.Operation) bool {
+	result.History = h.Where(func(op *history.Operation) bool {
 		if op.Kind != history.Exit || op.Incarnation == 1 {
 			return true
 		}
@@ -268,6 +266,8 @@ func (r *reporter) forStory(o *outcome, d judge.Difference) history.History {
 			op.Request.Idle, op.Reply.Idle = true, true
 		}
 	})
+	result.Conceal(r.system.conceal)
+	return result
 }
 
 // storyOf tells a run. Its main lines are those that show the finding.
