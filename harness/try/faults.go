@@ -338,7 +338,7 @@ func (t *trial) plan() []planned {
 	all := t.inShard(t.applicable())
 	leaveOut := func(why string, unwanted func(planned) bool) {
 		if left := slices.DeleteFunc(slices.Clone(all), func(p planned) bool { return !unwanted(p) }); len(left) > 0 {
-			t.notTested = append(t.notTested, Faults(len(left))+" "+why+": "+countKinds(left))
+			t.NotTested = append(t.NotTested, Faults(len(left))+" "+why+": "+countKinds(left))
 			all = slices.DeleteFunc(all, unwanted)
 		}
 	}
@@ -346,9 +346,9 @@ func (t *trial) plan() []planned {
 	leaveOut("that need the virtual clock", func(p planned) bool { return p.needsClock && t.date.IsZero() })
 	if limit := t.MaxFaults; limit > 0 && limit < len(all) {
 		t.say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
-		t.notTested = append(t.notTested,
+		t.NotTested = append(t.NotTested,
 			fmt.Sprintf("%d less harmful faults (--max-faults 0): %s", len(all)-limit, countKinds(all[limit:])))
-		all, t.beyondLimit = all[:limit], len(all)-limit
+		all, t.BeyondLimit = all[:limit], len(all)-limit
 	} else {
 		t.say("trying %s, such as crashes and lost replies", Faults(len(all)))
 	}

@@ -66,7 +66,7 @@ func (t learner) learn(ctx context.Context) error {
 	if t.job.requests = t.job.command != "" && len(without.listening) > 0; t.job.requests {
 		err = t.system.addServers(without.listening)
 	} else if len(without.listening) > 0 && t.Scenario == nil {
-		t.notTested = append(t.notTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
+		t.NotTested = append(t.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
 			strings.Join(without.ports, " and "), without.ports[0]))
 	}
 	if err != nil {
@@ -84,7 +84,7 @@ func (t learner) learn(ctx context.Context) error {
 	}
 	e.Clean[0] = clean.History
 	t.findPoints(clean.History, without)
-	t.notTested = append(t.notTested, t.unseen(clean)...)
+	t.NotTested = append(t.NotTested, t.unseen(clean)...)
 	t.say("it %s", describeWork(t.points))
 	if e.Clean[1], err = t.runAgain(ctx); err != nil {
 		return err
@@ -209,7 +209,7 @@ func (t learner) findJob(ctx context.Context, without *idle) (*observation, erro
 	}
 	for _, guess := range without.guesses {
 		if exits && hasWork {
-			t.notTested = append(t.notTested, "new rows in table "+guess.guessed+" (--job 'insert …' adds one)")
+			t.NotTested = append(t.NotTested, "new rows in table "+guess.guessed+" (--job 'insert …' adds one)")
 			break
 		}
 		if flag := libraryJob(guess.guessed); flag != "" {
@@ -242,7 +242,7 @@ func (t learner) findJob(ctx context.Context, without *idle) (*observation, erro
 		err = cmp.Or(problem, noRow, err)
 	}
 	if noRow != nil {
-		t.notTested = append(t.notTested, "new rows in a database without a server (--job 'insert …' adds one)")
+		t.NotTested = append(t.NotTested, "new rows in a database without a server (--job 'insert …' adds one)")
 	}
 	return clean, err
 }
@@ -436,7 +436,7 @@ func (t learner) runAgain(ctx context.Context) (history.History, error) {
 		return history.History{}, err
 	}
 	if t.twoJobs == nil || !t.job.isMarked() {
-		t.notTested = append(t.notTested, "whether two jobs get an effect each ("+why+")")
+		t.NotTested = append(t.NotTested, "whether two jobs get an effect each ("+why+")")
 	}
 	return again.History, nil
 }
@@ -454,7 +454,7 @@ func (t learner) distrust(without idle) error {
 			"Give a job that changes something with --job")
 	}
 	for _, call := range t.norm.UnevenCalls() {
-		t.doubts = append(t.doubts, call+": two runs without a fault make this call a different number of times")
+		t.Inconclusive = append(t.Inconclusive, call+": two runs without a fault make this call a different number of times")
 	}
 	for _, place := range sortedKeys(clean.Incomplete) {
 		unseen := slices.ContainsFunc(t.points, func(p point) bool {
@@ -465,21 +465,21 @@ func (t learner) distrust(without idle) error {
 			})
 		})
 		if unseen {
-			t.doubts = append(t.doubts, "the changes in "+place+": "+clean.Incomplete[place])
+			t.Inconclusive = append(t.Inconclusive, "the changes in "+place+": "+clean.Incomplete[place])
 		} else {
-			t.notTested = append(t.notTested, "some changes in "+place+" ("+clean.Incomplete[place]+")")
+			t.NotTested = append(t.NotTested, "some changes in "+place+" ("+clean.Incomplete[place]+")")
 		}
 	}
 	for i, place := range t.system.loaded().Ignore { // first those of --ignore, then those of the run without a job
 		call := run.RefusedConnection{Host: place.Host, Port: place.Port}
 		if t.job.isAdded() && i >= len(t.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
-			t.notes = append(t.notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
+			t.Notes = append(t.Notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
 		} else {
-			t.notTested = append(t.notTested, place.String())
+			t.NotTested = append(t.NotTested, place.String())
 		}
 	}
 	if t.Scenario != nil && slices.ContainsFunc(t.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
-		t.notTested = append(t.notTested, "a client that sends its request again (give the request as --job)")
+		t.NotTested = append(t.NotTested, "a client that sends its request again (give the request as --job)")
 	}
 	return nil
 }

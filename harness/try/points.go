@@ -271,7 +271,7 @@ func (t *trial) choose(all []point, shapes []string) (points []point) {
 			p.place = atStartUp
 		}
 		if seen[shape]++; why != "" && seen[shape] == 1 && !p.Observed {
-			t.notTested = append(t.notTested, "faults "+why)
+			t.NotTested = append(t.NotTested, "faults "+why)
 		}
 		wanted := seen[shape] <= maxPointsPerShape
 		if p.dullness = seen[shape] - 1; p.place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {

@@ -22,7 +22,6 @@ import (
 // reporter turns outcomes into a Report. One goroutine at a time adds them.
 type reporter struct {
 	*trial
-	Report
 	folder     *folder
 	cells      []report.TrialFault // of the faults that were tried
 	cleanStory []story.Line        // see drawRun
@@ -293,10 +292,7 @@ func (r *reporter) finish() (Report, error) {
 		}
 	}
 	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.norm.Compared(), r.norm.SetAside()
-	r.BeyondLimit = r.beyondLimit
 	r.noteUnusedAccepts()
-	r.Notes = append(r.notes, r.Notes...)
-	r.NotTested, r.Inconclusive = append(r.notTested, r.NotTested...), append(r.doubts, r.Inconclusive...)
 	r.tidy(r.system.conceal)
 	var err error
 	if r.harmless != nil && r.folder.isEmpty() {

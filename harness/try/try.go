@@ -134,22 +134,19 @@ func needsInputf(format string, arguments ...any) error {
 // trial is what is known about the programs during one call of Run.
 type trial struct {
 	Options
+	Report // so far
 	shared *run.Shared
 	system *system
 	date   time.Time // at which runs start; zero if the clock is real
 	job    job
 
-	norm        *judge.Norm
-	twoJobs     *observation    // a run with two jobs and no fault; nil if there can be none
-	heartbeats  map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
-	cleanSteps  []history.Step
-	requests    []*request
-	points      []point
-	chosen      []planned // the faults that are tried
-	notTested   []string
-	notes       []string
-	beyondLimit int      // see Report
-	doubts      []string // why no fault can be fully judged
+	norm       *judge.Norm
+	twoJobs    *observation    // a run with two jobs and no fault; nil if there can be none
+	heartbeats map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
+	cleanSteps []history.Step
+	requests   []*request
+	points     []point
+	chosen     []planned // the faults that are tried
 
 	waits      waits
 	references sync.Map // by name, a func() history.History: see reference
