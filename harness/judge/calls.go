@@ -130,17 +130,10 @@ func (h *hearing) original(got *Record) *Record {
 	if want := h.copied(got); want != nil {
 		return want
 	}
-	for _, want := range h.clean[got.Group] {
-		if h.resembles(want, got) {
-			return want
-		}
+	if len(h.clean[got.Group]) > 0 {
+		return firstOf(h.clean[got.Group], func(want *Record) bool { return h.resembles(want, got) })
 	}
-	for _, want := range h.callsOf(h.clean) {
-		if len(h.clean[got.Group]) == 0 && h.replaces(want, got) {
-			return want
-		}
-	}
-	return nil
+	return firstOf(h.callsOf(h.clean), func(want *Record) bool { return h.replaces(want, got) })
 }
 
 func (h *hearing) compareBodies(want, got *Record) {

@@ -154,11 +154,7 @@ func (n *Norm) areAlike(first, second []*Record, name string) bool {
 
 // copied returns the record of the clean run that another is equal to, or nil.
 func (n *Norm) copied(got *Record) *Record {
-	at := slices.IndexFunc(n.clean[got.Group], func(want *Record) bool { return n.equal(want, got) })
-	if at < 0 {
-		return nil
-	}
-	return n.clean[got.Group][at]
+	return firstOf(n.clean[got.Group], func(want *Record) bool { return n.equal(want, got) })
 }
 
 // learnValues finds the amounts and the recipients of the job.

@@ -100,13 +100,17 @@ func near(a, b float64) bool { return math.Abs(a-b) < precision }
 
 // in returns the same row or key in another run; nil if it is not there at the end.
 func (r *Record) in(other groups) *Record {
-	at := slices.IndexFunc(other[r.Group], func(each *Record) bool {
+	return firstOf(other[r.Group], func(each *Record) bool {
 		return r.id != "" && each.id == r.id && each.added == r.added && each.Final() != nil
 	})
-	if at < 0 {
-		return nil
+}
+
+// firstOf returns the first record that matches, or nil.
+func firstOf(records []*Record, match func(*Record) bool) *Record {
+	if at := slices.IndexFunc(records, match); at >= 0 {
+		return records[at]
 	}
-	return other[r.Group][at]
+	return nil
 }
 
 // The fields of a call beside those that it was sent with, and the only field of a plain value.

@@ -82,13 +82,8 @@ func (h *hearing) lacksAcknowledged() bool {
 // leftover returns a result of the job that the run has left, or nil. What a queue keeps for itself is none. If a record
 // says "failed", only calls and moved amounts count. If the job's rows were rolled back, only calls do.
 func (h *hearing) leftover(rolledBack bool) *Record {
-	if calls := h.callsOf(h.got); len(calls) > 0 {
-		if at := slices.IndexFunc(calls, func(r *Record) bool { return len(h.clean[r.Group]) > 0 }); at >= 0 {
-			return calls[at]
-		}
-	}
-	if rolledBack {
-		return nil
+	if call := firstOf(h.callsOf(h.got), func(r *Record) bool { return len(h.clean[r.Group]) > 0 }); call != nil || rolledBack {
+		return call
 	}
 	saysFailed := slices.ContainsFunc(h.own, func(o ownState) bool { return o.isState })
 	for _, group := range keysOf(h.got) {
