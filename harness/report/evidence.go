@@ -26,12 +26,10 @@ func Evidence(r Result) []byte {
 	}
 	for _, entry := range r.Entries {
 		switch entry.Kind {
-		case Check:
-			line("  %s", entry.Line)
+		case Check, Inconclusive:
+			line("  %s", outcomeOf(entry).statement())
 		case Held, Sent:
 			line("  %s %s", entry.Kind, entry.Text)
-		case Inconclusive:
-			line("  INCONCLUSIVE %s", entry.Text)
 		}
 	}
 	for _, limit := range r.Limits {

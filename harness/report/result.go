@@ -75,17 +75,7 @@ type Result struct {
 
 // Judge sets the verdict. The scenario fails if a check failed. Otherwise it is inconclusive if it was skipped, has an
 // inconclusive entry, or has no check.
-func (r *Result) Judge() {
-	if r.Skipped != "" {
-		r.Verdict = check.Inconclusive
-		return
-	}
-	var verdicts []check.Verdict
-	for _, o := range outcomes(*r) {
-		verdicts = append(verdicts, o.verdict)
-	}
-	r.Verdict = check.Worst(verdicts...)
-}
+func (r *Result) Judge() { r.Verdict = Count(*r).Verdict() }
 
 // Lines returns the results of the checks, in order.
 func (r *Result) Lines() []check.Line {
