@@ -128,7 +128,7 @@ func (s *stepSummary) explain(page *strings.Builder) {
 			page.WriteString("There are more; the log has them all.\n\n")
 			break
 		}
-		fmt.Fprintf(page, "### %s %s\n\n%s\n\n", r.System, r.Scenario, fenced(s.explanation(r)))
+		fmt.Fprintf(page, "### %s %s\n\n%s\n\n", r.System, r.Scenario, Fenced("", s.explanation(r)))
 		if diagram := r.Picture(); len(diagram.Lines) > 0 && explained <= maxPictures {
 			fmt.Fprintf(page, "```mermaid\n%s```\n\n", diagram.Mermaid())
 		}
@@ -143,7 +143,7 @@ func (s *stepSummary) Close(end End) error {
 		fmt.Fprintf(&page, "%s\n\n", note)
 	}
 	if end.Error != "" {
-		fmt.Fprintf(&page, "### Error in lostreply\n\n%s\n\n", fenced(end.Error))
+		fmt.Fprintf(&page, "### Error in lostreply\n\n%s\n\n", Fenced("", end.Error))
 	}
 	s.explain(&page)
 	page.WriteString("| | system | scenario | title | checks | took | attempts |\n" +
@@ -174,11 +174,11 @@ func (s *stepSummary) explanation(r Result) string {
 	return text
 }
 
-// fenced makes a code block in Markdown. Its fence is longer than any fence in the text.
-func fenced(text string) string {
+// Fenced makes a code block in Markdown. Its fence is longer than any fence in the text.
+func Fenced(language, text string) string {
 	fence := "```"
 	for strings.Contains(text, fence) {
 		fence += "`"
 	}
-	return fence + "\n" + strings.TrimSuffix(text, "\n") + "\n" + fence
+	return fence + language + "\n" + strings.TrimSuffix(text, "\n") + "\n" + fence
 }

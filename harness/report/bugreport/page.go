@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+
+	"lostreply/harness/report"
 )
 
 // Page is the content of a report.
@@ -43,17 +45,7 @@ func (p Page) Markdown() string {
 	}
 	write("Then run `lostreply %s`.", p.Scenario)
 	for _, file := range p.Files {
-		fence, language := fenceFor(file.Text), strings.TrimPrefix(filepath.Ext(file.Name), ".")
-		write("\n### `%s`\n\n%s%s\n%s%s", file.Name, fence, language, file.Text, fence)
+		write("\n### `%s`\n\n%s", file.Name, report.Fenced(strings.TrimPrefix(filepath.Ext(file.Name), "."), file.Text))
 	}
 	return text.String()
-}
-
-// fenceFor makes a fence for a code block that is longer than any fence in the text.
-func fenceFor(text string) string {
-	fence := "```"
-	for strings.Contains(text, fence) {
-		fence += "`"
-	}
-	return fence
 }
