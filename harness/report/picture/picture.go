@@ -10,6 +10,7 @@
 package picture
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -48,12 +49,7 @@ func workerLane(line story.Line) lane { return lane{worker: line.WorkerID} }
 // otherLane is where a line's arrow ends.
 func otherLane(line story.Line) lane { return lane{worker: line.Receiver, otherSide: line.To} }
 
-func (l lane) name() string {
-	if l.otherSide != "" {
-		return l.otherSide
-	}
-	return l.worker.Worker
-}
+func (l lane) name() string { return cmp.Or(l.otherSide, l.worker.Worker) }
 
 // lanes returns the lanes that the lines need, from left to right: databases, the workers, and then services and other
 // stores.

@@ -254,11 +254,7 @@ func amount(reply string) string {
 		return ""
 	}
 	digits, _ := currency.Standard.Rounding(unit)
-	value := float64(money.Amount)
-	for range digits {
-		value /= 10
-	}
-	return fmt.Sprintf(" %.*f %s", digits, value, unit)
+	return fmt.Sprintf(" %.*f %s", digits, float64(money.Amount)/math.Pow10(digits), unit)
 }
 
 // changes are what a worker writes in a transaction.
