@@ -1,10 +1,6 @@
 package main
 
-import (
-	"errors"
-
-	"lostreply/harness/try"
-)
+import "lostreply/harness/try"
 
 // joinCommand makes one verdict from the shards of a try.
 type joinCommand struct {
@@ -14,9 +10,6 @@ type joinCommand struct {
 
 func (c *joinCommand) Run() error {
 	result, err := try.Join(c.Folder)
-	if errors.As(err, new(try.NeedsInput)) {
-		return usageError{err}
-	}
 	if err != nil {
 		return err
 	}

@@ -100,9 +100,6 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
 	result, err := try.Run(ctx, shared, options)
 	hush()
-	if errors.As(err, new(try.NeedsInput)) {
-		return usageError{err}
-	}
 	if err != nil {
 		return err
 	}
