@@ -44,11 +44,8 @@ type evidenceRun struct {
 }
 
 func (c *evidenceCommand) Run(ctx context.Context) error {
-	chosen, err := c.load()
+	chosen, err := c.choose(c.selection)
 	if err != nil {
-		return err
-	}
-	if err := c.applyVariant(&chosen); err != nil {
 		return err
 	}
 	if c.Write {

@@ -27,10 +27,7 @@ func (c *reportCommand) Run(ctx context.Context) error {
 	if file := findScenarioFile(c.Name); file != "" {
 		c.Name = file
 	}
-	chosen, err := selection{Paths: []string{c.Name}}.load()
-	if err == nil {
-		err = c.applyVariant(&chosen)
-	}
+	chosen, err := c.choose(selection{Paths: []string{c.Name}})
 	if err != nil {
 		return err
 	}

@@ -28,10 +28,14 @@ type runCommand struct {
 }
 
 func (c *runCommand) Run(ctx context.Context) error {
-	chosen, err := c.loadRepeated()
+	if c.Repeat < 1 {
+		return usageError{fmt.Errorf("--repeat %d: expected 1 or more", c.Repeat)}
+	}
+	chosen, err := c.choose(c.selection)
 	if err != nil {
 		return err
 	}
+	chosen.scenarios = repeatEach(chosen.scenarios, c.Repeat)
 	rerun := c.rerun()
 	rerun.Repeat = c.Repeat
 	reporters, err := c.open(report.Options{Verbose: c.Verbose, Rerun: rerun})
@@ -85,19 +89,6 @@ func (c *runCommand) notes(chosen selected, notRun int, summary check.Summary) [
 			len(chosen.leftOut), summariseNames(chosen.leftOut)))
 	}
 	return notes
-}
-
-// loadRepeated loads the scenarios, and repeats each as --repeat says.
-func (c *runCommand) loadRepeated() (selected, error) {
-	if c.Repeat < 1 {
-		return selected{}, usageError{fmt.Errorf("--repeat %d: expected 1 or more", c.Repeat)}
-	}
-	chosen, err := c.load()
-	if err == nil {
-		err = c.applyVariant(&chosen)
-	}
-	chosen.scenarios = repeatEach(chosen.scenarios, c.Repeat)
-	return chosen, err
 }
 
 func (c *runCommand) exitStatus(summary check.Summary, runErr error) error {

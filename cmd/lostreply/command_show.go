@@ -18,10 +18,7 @@ type showCommand struct {
 
 // Run exits with status 0 even if the scenario fails.
 func (c *showCommand) Run(ctx context.Context) error {
-	chosen, err := c.load()
-	if err == nil {
-		err = c.applyVariant(&chosen)
-	}
+	chosen, err := c.choose(c.selection)
 	if err != nil {
 		return err
 	}

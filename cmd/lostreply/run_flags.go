@@ -91,6 +91,15 @@ func parallelOrDefault(parallel int) int { return cmp.Or(parallel, 2*runtime.Num
 
 func logToStderr(line string) { fmt.Fprintln(os.Stderr, line) }
 
+// choose loads the scenarios that are to run with these flags.
+func (f *runFlags) choose(s selection) (selected, error) {
+	chosen, err := s.load()
+	if err == nil {
+		err = f.applyVariant(&chosen)
+	}
+	return chosen, err
+}
+
 // applyVariant checks --parallel and --variant. It fails if a system does not have the variant, or if a mutation does
 // not fit the source.
 //
