@@ -120,9 +120,7 @@ type repeats struct {
 func repeatEach(scenarios []*scenario.Scenario, times int) []*scenario.Scenario {
 	var all []*scenario.Scenario
 	for _, s := range scenarios {
-		for range times {
-			all = append(all, s)
-		}
+		all = append(all, slices.Repeat([]*scenario.Scenario{s}, times)...)
 	}
 	return all
 }

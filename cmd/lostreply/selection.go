@@ -184,11 +184,8 @@ func (c *selected) keep(wanted func(*scenario.Scenario) bool) {
 
 // shard keeps every Nth scenario, beginning with the Ith.
 func (s selection) shard(chosen *selected) error {
-	if s.Shard == "" {
-		return nil
-	}
 	i, n, err := parseShard(s.Shard)
-	if err != nil {
+	if err != nil || n == 0 {
 		return err
 	}
 	index := -1
