@@ -94,6 +94,9 @@ func (h *hearing) withoutUndone(calls []*Record) []*Record {
 			undone := calls[at]
 			calls = slices.DeleteFunc(calls, func(r *Record) bool { return r == undo || r == undone })
 			h.got[undone.Group] = slices.DeleteFunc(h.got[undone.Group], func(r *Record) bool { return r == undone })
+			if len(h.got[undone.Group]) == 0 { // no group is empty
+				delete(h.got, undone.Group)
+			}
 			h.note(undo.Group, "after a fault, it undoes a %s with %s", nounOf(undone.call), undo.call.Label())
 			h.undoneBy = undo.Group
 		}

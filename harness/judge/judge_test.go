@@ -212,6 +212,10 @@ func TestVerdicts(t *testing.T) {
 			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + paid,
 			want: "LOST: 1 order, and its call is undone",
 		},
+		"a refund, and then it gives up": {
+			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + failure,
+			want: "LOST: no call arrived, and orders.status is failed",
+		},
 		"a mail in flight": {clean: due + mail + paid, run: due + mail + "fault; start;" + mail + paid, want: "note"},
 		"a mail before the last write": {
 			clean: due + mail + claim + paid, run: due + mail + claim + "fault; start;" + mail + paid,
