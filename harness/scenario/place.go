@@ -116,17 +116,6 @@ func (p Places) HasDatabase(database string) bool {
 	return slices.ContainsFunc(p, func(place Place) bool { return place.Database == database })
 }
 
-// Ports returns the ports that the places name.
-func (p Places) Ports() []uint16 {
-	var ports []uint16
-	for _, place := range p {
-		if place.Port != 0 {
-			ports = append(ports, place.Port)
-		}
-	}
-	return ports
-}
-
 // LocalPorts returns the ports of the places that are, or may be, on the program's own machine.
 func (p Places) LocalPorts() []uint16 {
 	var ports []uint16

@@ -115,13 +115,7 @@ func (s *System) Call(name string) (Call, bool) {
 	return found.Calls.Get(call)
 }
 
-// ServiceName returns what people call a service: Stripe, or its host, or else its name in system.yaml.
-func (s *System) ServiceName(service string) string {
-	found, _ := s.Services.Get(service)
-	return found.DisplayName(service)
-}
-
-// DisplayName is System.ServiceName for the service that system.yaml lists under this name.
+// DisplayName returns what people call a service: Stripe, or its host, or else the given name from system.yaml.
 func (s Service) DisplayName(service string) string {
 	switch {
 	case service == MailName:
