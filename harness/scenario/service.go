@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/bufbuild/protocompile"
+	"golang.org/x/net/http/httpguts"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"lostreply/harness/input"
@@ -647,7 +648,7 @@ func (p *problemList) validateCall(call *Call) {
 }
 
 func (p *problemList) validateHeader(at yaml.Position, name string) {
-	if !isToken(name) {
+	if !httpguts.ValidHeaderFieldName(name) {
 		p.addf(at, "%q is not a valid header name", name)
 	}
 }
@@ -711,7 +712,7 @@ func (p *problemList) validateAnswer(answer *Answer, names []string) {
 func (p *problemList) validateHeaders(answer *Answer, names []string) {
 	for _, header := range answer.Headers.Entries {
 		switch canonical := http.CanonicalHeaderKey(header.Name); {
-		case !isToken(header.Name):
+		case !httpguts.ValidHeaderFieldName(header.Name):
 			p.addf(header.At, "answer: %q is not a valid header name", header.Name)
 		case canonical == "Content-Length" || canonical == "Transfer-Encoding":
 			p.addf(header.At, "answer: header %s is set by the fake; to cut the body short, use truncate or stall", canonical)
@@ -749,16 +750,4 @@ func placeholdersOf(names []string) []string {
 		all[i] = "${" + name + "}"
 	}
 	return all
-}
-
-// isToken returns true if a text can be the name of a header: a token (RFC 9110, section 5.6.2).
-func isToken(text string) bool {
-	for _, character := range text {
-		alphanumeric := character >= '0' && character <= '9' ||
-			character >= 'A' && character <= 'Z' || character >= 'a' && character <= 'z'
-		if !alphanumeric && !strings.ContainsRune("!#$%&'*+-.^_`|~", character) {
-			return false
-		}
-	}
-	return text != ""
 }
