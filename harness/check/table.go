@@ -59,12 +59,7 @@ func (t Table) values(field string) ([]any, string) {
 
 // empty reports whether there are no rows, and all counts are 0.
 func (t Table) empty() bool {
-	for _, count := range t.Counts {
-		if count.Number != 0 {
-			return false
-		}
-	}
-	return len(t.Rows) == 0
+	return len(t.Rows) == 0 && !slices.ContainsFunc(t.Counts, func(count NamedCount) bool { return count.Number != 0 })
 }
 
 // namedRows returns the rows, with the names of their columns.

@@ -354,13 +354,7 @@ var numberOrText = regexp.MustCompile(`\d+|\D+`)
 
 // naturalOrder compares names like a reader: T2 comes before T10. The result is as for cmp.Compare.
 func naturalOrder(a, b string) int {
-	partsA, partsB := numberOrText.FindAllString(a, -1), numberOrText.FindAllString(b, -1)
-	for i := range min(len(partsA), len(partsB)) {
-		if order := comparePart(partsA[i], partsB[i]); order != 0 {
-			return order
-		}
-	}
-	return cmp.Compare(len(partsA), len(partsB))
+	return slices.CompareFunc(numberOrText.FindAllString(a, -1), numberOrText.FindAllString(b, -1), comparePart)
 }
 
 // comparePart compares two numbers by their value, and anything else as text.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"lostreply/harness/check"
@@ -80,13 +81,9 @@ func nothingCanChange(fx *run.Fixture, subjects scenario.Names) error {
 		return errSubjectEnded
 	}
 	all := fx.Workers()
-	if len(all) == 0 || !fx.Scenario().ClockOf().IsFrozen() {
+	runs := slices.ContainsFunc(all, func(w *run.Worker) bool { return !w.HasEnded() })
+	if len(all) == 0 || runs || !fx.Scenario().ClockOf().IsFrozen() {
 		return nil
-	}
-	for _, worker := range all {
-		if !worker.HasEnded() {
-			return nil
-		}
 	}
 	return errAllEnded
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -112,10 +113,7 @@ func (m *Map[T]) Set(name string, value T) {
 // layOut chooses between a line for each key, and one line for all.
 func layOut(node *Node, depth int) {
 	const topLevels, width = 2, 90
-	nested := false
-	for _, inner := range node.Content {
-		nested = nested || inner.Kind == yaml.MappingNode
-	}
+	nested := slices.ContainsFunc(node.Content, func(inner *Node) bool { return inner.Kind == yaml.MappingNode })
 	if node.Kind == yaml.ScalarNode {
 		return
 	}
