@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/clock"
 	"lostreply/harness/history"
 	"lostreply/harness/sandbox/virtual"
-	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // A run is at rest when nothing is pending, or when no new effect has come for a stretch of time: the quiet time.
@@ -85,7 +85,7 @@ func (r *rest) look(_ context.Context, idle *virtual.Idle) (time.Duration, error
 		return arrived, nil
 	case t.Elapsed() > r.began+maxStretches*quiet:
 		return 0, fmt.Errorf("after %s they still do something new (%s)",
-			scenario.FormatDuration(maxStretches*quiet), news.latest)
+			yaml.DurationText(maxStretches*quiet), news.latest)
 	}
 	return end, nil
 }

@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // clockVariable is the environment variable that chooses the clock: "real" or "virtual".
@@ -297,7 +298,7 @@ func (t *Timeline) errAfter(waited time.Duration) error {
 }
 
 func neverCame(limit time.Duration) error {
-	return fmt.Errorf("%w in %s of virtual time", ErrNeverCame, scenario.FormatDuration(limit))
+	return fmt.Errorf("%w in %s of virtual time", ErrNeverCame, yaml.DurationText(limit))
 }
 
 // hasReached reports whether the run is idle at a time, and has done all that was due.
@@ -591,7 +592,7 @@ func (fx *Fixture) Advance(ctx context.Context, by time.Duration, pause bool) er
 			return
 		}
 		fx.shared.options.Log(fmt.Sprintf("%s: advance takes long, as the workers meet each of their timers for %s. "+
-			"With `pause: true` the time passes at once", fx.scenario.File, scenario.FormatDuration(by)))
+			"With `pause: true` the time passes at once", fx.scenario.File, yaml.DurationText(by)))
 	})()
 	if err := fx.Time.pass(ctx, by, pause || len(fx.running()) == 0); err != nil {
 		return Inconclusive{Reason: fmt.Sprintf("advance: %v", err), Hints: lastActivity(fx.running())}

@@ -2,8 +2,6 @@ package scenario
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 	"time"
 
 	"lostreply/harness/scenario/yaml"
@@ -47,14 +45,3 @@ func (s *Scenario) QuietOf() time.Duration { return cmp.Or(s.Quiet, defaultQuiet
 
 // PatienceOf returns how much virtual time a step may let pass while it waits for something.
 func (s *Scenario) PatienceOf() time.Duration { return cmp.Or(s.Patience, defaultPatience) }
-
-// FormatDuration writes a duration as files do: "2m", and not "2m0s".
-func FormatDuration(length time.Duration) string {
-	text := fmt.Sprint(length)
-	for _, zero := range []string{"m0s", "h0m"} {
-		if strings.HasSuffix(text, zero) {
-			text = text[:len(text)-2]
-		}
-	}
-	return text
-}

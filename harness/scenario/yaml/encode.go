@@ -49,7 +49,7 @@ func encode(v reflect.Value) *Node {
 	case interface{ node() *Node }:
 		return value.node()
 	case time.Duration:
-		return textNode(strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(value.String()))
+		return textNode(DurationText(value))
 	case time.Time:
 		return &Node{Kind: yaml.ScalarNode, Value: value.Format(time.RFC3339)}
 	case json.Number:
@@ -74,6 +74,11 @@ func encode(v reflect.Value) *Node {
 		return node
 	}
 	return &Node{Kind: yaml.ScalarNode, Value: fmt.Sprint(v.Interface())}
+}
+
+// DurationText writes a duration as files do: "2m", and not "2m0s".
+func DurationText(length time.Duration) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(length.String())
 }
 
 // textNode quotes a text if a reader could take it for something else.
