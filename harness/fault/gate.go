@@ -9,9 +9,9 @@
 //
 // A held event goes through these calls:
 //
-//  1. A protocol calls Gate.Arrive. The event has a Breakpoint, so Arrive blocks.
+//  1. A protocol calls Gate.Admit. The event has a Breakpoint, so the protocol calls Gate.Await, which blocks.
 //  2. The `breakpoint` step sees Breakpoint.Reached. The next step, such as `sever`, passes an Action to Gate.Resolve.
-//  3. Arrive returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
+//  3. Await returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
 //  4. That closes Breakpoint.Done, and the scenario goes on.
 //
 // Read this file first, then action.go and breakpoint.go. scheduler.go is only for the step `schedule`.
@@ -66,24 +66,12 @@ func New(policy Policy) *Gate {
 	return &Gate{policy: policy, counters: counters{}, dead: map[history.WorkerID]bool{}, repeats: map[Address]repeat{}}
 }
 
-// Arrive reports that an operation has reached a phase. It numbers that event, records it, waits while it is held, and
-// returns what to do with it. It also returns the operation as it is recorded. To report the reply, pass a copy of that
-// with its Reply filled in: so a request and its reply are one operation.
+// Admit reports that an operation has reached a phase. It numbers that event, records it, and returns the operation as
+// it is recorded. To report the reply, pass a copy of that with its Reply filled in: so a request and its reply are one
+// operation.
 //
-// If ctx ends first, Arrive returns a Decision with Abandoned set, and the context's cause. No fault can be applied to
-// the event any more.
-func (g *Gate) Arrive(
-	ctx context.Context, op history.Operation, phase history.Phase,
-) (*history.Operation, Decision, error) {
-	recorded, breakpoint, decision := g.Admit(op, phase)
-	if breakpoint == nil {
-		return recorded, decision, nil
-	}
-	return g.Await(ctx, breakpoint)
-}
-
-// Admit is the first half of Arrive, and never waits. It is for a caller that has something to do before it waits, such
-// as forwarding earlier messages from its buffer.
+// Admit never waits, because a caller may have something to do first, such as forwarding earlier messages from its
+// buffer.
 //
 // If the event is held, Admit returns its breakpoint. The caller must then call Await, or Breakpoint.GiveUp if the
 // connection has broken. If the event is not held, the breakpoint is nil, and the Decision says what to do.
@@ -125,7 +113,8 @@ func (g *Gate) Admit(op history.Operation, phase history.Phase) (*history.Operat
 	return e.Operation, breakpoint, Decision{}
 }
 
-// Await is the second half of Arrive: it waits until the breakpoint is resolved.
+// Await waits until the breakpoint is resolved, and returns what to do with its event. If ctx ends first, Await returns
+// a Decision with Abandoned set, and the context's cause. No fault can be applied to the event any more.
 func (g *Gate) Await(ctx context.Context, breakpoint *Breakpoint) (*history.Operation, Decision, error) {
 	select {
 	case <-breakpoint.resolved:
@@ -253,7 +242,7 @@ func (g *Gate) Recorded() int {
 	return g.record.Events()
 }
 
-// Put records news about an operation that are no event, such as what a fake did with a call. Like Arrive, it returns
+// Put records news about an operation that are no event, such as what a fake did with a call. Like Admit, it returns
 // the operation as it is recorded.
 func (g *Gate) Put(op history.Operation) *history.Operation {
 	g.mutex.Lock()

@@ -29,13 +29,24 @@ func gateWithBreakpoint(t *testing.T, address fault.Address) (*fault.Gate, *faul
 	return fault.New(breakpoints), breakpoint
 }
 
-// arrival is what Gate.Arrive returned to a protocol.
+// admitAndAwait reports an event as a protocol does, and waits while it is held.
+func admitAndAwait(
+	ctx context.Context, g *fault.Gate, op history.Operation, phase history.Phase,
+) (decision fault.Decision, err error) {
+	_, breakpoint, decision := g.Admit(op, phase)
+	if breakpoint != nil {
+		_, decision, err = g.Await(ctx, breakpoint)
+	}
+	return decision, err
+}
+
+// arrival is what the gate returned to a protocol.
 type arrival struct {
 	decision fault.Decision
 	err      error
 }
 
-// heldCommit holds a COMMIT. The channel gets what Arrive returns at the end of the breakpoint.
+// heldCommit holds a COMMIT. The channel gets what Await returns at the end of the breakpoint.
 func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Breakpoint, <-chan arrival) {
 	t.Helper()
 	g, breakpoint := gateWithBreakpoint(t, fault.Address{
@@ -43,7 +54,7 @@ func heldCommit(t *testing.T, ctx context.Context) (*fault.Gate, *fault.Breakpoi
 	})
 	arrivals := make(chan arrival, 1)
 	go func() {
-		_, decision, err := g.Arrive(ctx, commit, history.Request)
+		decision, err := admitAndAwait(ctx, g, commit, history.Request)
 		arrivals <- arrival{decision, err}
 	}()
 	<-breakpoint.Reached()
@@ -132,7 +143,7 @@ func TestAFaultIsRepeated(t *testing.T) {
 		t.Errorf("the held event: %s", got)
 	}
 	for _, want := range []string{"blackhole", "release"} {
-		_, decision, _ := g.Arrive(t.Context(), commit, history.Request)
+		decision, _ := admitAndAwait(t.Context(), g, commit, history.Request)
 		if got := does(decision); got != want {
 			t.Errorf("the next event: %s, want %s", got, want)
 		}
@@ -153,7 +164,7 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	finish := history.Operation{WorkerID: first("a"), Names: []string{"finish"}, Reply: history.Message{Idle: true}}
 	done := make(chan string, 1)
 	arrive := func(op history.Operation) {
-		_, decision, _ := g.Arrive(t.Context(), op, history.Reply)
+		decision, _ := admitAndAwait(t.Context(), g, op, history.Reply)
 		done <- does(decision)
 	}
 	arrive(finish)

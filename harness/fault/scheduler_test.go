@@ -16,7 +16,7 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 	t.Helper()
 	before := s.Statuses()
 	go func() {
-		_, decision, _ := g.Arrive(t.Context(), history.Operation{
+		decision, _ := admitAndAwait(t.Context(), g, history.Operation{
 			WorkerID: first(worker), Kind: history.Query, Names: []string{"poll"}, Reply: history.Message{Idle: true},
 		}, phase)
 		decision.ReportApplied()

@@ -1,7 +1,6 @@
 package report_test
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -18,7 +17,7 @@ func evidenceOf(events string, stillRunning bool, held string) string {
 	for _, event := range strings.Fields(events) {
 		name, suffix := event[:len(event)-1], event[len(event)-1]
 		if suffix == '?' || suffix == '-' {
-			op, _, _ := gate.Arrive(context.Background(), history.Operation{
+			op, _, _ := gate.Admit(history.Operation{
 				WorkerID: w1, Kind: history.Query, Names: []string{name}, Request: history.Message{Idle: suffix == '-'},
 			}, history.Request)
 			open[name] = append(open[name], op)
@@ -26,7 +25,7 @@ func evidenceOf(events string, stillRunning bool, held string) string {
 		}
 		op := *open[name][0]
 		open[name], op.Reply.Idle = open[name][1:], suffix == '0'
-		_, _, _ = gate.Arrive(context.Background(), op, history.Reply)
+		gate.Admit(op, history.Reply)
 	}
 	r := report.Result{History: gate.History(), Entries: []report.Entry{{Kind: report.Held, Text: held}}}
 	r.History.Workers = []history.Worker{{WorkerID: w1, Ending: "exit 0"}}
