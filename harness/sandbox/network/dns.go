@@ -16,21 +16,20 @@ import (
 // nameServer gives each name an address of its own. So the address of a connection shows which name the program
 // looked up.
 type nameServer struct {
-	base      [4]byte // the address of the program's own machine; the others follow it
 	mutex     sync.Mutex
 	byName    map[string]netip.Addr
 	byAddress map[netip.Addr]string
 }
 
-func newNameServer(base [4]byte) *nameServer {
-	return &nameServer{base: base, byName: map[string]netip.Addr{}, byAddress: map[netip.Addr]string{}}
+func newNameServer() *nameServer {
+	return &nameServer{byName: map[string]netip.Addr{}, byAddress: map[netip.Addr]string{}}
 }
 
 // hostAddress is the made-up address of the machine that a program sees in its private network. Its range is for tests
 // of networks (RFC 2544), so no program expects another machine there.
 var hostAddress = [4]byte{198, 18, 0, 1}
 
-// addressOf is the address of a name. No other name has it.
+// addressOf is the address of a name. No other name has it. These addresses follow hostAddress.
 func (n *nameServer) addressOf(name string) netip.Addr {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	if name == "localhost" || strings.HasSuffix(name, ".localhost") { // RFC 6761, section 6.3
@@ -41,7 +40,7 @@ func (n *nameServer) addressOf(name string) netip.Addr {
 	address, known := n.byName[name]
 	if !known {
 		var bytes [4]byte
-		binary.BigEndian.PutUint32(bytes[:], binary.BigEndian.Uint32(n.base[:])+1+uint32(len(n.byName)))
+		binary.BigEndian.PutUint32(bytes[:], binary.BigEndian.Uint32(hostAddress[:])+1+uint32(len(n.byName)))
 		address = netip.AddrFrom4(bytes)
 		n.byName[name], n.byAddress[address] = address, name
 	}

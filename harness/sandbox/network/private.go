@@ -29,7 +29,7 @@ type Maker struct {
 
 // NewMaker returns a Maker whose networks all use this TLS configuration. The spawner must know Requests.
 func NewMaker(s *spawner.Spawner, tlsConfig *tls.Config) *Maker {
-	return &Maker{spawner: s, names: newNameServer(hostAddress), tls: tlsConfig}
+	return &Maker{spawner: s, names: newNameServer(), tls: tlsConfig}
 }
 
 // Close frees the networks. Call it after all programs in them have ended.
@@ -129,11 +129,18 @@ func (ns *netNamespace) close() {
 
 // Private is the private network of one incarnation of a worker.
 type Private struct {
-	*router
 	maker     *Maker
 	namespace *netNamespace
-	refused   []uint16 // see Refused
 	watcher   Watcher
+	handlers  []Handler
+	cancel    func()
+	ctx       context.Context // its end closes the connections whose handler has not returned yet
+
+	mutex    sync.Mutex
+	refused  []uint16 // see Refused
+	services map[netip.AddrPort]func(net.Conn)
+	// routing counts the connections whose handler has not returned yet.
+	routing sync.WaitGroup
 }
 
 // Watcher learns what the programs of a private network do.
@@ -155,7 +162,9 @@ func (m *Maker) Network(redirectedPorts []uint16, watcher Watcher, handlers ...H
 	if err != nil {
 		return nil, err
 	}
-	p := &Private{router: newRouter(m.names, m.tls, handlers), maker: m, namespace: ns, watcher: watcher}
+	p := &Private{maker: m, namespace: ns, watcher: watcher, handlers: handlers,
+		services: map[netip.AddrPort]func(net.Conn){}}
+	p.ctx, p.cancel = context.WithCancel(context.Background())
 	ns.owner.Store(p)
 	ns.acceptor.work.Store(watcher.Work)
 	readable := func() int16 {
@@ -291,52 +300,32 @@ func (p *Private) collectRefused() {
 	}
 }
 
-// router hands each connection of one incarnation of a worker to a service or a handler, by its address.
-type router struct {
-	names    *nameServer
-	tls      *tls.Config
-	handlers []Handler
-	cancel   func()
-	ctx      context.Context // its end closes the connections whose handler has not returned yet
-
-	mutex    sync.Mutex
-	services map[netip.AddrPort]func(net.Conn)
-	// routing counts the connections whose handler has not returned yet.
-	routing sync.WaitGroup
-}
-
-func newRouter(names *nameServer, tlsConfig *tls.Config, handlers []Handler) *router {
-	r := &router{names: names, tls: tlsConfig, handlers: handlers, services: map[netip.AddrPort]func(net.Conn){}}
-	r.ctx, r.cancel = context.WithCancel(context.Background())
-	return r
-}
-
 // Serve gives a service an address of its own. Each connection to that address goes to the function handle.
-func (r *router) Serve(name string, port uint16, handle func(net.Conn)) (address string, err error) {
-	endpoint := netip.AddrPortFrom(r.names.addressOf(name), port)
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	r.services[endpoint] = handle
+func (p *Private) Serve(name string, port uint16, handle func(net.Conn)) (address string, err error) {
+	endpoint := netip.AddrPortFrom(p.maker.names.addressOf(name), port)
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.services[endpoint] = handle
 	return endpoint.String(), nil
 }
 
 // route hands a connection to the service at its address, or else to the first handler that recognises it.
-func (r *router) route(conn net.Conn) {
+func (p *Private) route(conn net.Conn) {
 	endpoint := conn.LocalAddr().(*net.TCPAddr).AddrPort()
 	endpoint = netip.AddrPortFrom(endpoint.Addr().Unmap(), endpoint.Port())
-	r.mutex.Lock()
-	service := r.services[endpoint]
-	r.mutex.Unlock()
+	p.mutex.Lock()
+	service := p.services[endpoint]
+	p.mutex.Unlock()
 	if service != nil {
 		service(conn)
 		return
 	}
-	r.routing.Go(func() {
-		routed := &Connection{Conn: conn, Host: r.names.nameOf(endpoint.Addr()), Port: endpoint.Port(),
-			reader: bufio.NewReader(conn), tls: r.tls}
-		stop := context.AfterFunc(r.ctx, func() { _ = conn.Close() })
+	p.routing.Go(func() {
+		routed := &Connection{Conn: conn, Host: p.maker.names.nameOf(endpoint.Addr()), Port: endpoint.Port(),
+			reader: bufio.NewReader(conn), tls: p.maker.tls}
+		stop := context.AfterFunc(p.ctx, func() { _ = conn.Close() })
 		defer stop()
-		for _, handler := range r.handlers {
+		for _, handler := range p.handlers {
 			if handler(routed) {
 				return
 			}
