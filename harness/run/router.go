@@ -195,7 +195,7 @@ func (r *router) refuseUnknownPort(conn *network.Connection) bool {
 	}
 	if !known {
 		r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port})
-		conn.Reset()
+		network.Reset(conn)
 	}
 	return !known
 }
@@ -225,7 +225,7 @@ func (r *router) refuseUnknown(conn *network.Connection) bool {
 		refused.Key, refused.GRPC = fakes.KeyHeader(request), fakes.IsGRPC(request)
 	}
 	r.refuse(refused)
-	conn.Reset()
+	network.Reset(conn)
 	return true
 }
 
@@ -238,7 +238,7 @@ func (r *router) toProgram(conn *network.Connection) bool {
 	}
 	server, program := r.dialProgram(conn.Host, conn.Port, r.gone)
 	if server == nil {
-		conn.Reset()
+		network.Reset(conn)
 		return true
 	}
 	callerSide, calleeSide, callerFirst := network.AwaitFirst(conn, server)

@@ -41,10 +41,8 @@ func (c *Connection) Read(p []byte) (int, error) {
 	return c.reader.Read(p)
 }
 
-// Reset closes the connection with a TCP reset (RST), so that the worker gets an error.
-func (c *Connection) Reset() { Reset(c) }
-
-// Reset closes a connection with a TCP reset (RST). With TLS, it sends no close_notify.
+// Reset closes a connection with a TCP reset (RST), so that the other side gets an error. With TLS, it sends no
+// close_notify.
 func Reset(conn net.Conn) {
 	if tcp, ok := kernelSocket(conn).(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0)
