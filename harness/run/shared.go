@@ -66,20 +66,18 @@ type Shared struct {
 	builder  build.Builder
 	installs installs
 
-	authority *once[savedAuthority]
-	isolation *once[isolation]
-	sandboxes *sandbox.Maker // that of isolation, for Close
-	bundles   sync.Map       // []sandbox.Cover by trust.Program.Key
-	drivers   drivers
-	clocks    clocks
+	authority       *once[savedAuthority]
+	authorityFolder string // for Close; empty until the authority is made
+	isolation       *once[isolation]
+	sandboxes       *sandbox.Maker // that of isolation, for Close
+	bundles         sync.Map       // []sandbox.Cover by trust.Program.Key
+	drivers         drivers
+	clocks          clocks
 
 	setupFiles  sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
 	savedSetups sync.Map // *savedSetup by its folder
 	// wantedBySetup has a RefusedConnection by *scenario.System: see StoreWantedBySetup.
 	wantedBySetup sync.Map
-
-	mutex   sync.Mutex                    // guards closers
-	closers []func(context.Context) error // see onClose
 }
 
 // Open starts the keeper. Everything else starts when a scenario needs it. Call Close at the end.
@@ -150,22 +148,11 @@ func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenari
 	return group.Wait()
 }
 
-// onClose adds a function for Close to call. Close calls these functions in reverse order.
-func (shared *Shared) onClose(closer func(context.Context) error) {
-	shared.mutex.Lock()
-	defer shared.mutex.Unlock()
-	shared.closers = append(shared.closers, closer)
-}
-
 // Close frees the shared resources. Its error names each process that should have ended before.
 func (shared *Shared) Close(ctx context.Context) error {
-	shared.mutex.Lock()
-	closers := shared.closers
-	shared.closers = nil
-	shared.mutex.Unlock()
-	var failures []error
-	for _, closer := range slices.Backward(closers) {
-		failures = append(failures, closer(ctx))
+	failures := []error{os.RemoveAll(shared.authorityFolder)}
+	for _, kind := range slices.Backward(all.Kinds) {
+		failures = append(failures, shared.drivers.byKind[kind].Close(ctx))
 	}
 	if shared.sandboxes != nil { // after the servers, which run in sandboxes and on clocks
 		failures = append(failures, shared.clocks.close(), shared.sandboxes.Close())
@@ -306,8 +293,7 @@ func (shared *Shared) whyNeedsPrivateNetwork(ctx context.Context, system *scenar
 // certificate. It signs the certificates of the fakes.
 type savedAuthority struct {
 	*trust.Authority
-	files  trust.Files
-	folder string
+	files trust.Files
 }
 
 func (shared *Shared) makeAuthority(context.Context) (savedAuthority, error) {
@@ -319,10 +305,10 @@ func (shared *Shared) makeAuthority(context.Context) (savedAuthority, error) {
 	if err != nil {
 		return savedAuthority{}, fmt.Errorf("make the run's certificate authority: %w", err)
 	}
-	shared.onClose(func(context.Context) error { return os.RemoveAll(folder) })
+	shared.authorityFolder = folder
 	if err := shared.keeper.WatchDirectory(folder); err != nil {
 		return savedAuthority{}, err
 	}
 	files, err := authority.Save(folder)
-	return savedAuthority{Authority: authority, files: files, folder: folder}, err
+	return savedAuthority{Authority: authority, files: files}, err
 }

@@ -45,7 +45,6 @@ func (shared *Shared) openDrivers() {
 	d.byKind = map[*store.Kind]store.Driver{}
 	for _, kind := range all.Kinds {
 		d.byKind[kind] = kind.NewDriver(host)
-		shared.onClose(d.byKind[kind].Close)
 	}
 }
 
