@@ -162,16 +162,16 @@ func (s *Service) handleUnlisted(call *call, r *http.Request) {
 	}
 	call.KeyHeader = KeyHeader(r)
 	call.reject(http.StatusNotFound, "%s has no such call: add it to its calls in system.yaml, "+
-		"such as `%s`", s.name, suggestCallLine(r))
+		"such as `%s`", s.name, SuggestCallLine(r.Method, r.URL.Path, call.KeyHeader))
 }
 
-// suggestCallLine returns a line for system.yaml that lists the call.
-func suggestCallLine(r *http.Request) string {
+// SuggestCallLine returns a line for system.yaml that lists a call. The name of its key's header may be empty.
+func SuggestCallLine(method, urlPath, keyHeader string) string {
 	key := ""
-	if header := KeyHeader(r); header != "" {
-		key = ", key: " + header
+	if keyHeader != "" {
+		key = ", key: " + keyHeader
 	}
-	return fmt.Sprintf("%s: {%s: %s%s}", CallNameFor(r.URL.Path), strings.ToLower(r.Method), r.URL.Path, key)
+	return fmt.Sprintf("%s: {%s: %s%s}", CallNameFor(urlPath), strings.ToLower(method), urlPath, key)
 }
 
 // KeyHeader guesses which header of a request has the idempotency key. It returns "" if none seems to.

@@ -618,12 +618,8 @@ func (c RefusedConnection) remedy() string {
 		if service := scenario.ReadyMadeAt(c.Host, c.Port); service != "" {
 			return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made service", service)
 		}
-		key := ""
-		if c.Key != "" {
-			key = ", key: " + c.Key
-		}
-		return fmt.Sprintf("add to services `NAME: {host: %s, calls: {%s: {%s: %s%s}}}`, or put `ignore: [%s]` in "+
-			"system.yaml", c.Host, fakes.CallNameFor(path), strings.ToLower(method), path, key, c.yamlAddress())
+		return fmt.Sprintf("add to services `NAME: {host: %s, calls: {%s}}`, or put `ignore: [%s]` in system.yaml",
+			c.Host, fakes.SuggestCallLine(method, path, c.Key), c.yamlAddress())
 	case scenario.ReadyMadeAt(c.Host, c.Port) == scenario.MailName:
 		return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made mail server", scenario.MailName)
 	}
