@@ -152,26 +152,19 @@ func deletedIn(folder, view string, below []Layer) (paths []string) {
 // walkLayer calls visit for each entry of a sandbox's own layer, parents first. The entry has the given path in the
 // view, and lies at the path stored.
 func walkLayer(layer string, overlays []string, visit func(path, stored string, info fs.FileInfo) error) error {
-	var walk func(path, stored string) error
-	walk = func(path, stored string) error {
-		entries, err := os.ReadDir(stored)
-		for _, entry := range entries {
-			path, stored := filepath.Join(path, entry.Name()), stored+"/"+entry.Name()
-			var info fs.FileInfo
-			if info, err = entry.Info(); err == nil {
-				err = visit(path, stored, info)
-			}
-			if err == nil && entry.IsDir() {
-				err = walk(path, stored)
-			}
-			if err != nil {
-				break
-			}
-		}
-		return err
-	}
 	for i, folder := range overlays {
-		if err := ignoreMissing(walk(folder, upperOf(layer, i))); err != nil {
+		upper := filepath.Clean(upperOf(layer, i))
+		err := filepath.WalkDir(upper, func(stored string, entry fs.DirEntry, err error) error {
+			if err != nil || stored == upper {
+				return err
+			}
+			info, err := entry.Info()
+			if err != nil {
+				return err
+			}
+			return visit(filepath.Join(folder, stored[len(upper):]), stored, info)
+		})
+		if ignoreMissing(err) != nil {
 			return err
 		}
 	}
