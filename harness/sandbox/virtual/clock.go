@@ -240,9 +240,6 @@ func (c *Clock) Reset(date time.Time) (*clock.Work, error) {
 	return work, nil
 }
 
-// Now is the date that the programs see.
-func (c *Clock) Now() time.Time { return time.Unix(0, c.page.monotonic.Load()+c.page.epoch.Load()) }
-
 // Elapsed is the time since Reset.
 func (c *Clock) Elapsed() time.Duration {
 	c.mutex.Lock()
