@@ -54,10 +54,8 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		return r.subscribe(name, arguments)
 	case name == "multi":
 		r.transaction = &proxy.Request{Access: history.Reads}
-		kind = noEvent
 	case name == "discard":
 		r.transaction = nil
-		kind = noEvent
 	case name == "exec" && r.transaction != nil:
 		req, r.transaction = *r.transaction, nil
 		req.Verb, req.Replies = "exec", 1
@@ -68,7 +66,6 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		return req
 	case name == "script":
 		r.scripts.load(arguments)
-		kind = noEvent
 	case name == "auth":
 		req.Replacement = encodeCommand("AUTH", defaultUser, "any")
 	case name == "hello":

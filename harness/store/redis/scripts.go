@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"cmp"
 	"crypto/sha1"
 	"encoding/hex"
 	"regexp"
@@ -101,9 +102,7 @@ func (s *scripts) resolve(command string, arguments *wordReader) script {
 	default:
 		info.label = string(first)
 	}
-	if info.label == "" {
-		info.label = command
-	}
+	info.label = cmp.Or(info.label, command)
 	switch {
 	case strings.HasSuffix(command, "_ro"):
 		info.access = history.Reads
