@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -247,10 +248,7 @@ func (c column) readDecimal(f *fields) string {
 		}
 		digits += fmt.Sprintf("%0*d", count, number)
 	}
-	text := strings.TrimLeft(digits[:whole], "0")
-	if text == "" {
-		text = "0"
-	}
+	text := cmp.Or(strings.TrimLeft(digits[:whole], "0"), "0")
 	return strings.TrimSuffix(sign+text+"."+digits[whole:], ".")
 }
 

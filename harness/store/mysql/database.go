@@ -69,6 +69,15 @@ func (d *Database) borrow(ctx context.Context, use func(*client) error) (err err
 	return nil
 }
 
+// texts runs a query on a borrowed connection: see client.texts.
+func (d *Database) texts(ctx context.Context, query string) (rows [][]string, err error) {
+	err = d.borrow(ctx, func(c *client) (err error) {
+		rows, err = c.texts(ctx, query)
+		return err
+	})
+	return rows, err
+}
+
 // disconnect closes lostreply's own connections. They lose their transactions and locks, as they would in a crash.
 func (d *Database) disconnect() {
 	d.mutex.Lock()
@@ -102,13 +111,10 @@ func (d *Database) home(ctx context.Context) (name string, err error) {
 	if name = d.slot.original.home; name != "" {
 		return name, nil
 	}
-	err = d.borrow(ctx, func(c *client) error {
-		rows, err := c.texts(ctx, homeSQL)
-		if len(rows) > 0 {
-			name = rows[0][0]
-		}
-		return err
-	})
+	rows, err := d.texts(ctx, homeSQL)
+	if len(rows) > 0 {
+		name = rows[0][0]
+	}
 	return name, err
 }
 
@@ -229,11 +235,7 @@ var (
 // Blockers says who waits for whom: see store.Locks. A holder is whoever has locked a row on the same page. The exact
 // tables in information_schema are renewed only when the clock moves.
 func (d *Database) Blockers(ctx context.Context, sessions []uint32) (map[uint32][]uint32, error) {
-	var status [][]string
-	err := d.borrow(ctx, func(c *client) (err error) {
-		status, err = c.texts(ctx, "show engine innodb status")
-		return err
-	})
+	status, err := d.texts(ctx, "show engine innodb status")
 	if err != nil {
 		return nil, fmt.Errorf("ask which sessions wait for locks: %w", err)
 	}

@@ -23,13 +23,10 @@ const (
 
 // Tables lists the tables: see store.Sampler.
 func (d *Database) Tables(ctx context.Context) (names []string, _ error) {
-	err := d.borrow(ctx, func(c *client) error {
-		rows, err := c.texts(ctx, tablesSQL)
-		for _, row := range rows {
-			names = append(names, row[1])
-		}
-		return err
-	})
+	rows, err := d.texts(ctx, tablesSQL)
+	for _, row := range rows {
+		names = append(names, row[1])
+	}
 	return names, err
 }
 
@@ -43,11 +40,8 @@ func (d *Database) Sample(ctx context.Context, object string, nth int) (statemen
 		return strings.TrimPrefix(quoted(database)+"."+quoted(table), quoted(home)+".")
 	}
 	read := func(query string) [][]string {
-		var rows [][]string
-		err = cmp.Or(err, d.borrow(ctx, func(c *client) (err error) {
-			rows, err = c.texts(ctx, query)
-			return err
-		}))
+		rows, readErr := d.texts(ctx, query)
+		err = cmp.Or(err, readErr)
 		return rows
 	}
 	schema := sample.Schema{Literal: valueOf, Defaults: "values ()", Newest: "order by 1 desc"}
