@@ -30,8 +30,8 @@ type server struct {
 	byID      map[string]*message // the deleted ones too
 	deleted   []*message          // by the last request that deleted any
 	log       store.Messages
-	open      map[*connection]bool
-	polls     []*poll // the oldest first
+	open      map[net.Conn]bool // the server's ends of the connections from proxies
+	polls     []*poll           // the oldest first
 	stopAlarm func() bool
 	ahead     time.Duration // see Advance
 	down      bool
@@ -42,13 +42,10 @@ var _ interface {
 	store.Clock
 } = (*server)(nil)
 
-// connection is the server's end of a connection from a proxy.
-type connection struct{ net.Conn }
-
 // poll is a ReceiveMessage that has no reply yet.
 type poll struct {
 	*request
-	from *connection
+	from net.Conn
 	end  time.Time
 }
 
@@ -83,13 +80,13 @@ func (s *server) dial(context.Context) (net.Conn, error) {
 			return nil, err
 		}
 	}
-	c := &connection{network.Track(ends[1], s.spec.Work)}
+	c := network.Track(ends[1], s.spec.Work)
 	s.open[c] = true
 	go s.serve(c)
 	return ends[0], nil
 }
 
-func (s *server) serve(c *connection) {
+func (s *server) serve(c net.Conn) {
 	for reader := bufio.NewReader(c); ; {
 		req, err := readRequest(reader)
 		s.mutex.Lock()

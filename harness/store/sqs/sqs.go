@@ -10,6 +10,7 @@ package sqs
 import (
 	"bytes"
 	"context"
+	"net"
 	"net/url"
 
 	"lostreply/harness/scenario"
@@ -54,7 +55,7 @@ func (driver) Close(context.Context) error               { return nil }
 
 func (driver) Start(_ context.Context, spec store.Spec) (store.Store, error) {
 	return &server{
-		spec: spec, queues: map[string]*queue{}, byID: map[string]*message{}, open: map[*connection]bool{},
+		spec: spec, queues: map[string]*queue{}, byID: map[string]*message{}, open: map[net.Conn]bool{},
 		log: store.Messages{Place: spec.Name},
 	}, nil
 }
