@@ -48,8 +48,8 @@ type Kind struct {
 	Requested func(ctx context.Context, conn net.Conn, authority *trust.Authority) (net.Conn, string, error)
 	// Advice says what system.yaml lacks if a worker calls such a server at this place, and finds no store there.
 	Advice func(place string) string
-	// Environment returns the variables that every program gets. Only is the address of the default store of this
-	// kind, or nil. AuthorityFile is the run's certificate authority, or "" if programs trust that anyway.
+	// Environment returns the variables that every program gets. It may be nil. Only is the address of the default store
+	// of this kind, or nil. AuthorityFile is the run's certificate authority, or "" if programs trust that anyway.
 	Environment func(only *url.URL, authorityFile string) map[string]string
 	// Hides reports whether one of the user's own variables would lead a program that gets these away from its store. It
 	// may be nil.

@@ -12,7 +12,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"sync"
 
@@ -22,11 +21,10 @@ import (
 
 // Kind is RabbitMQ.
 var Kind = &store.Kind{
-	Name:        scenario.RabbitMQKind.Name,
-	Ports:       []uint16{5672, 5671}, // without TLS, and with it
-	Recognize:   func(peek func(int) []byte) bool { return string(peek(4)) == "AMQP" && string(peek(8)) == greeting },
-	Advice:      func(string) string { return "put `rabbitmq: {}` in system.yaml" },
-	Environment: func(*url.URL, string) map[string]string { return nil },
+	Name:      scenario.RabbitMQKind.Name,
+	Ports:     []uint16{5672, 5671}, // without TLS, and with it
+	Recognize: func(peek func(int) []byte) bool { return string(peek(4)) == "AMQP" && string(peek(8)) == greeting },
+	Advice:    func(string) string { return "put `rabbitmq: {}` in system.yaml" },
 	Missing: func() error {
 		_, err := find()
 		return err

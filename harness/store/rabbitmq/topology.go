@@ -2,6 +2,7 @@ package rabbitmq
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -156,12 +157,7 @@ func (b *broker) addEarly(m message, reached []*queue) {
 }
 
 // target is the exchange of a message or, for the default exchange, its queue.
-func (o origin) target() string {
-	if o.exchange == "" {
-		return o.key
-	}
-	return o.exchange
-}
+func (o origin) target() string { return cmp.Or(o.exchange, o.key) }
 
 // routeEarly puts the early messages into the queues that they would reach now.
 func (b *broker) routeEarly() {
