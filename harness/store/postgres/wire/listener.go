@@ -226,12 +226,14 @@ func (l *Listener) Close(ctx context.Context) error {
 	l.mutex.Unlock()
 	l.stop(errClosed)
 	done := make(chan struct{})
+	ctx, stopTerminating := context.WithCancel(ctx)
 	go func() {
+		defer stopTerminating()
 		l.serving.Wait()
 		close(done)
 	}()
-	err := l.waitForEnd(ctx, open, done)
-	if err == nil {
+	err := clock.Until(ctx, func(ctx context.Context) (bool, error) { return false, l.terminateOrphans(ctx, open) })
+	if isClosed(done) {
 		return nil
 	}
 	remaining := l.Backends()
@@ -247,26 +249,7 @@ func (l *Listener) Close(ctx context.Context) error {
 // GiveUp makes Close terminate busy backends too, as a statement can take forever. Close may already be waiting.
 func (l *Listener) GiveUp() { l.givenUp.Store(true) }
 
-// waitForEnd waits until every connection has ended. Meanwhile it terminates backends that would not end.
-func (l *Listener) waitForEnd(ctx context.Context, open []*connection, done <-chan struct{}) error {
-	ctx, cancel := context.WithCancel(ctx)
-	var terminating sync.WaitGroup
-	defer terminating.Wait()
-	defer cancel()
-	failed := make(chan error, 1)
-	terminating.Go(func() {
-		failed <- clock.Until(ctx, func(ctx context.Context) (bool, error) {
-			return false, l.terminateOrphans(ctx, open)
-		})
-	})
-	select {
-	case <-done:
-		return nil
-	case err := <-failed:
-		return err
-	}
-}
-
+// terminateOrphans terminates the backends that would not end.
 func (l *Listener) terminateOrphans(ctx context.Context, open []*connection) error {
 	if l.config.Terminate == nil {
 		return nil
