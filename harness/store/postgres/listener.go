@@ -118,8 +118,6 @@ func (l listener) Problems() (problems store.Problems) {
 			problems.Doubts = append(problems.Doubts, store.Doubt{Reason: err.Error()})
 		}
 	}
-	for _, event := range l.InconclusiveEvents() {
-		problems.Doubts = append(problems.Doubts, store.Doubt{Event: event.Event, Reason: event.String()})
-	}
+	problems.Doubts = append(problems.Doubts, l.InconclusiveEvents()...)
 	return problems
 }

@@ -27,6 +27,7 @@ import (
 	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/sandbox/network/trust"
+	"lostreply/harness/store"
 )
 
 // Config says which worker a Listener serves, and how it reaches the server. Several connections call its functions at
@@ -103,7 +104,7 @@ type Listener struct {
 	closing        bool
 	connections    map[*connection]bool
 	errs           []error
-	inconclusive   []InconclusiveEvent
+	inconclusive   []store.Doubt
 }
 
 var errClosed = errors.New("the worker's database listener was closed")

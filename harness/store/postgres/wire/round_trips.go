@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lostreply/harness/history"
+	"lostreply/harness/store"
 )
 
 // handling is what to do with the message that has just been read.
@@ -42,7 +43,7 @@ type roundTrips struct {
 	skipping    bool // a part failed without a Sync, so the server ignores everything up to the next one
 	anyLogin    bool // Config.Password is empty
 	// These are about the current part. gateRequest takes them.
-	inconclusive []InconclusiveEvent
+	inconclusive []store.Doubt
 	params       []BoundParam
 }
 

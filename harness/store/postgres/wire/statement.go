@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/store"
 	"lostreply/harness/store/sqltext"
 )
 
@@ -100,8 +101,10 @@ func (t *roundTrips) namesWith(b *batch, params []value) []string {
 	return names
 }
 
+// addInconclusive notes a named event that may have happened: a statement's parameters could not be compared.
 func (t *roundTrips) addInconclusive(event, reason string) {
-	t.inconclusive = append(t.inconclusive, InconclusiveEvent{Event: event, Reason: reason})
+	reason = fmt.Sprintf("can't tell whether event %s happened: %s", event, reason)
+	t.inconclusive = append(t.inconclusive, store.Doubt{Event: event, Reason: reason})
 }
 
 // markParamsInconclusive is for a Query. It has no parameters to compare: the driver wrote their values into the text.
@@ -116,26 +119,15 @@ func (t *roundTrips) markParamsInconclusive(b *batch) {
 	}
 }
 
-// InconclusiveEvent is a named event that may have happened: a statement's parameters could not be compared.
-type InconclusiveEvent struct {
-	Event  string
-	Reason string
-}
-
-// String is the event with the reason.
-func (e InconclusiveEvent) String() string {
-	return fmt.Sprintf("can't tell whether event %s happened: %s", e.Event, e.Reason)
-}
-
 // InconclusiveEvents returns the named events that may have happened. A breakpoint on one of them may have missed it,
 // or held the wrong one.
-func (l *Listener) InconclusiveEvents() []InconclusiveEvent {
+func (l *Listener) InconclusiveEvents() []store.Doubt {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return slices.Clone(l.inconclusive)
 }
 
-func (l *Listener) addInconclusive(all []InconclusiveEvent) {
+func (l *Listener) addInconclusive(all []store.Doubt) {
 	if len(all) == 0 {
 		return
 	}
