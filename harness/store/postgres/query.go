@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	sqldriver "database/sql/driver"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -199,7 +198,7 @@ func toCheckValue(value any) any {
 	case check.JSONNull:
 		return v
 	case [16]byte:
-		return uuid(v)
+		return pgtype.UUID{Bytes: v, Valid: true}.String()
 	case time.Time:
 		return v.UTC().Format(time.RFC3339Nano)
 	case pgtype.Numeric:
@@ -217,11 +216,6 @@ func toCheckValue(value any) any {
 	default:
 		return v
 	}
-}
-
-func uuid(v [16]byte) string {
-	text := hex.EncodeToString(v[:])
-	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:]}, "-")
 }
 
 func numeric(v pgtype.Numeric) any {

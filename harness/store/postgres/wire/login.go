@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"crypto/subtle"
 	"crypto/tls"
@@ -82,10 +84,7 @@ func readStartup(ctx context.Context, client net.Conn, authority *trust.Authorit
 
 // databaseOf is the database that a client asks for. By default, that has the user's name.
 func databaseOf(startup *pgproto3.StartupMessage) string {
-	if name := startup.Parameters["database"]; name != "" {
-		return name
-	}
-	return startup.Parameters["user"]
+	return cmp.Or(startup.Parameters["database"], startup.Parameters["user"])
 }
 
 // RequestedDatabase finds out which database a client asks for. The name is empty for a cancel request. Use the
@@ -100,23 +99,16 @@ func RequestedDatabase(ctx context.Context, client net.Conn, authority *trust.Au
 		name = databaseOf(login)
 	}
 	packet, err := message.Encode(nil)
-	return &prefixedConn{Conn: client, prefix: packet}, name, err
+	return &prefixedConn{Conn: client, all: io.MultiReader(bytes.NewReader(packet), client)}, name, err
 }
 
 // prefixedConn is a connection of which some bytes were read too early. Read gives them first.
 type prefixedConn struct {
 	net.Conn
-	prefix []byte
+	all io.Reader // those bytes, and then the connection
 }
 
-func (p *prefixedConn) Read(buffer []byte) (int, error) {
-	if len(p.prefix) == 0 {
-		return p.Conn.Read(buffer)
-	}
-	n := copy(buffer, p.prefix)
-	p.prefix = p.prefix[n:]
-	return n, nil
-}
+func (p *prefixedConn) Read(buffer []byte) (int, error) { return p.all.Read(buffer) }
 
 // CloseWrite tells the other side that nothing more will come.
 func (p *prefixedConn) CloseWrite() error { return network.CloseWrite(p.Conn) }

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -221,10 +222,7 @@ func (t *roundTrips) bind(f frame) {
 	if message.Decode(f.body) != nil {
 		return
 	}
-	p := t.prepared[message.PreparedStatement]
-	if p == nil {
-		p = unknownStatement
-	}
+	p := cmp.Or(t.prepared[message.PreparedStatement], unknownStatement)
 	bound := execution{prepared: p, names: p.batch.names}
 	params := valuesOf(message.Parameters, message.ParameterFormatCodes, p.oids)
 	if p.batch.needsParams {
