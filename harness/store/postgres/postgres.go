@@ -5,7 +5,7 @@
 //	database.go    a database during a run: crashes, the standby, lostreply's own sessions
 //	query.go       reads facts
 //	effects.go     reads the committed rows from the write-ahead log
-//	clock.go       moves the clock, and finds workers that go by another
+//	sample.go      makes up a job
 //	listener.go    connects a worker, through package wire
 //
 // Package cluster finds PostgreSQL's programs and runs them. Package wire follows the protocol.
