@@ -110,6 +110,9 @@ type prefixedConn struct {
 
 func (p *prefixedConn) Read(buffer []byte) (int, error) { return p.all.Read(buffer) }
 
+// NetConn is the connection under this one: see network.SocketOf.
+func (p *prefixedConn) NetConn() net.Conn { return p.Conn }
+
 // CloseWrite tells the other side that nothing more will come.
 func (p *prefixedConn) CloseWrite() error { return network.CloseWrite(p.Conn) }
 
