@@ -29,7 +29,7 @@ func workDirInRepo() string {
 // outputFlags are the flags for the formats and files of the results.
 type outputFlags struct {
 	Format []string `help:"Print the results as text, junit, json, html or github. For several formats, such as junit,html, add --out." placeholder:"FORMAT"`
-	Out    string   `help:"Write a file for each --format into this folder. Also save each scenario's result (JSON) and events (JSONL)." placeholder:"DIR" type:"path"`
+	Out    string   `help:"Write a file for each --format into this folder. Also save each scenario's result with its history (JSON)." placeholder:"DIR" type:"path"`
 }
 
 // reports writes the results of one run in all chosen formats.
