@@ -174,8 +174,8 @@ var cases = map[string]func(bench){
 
 // TestRuns uses one server, so each case also shows that the one before has left nothing.
 func TestRuns(t *testing.T) {
-	if !testinput.Long() { // the server takes seconds to start
-		return
+	if !testinput.Long() {
+		t.Skip("it takes LOSTREPLY_TEST=long: the server needs seconds to start")
 	}
 	all := storetest.New(t, rabbitmq.Kind, "rabbitmq: {}", "")
 	for name, run := range cases {

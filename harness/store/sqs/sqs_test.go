@@ -126,7 +126,7 @@ func TestAnActionThatTheFakeLacksIsADoubt(t *testing.T) {
 // The boto3 of Debian 12 still speaks XML.
 func TestTheOlderProtocol(t *testing.T) {
 	if !testinput.Long() {
-		return
+		t.Skip("it takes LOSTREPLY_TEST=long")
 	}
 	testinput.Need(t, "python3-boto3")
 	b := start(t)
