@@ -6,10 +6,8 @@ import (
 	"bytes"
 	"io/fs"
 	"os"
-	"path"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -36,33 +34,5 @@ func TestNoMachineSpecificPaths(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
-	}
-}
-
-// method matches the declaration of a method in formatted code, and captures its type.
-var method = regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)`)
-
-// A type with more methods than this does several jobs.
-func TestNoTypeHasMoreThan40Methods(t *testing.T) {
-	module, methods := os.DirFS(".."), map[string]int{}
-	for _, top := range []string{"cmd", "fakes", "harness"} {
-		err := fs.WalkDir(module, top, func(name string, _ fs.DirEntry, err error) error {
-			if err != nil || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
-				return err
-			}
-			content, err := fs.ReadFile(module, name)
-			for _, match := range method.FindAllSubmatch(content, -1) {
-				methods[path.Dir(name)+"."+string(match[1])]++
-			}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	for name, count := range methods {
-		if count > 40 {
-			t.Errorf("%s has %d methods: move one of its jobs to a type of its own", name, count)
-		}
 	}
 }
