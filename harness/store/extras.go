@@ -73,6 +73,12 @@ type Sampler interface {
 	Sample(ctx context.Context, object string, nth int) (string, error)
 }
 
+// Sequences is a Store that numbers rows.
+type Sequences interface {
+	// SkipIDs moves each sequence on by count. It is called as Sessions.Exec is.
+	SkipIDs(ctx context.Context, count int) error
+}
+
 // Twin is the nth of a sample that has the amounts of the first one, and other values otherwise. It is empty if the
 // object has no amount.
 const Twin = 3

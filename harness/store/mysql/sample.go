@@ -3,6 +3,7 @@ package mysql
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -117,4 +118,15 @@ func columnOf(row []string) sample.Column {
 		c.Number = strings.HasSuffix(dataType, "int") || dataType == "decimal" || dataType == "float" || dataType == "double"
 	}
 	return c
+}
+
+// SkipIDs moves each counter of rows on: see store.Sequences.
+func (d *Database) SkipIDs(ctx context.Context, count int) error {
+	rows, err := d.texts(ctx, tablesSQL)
+	for table, counter := range countersOf(rows) {
+		if next, notNumber := strconv.Atoi(counter); notNumber == nil && err == nil {
+			_, err = d.Exec(ctx, "", fmt.Sprintf("alter table %s auto_increment = %d", table, next+count))
+		}
+	}
+	return err
 }

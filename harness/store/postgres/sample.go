@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	_ "embed" // sample.sql
+	"fmt"
 	"slices"
 	"strings"
 
@@ -73,3 +74,11 @@ func columnOf(row []any) sample.Column {
 }
 
 func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
+// SkipIDs moves each sequence on: see store.Sequences.
+func (d *Database) SkipIDs(ctx context.Context, count int) error {
+	_, err := d.Exec(ctx, "", fmt.Sprintf(`select setval(format('%%I.%%I', schemaname, sequencename)::regclass, next)
+		from pg_sequences, lateral (select coalesce(last_value, start_value)::numeric + %d * increment_by) n(wanted),
+		lateral (select least(greatest(wanted, min_value), max_value)::bigint) m(next)`, count))
+	return err
+}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -203,3 +204,14 @@ func (deaf) Connection(uint32) (fault.Connection, bool) { return nil, false }
 func (deaf) Activity() store.Activity                   { return store.Activity{} }
 func (deaf) Problems() store.Problems                   { return store.Problems{} }
 func (deaf) Close(context.Context) error                { return nil }
+
+// SkipIDs moves the counters of tables with AUTOINCREMENT on: see store.Sequences. Other tables have none.
+func (d *Database) SkipIDs(ctx context.Context, count int) error {
+	const counted = "from sqlite_schema where type = 'table' and sql like '%autoincrement%'"
+	if tables, err := d.Query(ctx, "select name "+counted); err != nil || len(tables.Rows) == 0 {
+		return nil // the programs may not have made the file yet
+	}
+	_, err := d.Exec(ctx, "", "insert into sqlite_sequence select name, 0 "+counted+
+		" and name not in (select name from sqlite_sequence); update sqlite_sequence set seq = seq + "+strconv.Itoa(count))
+	return err
+}
