@@ -18,7 +18,7 @@ linters:
           allow: [lostreply/harness/store/all]
           deny: [pkg: lostreply/harness/store/]
         below-a-run:
-          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,doctor,step,run}/**"]
+          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,doctor,step,run,selftest}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step,
                  pkg: lostreply/harness/run, pkg: lostreply/fakes]
         below-the-servers:

@@ -27,10 +27,33 @@ type Client struct {
 	Resends int
 	Time    Timer
 	Work    *clock.Work
+	// Turn says what happens to the nth request, from 1. It is nil if all are sent at once.
+	Turn func(nth int) Turn
 
 	mutex    sync.Mutex
 	requests []*clientRequest // see history.Operation.Sending
 	last     *clientRequest   // that the worker has made
+}
+
+// Turn says whether a client's request may go out.
+type Turn int
+
+// The turns of a request.
+const (
+	Send     Turn = iota
+	Wait          // ask again a little later
+	Withhold      // it never goes out, and the worker gets no reply
+)
+
+// awaitTurn reports whether a request may go out. The caller is a task of Work.
+func (c *Client) awaitTurn(ctx context.Context, nth int) bool {
+	for c.Turn != nil && ctx.Err() == nil {
+		if turn := c.Turn(nth); turn != Wait {
+			return turn == Send
+		}
+		c.Time.Sleep(firstResendDelay, ctx.Done())
+	}
+	return true
 }
 
 // Timer is the time of a run.

@@ -115,7 +115,13 @@ func (g *gatedCall) Blackhole() {
 	} else {
 		g.noteOutcome(history.Blackholed, 0)
 	}
+	began := g.server.gate.Date()
 	g.hang()
+	if service := g.server.service; service != nil && !g.decision.Abandoned && g.callerCtx.Err() != nil {
+		service.mutex.Lock()
+		defer service.mutex.Unlock()
+		service.waits = append(service.waits, g.server.gate.Date().Sub(began))
+	}
 }
 
 // hang sends nothing more, and waits until the worker goes away or the server is closed.

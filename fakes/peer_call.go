@@ -109,6 +109,9 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 			return gated.relayCopy(reply)
 		}
 		gated.op.Sending = request.op.Sending
+		if !server.Client.awaitTurn(gated.callerCtx, gated.op.Sending) {
+			return hangUp
+		}
 	}
 	if p.route.Name != "" {
 		gated.op.Names = []string{p.route.Name}

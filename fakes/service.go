@@ -51,6 +51,8 @@ type Service struct {
 
 	mutex             sync.Mutex // guards the fields below
 	arrivals, effects int
+	waits             []time.Duration // see Waits
+	skippedIDs        int
 	arrivalsByKind    map[history.CallKind]int
 	countsForScript   map[selection]int
 	used              map[*scenario.ScriptEntry]bool // entries of the script that matched a call
@@ -222,18 +224,33 @@ func (c *call) content() map[string]any {
 	return content
 }
 
+// Waits returns for each call that a fault has left without a reply how long its worker waited before it hung up, or
+// ended. A call for which it still waits is left out.
+func (s *Service) Waits() []time.Duration {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return slices.Clone(s.waits)
+}
+
+// SkipIDs makes all further ids higher by count.
+func (s *Service) SkipIDs(count int) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.skippedIDs += count
+}
+
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
 func (s *Service) newID(call call) string {
 	prefix, format := call.definition.ID, "%s%d"
 	if example := call.exampleFields()["id"]; example != nil && prefix == "" {
 		s.lastIDs[""]++
-		return idLike(example, s.lastIDs[""])
+		return idLike(example, s.skippedIDs+s.lastIDs[""])
 	}
 	if prefix == "" {
 		prefix, format = s.name+"-msg-", "%s%04d"
 	}
 	s.lastIDs[prefix]++
-	return fmt.Sprintf(format, prefix, s.lastIDs[prefix])
+	return fmt.Sprintf(format, prefix, s.skippedIDs+s.lastIDs[prefix])
 }
 
 // saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.

@@ -27,6 +27,8 @@ type Hooks struct {
 	Step func(scenario.Step)
 	// KeepSecrets leaves the values of variables in the result. The caller must conceal what it writes.
 	KeepSecrets bool
+	// KeepOutput keeps all that the workers print, even if no results are saved.
+	KeepOutput bool
 }
 
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
@@ -56,7 +58,7 @@ func RunScenario(ctx context.Context, shared *run.Shared, s *scenario.Scenario, 
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	} else {
 		executeWithSidecars(ctx, fx, &r, hooks)
-		r.History.Workers = describeWorkers(fx, s, shared.SavesResults())
+		r.History.Workers = describeWorkers(fx, s, shared.SavesResults() || hooks.KeepOutput)
 		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(fmt.Errorf("tear down: %w", err), s.At))
 		}

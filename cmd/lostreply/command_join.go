@@ -13,9 +13,5 @@ func (c *joinCommand) Run() error {
 	if err != nil {
 		return err
 	}
-	narrator := newNarrator(c.JSON)
-	for _, each := range result.Findings {
-		narrator.found(each)
-	}
-	return conclusion{asJSON: c.JSON, interrupted: result.Tried < result.Planned}.print(result)
+	return conclusion{asJSON: c.JSON, folder: try.DefaultFolder, interrupted: result.Tried < result.Planned}.print(result)
 }

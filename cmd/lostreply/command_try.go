@@ -44,7 +44,7 @@ type tryCommand struct {
 	JSON        bool              `name:"json" help:"Print the findings as JSON."`
 }
 
-func (c *tryCommand) Run(ctx context.Context) (err error) {
+func (c *tryCommand) Run(ctx context.Context) error {
 	shard, shards, err := parseShard(c.Shard)
 	if err != nil {
 		return err
@@ -73,37 +73,48 @@ func (c *tryCommand) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return usageError{err}
 	}
-	narrator := newNarrator(c.JSON)
-	hush := narrator.keepTalking(ctx)
-	defer hush()
-	settings := run.Options{Effects: true, Variant: c.Variant, Log: narrator.log, Advice: seeDoctor()}
-	if c.Setup != "" {
-		settings.SetupCache = map[bool]run.SetupCache{false: run.UseSetupCache, true: run.RefreshSetupCache}[c.Fresh]
-	}
-	shared, err := run.Open(settings)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
-	if err := shared.RequireSandbox(ctx); err != nil {
-		return fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
-			err, seeDoctor())
-	}
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
-	options.Only, options.Skip = c.Only, c.Skip
+	options.Only, options.Skip, options.Variant = c.Only, c.Skip, c.Variant
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	if shards > 0 {
 		options.Subject = c.sameForAllShards(ctx)
 	}
-	options.Rerun = report.Rerun{Command: commandName()}
-	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
-	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
-	result, err := try.Run(ctx, shared, options)
-	hush()
+	result, err := withNarrator(ctx, &options, c.JSON, c.Fresh, func(shared *run.Shared) (try.Report, error) {
+		return try.Run(ctx, shared, options)
+	})
 	if err != nil {
 		return err
 	}
-	return conclusion{asJSON: c.JSON, variant: c.Variant, interrupted: ctx.Err() != nil, isShard: shards > 0}.print(result)
+	return conclusion{
+		asJSON: c.JSON, variant: c.Variant, folder: c.Out, interrupted: ctx.Err() != nil, isShard: shards > 0,
+	}.print(result)
+}
+
+// withNarrator opens what the runs of a try share, lets the options report to the user, and calls do. With fresh, the
+// setup runs even if the cache has its result.
+func withNarrator(
+	ctx context.Context, options *try.Options, asJSON, fresh bool, do func(*run.Shared) (try.Report, error),
+) (_ try.Report, err error) {
+	narrator := newNarrator(asJSON)
+	hush := narrator.keepTalking(ctx)
+	defer hush()
+	settings := run.Options{Effects: true, Variant: options.Variant, Log: narrator.log, Advice: seeDoctor()}
+	if options.Setup != "" {
+		settings.SetupCache = map[bool]run.SetupCache{false: run.UseSetupCache, true: run.RefreshSetupCache}[fresh]
+	}
+	shared, err := run.Open(settings)
+	if err != nil {
+		return try.Report{}, err
+	}
+	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
+	if err := shared.RequireSandbox(ctx); err != nil {
+		return try.Report{}, fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
+			err, seeDoctor())
+	}
+	options.Rerun = report.Rerun{Command: commandName()}
+	options.Say, options.Suspect, options.Progress = narrator.say, narrator.suspect, narrator.progress
+	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
+	return do(shared)
 }
 
 // sameForAllShards returns the flags that decide the result, lostreply's version and, with git, the project's commit.
@@ -116,13 +127,18 @@ func (c *tryCommand) sameForAllShards(ctx context.Context) string {
 
 // conclusion says how to print the end of a try.
 type conclusion struct {
-	variant                      string
+	variant, folder              string
 	asJSON, interrupted, isShard bool
+	hasAsked                     bool // the questions have been shown
 }
 
 // print prints the result, and returns its exit status.
 func (c conclusion) print(result try.Report) error {
 	if !c.asJSON {
+		for _, each := range result.Findings {
+			fmt.Println(findingText(each))
+		}
+		c.printQuestions(result.Questions)
 		printSummary(result, c.variant, c.interrupted)
 	} else if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
 		return err
@@ -132,10 +148,51 @@ func (c conclusion) print(result try.Report) error {
 		return status(exitFailed)
 	case c.interrupted:
 		return status(exitInterrupted)
+	case len(result.Questions)+len(result.Mistakes) > 0:
+		return status(exitUsage)
 	case len(result.Inconclusive) > 0 || result.Judged == 0 && !c.isShard: // a shard may get nothing to try
 		return status(exitInconclusive)
 	}
 	return nil
+}
+
+// findingText is all that a finding says, after an empty line.
+func findingText(f try.Finding) string {
+	text := strings.Join(append([]string{"\n" + f.Headline + "   " + f.Summary}, f.Story...), "\n   ")
+	lines := f.Ends()
+	if f.Why != "" {
+		lines = append(lines, [2]string{"Why", f.Why}, [2]string{"Fix", f.Fix})
+	}
+	if len(lines) > 0 {
+		text += "\n"
+	}
+	for _, each := range lines {
+		text += fmt.Sprintf("\n   %-5s %s", each[0], each[1])
+	}
+	return text
+}
+
+// questionText is the headline of a question and its story, after an empty line.
+func questionText(q try.Question) string {
+	return strings.Join(append([]string{"\nUNSURE   " + q.Summary}, q.Story...), "\n   ")
+}
+
+// printQuestions prints each question with the commands that answer it.
+func (c conclusion) printQuestions(questions []try.Question) {
+	for _, q := range questions {
+		if c.hasAsked {
+			fmt.Println("\nUNSURE   " + q.Summary)
+		} else {
+			fmt.Println(questionText(q) + "\n")
+		}
+		for _, other := range q.Subjects[1:] {
+			fmt.Println("   Also: " + other.Text)
+		}
+		when, flags := q.Options()
+		for i := range when {
+			fmt.Printf("   %-*s   %s %s\n", max(len(when[0]), len(when[1]))+1, when[i]+":", try.JudgeCommand(commandName(), c.folder), flags[i])
+		}
+	}
 }
 
 // subject returns the options that say what to try: programs with their job, or a scenario.
@@ -171,35 +228,25 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 	return o, nil
 }
 
-// printSummary lists the findings, the worst first, and says what the verdict rests on.
+// printSummary prints the verdict, and what it rests on. Findings come last, the worst first, since they are what to do
+// next.
 func printSummary(r try.Report, variant string, interrupted bool) {
 	fmt.Println()
-	if variant != "" {
-		variant = " --variant " + variant
-	}
-	for _, each := range r.Findings {
-		when := fmt.Sprintf("with %d of the %d faults", each.Faults, r.Tried)
-		if each.Faults == 0 {
-			when = "without any fault"
-		}
-		fmt.Printf("%s %s.   Run it again: %s %s%s\n", each.Headline, when, commandName(), each.File, variant)
-	}
 	switch {
 	case len(r.Findings) > 0:
-		fmt.Println("Pictures: " + r.Picture)
 	case interrupted:
 		fmt.Printf("INTERRUPTED: nothing was found with %d of %d faults\n", r.Judged, r.Planned)
+	case len(r.Questions) > 0:
+		fmt.Printf("NO VERDICT YET: nothing else was found with %s. Answer %s, see above.\nPictures: %s\n", try.Faults(r.Judged),
+			try.Questions(len(r.Questions)), r.Picture)
 	case r.Judged == 0:
 		fmt.Println("NO VERDICT: no fault was judged")
-	case len(r.Inconclusive) > 0:
+	case len(r.Inconclusive)+len(r.Mistakes) > 0:
 		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
 	case r.BeyondLimit > 0:
 		fmt.Printf("NOTHING FOUND with %d of %d faults (--max-faults 0 tries all)\n", r.Judged, r.Tried+r.BeyondLimit)
 	default:
 		fmt.Println("NOTHING FOUND with " + try.Faults(r.Judged))
-	}
-	if r.Tried < r.Planned && len(r.Findings) > 0 {
-		fmt.Printf("   It was interrupted: %d of %d were not tried.\n", r.Planned-r.Tried, r.Planned)
 	}
 	printList := func(heading string, items ...string) {
 		for _, each := range items {
@@ -208,14 +255,38 @@ func printSummary(r try.Report, variant string, interrupted bool) {
 			}
 		}
 	}
-	if len(r.Findings) == 0 {
+	if len(r.Findings) == 0 { // otherwise only the page has these
 		printList("Compared", strings.Join(r.Compared, ", "))
 		printList("Replies made up", cmp.Or(strings.Join(r.MadeUp, ", "), "none"))
+		printList("Set aside", r.SetAside...)
 	}
-	printList("Set aside", r.SetAside...)
 	printList("Note", r.Notes...)
 	printList("Not tested", r.NotTested...)
 	printInconclusive(r.Inconclusive)
+	printList("Mistake", r.Mistakes...)
+	if len(r.Findings) == 0 {
+		return
+	}
+	if r.Tried < r.Planned {
+		printList("Interrupted", fmt.Sprintf("%d of %d faults were not tried", r.Planned-r.Tried, r.Planned))
+	}
+	if variant != "" {
+		variant = " --variant " + variant
+	}
+	for _, each := range r.Findings {
+		when := fmt.Sprintf("with %d of the %d faults", each.Faults, r.Judged)
+		if each.Faults == 0 {
+			when = "without any fault"
+		}
+		if len(r.Findings) > 1 {
+			when += ": " + each.Summary
+		}
+		fmt.Printf("%s %s.   Run it again: %s %s%s\n", each.Headline, when, commandName(), each.File, variant)
+	}
+	if len(r.Questions) > 0 {
+		fmt.Printf("And %s, see above.\n", try.Questions(len(r.Questions)))
+	}
+	fmt.Println("Pictures: " + r.Picture)
 }
 
 // printInconclusive prints each reason once, with the first fault that has this reason. Each element of faults has the

@@ -27,6 +27,7 @@ import (
 // commands is the command line: one field for each command. Kong fills in its flags, and calls its method Run.
 type commands struct {
 	Try        tryCommand        `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
+	Judge      judgeCommand      `cmd:"" help:"Answer the questions of the last try, and judge it again from its saved histories."`
 	Join       joinCommand       `cmd:"" help:"Make one verdict and one page from the results of try --shard."`
 	Run        runCommand        `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
 	Show       showCommand       `cmd:"" help:"Run one scenario, and draw what happened."`
@@ -51,7 +52,7 @@ Exit status:
 
   0    everything passed
   1    a check failed, or try found a problem
-  2    a mistake in the command line or in a file
+  2    a mistake in the command line or in a file, or try has a question
   3    inconclusive, or an error in lostreply
   130  interrupted`
 

@@ -9,14 +9,12 @@ import (
 	"time"
 
 	"lostreply/harness/clock"
-	"lostreply/harness/try"
 )
 
 // narrator prints what try finds out, and shows that it is still at work: with a live line on a terminal, and otherwise
 // with a line after each silence.
 type narrator struct {
 	out, errOut io.Writer // with --json, both are standard error, because standard output has the result
-	asJSON      bool
 	now         func() time.Time
 
 	mutex                          sync.Mutex
@@ -30,7 +28,7 @@ type narrator struct {
 const maxSilence = 15 * time.Second
 
 func newNarrator(asJSON bool) *narrator {
-	n := &narrator{out: os.Stdout, errOut: os.Stderr, asJSON: asJSON, now: clock.Now, stage: "starting"}
+	n := &narrator{out: os.Stdout, errOut: os.Stderr, now: clock.Now, stage: "starting"}
 	if n.started, n.lastLine = n.now(), n.now(); asJSON {
 		n.out = os.Stderr
 	}
@@ -67,7 +65,7 @@ func (n *narrator) tick(atTerminal bool) {
 // status has the most important first, as a narrow terminal cuts it off. The caller holds the mutex.
 func (n *narrator) status() string {
 	text := n.stage
-	if n.planned > 0 {
+	if n.done < n.planned {
 		text = fmt.Sprintf("%d of %d faults done", n.done, n.planned)
 	}
 	if n.done > 0 && n.done < n.planned {
@@ -121,17 +119,5 @@ func (n *narrator) say(text string) { n.print(n.out, n.stamped(text)) }
 
 func (n *narrator) log(text string) { n.print(n.errOut, text) }
 
-// found prints a finding at once, unless --json prints all at the end.
-func (n *narrator) found(f try.Finding) {
-	if n.asJSON {
-		return
-	}
-	text := fmt.Sprintf("\n%s   %s", f.Headline, f.Summary)
-	for _, line := range f.Story {
-		text += "\n   " + line
-	}
-	if f.Why != "" {
-		text += fmt.Sprintf("\n\n   Why   %s\n   Fix   %s", f.Why, f.Fix)
-	}
-	n.print(n.out, text)
-}
+// suspect says at once that a run has done harm. Its story must wait until all runs with the same cause are known.
+func (n *narrator) suspect(harm string) { n.log(n.stamped("a fault ends badly, " + harm)) }

@@ -2,209 +2,252 @@ package judge
 
 import (
 	"fmt"
+	"net/http"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 )
 
 // callsOf returns the records of all calls that can be compared.
-func (n *Norm) callsOf(all groups) (calls []*Record) {
-	for _, group := range keysOf(all) {
-		if all[group][0].call != nil && !n.unstable[group] {
-			calls = append(calls, all[group]...)
+func (b *Baseline) callsOf(end groups) (calls []*Record) {
+	for _, group := range keysOf(end) {
+		if !b.uneven[group] {
+			calls = append(calls, filter(end[group], (*Record).IsCall)...)
 		}
 	}
 	return calls
 }
 
-// compareCalls gives each call of the clean run a partner in the run. What is left over is missing, or is too much.
-func (h *hearing) compareCalls() {
-	wanted, extra := h.callsOf(h.clean), h.withoutUndone(h.callsOf(h.got))
-	wanted, extra = unmatched(wanted, extra, h.equal, nil)
+// roleOfCall is Result, unless the call has another role or may only read.
+func (b *Baseline) roleOfCall(r *Record) Role {
+	if role := b.given(r, ""); role != "" || slices.Contains(b.Known.MayRead, r.Group) {
+		return role
+	}
+	return Result
+}
+
+// compareCalls gives each call of the allowed end a partner in the run. What is left over is missing, or is too much.
+func (c *comparison) compareCalls() {
+	undone := c.removeUndone()
+	wanted, extra := unmatched(c.callsOf(c.want), c.callsOf(c.got), c.equal, nil)
 	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
-		return want.Group == got.Group && h.copied(got) == nil && len(h.differingFields(want, got)) == 0
-	}, nil)
-	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
-		return want.Group == got.Group && h.copied(got) == nil && h.resembles(want, got)
-	}, h.compareBodies)
-	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
-		return len(h.clean[got.Group]) == 0 && h.replaces(want, got)
-	}, func(want, got *Record) {
-		h.note(got.Group, "%s has done the %s instead of %s", got.call.Server, nounOf(want.call), want.call.Server)
+		return want.Group == got.Group && c.copied(got) == nil
+	}, c.compareBodies)
+	wanted, extra = unmatched(wanted, extra, c.replaces, func(want, got *Record) {
+		d := about(Lost, got, "", "%s gets the %s instead of %s", got.call.Server, nounOf(want), want.call.Server)
+		d.Name, d.Expectation = d.Name+":instead", c.expect(want, nil, "")
+		c.add(entry{Difference: d}, c.Known.of("", d.Name), AboutInstead)
 	})
 	for _, want := range wanted {
-		h.missing = append(h.missing, h.aboutCall(Lost, want))
+		d := c.aboutCalls(Lost, want)
+		if undo := undone[want.Group]; undo != nil {
+			d.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want), nounOf(undo))
+			d.Shape, d.Expectation = Undone, Expectation{Group: undo.Group}
+		}
+		c.add(entry{Difference: d, want: want, lacks: true}, c.roleOfCall(want), AboutCall)
 	}
 	excused := map[*Record]int{}
 	for _, got := range extra {
-		original := h.original(got)
-		switch {
-		case original == nil:
-			h.note(got.Group, "only after a fault, it calls %s at %s", got.call.Label(), got.call.Server)
-		case original.Group != got.Group:
-			d := h.aboutCall(Twice, original)
-			d.Shape, d.Expectation = Elsewhere, Expectation{Group: got.Group}
-			d.Text = fmt.Sprintf("1 %s, %s at %s and one at %s", h.Noun, counted(len(h.got[original.Group]),
-				nounOf(original.call)), original.call.Server, got.call.Server)
-			h.add(d)
-		case slices.Contains(h.Unavoidable, got.Group) && excused[original] < h.timesInFlight(original):
-			excused[original]++
-			h.note(got.Group, "a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once "+
-				"makes this a finding)", nounOf(got.call), got.call.Server)
-		default:
-			h.add(h.aboutCall(Twice, original))
-		}
+		c.judgeExtraCall(got, excused)
 	}
 }
 
-// unmatched removes pairs that match from two lists, and returns what is left. It calls onPair, if given, for each.
-func unmatched(wanted, got []*Record, match func(want, got *Record) bool, onPair func(want, got *Record)) (
-	wantedLeft, gotLeft []*Record,
-) {
-	gotLeft = slices.Clone(got)
-	for _, want := range wanted {
-		at := slices.IndexFunc(gotLeft, func(got *Record) bool { return match(want, got) })
-		if at < 0 {
-			wantedLeft = append(wantedLeft, want)
+// removeUndone removes each call that undoes another, such as a refund, together with that one. A call that the
+// baseline makes too undoes nothing. It returns the undoing calls, by the group of what they undo.
+func (c *comparison) removeUndone() map[string]*Record {
+	undone := map[string]*Record{}
+	for _, undo := range c.callsOf(c.got) {
+		if !slices.Contains(c.Known.Undoing, undo.Group) || len(c.plain[undo.Group]) > 0 {
 			continue
 		}
-		if onPair != nil {
-			onPair(want, gotLeft[at])
-		}
-		gotLeft = slices.Delete(gotLeft, at, at+1)
-	}
-	return wantedLeft, gotLeft
-}
-
-// withoutUndone removes each call that undoes an earlier one, such as a refund, together with that one. A call that the
-// clean run makes too undoes nothing.
-func (h *hearing) withoutUndone(calls []*Record) []*Record {
-	for _, undo := range slices.Clone(calls) {
-		if len(h.clean[undo.Group]) > 0 || !undoWords.in(undo.call.Label()) {
-			continue
-		}
-		at := slices.IndexFunc(calls, func(r *Record) bool {
-			return r != undo && r.call.To == undo.call.To && len(h.clean[r.Group]) > 0 &&
-				slices.ContainsFunc(keysOf(undo.Final()), func(name string) bool {
-					return strings.Contains(undo.Final()[name], r.call.Call.ID)
-				})
+		earlier := filter(c.callsOf(c.got), func(r *Record) bool {
+			isPart := slices.ContainsFunc(c.amountFields(r), func(name string) bool {
+				return undo.Final()[name] != "" && undo.Final()[name] != r.Final()[name]
+			})
+			return r.place == undo.place && len(c.plain[r.Group]) > 0 && !isPart
 		})
-		if at >= 0 {
-			undone := calls[at]
-			calls = slices.DeleteFunc(calls, func(r *Record) bool { return r == undo || r == undone })
-			h.got[undone.Group] = slices.DeleteFunc(h.got[undone.Group], func(r *Record) bool { return r == undone })
-			if len(h.got[undone.Group]) == 0 { // no group is empty
-				delete(h.got, undone.Group)
-			}
-			h.note(undo.Group, "after a fault, it undoes a %s with %s", nounOf(undone.call), undo.call.Label())
-			h.undoneBy = undo.Group
+		target := firstOf(earlier, func(r *Record) bool { return mentionsAny(undo, r.call.Call.ID) })
+		if target == nil {
+			target = firstOf(earlier, func(r *Record) bool { return c.hasAmount(r) && c.hasAmount(undo) })
+		}
+		if target == nil {
+			continue
+		}
+		for _, r := range []*Record{undo, target} {
+			c.got[r.Group] = filter(c.got[r.Group], func(other *Record) bool { return other != r })
+		}
+		undone[target.Group] = undo
+		c.note("after a fault, it undoes a %s with a %s", nounOf(target), nounOf(undo))
+	}
+	return undone
+}
+
+// mentionsAny reports whether a field of a record has one of the words.
+func mentionsAny(r *Record, words ...string) bool {
+	return slices.ContainsFunc(keysOf(r.Final()), func(name string) bool {
+		return slices.ContainsFunc(WordsOf(r.Final()[name]), func(each string) bool { return slices.Contains(words, each) })
+	})
+}
+
+// copied returns the record of the allowed end that another is equal to, or nil.
+func (c *comparison) copied(got *Record) *Record {
+	return firstOf(c.want[got.Group], func(want *Record) bool { return c.equal(want, got) })
+}
+
+// recipient matches the address of a mail, or a phone number.
+var recipient = regexp.MustCompile(`^[^@\s]+@[^@\s]+$|^\+\d{6,}$`)
+
+// replaces reports whether a call that the baseline never makes has the amount, the key or all addresses of another.
+func (c *comparison) replaces(want, got *Record) bool {
+	addresses := filter(WordsOf(want.Final().String()), recipient.MatchString)
+	return len(c.plain[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) && (c.hasAmount(want) && c.hasAmount(got) ||
+		got.call.Call.Key != "" && got.call.Call.Key == want.call.Call.Key ||
+		len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !mentionsAny(got, each) }))
+}
+
+// saysOtherwise reports whether two calls differ in a field by more than numbers.
+func (c *comparison) saysOtherwise(want, got *Record, name string) bool {
+	return withoutIDs(c.last(want, name)) != withoutIDs(c.last(got, name))
+}
+
+// compareBodies judges a call that has other values. A number that is no amount may only say which attempt it is.
+func (c *comparison) compareBodies(want, got *Record) {
+	for _, name := range c.differing(want, got) {
+		d := about(Wrong, want, name, "the %s to %s has %s %s, and not %s", nounOf(want), want.call.Server, name,
+			shown(got.Final()[name]), shown(want.Final()[name]))
+		d.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(WordsOf(c.last(want, name)), c.isAmount)
+		d.Expectation = c.expect(want, got, name)
+		role := c.given(want, name)
+		if role == "" && (d.Money || name == pathField || c.saysOtherwise(want, got, name)) {
+			role = c.roleOfCall(want)
+		}
+		c.add(entry{Difference: d, want: want, got: got}, role, AboutValue)
+	}
+}
+
+// judgeExtraCall judges a call for which the allowed end has no partner. The map counts the repeats that are excused.
+func (c *comparison) judgeExtraCall(got *Record, excused map[*Record]int) {
+	isAlike := func(want *Record) bool {
+		return c.hasAmount(want) && len(c.amountsIn(got)) > 0 ||
+			!slices.ContainsFunc(c.differing(want, got), func(name string) bool { return c.saysOtherwise(want, got, name) })
+	}
+	original := c.copied(got)
+	if original == nil {
+		original = firstOf(slices.Concat(c.want[got.Group], c.plain[got.Group]), isAlike)
+	}
+	other := firstOf(c.callsOf(c.want), func(want *Record) bool { return c.replaces(want, got) })
+	e, role := entry{got: got}, c.roleOfCall(got)
+	switch {
+	case original == nil && other != nil:
+		e.Difference = about(Twice, other, "", "1 %s, %s at %s and one at %s", c.Noun, tally(len(c.got[other.Group]), other),
+			other.call.Server, got.call.Server)
+		e.Shape, e.Money, e.Name, e.Expectation = Elsewhere, c.hasAmount(other), got.Name(), Expectation{Group: got.Group}
+		c.add(e, role, AboutCall)
+	case original == nil:
+		e.Difference = about(Wrong, got, "", "only after a fault, it calls %s at %s", got.call.Label(), got.call.Server)
+		e.Name, e.Expectation = e.Name+":extra", c.expect(nil, got, "")
+		if !slices.Contains(c.Known.Undoing, got.Group) { // such a call is no mere message
+			role = c.Known.of("", e.Name)
+		}
+		c.add(e, role, AboutCall)
+	case c.endsTheSame(got):
+	case slices.Contains(c.Known.Keyless, got.Group) && len(c.want[got.Group]) > 0 && c.Known.Declared.of("", got.Group) == "" &&
+		excused[original] < c.timesInFlight(original):
+		excused[original]++
+		c.note("a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once makes this a finding)",
+			nounOf(got), got.call.Server)
+	default:
+		if got.call.Verb == http.MethodPatch && c.copied(got) != nil {
+			role = c.given(got, "")
+		}
+		e.Difference = c.aboutCalls(Twice, original)
+		c.add(e, role, AboutRepeat)
+	}
+}
+
+// endsTheSame reports whether a call is a PUT or a DELETE whose URL ends as in the allowed end, after the same calls. Both
+// only say what is to be there (RFC 9110, 9.2.2).
+func (c *comparison) endsTheSame(got *Record) bool {
+	lastAt := func(end groups, like *Record) *Record {
+		return slices.MaxFunc(append(filter(c.callsOf(end), func(r *Record) bool {
+			return r.place == like.place && r.Final()[pathField] == like.Final()[pathField]
+		}), like), func(a, b *Record) int { return a.call.ID - b.call.ID })
+	}
+	want := c.copied(got)
+	isRepeat := slices.ContainsFunc(c.got[got.Group], func(r *Record) bool { return r != got && r.Final()[pathField] == got.Final()[pathField] })
+	return want != nil && isRepeat && (got.call.Verb == http.MethodPut || got.call.Verb == http.MethodDelete) &&
+		c.equal(lastAt(c.want, want), lastAt(c.got, got))
+}
+
+// amountsIn returns the numbers of a record that may be amounts, of this job or of another.
+func (b *Baseline) amountsIn(r *Record) (amounts []float64) {
+	for _, name := range keysOf(r.Final()) {
+		if amount := b.amountIn(r, name); amount != 0 {
+			amounts = append(amounts, amount)
 		}
 	}
-	return calls
+	return amounts
 }
 
-// differingFields returns the fields of a call of the clean run that another call has with other values.
-func (n *Norm) differingFields(want, got *Record) []string {
-	return slices.DeleteFunc(keysOf(want.Final()), func(name string) bool { return n.agree(want, got, name) })
-}
-
-// resembles reports whether a call is meant as a call of the clean run, and not as something else at the same address,
-// such as an alert.
-func (n *Norm) resembles(want, got *Record) bool {
-	differing := slices.DeleteFunc(n.differingFields(want, got), func(name string) bool {
-		_, wasNumber := number(want.Final()[name])
-		return wasNumber || withoutIDs(want.Final()[name]) == withoutIDs(got.Final()[name])
-	})
-	return n.carriesJob(got) || 2*len(differing) < len(want.Final())-1 || len(differing) == 0
-}
-
-// replaces reports whether a call of another kind has the same amount, recipient or key as a call of the clean run.
-func (n *Norm) replaces(want, got *Record) bool {
-	if n.carriesAmount(got) {
-		return n.carriesAmount(want)
-	}
-	return n.carriesJob(got) && n.carriesJob(want) || got.call.Call.Key != "" && got.call.Call.Key == want.call.Call.Key
-}
-
-// original returns the call of the clean run that a call repeats, or nil. Its body may differ, and it may go to another
-// service.
-func (h *hearing) original(got *Record) *Record {
-	if want := h.copied(got); want != nil {
-		return want
-	}
-	if len(h.clean[got.Group]) > 0 {
-		return firstOf(h.clean[got.Group], func(want *Record) bool { return h.resembles(want, got) })
-	}
-	return firstOf(h.callsOf(h.clean), func(want *Record) bool { return h.replaces(want, got) })
-}
-
-func (h *hearing) compareBodies(want, got *Record) {
-	differing := h.differingFields(want, got)
-	isAmount := func(name string) bool { return h.isAmount(want.Final()[name]) }
-	name := differing[max(0, slices.IndexFunc(differing, isAmount))]
-	d := h.aboutCall(Wrong, want)
-	d.Field, d.Expectation = name, h.expectationOf(want, name)
-	d.Text = fmt.Sprintf("the %s to %s has %s %s, and not %s", nounOf(want.call), want.call.Server,
-		name, shown(got.Final()[name]), shown(want.Final()[name]))
-	if !h.isWhole(want, name) {
-		d.Expectation.With[name], d.Expectation.Count = got.Final()[name], 0
-	}
-	h.add(d)
-}
-
-// aboutCall describes a wrong number of calls like one of the clean run.
-func (h *hearing) aboutCall(kind Kind, want *Record) Difference {
-	d := Difference{Kind: kind, Subject: want.Group, Call: want.call, Money: h.carriesAmount(want)}
-	noun, wanted, got := nounOf(want.call), len(h.clean[want.Group]), len(h.got[want.Group])
-	switch {
+// aboutCalls describes a wrong number of calls like r.
+func (c *comparison) aboutCalls(kind Kind, r *Record) Difference {
+	d := about(kind, r, "", "1 %s, %s", c.Noun, tally(len(c.got[r.Group]), r))
+	switch wanted, got := len(c.want[r.Group]), len(c.got[r.Group]); {
 	case wanted == got:
-		d.Text = fmt.Sprintf("one %s is made twice, and another never", noun)
+		d.Text = fmt.Sprintf("one %s is made twice, and another never", nounOf(r))
+	case wanted == 0:
+		d.Text = tally(got, r) + " arrived"
 	case wanted > 1:
-		d.Text = fmt.Sprintf("%s, and not %d", counted(got, noun), wanted)
-	case got == 0 && want.call.Call.Does == "":
-		d.Text = fmt.Sprintf("1 %s, no call to %s", h.Noun, want.call.Server)
-	default:
-		d.Text = fmt.Sprintf("1 %s, %s", h.Noun, counted(got, noun))
+		d.Text = fmt.Sprintf("%s, and not %d", tally(got, r), wanted)
+	case got == 0 && r.call.Call.Does == "":
+		d.Text += " to " + r.call.Server
 	}
-	if d.Expectation = h.expectationOf(want); d.Expectation.holds(h.all) {
-		d.Expectation = h.expectationOf(want, keysOf(want.Final())...)
-	}
-	if kind == Lost && h.undoneBy != "" {
-		d.Text, d.Expectation = fmt.Sprintf("1 %s, and its %s is undone", h.Noun, noun), Expectation{Group: h.undoneBy}
-	}
+	d.Money, d.Expectation = c.hasAmount(r), c.expect(r, nil, "")
 	return d
 }
 
-// nounOf is the noun for a call: charge for "charges", and mail for "sends a mail".
-func nounOf(op *history.Operation) string {
-	words := strings.Fields(op.Call.Does)
-	switch len(words) {
-	case 0:
-		return "call"
-	case 1:
-		return strings.TrimSuffix(words[0], "s")
+// compareKeys judges the repeats that a fake has ignored because of their idempotency key.
+func (c *comparison) compareKeys() {
+	isReplay := func(op *history.Operation) bool { return op.Call.Replayed }
+	for _, group := range keysOf(c.want) {
+		r := c.want[group][0]
+		usual := len(filter(c.allowed.Calls(group), isReplay))
+		if r.call == nil || len(filter(c.History.Calls(group), isReplay)) <= usual {
+			continue
+		}
+		d := about(Twice, r, "", "%s gets %s again, with the same key", r.call.Server, r.call.Label())
+		d.Name, d.Money = d.Name+":key", c.hasAmount(r)
+		d.Expectation = Expectation{Group: group, Count: len(c.want[group]) + usual, Replays: true}
+		role := c.Known.of("", d.Name)
+		if role == "" && (!slices.Contains(c.Known.UnknownKeys, group) || c.given(r, "") == AtLeastOnce) {
+			c.note("%s gets a repeat with the same key, and ignores it", r.call.Server)
+			continue
+		}
+		c.add(entry{Difference: d}, role, AboutKey)
 	}
-	return words[len(words)-1]
 }
 
-// arrived says how many of the job's calls have taken effect: "1 charge arrived".
-func (h *hearing) arrived() string {
-	wanted := h.callsOf(h.clean)
-	if len(wanted) == 0 {
-		return "it is not done"
-	}
-	at := max(0, slices.IndexFunc(wanted, func(r *Record) bool { return len(h.faults) > 0 && h.faults[0].Has(r.Group) }))
-	return counted(len(h.got[wanted[at].Group]), nounOf(wanted[at].call)) + " arrived"
+// faultsOf returns the operations that a fault has hit. That includes one at which a worker was stopped, or kept so long
+// that a lease may have expired.
+func faultsOf(run history.History) []*history.Operation {
+	const long = 30 * time.Second
+	return run.Where(func(op *history.Operation) bool {
+		return op.Fault != "" || slices.ContainsFunc(run.Steps, func(s history.Step) bool {
+			return s.Event != 0 && s.Event == op.Reply.Sequence && (s.Kind == "stop" || s.Time-op.Reply.Time > long)
+		})
+	}).Operations
 }
 
-// timesInFlight counts the faults that came while a call like this one of the clean run was in flight.
-func (h *hearing) timesInFlight(want *Record) (count int) {
-	heartbeats := Heartbeats(h.Restart)
-	for _, fault := range h.faults {
-		call := inFlight(h.run, fault, heartbeats)
-		if call != nil && slices.ContainsFunc(h.got[want.Group], func(got *Record) bool {
-			return got.call.ID == call.ID && h.original(got) == want
+// timesInFlight counts the faults that came while a call like this one was in flight.
+func (c *comparison) timesInFlight(want *Record) (count int) {
+	heartbeats := Heartbeats(c.Restart)
+	for _, fault := range faultsOf(c.History) {
+		call := inFlight(c.History, fault, heartbeats)
+		if call != nil && slices.ContainsFunc(c.got[want.Group], func(got *Record) bool {
+			return got.call.ID == call.ID && (c.equal(want, got) || c.copied(got) == nil)
 		}) {
 			count++
 		}
@@ -240,59 +283,22 @@ func saves(e history.Event) bool {
 	return writes && !e.Idle && !e.InTransaction && !e.FailedOrAwaitsSync()
 }
 
-// neverHeard reports whether the fault hit a call, and no repeat of that call has succeeded.
-func (h *hearing) neverHeard() bool {
-	return len(h.faults) > 0 && h.faults[0].Kind == history.ServiceCall && !h.run.Any(func(op *history.Operation) bool {
-		return op.ID > h.faults[0].ID && op.Label() == h.faults[0].Label() && op.Call != nil && op.Call.Accepted
+// isTime reports whether a value is a date, or a Unix time near a run in s, ms, µs or ns. Any other large number may be an
+// id or an amount.
+func isTime(run history.History, value string) bool {
+	const near = 7 * 24 * time.Hour
+	seconds, isNumber := number(value)
+	for isNumber && seconds > 10*float64(max(run.Start.Unix(), 1)) {
+		seconds /= 1000
+	}
+	return timestamp.MatchString(value) && (!isNumber && strings.Index(value, "-") == len("2006") ||
+		time.Unix(int64(seconds), 0).Sub(run.Start).Abs() < near)
+}
+
+// isSameContent reports whether two records have exactly the same values, apart from times.
+func isSameContent(run history.History, a, b *Record) bool {
+	return a != b && a.Group == b.Group && !slices.ContainsFunc(keysOf(a.Final(), b.Final()), func(name string) bool {
+		one, other := a.Final()[name], b.Final()[name]
+		return one != other && !(isTime(run, one) && isTime(run, other))
 	})
-}
-
-// compareReads notes repeats that are harmless only if a service that lostreply does not know keeps the rules.
-func (h *hearing) compareReads() {
-	count := func(of history.History, like *history.Operation) int {
-		return len(of.Where(func(op *history.Operation) bool {
-			return op.Call != nil && op.To == like.To && op.Label() == like.Label()
-		}).Operations)
-	}
-	seen := map[string]bool{}
-	for _, op := range h.run.Operations {
-		if op.Call == nil || seen[fmt.Sprint(op.To, op.Label(), op.Call.Replayed)] {
-			continue
-		}
-		seen[fmt.Sprint(op.To, op.Label(), op.Call.Replayed)] = true
-		switch madeUp := slices.Contains(h.MadeUp, op.To); {
-		case count(h.Restart, op) > 0 || op.Call.Replayed && h.reference.Any(func(clean *history.Operation) bool {
-			return clean.Call != nil && clean.Call.Replayed && clean.Label() == op.Label()
-		}):
-		case op.Call.Replayed && madeUp:
-			h.note(op.To, "%s gets a repeat with the same key. That is safe if it honours keys; if not, add --exactly-once",
-				op.Server)
-		case op.Call.Replayed:
-			h.note(op.To, "%s gets a repeat with the same key, and ignores it", op.Server)
-		case madeUp && !op.MayChange() && count(h.reference, op) > 0 && count(h.run, op) > count(h.reference, op):
-			h.note(op.To, "%s gets %s again. That is safe if it only reads", op.Server, op.Label())
-		}
-	}
-}
-
-// ShapeOf is the same for requests that differ only in ids, numbers and times.
-func ShapeOf(op *history.Operation) string {
-	text, _ := op.Request.Content()
-	if op.Kind != history.Query {
-		text = ""
-	}
-	return op.To + " " + withoutIDs(op.Label()+" "+text)
-}
-
-// Heartbeats returns the shapes of the requests that may have changed something in a run without a job.
-func Heartbeats(restart history.History) map[string]bool {
-	shapes := map[string]bool{}
-	for _, op := range restart.Operations {
-		onlyCommits := op.Has(history.CommitName) && len(op.Then) == 0 // all COMMITs look alike
-		gotNothing := op.Reply.Idle || (op.Blocking || op.Handling == history.Receives) && !op.Replied()
-		if op.MayChange() && !gotNothing && !onlyCommits {
-			shapes[ShapeOf(op)] = true
-		}
-	}
-	return shapes
 }

@@ -11,13 +11,13 @@ import (
 	"lostreply/harness/history"
 )
 
-// historyOf makes a history from lines. DATE and the digit DAY differ in each run.
+// historyOf makes a history from lines. DATE and the digit DAY differ in each run. SEQ is 1, but 4 in a renumbered run.
 //
 //	TABLE ID {JSON}        sets these fields of a row; an id with * has existed before, with the fields after |
 //	TABLE ID gone          removes it
 //	redis KEY JSON         sets a key
 //	queue NAME JSON        adds a message to a queue; "queue NAME gone" removes the last one
-//	POST SERVICE.CALL {…}  is a call that takes effect; so are PUT and DELETE
+//	POST SERVICE.CALL {…}  is a call that takes effect; so are PATCH, PUT and DELETE
 //	READ, REPLAY, REFUSED  are calls that do not; the field key of a call is its idempotency key
 //	file PATH              writes a file
 //	later                  lets two hours pass
@@ -31,7 +31,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 	var sendings int
 	var passed time.Duration
 	values, sequence, worker := map[string]any{}, 0, history.WorkerID{Worker: "worker", Incarnation: 1}
-	h.Workers = []history.Worker{{WorkerID: worker, Program: "worker"}}
+	h.Workers = []history.Worker{{WorkerID: history.WorkerID{Worker: "job", Incarnation: 1}, Program: "job"}, {WorkerID: worker, Program: "worker"}}
 	parse := func(text string) any {
 		value, err := history.Plain(json.RawMessage(text))
 		if err != nil {
@@ -45,7 +45,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 		h.Operations = append(h.Operations, &op)
 		return &op
 	}
-	for _, line := range strings.Split(strings.NewReplacer("DATE", date, "DAY", date[len(date)-1:]).Replace(script), ";") {
+	for _, line := range strings.Split(strings.NewReplacer("DATE", date, "DAY", date[len(date)-1:], "SEQ", "1").Replace(script), ";") {
 		words := append(strings.SplitN(strings.TrimSpace(line), " ", 3), "", "")
 		switch first, second, rest := words[0], words[1], words[2]; first {
 		case "":
@@ -67,9 +67,9 @@ func historyOf(t *testing.T, date, script string) history.History {
 				sendings++
 			}
 			op := add(history.Operation{Kind: history.PeerCall, Sending: sendings})
-			op.Worker = "job"
+			op.WorkerID = h.Workers[0].WorkerID
 			_, _ = fmt.Sscan(second, &op.Status)
-		case "POST", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
+		case "POST", "PATCH", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
 			service, name, _ := strings.Cut(second, ".")
 			op := add(history.Operation{
 				Kind: history.ServiceCall, To: service, Server: service, Names: []string{second}, Access: history.Changes,
@@ -111,7 +111,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 				values[first+id] = parse(old)
 			}
 			e := history.Effect{Place: "main", Kind: history.RowEffect, Object: first, ID: id, Before: values[first+id]}
-			e.Committed = h.Start.Add(passed)
+			e.Committed, e.Transaction = h.Start.Add(passed), len(h.Effects)+1
 			if rest != "gone" {
 				row := map[string]any{"id": json.Number(id)}
 				before, _ := e.Before.(map[string]any)
@@ -132,27 +132,57 @@ func historyOf(t *testing.T, date, script string) history.History {
 	return h
 }
 
-func normOf(t *testing.T, idle, clean string) *Norm {
+// trial has the scripts of the runs without a fault. In a script, a first row of orders or jobs is the job's own.
+type trial struct {
+	idle, clean, two string
+	refused          string // the service refuses the job
+	other            string // any other experiment
+	reverse          string // two jobs in the other order, if that differs
+	job              string
+	roles            Roles
+}
+
+func (c trial) learn(t *testing.T) *Baseline {
 	t.Helper()
-	return Learn(Experiments{
-		Start: historyOf(t, "2026-01-01", idle), Restart: historyOf(t, "2026-01-02", idle),
-		Clean: [2]history.History{historyOf(t, "2026-01-01", clean), historyOf(t, "2027-02-03", clean)},
-		Noun:  "order", Senders: []string{"job"}, Unavoidable: []string{"smtp.send", "broker"},
+	e := Experiments{
+		Start: historyOf(t, "2026-01-01", c.idle), Restart: historyOf(t, "2026-01-02", c.idle),
+		Plain: historyOf(t, "2026-01-01", c.clean), Later: historyOf(t, "2027-02-03", c.clean),
+		Renumbered: historyOf(t, "2026-01-01", strings.ReplaceAll(c.clean, "SEQ", "4")), Two: historyOf(t, "2026-01-01", c.two),
+		Job: c.job, Noun: "order", Senders: []string{"job"}, Marks: []string{"4900", "A7"},
+		Known: Knowledge{
+			Declared: c.roles, Keyless: []string{"smtp.send", "broker"}, Undoing: []string{"stripe.refund"},
+			MayRead: []string{"shop.search"}, UnknownKeys: []string{"partner.pay"},
+		},
+	}
+	if strings.HasPrefix(c.clean, "orders 1 ") || strings.HasPrefix(c.clean, "jobs 1 ") {
+		e.Added = map[string]int{"main": 1}
+	}
+	return Learn(e, func(e Experiment) history.History {
+		if e.Refuse != "" {
+			return historyOf(t, "2026-01-01", c.refused+";"+refusal)
+		}
+		if c.reverse != "" && slices.Equal(e.Jobs, []int{2, 1}) {
+			return historyOf(t, "2026-01-01", c.reverse)
+		}
+		return historyOf(t, "2026-01-01", c.other)
 	})
 }
 
-// verdict has the findings, or else "note", or else nothing.
-func verdict(all []Difference) string {
-	var findings []string
-	for _, d := range all {
-		if d.Kind != Note {
-			findings = append(findings, d.Headline()+": "+d.Text)
+// verdict has the findings, or else the names that are asked about, or else "note", or else nothing.
+func verdict(v Verdict) string {
+	var lines []string
+	for _, d := range v.Findings {
+		lines = append(lines, d.Headline()+": "+d.Text)
+	}
+	for _, d := range v.Questions {
+		if len(v.Findings) == 0 && !slices.Contains(lines, d.Name+"?") {
+			lines = append(lines, d.Name+"?")
 		}
 	}
-	if len(findings) == 0 && len(all) > 0 {
+	if len(lines) == 0 && len(v.Notes) > 0 {
 		return "note"
 	}
-	return strings.Join(findings, "; ")
+	return strings.Join(lines, "; ") + v.Doubt
 }
 
 const (
@@ -173,22 +203,93 @@ const (
 
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct{ idle, clean, run, refused, want string }{
+	for name, c := range map[string]struct {
+		idle, clean, run, refused, other, job, want string
+		roles                                       Roles
+		told                                        bool
+	}{
 		"nothing differs but the date": {clean: due + charge + paid, run: due + charge + paid},
 
+		"the same key, at an unknown service": {
+			clean: `POST partner.pay {"key": "a"}`, run: `POST partner.pay {"key": "a"}; fault; REPLAY partner.pay {}`, want: "partner.pay:key?",
+		},
+		"a key that is known to work does not excuse another": {
+			clean: `POST partner.pay {"n": 1}`, run: `POST partner.pay {"n": 1}; fault; POST partner.pay {"n": 1}`,
+			roles: Roles{"partner.pay:key": Ignore}, want: "DONE TWICE: 1 order, 2 calls",
+		},
+		"a call that may read, twice": {clean: `POST shop.search {}`, run: `POST shop.search {}; POST shop.search {}`, want: "shop.search?"},
+		"the same PATCH":              {clean: `PATCH crm.user {"a": 1}`, run: `PATCH crm.user {"a": 1}; PATCH crm.user {"a": 1}`, want: "crm.user?"},
+		"at least once, twice":        {clean: charge, run: charge + charge, roles: Roles{"stripe.*": AtLeastOnce}, want: "note"},
+		"at least once, never":        {clean: charge, run: "", roles: Roles{"stripe.*": AtLeastOnce}, want: "LOST: 1 order, no call to stripe"},
+		"a declared result": {
+			clean: due + `users 1* {"n": 9}|{"n": 10};` + paid, run: due + `users 1* {"n": 9}|{"n": 10}; users 1 {"n": 8};` + paid,
+			roles: Roles{"main.users.n": Result}, want: "DONE TWICE: users.n is 8, and not 9",
+		},
+		"a state that somebody looks after": {
+			clean: due + charge + paid, run: due + failure, refused: due + failure, roles: Roles{"orders.status:failed": Ignore}, want: "note",
+		},
+		"refused at the second attempt, but done": {
+			clean: "request 200;" + charge, run: "request 503;" + charge + "again 400", want: "LOST: the client is told 400, but 1 call arrived",
+		},
+		"a PUT with a time, twice": {clean: `PUT crm.user {"at": "DATE"}`, run: `PUT crm.user {"at": "DATE"}; PUT crm.user {"at": "later"}`},
+		"an old PUT after a new one": {
+			clean: `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}`,
+			run:   `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls, and not 2",
+		},
+		"a part is refunded": {
+			clean: charge, run: charge + charge + `POST stripe.refund {"charge": "ch_1", "amount": 49}`,
+			want: "DONE TWICE: 1 order, 2 calls; WRONG: only after a fault, it calls POST /refund at stripe",
+		},
+		"a date never moves": {
+			clean: due + paid + `plans 7* {"until": "203DAY-02-01"}|{"until": "203DAY-01-01"}`, run: due + paid, want: "plans.until?",
+		},
+		"a date moves twice": {
+			clean: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"};` + paid, want: "plans.until?",
+			run: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"}; plans 7 {"until": "203DAY-01-15"};` + paid,
+		},
+		"a time is set twice": {
+			clean: due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"};` + paid,
+			run:   due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"}; plans 7 {"seen": "203DAY-01-09"};` + paid,
+		},
+		"a message among those of each start": {
+			idle: `POST chat.post {"text": "started at DATE"}`, run: `POST chat.post {"text": "started at DATE"}`,
+			clean: `POST chat.post {"text": "started at DATE"}; POST chat.post {"text": "ship order 1"}`, want: "LOST: 1 order, no call to chat",
+		},
+		"a debit among interest": {
+			idle: `ledger 1 {"cents": 1DAY}`, job: "4900", clean: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}`,
+			run: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}; ledger 3 {"cents": -4900}`, want: "DONE TWICE: 2 rows in ledger, and not 1",
+		},
+		"a recurring job beside the job": {
+			idle:  `jobs a1* {"s": "busy"}|{"s": "idle", "kind": "cleanup"}; jobs a1 {"s": "idle"}`,
+			clean: `jobs b2 {"s": "idle", "kind": "report"}; jobs b2 {"s": "busy"}; jobs b2 {"s": "done"}`,
+			run:   `jobs b2 {"s": "idle", "kind": "report"}; jobs b2 {"s": "busy"}`, want: "STUCK: jobs.s stays busy",
+		},
+		"a row never expires": {
+			clean: charge + `grants 1 {"to": "ann"}; later; grants 1 gone`, run: charge + `grants 1 {"to": "ann"}; later; later; later; READ a.b {}`,
+			want: "grants?",
+		},
+		"a message in a table, twice": {
+			job: "4900", clean: payment + `inbox 1 {"body": {"cents": 4900}}`, want: "inbox?",
+			run: payment + `inbox 1 {"body": {"cents": 4900}}; inbox 2 {"body": {"cents": 4900}}`,
+		},
+		"parked, and its attempt says so too": {
+			clean: `tasks 1 {"s": "new"}; tasks 1 {"s": "busy"}; a 1 {"n": 0};` + charge + `a 1 {"end": "ok"}; tasks 1 {"s": "sent"}`,
+			run:   `tasks 1 {"s": "new"}; tasks 1 {"s": "busy"}; a 1 {"n": 0};` + charge + `a 1 {"end": "lost"}; tasks 1 {"s": "unknown"}`,
+			want:  "tasks.s:unknown?",
+		},
 		"a call twice": {clean: due + charge + paid, run: due + charge + "fault;" + charge + paid, want: "DONE TWICE: 1 order, 2 calls"},
 		"a call never": {clean: due + paid + charge, run: due + paid + "fault", want: "LOST: 1 order, no call to stripe"},
 		"the same key": {clean: charge, run: charge + "fault; REPLAY stripe.charge {}", want: "note"},
 		"the same PUT": {clean: `PUT crm.user {"a": 1}`, run: `PUT crm.user {"a": 1}; fault; PUT crm.user {"a": 1}`},
 		"a read twice": {clean: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
 		"another body": {clean: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0, and not 4900"},
-		"a later id":   {clean: `POST crm.note {"invoice_id": 1, "text": "for ch_1"}`, run: `POST crm.note {"invoice_id": 2, "text": "for ch_2"}`},
+		"a later id":   {clean: `POST crm.note {"invoice_id": SEQ, "text": "for ch_SEQ"}`, run: `POST crm.note {"invoice_id": 2, "text": "for ch_2"}`},
 		"a reference to a later id": {
-			clean: `events 2 {"kind": "invite"}; revisions 1 {"event": 2}`, run: `events 3 {"kind": "invite"}; revisions 1 {"event": 3}`,
+			clean: `events SEQ {"kind": "invite"}; revisions 1 {"event": SEQ}`, run: `events 3 {"kind": "invite"}; revisions 1 {"event": 3}`,
 		},
 		"a number that only looks like one": {
 			clean: `events 2 {"kind": "invite"}; parcels 1 {"items": 2}`, run: `events 2 {"kind": "invite"}; parcels 1 {"items": 3}`,
-			want: "WRONG: parcels.items is 3, and not 2",
+			want: "parcels.items?",
 		},
 		"a dated text": {
 			clean: charge + `POST crm.note {"text": "DATE: 49.00 paid"}`, run: charge + `POST crm.note {"text": "DATE: 0.00 paid"}`,
@@ -196,24 +297,24 @@ func TestVerdicts(t *testing.T) {
 		},
 		"one of two jobs twice": {
 			clean: `POST a.b {"ref": "o-1"}; POST a.b {"ref": "o-2"}`, run: `POST a.b {"ref": "o-2"}; POST a.b {"ref": "o-2"}`,
-			want: "DONE TWICE: one call is made twice, and another never; LOST: one call is made twice, and another never",
+			want: "DONE TWICE: one call is made twice, and another never",
 		},
 		"also at another service": {
 			clean: charge, run: charge + `fault; POST adyen.pay {"amount": {"value": "49.00"}}`,
 			want: "DONE TWICE: 1 order, 1 call at stripe and one at adyen",
 		},
-		"only at another service": {clean: charge, run: `POST adyen.pay {"amount": 4900}`, want: "note"},
-		"an error tracker":        {clean: charge, run: charge + `fault; POST sentry.event {"order": 1}`, want: "note"},
+		"only at another service": {clean: charge, run: `POST adyen.pay {"amount": 4900}`, want: "adyen.pay:instead?"},
+		"an error tracker":        {clean: charge, run: charge + `fault; POST sentry.event {"order": 1}`, want: "sentry.event:extra?"},
 		"an alert by mail": {
-			clean: mail, want: "note",
+			clean: mail, want: "smtp.send:extra?",
 			run: mail + `POST smtp.send {"to": "ops@example.com", "from": "shop@example.com", "subject": "alert", "text": "down"}`,
 		},
 		"a refund": {
 			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + paid,
-			want: "LOST: 1 order, and its call is undone",
+			want: "LOST: 1 order, and its call is undone by a call",
 		},
 		"a refund, and then it gives up": {
-			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + failure,
+			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + failure, refused: due + failure,
 			want: "LOST: no call arrived, and orders.status is failed",
 		},
 		"a mail in flight": {clean: due + mail + paid, run: due + mail + "fault; start;" + mail + paid, want: "note"},
@@ -228,22 +329,22 @@ func TestVerdicts(t *testing.T) {
 			clean: charge + mail, run: charge + mail + "fault; start;" + charge + mail, want: "DONE TWICE: 1 order, 2 calls",
 		},
 
-		"a row twice, whatever its name": {
-			clean: due + payment + paid, run: due + payment + strings.Replace(payment, " 1 ", " 2 ", 1) + paid,
+		"a row with the job's amount twice": {
+			job: "4900", clean: due + payment + paid, run: due + payment + strings.Replace(payment, " 1 ", " 2 ", 1) + paid,
 			want: "DONE TWICE: 2 rows in lease_payments, and not 1",
 		},
 		"a log with the amount": {
 			clean: `payment_log 1 {"cents": 4900}`, run: `payment_log 1 {"cents": 4900}; payment_log 2 {"cents": 4900}`,
 			want: "DONE TWICE: 2 rows in payment_log, and not 1",
 		},
-		"a log": {clean: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "note"},
+		"a log": {clean: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "job_log?"},
 		"a log by another name": {
-			clean: charge + `diary 1 {"line": "attempt 1"}`, want: "note",
+			clean: charge + `diary 1 {"line": "attempt 1"}`, want: "diary?",
 			run: charge + `diary 1 {"line": "attempt 1"}; diary 2 {"line": "attempt 2"}`,
 		},
-		"a row after an error": {clean: charge, run: charge + `oops 1 {"text": "reset"}`, want: "note"},
+		"a row after an error": {clean: charge, run: charge + `oops 1 {"text": "reset"}`, want: "oops?"},
 		"a skipped id":         {clean: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
-		"a row never":          {clean: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments, and not 1"},
+		"a row never":          {job: "4900", clean: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments, and not 1"},
 		"a balance twice": {
 			clean: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
 			run:   `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,
@@ -252,10 +353,10 @@ func TestVerdicts(t *testing.T) {
 		"a balance that depends on the date, twice": {
 			clean: `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
 			run:   `wallets 7* {"balance": 1DAY0}|{"balance": 100}; wallets 7 {"balance": 200}`,
-			want:  "DONE TWICE: wallets.balance moves 2 times, and not 1",
+			want:  "wallets.balance?",
 		},
 		"a refund less its fee, only after a fault": {
-			clean: charge, run: charge + `fault; wallets 7* {"balance": 4970}|{"balance": 100}`, want: "WRONG: it changes wallets",
+			clean: charge, run: charge + `fault; wallets 7* {"balance": 4970}|{"balance": 100}`, want: "wallets.balance?",
 		},
 		"a small amount at another service": {
 			clean: `POST mollie.pay {"amount": {"value": "9.99"}}`,
@@ -263,41 +364,41 @@ func TestVerdicts(t *testing.T) {
 			want:  "DONE TWICE: 1 order, 1 call at mollie and one at stripe",
 		},
 		"a balance never": {
-			clean: due + paid + `wallets 7* {"balance": 149}|{"balance": 100}`, run: due + paid,
+			job: "49", clean: due + paid + `wallets 7* {"balance": 149}|{"balance": 100}`, run: due + paid,
 			want: "LOST: wallets.balance is 100, and not 149",
 		},
 		"an upsert of one twice": {
 			clean: `wallets 1 {"credits": 1}`, run: `wallets 1 {"credits": 1}; wallets 1 {"credits": 2}`,
-			want: "DONE TWICE: wallets.credits is 2, and not 1",
+			want: "wallets.credits?",
 		},
 		"a field of a hash twice": {
 			clean: `redis stock {"a": "1", "b": "x"}`, run: `redis stock {"a": "1", "b": "x"}; redis stock {"a": "2", "b": "x"}`,
-			want: "DONE TWICE: stock[a] is 2, and not 1",
+			want: "stock[a]?",
 		},
 		"an item twice": {clean: `redis jobs ["a"]`, run: `redis jobs ["a"]; redis jobs ["a", "a"]`, want: "DONE TWICE: 2 items in jobs, and not 1"},
 		"a counter of claims, whatever its name": {
 			clean: `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"s": "paid"}`,
 			run:   `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"n": 2}; orders 1 {"s": "paid"}`,
-			want:  "note",
+			want:  "orders.n?",
 		},
 		"a counter that also counts refusals": {
 			clean: counted1 + charge + paid, run: counted1 + `orders 1 {"n": 2};` + charge + paid, refused: counted1 + refusal,
-			want: "note",
+			want: "orders.n?",
 		},
 		"a counter of successes": {
 			clean: `orders 1 {"n": 0};` + charge + `orders 1 {"n": 1};` + paid, refused: `orders 1 {"n": 0};` + refusal,
 			run:  `orders 1 {"n": 0};` + charge + `orders 1 {"n": 1}; orders 1 {"n": 2};` + paid,
-			want: "DONE TWICE: orders.n is 2, and not 1",
+			want: "orders.n?",
 		},
-		"a log of requests": {clean: logged + charge, run: logged + logged2 + charge, refused: logged + refusal, want: "note"},
+		"a log of requests": {clean: logged + charge, run: logged + logged2 + charge, refused: logged + refusal, want: "api_log?"},
 		"a log of successes": {
 			clean: charge + logged, run: charge + logged + logged2, refused: refusal,
-			want: "DONE TWICE: 2 rows in api_log, and not 1",
+			want: "api_log?",
 		},
 		"a debit before the call": {
 			clean: `credit_log 1 {"amount": 4900};` + charge, refused: `credit_log 1 {"amount": 4900};` + refusal,
 			run:  `credit_log 1 {"amount": 4900}; credit_log 2 {"amount": 4900};` + charge,
-			want: "DONE TWICE: 2 rows in credit_log, and not 1",
+			want: "credit_log?",
 		},
 		"a balance with a fee, twice": {
 			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`,
@@ -312,7 +413,7 @@ func TestVerdicts(t *testing.T) {
 			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`,
 			run: fee + `wallets 7 {"balance": 976}; wallets 7 {"balance": 5876}`,
 		},
-		"the last error": {clean: due + paid, run: due + `orders 1 {"problem": "reset"};` + paid, want: "note"},
+		"the last error": {clean: due + paid, run: due + `orders 1 {"problem": "reset"};` + paid, want: "orders.problem?"},
 
 		"a counter of starts": {
 			idle:  `app 1* {"n": 1}|{"n": 0}`,
@@ -328,7 +429,7 @@ func TestVerdicts(t *testing.T) {
 		"stuck":             {clean: due + claim + charge + paid, run: due + claim + "fault", want: "STUCK: orders.status stays taken"},
 		"left in the queue": {clean: due + charge + "orders 1 gone", run: due + "fault", want: "STUCK: the job stays in orders"},
 		"failed, but charged": {
-			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "failed"}`,
+			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "failed"}`, refused: due + failure,
 			want: "LOST: 1 call arrived, and orders.status is failed",
 		},
 		"failed in other words": {
@@ -337,14 +438,14 @@ func TestVerdicts(t *testing.T) {
 		},
 		"parked in other words": {
 			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "unklar"}`,
-			refused: due + `orders 1 {"status": "kaputt"}`, want: "note",
+			refused: due + `orders 1 {"status": "kaputt"}`, want: "orders.status:unklar?",
 		},
 		"set aside, although it could be repeated": {
 			clean: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "again"}`,
-			refused: due + `orders 1 {"status": "kaputt"}`, want: "STUCK: orders.status is again, and nothing takes it up again",
+			refused: due + `orders 1 {"status": "kaputt"}`, want: "orders.status:again?",
 		},
 		"parked for a human, although it could be repeated": {
-			clean: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "review"}`, want: "note",
+			clean: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "review"}`, want: "orders.status:review?",
 		},
 		"parked after two charges": {
 			clean: due + charge + paid, run: due + charge + charge + `orders 1 {"status": "unknown"}`,
@@ -352,7 +453,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a word that no step of the job sets is no state, and excuses nothing": {
 			clean: `orders 1 {"status": "due", "via": "shop"};` + charge + paid, run: `orders 1 {"status": "due", "via": "app"}; fault;` + paid,
-			want: "LOST: 1 order, no call to stripe; WRONG: orders.via is app, and not shop",
+			want: "LOST: 1 order, no call to stripe",
 		},
 		"a dead message, but charged": {
 			clean: `queue jobs {"body": "1"};` + charge + `queue jobs gone`,
@@ -377,7 +478,8 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a dead letter, but charged": {
 			clean: due + charge + "orders 1 gone", run: due + charge + `fault; orders 1 gone; dead_letters 1 {"job": 1}`,
-			want: "LOST: 1 call arrived, and it adds to dead_letters",
+			refused: due + `orders 1 gone; dead_letters 1 {"job": 1}`,
+			want:    "dead_letters?",
 		},
 		"done, with an error and no call": {
 			clean: due + charge + paid, run: due + `fault; oops 1 {"text": "reset"};` + paid, want: "LOST: 1 order, no call to stripe",
@@ -400,20 +502,9 @@ func TestVerdicts(t *testing.T) {
 			clean: `jobs 1 {"kind": "remind"}; later;` + mail + "jobs 1 gone", run: `jobs 1 {"kind": "remind"}; later;` + mail + "fault",
 			want: "STUCK: the job stays in jobs",
 		},
-		"one of many rows is missing": {
-			clean: `options 1 {"name": "a"}; options 2 {"name": "b"}; options 3 {"name": "salt"}`,
-			run:   `options 1 {"name": "a"}; options 2 {"name": "b"}`, want: "LOST: 2 rows in options, and not 3 (none has name salt)",
-		},
-		"a file makes the copy a conflict": {
-			clean: "request 201; file /data/package;" + charge, run: "request 0; file /data/package; again 409",
-			want: "LOST: 1 order, no call to stripe",
-		},
-		"a file, and the login is forgotten": {
-			clean: "request 201; file /data/package;" + charge, run: "request 0; file /data/package; again 401", want: "note",
-		},
 		"accepted, and lost":      {clean: "request 202;" + charge, run: "request 202", want: "LOST: 1 order, no call to stripe"},
-		"not accepted, and gone":  {clean: "request 202;" + due + charge, run: "request 0", want: "note"},
-		"not accepted, half done": {clean: "request 202;" + due + charge, run: "request 0;" + due, want: "LOST: 1 order, no call to stripe"},
+		"not accepted, and gone":  {clean: "request 202;" + due + charge, run: "request 0"},
+		"not accepted, half done": {clean: "request 202;" + due + charge, run: "request 0;" + due, want: "orders?"},
 
 		"accepted at the second attempt": {clean: "request 200;" + charge, run: "request 500; again 200;" + charge},
 		"done at both attempts": {
@@ -421,10 +512,11 @@ func TestVerdicts(t *testing.T) {
 		},
 		"never accepted, all done": {clean: "request 200;" + charge + payment, run: "request 500;" + charge + payment + "again 500"},
 		"accepted, lost, and then not found": {
+			other: "request 201;" + payment,
 			clean: "request 201;" + payment + "request 200", run: "request 201; request 404",
 			want: "LOST: no row in lease_payments, and not 1",
 		},
-		"refused, nothing done": {clean: "request 200;" + charge, run: "request 402", want: "note"},
+		"refused, nothing done": {clean: "request 200;" + charge, run: "request 402"},
 		"refused, but done": {
 			clean: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived",
 		},
@@ -435,12 +527,12 @@ func TestVerdicts(t *testing.T) {
 		},
 
 		"gives up at a rate limit": {
-			clean: due + charge + paid, run: due + refusal + `step fail 429; orders 1 {"status": "skipped"}`,
+			clean: due + charge + paid, run: due + refusal + `orders 1 {"status": "skipped"}`, told: true,
 			want: "LOST: no call arrived, and orders.status is skipped",
 		},
-		"gives up in an outage": {clean: due + charge + paid, run: due + refusal + "step outage;" + failure, want: "note"},
+		"gives up in an outage": {clean: due + charge + paid, run: due + refusal + "step outage;" + failure, refused: due + failure, want: "orders.status:failed?"},
 		"gives up in an outage, after the call": {
-			clean: due + charge + paid, run: due + charge + "step outage;" + failure,
+			clean: due + charge + paid, run: due + charge + "step outage;" + failure, refused: due + failure,
 			want: "LOST: 1 call arrived, and orders.status is failed",
 		},
 		"a mail in flight at each of two faults": {clean: mail, run: mail + "fault; start;" + mail + "fault; start;" + mail, want: "note"},
@@ -451,15 +543,15 @@ func TestVerdicts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			norm, run := normOf(t, c.idle, c.clean), historyOf(t, "2026-05-05", c.run)
-			found := norm.Judge(run, historyOf(t, "2026-01-01", c.refused))
-			if got := verdict(found); got != c.want {
-				t.Errorf("got %q, want %q\n%+v", got, c.want, found)
+			b := trial{idle: c.idle, clean: c.clean, refused: c.refused, other: c.other, job: c.job, roles: c.roles}.learn(t)
+			run := historyOf(t, "2026-05-05", c.run)
+			v := b.Judge(Run{History: run, Told: c.told})
+			if got := verdict(v); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
 			}
-			for _, d := range found {
-				d.Expectation.Expired = norm.Expires(d.Expectation.Group)
-				if e := d.Expectation; d.Kind != Note && e.Group != "" && (e.holds(Records(run)) || !e.holds(Records(norm.Clean[1]))) {
-					t.Errorf("%+v does not tell the run from a clean one", e)
+			for _, d := range v.Findings {
+				if e := d.Expectation; e.Group != "" && d.Shape != Refused && (e.Holds(run) || !e.Holds(b.Later)) {
+					t.Errorf("%+v does not tell the run from the baseline", e)
 				}
 			}
 		})
@@ -473,18 +565,18 @@ func TestTwoJobs(t *testing.T) {
 		"a charge each":        {charge, charge + second, ""},
 		"one key for both":     {charge, charge + "REPLAY stripe.charge {}", "LOST: 2 orders, 1 call"},
 		"only the first":       {charge, charge, "LOST: 2 orders, 1 call"},
-		"only the last":        {charge, second, "LOST: 2 orders, 1 call"},
+		"only the last":        {charge, second, "stripe.charge:batch?"},
 		"the first again":      {charge, charge + charge + second, "DONE TWICE: 2 orders, 3 calls"},
-		"their sum":            {charge, `POST stripe.charge {"amount": 10200}`, "note"},
-		"a batch":              {`POST bank.pay {"all": [4900]}`, `POST bank.pay {"all": [4900, 5300]}`, "note"},
-		"one ping for both":    {`POST cdn.purge {}`, `POST cdn.purge {}`, "note"},
+		"their sum":            {charge, `POST stripe.charge {"amount": 10200}`, "stripe.charge:batch?"},
+		"a batch":              {`POST bank.pay {"all": [4900]}`, `POST bank.pay {"all": [4900, 5300]}`, "bank.pay:batch?"},
+		"one ping for both":    {`POST cdn.purge {}`, `POST cdn.purge {}`, "cdn.purge:batch?"},
 		"one row for both":     {payment, payment, "LOST: 2 orders, 1 row in lease_payments"},
 		"one balance for both": {`wallets 1 {"balance": 4900}`, `wallets 1 {"balance": 4900}; wallets 1 {"balance": 10200}`, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := verdict(normOf(t, "", c.clean).JudgeTwoJobs(historyOf(t, "2026-05-05", c.run), []string{"4900"},
-				func() history.History { return history.History{} }))
+			got := verdict(trial{clean: c.clean, two: c.run, other: c.run, job: "4900"}.learn(t).Judge(
+				Run{History: historyOf(t, "2026-05-05", c.run), Test: TwoJobs}))
 			if got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
@@ -502,20 +594,21 @@ func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
 		return script
 	}
 	then := func(amount int) string { return fmt.Sprintf(`%s POST stripe.charge {"amount": %d}`, charge, amount) }
-	const lost = "LOST: after 2 orders, wallets.balance is %d, and not 10300"
+	reverse := map[string]string{"the last one stays": balance(0, 5300, 4900)}
+	const lost = "WRONG: with 2 orders, wallets.balance is %d, and not 10300"
 	for name, c := range map[string]struct{ clean, together, inTurn, want string }{
 		"both at once":       {balance(100, 5000), balance(100, 10300), balance(100, 5000, 10300), ""},
 		"only the first":     {balance(100, 5000), balance(100, 5000), balance(100, 5000, 10300), fmt.Sprintf(lost, 5000)},
 		"one over the other": {balance(100, 5000), balance(100, 5000, 5400), balance(100, 5000, 10300), fmt.Sprintf(lost, 5400)},
 		"the last one stays": {balance(0, 4900), balance(0, 5300, 4900), balance(0, 4900, 5300), ""},
 		"a bonus a day":      {balance(0, 50), balance(0, 50), balance(0, 50, 100), ""},
-		"a total in memory":  {charge, then(10200), then(5300), "WRONG: the call for a second order has amount 10200, and not 5300"},
-		"a stale amount":     {charge, then(4900), then(5300), "WRONG: the call for a second order has amount 4900, and not 5300"},
+		"a total in memory":  {charge, then(10200), then(5300), "WRONG: with 2 orders, the call to stripe has amount 10200, and not 5300"},
+		"a stale amount":     {charge, then(4900), then(5300), "WRONG: with 2 orders, one call is made twice, and another never"},
 		"a total in a table": {charge, then(10200), then(10200), ""},
 		"one price":          {charge, then(4900), then(4900), ""},
 	} {
-		got := verdict(normOf(t, "", c.clean).JudgeTwoJobs(historyOf(t, "2026-05-05", c.together), []string{"4900"},
-			func() history.History { return historyOf(t, "2026-05-05", c.inTurn) }))
+		got := verdict(trial{clean: c.clean, two: c.together, other: c.inTurn, reverse: reverse[name], job: "4900"}.learn(t).Judge(
+			Run{History: historyOf(t, "2026-05-05", c.together), Test: TwoJobs}))
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -537,18 +630,22 @@ func TestOrders(t *testing.T) {
 		"both sums":                  {first + both, second + both, second + both, ""},
 		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000, and not 10300"},
 		"either may win":             {ann, bob, bob, ""},
-		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob"},
-		"ids drawn in another order": {pays("cus_1", 4900) + pays("cus_2", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},
+		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob, and not ann"},
+		"ids drawn in another order": {pays("cus_SEQ", 4900) + pays("cus_2", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},
 		"each pays for the other": {
 			pays("ann", 4900) + pays("bob", 5300), "", pays("bob", 4900) + pays("ann", 5300),
 			"WRONG: the call to bank has customer bob, and not ann; WRONG: the call to bank has customer ann, and not bob",
 		},
 		"one number for two rows": {
 			invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 1}`,
-			"WRONG: two rows have invoices.number 1",
+			"WRONG: 2 rows in invoices have the same number, 1",
 		},
 	} {
-		found := normOf(t, "", c.clean).JudgeOrder(historyOf(t, "2026-05-05", c.run), historyOf(t, "2026-05-05", c.other))
+		run := Run{History: historyOf(t, "2026-05-05", c.run), Test: Race}
+		if c.other == "" {
+			run.Test = AnyOrder
+		}
+		found := trial{clean: c.clean, two: c.clean, other: c.other, job: "10200"}.learn(t).Judge(run)
 		if got := verdict(found); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -563,7 +660,7 @@ func TestTwins(t *testing.T) {
 		"a key from the amount": {charge + "REPLAY stripe.charge {}", both, "LOST: 2 orders with equal amounts, 1 call"},
 		"a batch":               {`POST stripe.charge {"amount": 9800}`, `POST stripe.charge {"amount": 10200}`, ""},
 	} {
-		got := verdict(normOf(t, "", charge).JudgeTwins(historyOf(t, "2026-05-05", c.twins), historyOf(t, "2026-05-05", c.others)))
+		got := verdict(trial{clean: charge, two: c.others}.learn(t).Judge(Run{History: historyOf(t, "2026-05-05", c.twins), Test: Twins}))
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -573,26 +670,16 @@ func TestTwins(t *testing.T) {
 func TestWhatIsSetAsideIsListed(t *testing.T) {
 	t.Parallel()
 	const alive = `workers 1 {"at": "DATE"};`
-	norm := normOf(t, alive, alive+due+charge+`job_log 1 {"line": "a"};`+paid)
-	want := []string{"what also changes without a job: workers", "values that differ in each run: orders.made", "logs: job_log"}
-	if got := norm.SetAside(); !slices.Equal(got, want) {
+	b := trial{idle: alive, clean: alive + due + charge + `job_log 1 {"line": "a"};` + paid, roles: Roles{"*_log": Ignore}}.learn(t)
+	want := []string{
+		"what also changes without a job: workers", "generated values, such as ids and times: orders.made",
+		"what has the role ignore: job_log",
+	}
+	if got := b.SetAside(); !slices.Equal(got, want) {
 		t.Errorf("set aside: %q, want %q", got, want)
 	}
-	if got, want := norm.Compared(), []string{"POST /charge at stripe", "orders"}; !slices.Equal(got, want) {
+	if got, want := b.Compared(), []string{"POST /charge at stripe", "orders"}; !slices.Equal(got, want) {
 		t.Errorf("compared: %q, want %q", got, want)
-	}
-}
-
-func TestFailedCleanRun(t *testing.T) {
-	t.Parallel()
-	for clean, want := range map[string]string{
-		due + `orders 1 {"status": "FAILED"}`:    "sets orders.status to FAILED",
-		`redis bull:mail:failed {"1": "17"}`:     "puts the job into bull:mail:failed",
-		due + `orders 1 {"status": "cancelled"}`: "",
-	} {
-		if got := normOf(t, "", clean).Failed(); got != want {
-			t.Errorf("%s: got %q, want %q", clean, got, want)
-		}
 	}
 }
 
@@ -608,11 +695,11 @@ func TestACallThatComesAnyway(t *testing.T) {
 	} {
 		run := func(script string) history.History { return historyOf(t, "2026-05-05", script) }
 		clean := run(job + "POST partner.sync " + c.one)
-		norm := Learn(Experiments{
-			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Clean: [2]history.History{clean, clean},
-			Two: run(job + "POST partner.sync " + c.two), Marks: []string{"A7"},
-		})
-		if compared := slices.Contains(norm.Compared(), "POST /sync at partner"); compared != c.compared {
+		b := Learn(Experiments{
+			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Plain: clean, Later: clean,
+			Two: run(job + "POST partner.sync " + c.two), Job: "A7",
+		}, nil)
+		if compared := slices.Contains(b.Compared(), "POST /sync at partner"); compared != c.compared {
 			t.Errorf("%s: compared is %t, want %t", c.name, compared, c.compared)
 		}
 	}

@@ -23,6 +23,7 @@ type Record struct {
 	Group string
 
 	kind   history.EffectKind
+	place  string // the store or the service
 	object string // the group without its place
 	id     string
 	added  bool    // it did not exist before the run
@@ -30,10 +31,8 @@ type Record struct {
 	call   *history.Operation
 	// dates has, for each state, when the record got it. It is zero if that is not known.
 	dates []time.Time
-	// For a field of a hash, beside counts for each change the other fields that changed with it, and key counts all
-	// changes of the hash.
-	beside []int
-	key    *int
+	// transaction is that of its first effect.
+	transaction int
 }
 
 // State has the fields of a record as texts. Nested fields are named a.b. A null or an empty text is left out. The
@@ -45,6 +44,43 @@ func (r *Record) Final() State { return r.states[len(r.states)-1] }
 
 // IsCall reports whether the record is a call.
 func (r *Record) IsCall() bool { return r.call != nil }
+
+// IsFile reports whether the record is a file.
+func (r *Record) IsFile() bool { return r.kind == history.FileEffect }
+
+// Changed returns the fields that have got another value.
+func (r *Record) Changed() []string {
+	return filter(fieldsOf(r), func(name string) bool { return r.moves(name) > 0 })
+}
+
+// Name is what roles and messages call the record's group: orders, balances[ann], stripe.pay.
+func (r *Record) Name() string {
+	if r.call != nil {
+		return r.Group
+	}
+	return r.object
+}
+
+// table is Name without the field of a hash.
+func (r *Record) table() string {
+	name, _, _ := strings.Cut(r.Name(), "[")
+	return name
+}
+
+// nameOf names a field: orders.status. The value of a key has the name of the key.
+func (r *Record) nameOf(field string) string {
+	if field == "" || field == valueField && r.kind == history.KeyEffect {
+		return r.Name()
+	}
+	return r.Name() + "." + field
+}
+
+// with returns a copy of the record that has other states.
+func (r *Record) with(states ...State) *Record {
+	changed := *r
+	changed.states = states
+	return &changed
+}
 
 // timestamp matches a date, or a number as large as a Unix time.
 var timestamp = regexp.MustCompile(`^(\d{4}-\d\d-\d\d|\d{10})`)
@@ -82,28 +118,49 @@ func (r *Record) distance(field string) float64 {
 	return last
 }
 
-// steps returns how far a number has moved each time.
+// quantity returns the value of a number, or of a date as a Unix time. It returns false for any other text.
+func quantity(text string) (float64, bool) {
+	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05Z07", time.DateTime, "2006-01-02T15:04:05", time.DateOnly} {
+		if date, err := time.Parse(layout, text); err == nil {
+			return float64(date.Unix()), true
+		}
+	}
+	return number(text)
+}
+
+// isStamp reports whether a field ends with the time of one of the record's own changes, as updated_at does.
+func (r *Record) isStamp(field string) bool {
+	seconds, _ := quantity(r.Final()[field])
+	return slices.ContainsFunc(r.dates, func(date time.Time) bool {
+		return slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(perSecond float64) bool {
+			return time.Unix(int64(seconds/perSecond), 0).Sub(date).Abs() < time.Minute
+		})
+	})
+}
+
+// steps returns how far a number has moved each time, or a date in seconds.
 func (r *Record) steps(field string) (steps []float64) {
 	for i, state := range r.states[1:] {
-		from, was := number(r.states[i][field])
-		if to, is := number(state[field]); was && is && to != from {
+		from, was := quantity(r.states[i][field])
+		if to, is := quantity(state[field]); was && is && to != from {
 			steps = append(steps, math.Round((to-from)/precision)*precision)
 		}
 	}
 	return steps
 }
 
+var plainNumber = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
+
+// number returns the value of a number. It returns false for any other text.
+func number(text string) (float64, bool) {
+	value, err := strconv.ParseFloat(text, 64)
+	return value, err == nil && plainNumber.MatchString(text)
+}
+
+func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
+
 // precision is finer than any amount, and coarser than the errors of floating-point numbers.
 const precision = 1e-6
-
-func near(a, b float64) bool { return math.Abs(a-b) < precision }
-
-// in returns the same row or key in another run; nil if it is not there at the end.
-func (r *Record) in(other groups) *Record {
-	return firstOf(other[r.Group], func(each *Record) bool {
-		return r.id != "" && each.id == r.id && each.added == r.added && each.Final() != nil
-	})
-}
 
 // firstOf returns the first record that matches, or nil.
 func firstOf(records []*Record, match func(*Record) bool) *Record {
@@ -123,9 +180,7 @@ const (
 // Records returns what a run has changed. Calls that only read are left out, and so is a PUT or DELETE that repeats
 // the one before it.
 func Records(h history.History) []*Record {
-	b := builder{
-		byID: map[string]*Record{}, byState: map[string][]*Record{}, lastWrite: map[string]string{}, keys: map[string]*int{},
-	}
+	b := builder{byID: map[string]*Record{}, byState: map[string][]*Record{}, lastWrite: map[string]string{}}
 	operations := map[int]*history.Operation{}
 	for _, op := range h.Operations {
 		operations[op.ID] = op
@@ -148,24 +203,35 @@ func Records(h history.History) []*Record {
 	return b.records
 }
 
+// GroupOf returns the group of the record of a row or a key, without the field of a hash.
+func GroupOf(e history.Effect) string {
+	if e.Kind == history.KeyEffect {
+		return e.Place + "." + withoutIDs(e.Object)
+	}
+	return e.Place + "." + e.Object
+}
+
 // builder joins the effects on one target to a record.
 type builder struct {
 	records   []*Record
 	byID      map[string]*Record
 	byState   map[string][]*Record // for targets without an id: those that are in a state now
 	lastWrite map[string]string    // by URL, the last call that changed it
-	keys      map[string]*int      // see Record.key
 }
 
-func (b *builder) add(e history.Effect, object, id string, before, after any) *Record {
+func (b *builder) add(e history.Effect, object, id string, before, after any) {
 	target := e.Place + "\x00" + e.Object + "\x00"
 	record := b.byID[target+id]
 	if same := b.byState[target+asJSON(before)]; id == "" && before != nil && len(same) > 0 {
 		record, b.byState[target+asJSON(before)] = same[0], same[1:]
 	}
 	if record == nil {
-		record = &Record{Group: e.Place + "." + object, kind: e.Kind, object: object, id: id, added: before == nil}
-		if b.records = append(b.records, record); before != nil {
+		record = &Record{
+			Group: e.Place + "." + object, kind: e.Kind, place: e.Place, object: object, id: id, added: before == nil,
+			transaction: e.Transaction,
+		}
+		b.records = append(b.records, record)
+		if before != nil {
 			record.states, record.dates = []State{stateOf(before)}, []time.Time{{}}
 		}
 	}
@@ -175,7 +241,6 @@ func (b *builder) add(e history.Effect, object, id string, before, after any) *R
 	} else if after != nil {
 		b.byState[target+asJSON(after)] = append(b.byState[target+asJSON(after)], record)
 	}
-	return record
 }
 
 // addKey adds a record for each element of a collection that has changed, or one for a key with a plain value.
@@ -190,13 +255,8 @@ func (b *builder) addKey(e history.Effect) {
 		changed := slices.DeleteFunc(keysOf(oldFields, newFields), func(name string) bool {
 			return asJSON(oldFields[name]) == asJSON(newFields[name])
 		})
-		if b.keys[e.Object] == nil {
-			b.keys[e.Object] = new(int)
-		}
-		*b.keys[e.Object]++
 		for _, name := range changed {
-			r := b.add(e, key+"["+withoutIDs(name)+"]", e.Object+" "+name, oldFields[name], newFields[name])
-			r.beside, r.key = append(r.beside, len(changed)-1), b.keys[e.Object]
+			b.add(e, key+"["+withoutIDs(name)+"]", e.Object+" "+name, oldFields[name], newFields[name])
 		}
 	case wasList || isList:
 		for _, item := range without(oldItems, newItems) {
@@ -239,7 +299,7 @@ func (b *builder) addCall(e history.Effect, op *history.Operation) {
 	state.add(pathField, content["path"])
 	state.add(bodyField, content["body"])
 	b.records = append(b.records, &Record{
-		Group: e.Place + "." + e.Object, kind: e.Kind, object: e.Object, added: true, states: []State{state},
+		Group: e.Place + "." + e.Object, kind: e.Kind, place: e.Place, object: e.Object, added: true, states: []State{state},
 		dates: []time.Time{e.Committed}, call: op,
 	})
 }
@@ -323,30 +383,50 @@ func lasting(records []*Record) []*Record {
 	return slices.DeleteFunc(slices.Clone(records), (*Record).isTransient)
 }
 
-// Expectation says how many records of a group must be left at the end of a run, with certain values.
-type Expectation struct {
-	Group string
-	// With has the values. An empty one means that the field must have none.
-	With  State
-	Count int
-	// OrMore allows more records than Count.
-	OrMore bool
-	// Expired counts the rows that have expired too, with their last values.
-	Expired bool
+// filter returns the items that match.
+func filter[T any](items []T, match func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !match(item) })
 }
 
-// Matching returns the records that the expectation counts.
-func (e Expectation) Matching(records []*Record) []*Record {
-	return slices.DeleteFunc(withExpired(records, map[string]bool{e.Group: e.Expired}), func(r *Record) bool {
-		return r.Group != e.Group || r.Final() == nil || slices.ContainsFunc(keysOf(e.With), func(field string) bool {
-			return r.Final()[field] != e.With[field]
-		})
-	})
+// fieldsOf returns the names of all fields that the records have had.
+func fieldsOf(records ...*Record) []string {
+	var states []State
+	for _, r := range records {
+		states = append(states, r.states...)
+	}
+	return keysOf(states...)
 }
 
-func (e Expectation) holds(records []*Record) bool {
-	count := len(e.Matching(records))
-	return count == e.Count || e.OrMore && count > e.Count
+// valuesOf returns all values that a field has had. That includes the empty one.
+func valuesOf(records []*Record, field string) map[string]bool {
+	values := map[string]bool{}
+	for _, r := range records {
+		for _, state := range r.states {
+			if state != nil {
+				values[state[field]] = true
+			}
+		}
+	}
+	return values
+}
+
+// unmatched removes pairs that match from two lists, and returns what is left. It calls onPair, if given, for each.
+func unmatched(wanted, got []*Record, match func(want, got *Record) bool, onPair func(want, got *Record)) (
+	wantedLeft, gotLeft []*Record,
+) {
+	gotLeft = slices.Clone(got)
+	for _, want := range wanted {
+		at := slices.IndexFunc(gotLeft, func(got *Record) bool { return match(want, got) })
+		if at < 0 {
+			wantedLeft = append(wantedLeft, want)
+			continue
+		}
+		if onPair != nil {
+			onPair(want, gotLeft[at])
+		}
+		gotLeft = slices.Delete(gotLeft, at, at+1)
+	}
+	return wantedLeft, gotLeft
 }
 
 // String lists the fields: amount 4900, currency eur.

@@ -19,6 +19,7 @@ type Trial struct {
 	// Verdict is one sentence. Class is pass, fail or inconclusive.
 	Verdict, Class string
 	Findings       []TrialFinding
+	Questions      []TrialQuestion
 	// Kinds are the columns of the grid, and Points its rows.
 	Kinds, Points []string
 	Faults        []TrialFault
@@ -29,9 +30,19 @@ type Trial struct {
 // TrialFinding is one thing that goes wrong.
 type TrialFinding struct {
 	Headline, Summary, Why, Fix string
+	// Also has further lines, each with its heading.
+	Also [][2]string
 	// Again is the command that runs its scenario.
 	Again string
 	Run   TrialRun
+}
+
+// TrialQuestion is a difference of which only the user can say whether it does harm.
+type TrialQuestion struct {
+	Summary string
+	// Answers has for each answer when it is right, and the command that gives it.
+	Answers [][2]string
+	Run     TrialRun
 }
 
 // TrialFault is a cell of the grid, or a part of one.
@@ -48,6 +59,7 @@ type Outcome string
 const (
 	Passed   Outcome = "passed"
 	Failed   Outcome = "failed"
+	Unsure   Outcome = "unsure"
 	Noted    Outcome = "noted"
 	Unproved Outcome = "inconclusive"
 	NotTried Outcome = "not tried"
@@ -55,7 +67,7 @@ const (
 
 // Sign stands for the outcome in the grid.
 func (o Outcome) Sign() string {
-	return map[Outcome]string{Passed: "✓", Failed: "✗", Noted: "i", Unproved: "?", NotTried: "–"}[o]
+	return map[Outcome]string{Passed: "✓", Failed: "✗", Unsure: "?", Noted: "i", Unproved: "!", NotTried: "–"}[o]
 }
 
 // TrialList is a heading with its items. Without items, it is left out.
@@ -72,7 +84,7 @@ type TrialRun struct {
 	Differences []string
 }
 
-// DrawRun draws a run, and colours the lines that the clean run lacks. With messages, a click on a line shows them.
+// DrawRun draws a run, and colours the lines that the baseline lacks. With messages, a click on a line shows them.
 func DrawRun(r Result, clean []story.Line, differences []string, messages bool) TrialRun {
 	diagram := r.Picture()
 	diagram.Title, diagram.Failed, diagram.Passed, diagram.ComparedWith = "", nil, 0, clean
@@ -105,7 +117,7 @@ func (t Trial) Write(out io.Writer) error {
 		Trial
 		Style    template.CSS
 		Outcomes []Outcome
-	}{t, template.CSS(picture.Style), []Outcome{Passed, Failed, Noted, Unproved, NotTried}})
+	}{t, template.CSS(picture.Style), []Outcome{Passed, Failed, Unsure, Noted, Unproved, NotTried}})
 	if err != nil {
 		return fmt.Errorf("write the page: %w", err)
 	}

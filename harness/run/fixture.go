@@ -33,6 +33,8 @@ type Fixture struct {
 	Schedule Schedule
 	Outages  Outages
 	Time     *Timeline
+	// Turn is fakes.Client.Turn for the workers that start from now on. It may be nil.
+	Turn func(worker string, nth int) fakes.Turn
 
 	scenario *scenario.Scenario
 	system   *scenario.System

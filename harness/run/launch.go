@@ -124,7 +124,11 @@ func (fx *Fixture) newWorker(program, name string, routes *router) *Worker {
 	if routes.isPrivate() {
 		worker.services[otherPrograms] = fakes.NewPeerServer(name, worker.Incarnation, fx.gate)
 		if resends := routes.resends(); resends != nil {
-			worker.services[otherPrograms].Client = &fakes.Client{Resends: *resends, Time: fx.Time, Work: fx.Time.work}
+			client := &fakes.Client{Resends: *resends, Time: fx.Time, Work: fx.Time.work}
+			if turn := fx.Turn; turn != nil {
+				client.Turn = func(nth int) fakes.Turn { return turn(name, nth) }
+			}
+			worker.services[otherPrograms].Client = client
 		}
 	}
 	return worker

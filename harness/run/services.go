@@ -1,13 +1,16 @@
 package run
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
+	"lostreply/harness/store"
 )
 
 // Notes returns what a reader should know, although it fails no check.
@@ -62,4 +65,29 @@ func (fx *Fixture) unusedScriptEntries() []Inconclusive {
 		}
 	}
 	return reasons
+}
+
+// SkipIDs moves each sequence of ids on by count, in the stores and in the fakes.
+func SkipIDs(ctx context.Context, fx *Fixture, count int) (err error) {
+	for _, service := range fx.services {
+		service.SkipIDs(count)
+	}
+	fx.Time.During(ctx, func(during context.Context) {
+		for name, each := range fx.Stores.byName {
+			if sequences, has := each.(store.Sequences); has && err == nil {
+				if err = sequences.SkipIDs(during, count); err != nil {
+					err = fmt.Errorf("move the sequences of %s: %w", name, err)
+				}
+			}
+		}
+	})
+	return err
+}
+
+// Waits returns fakes.Service.Waits for all services.
+func Waits(fx *Fixture) (all []time.Duration) {
+	for _, service := range fx.services {
+		all = append(all, service.Waits()...)
+	}
+	return all
 }

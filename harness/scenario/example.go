@@ -64,10 +64,6 @@ var (
 		`customerTransactionId|\$?insert_id)$`)
 )
 
-// ReadingPath matches the paths of POSTs that only read: those of logins, searches and language models.
-var ReadingPath = regexp.MustCompile(`(/token|/_?search|/completions|/embeddings|/moderations|/v1/responses|` +
-	`/api/(chat|generate)|:(stream)?[gG]enerateContent|/model/.*/(invoke|converse))$`)
-
 // DescribedHosts returns the hosts that an OpenAPI description names.
 func DescribedHosts(file string) (hosts Places, err error) {
 	description, err := openapi.Read(file)
@@ -127,7 +123,6 @@ func callOf(op openapi.Operation) Call {
 	if op.Method == http.MethodGet {
 		return call
 	}
-	call.Reads = op.Method == http.MethodPost && ReadingPath.MatchString(op.Paths[0])
 	if at := slices.IndexFunc(op.Headers, KeyHeader.MatchString); at >= 0 {
 		call.Key = &Key{Header: op.Headers[at]}
 	} else if slices.ContainsFunc(op.Fields, KeyField.MatchString) {

@@ -42,6 +42,7 @@ type System struct {
 	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
 	Accept    yaml.Map[string]     `key:"accept" keys:"names" doc:"Findings of try that you accept, each with your reason. They become notes."`
+	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once or ignore."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
 	// File is the path of the system file, and Folder is its folder.
@@ -53,6 +54,9 @@ type System struct {
 	variables *Variables
 	secrets   *secret.Set
 }
+
+// RoleNames returns the values of System.Roles.
+func RoleNames() []string { return []string{"result", "at-least-once", "ignore"} }
 
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {
@@ -198,6 +202,9 @@ func (s *System) validate(problems *problemList) {
 		if strings.TrimSpace(entry.Value) == "" {
 			problems.addf(entry.At, "say why you accept %s", entry.Name)
 		}
+	}
+	for _, entry := range s.Roles.Entries {
+		problems.mustBeOneOf("role", entry.Value, RoleNames())
 	}
 	validateStores(s, problems)
 	s.validateRequirements(problems)

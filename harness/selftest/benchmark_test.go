@@ -2,6 +2,7 @@ package selftest
 
 import (
 	"bytes"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"lostreply/harness/selftest/recorded"
 	"lostreply/harness/testinput"
 )
 
@@ -29,49 +31,32 @@ func TestBenchmark(t *testing.T) {
 	if err := lookAtSources(); err != nil {
 		t.Fatal(err)
 	}
-	files, err := filepath.Glob(benchmark + "/*/*/case")
-	if err != nil || len(files) == 0 {
+	cases, err := recorded.Cases(benchmark)
+	if err != nil || len(cases) == 0 {
 		t.Fatalf("no case in %s: %v", benchmark, err)
 	}
-	for _, file := range files {
-		c := readCase(t, file)
-		if c.keys["quick"] == "" && !testinput.Long() {
+	for _, each := range cases {
+		c := benchCase{each}
+		if c.Keys["quick"] == "" && !testinput.Long() {
 			continue
 		}
-		t.Run(strings.TrimPrefix(c.folder, benchmark+"/"), func(t *testing.T) {
-			if c.keys["missed"] != "" {
-				t.Skip("a known miss: " + c.keys["missed"])
+		t.Run(c.Name(), func(t *testing.T) {
+			if c.Keys["missed"] != "" {
+				t.Skip("a known miss: " + c.Keys["missed"])
 			}
 			if !testinput.Long() { // a whole try keeps all cores busy
 				t.Parallel()
 			}
 			testinput.Need(t, "curl", "psql", "python3-psycopg")
-			c.expect(t, c.keys["finds"], "FIXED=0")
-			if c.keys["fixed"] != "" {
-				c.expect(t, "NOTHING", c.keys["fixed"])
+			c.expect(t, c.Keys["finds"], "FIXED=0")
+			if c.Keys["fixed"] != "" {
+				c.expect(t, "NOTHING", c.Keys["fixed"])
 			}
 		})
 	}
 }
 
-type benchCase struct {
-	folder string
-	keys   map[string]string
-}
-
-func readCase(t *testing.T, file string) benchCase {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := benchCase{filepath.Dir(file), map[string]string{}}
-	for line := range strings.Lines(string(text)) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		c.keys[key] = value
-	}
-	return c
-}
+type benchCase struct{ recorded.Case }
 
 // headline matches the first line of a finding.
 var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
@@ -79,45 +64,61 @@ var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
 // expect runs try in a copy of the case, and compares its verdict.
 func (c benchCase) expect(t *testing.T, finds, variable string) {
 	t.Helper()
-	project := filepath.Join(t.TempDir(), filepath.Base(c.folder))
-	if err := os.CopyFS(project, os.DirFS(c.folder)); err != nil {
+	project := filepath.Join(t.TempDir(), filepath.Base(c.Folder))
+	if err := os.CopyFS(project, os.DirFS(c.Folder)); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.RemoveAll(filepath.Join(project, "scenarios")); err != nil {
 		t.Fatal(err)
 	}
 	lostreply := func(arguments string) (output string, status int) {
-		command := exec.Command("bash", "-c", c.keys["before"]+"\nexec lostreply "+arguments)
+		command := exec.Command("bash", "-c", c.Keys["before"]+"\nexec lostreply "+arguments)
 		command.Dir, command.Env = project, append(os.Environ(), "NO_COLOR=1", variable)
 		text, _ := command.CombinedOutput() // the status says it all
 		t.Logf("%s lostreply %s\n%s", variable, arguments, text)
 		return string(text), command.ProcessState.ExitCode()
 	}
-	before, arguments := filesIn(t, project), "try "+c.keys["try"]
+	before, arguments := filesIn(t, project), "try "+c.Keys["try"]
 	if !testinput.Long() {
-		arguments += " " + c.keys["quick"]
+		arguments += " " + c.Keys["quick"]
 	}
 	output, status := lostreply(arguments)
+	if *update && testinput.Long() && c.Keys["asks"] == "" {
+		file := filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0"))
+		if err := recorded.Write(file, filepath.Join(project, savedTests)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	headlines := headline.FindAllString(output, -1)
+	findings := slices.DeleteFunc(slices.Clone(headlines), func(each string) bool { return strings.HasPrefix(each, "UNSURE") })
+	least, most := 1, len(findings)
+	_, _ = fmt.Sscanf(c.Keys["findings"], "%d-%d", &least, &most) // the key is optional
 	switch {
-	case c.keys["asks"] != "":
-		if status != 2 || !strings.Contains(output, c.keys["asks"]) {
-			t.Fatalf("exit status %d, want 2 and %s", status, c.keys["asks"])
+	case status == 2 && len(headlines) > 0 && c.Keys["unsure"] != "":
+		if finds != "NOTHING" && !strings.Contains(output, c.Keys["says"]) {
+			t.Fatalf("no question says %q", c.Keys["says"])
+		}
+	case c.Keys["asks"] != "":
+		if status != 2 || !strings.Contains(output, c.Keys["asks"]) {
+			t.Fatalf("exit status %d, want 2 and %s", status, c.Keys["asks"])
 		}
 	case finds == "NOTHING":
 		if status != 0 {
 			t.Fatalf("exit status %d for a correct program", status)
 		}
-	case status != 1 || !slices.ContainsFunc(headline.FindAllString(output, -1), regexp.MustCompile(finds).MatchString):
+	case status != 1 || !slices.ContainsFunc(findings, regexp.MustCompile(finds).MatchString):
 		t.Fatalf("exit status %d, want 1 and %s", status, finds)
-	case !strings.Contains(output, c.keys["says"]):
-		t.Fatalf("no finding says %q", c.keys["says"])
+	case !strings.Contains(output, c.Keys["says"]):
+		t.Fatalf("no finding says %q", c.Keys["says"])
+	case testinput.Long() && (len(findings) < least || len(findings) > most):
+		t.Fatalf("%d findings, want %d to %d", len(findings), least, most)
 	}
 	after := filesIn(t, project)
 	for name, content := range after {
 		if !strings.HasPrefix(name, savedTests) {
 			continue
 		}
-		if delete(after, name); c.keys["secret"] != "" && bytes.Contains(content, []byte(c.keys["secret"])) {
+		if delete(after, name); c.Keys["secret"] != "" && bytes.Contains(content, []byte(c.Keys["secret"])) {
 			t.Errorf("%s has a secret", name)
 		}
 	}
@@ -130,10 +131,10 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	if _, status := lostreply(savedTests); status != 1 {
 		t.Errorf("the saved scenarios end with exit status %d, want 1", status)
 	}
-	if _, err := os.Stat(c.folder + "-fixed"); err != nil || c.keys["rewritten"] != "" {
+	if _, err := os.Stat(c.Folder + "-fixed"); err != nil || c.Keys["rewritten"] != "" {
 		return
 	}
-	for name, content := range filesIn(t, c.folder+"-fixed") {
+	for name, content := range filesIn(t, c.Folder+"-fixed") {
 		if err := os.WriteFile(filepath.Join(project, name), content, 0o644); err != nil {
 			t.Fatal(err)
 		}

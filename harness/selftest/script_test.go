@@ -22,6 +22,7 @@ import (
 //	lostreply ARGUMENTS          must exit with status 0
 //	exits N lostreply ARGUMENTS  must exit with status N
 //	says TEXT                    the last command must have printed TEXT
+//	ignores FOLDER NAMES         gives the names the role ignore, as if an earlier try in the folder had asked
 //	needs PACKAGES               skips the script unless they are installed: see testinput.Need
 //
 // The conditions [ci] and [long] are testinput.CI and testinput.Long. -update rewrites the expected output of each `cmp`.
@@ -63,7 +64,8 @@ func TestScripts(t *testing.T) {
 				}
 				runCommand(ts, status, arguments[2:])
 			},
-			"says": says,
+			"says":    says,
+			"ignores": ignores,
 			"needs": func(ts *testscript.TestScript, _ bool, packages []string) {
 				testinput.Need(ts.Value(testKey{}).(testscript.T), packages...)
 			},
@@ -98,6 +100,16 @@ func says(ts *testscript.TestScript, not bool, texts []string) {
 			ts.Fatalf("is it printed: %t\n%s", !not, text)
 		}
 	}
+}
+
+func ignores(ts *testscript.TestScript, _ bool, arguments []string) {
+	text := "# Written by `lostreply try`, which replaces this file unless you delete this line.\nroles:\n"
+	for _, name := range arguments[1:] {
+		text += fmt.Sprintf("  %q: ignore\n", name)
+	}
+	folder := ts.MkAbs(arguments[0])
+	ts.Check(os.MkdirAll(folder, 0o755))
+	ts.Check(os.WriteFile(filepath.Join(folder, "system.yaml"), []byte(text), 0o644))
 }
 
 // varying has replacements for output that differs between runs or machines. Notes about the environment, such as which

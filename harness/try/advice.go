@@ -17,8 +17,6 @@ type evidence struct {
 	calls       []*history.Operation // the subject's calls that were accepted
 	honoursKeys bool                 // its service is known to ignore a repeat with the same key
 	unavoidable bool                 // it is known to have no keys
-	heartbeats  map[string]bool
-	requests    bool // the job is a request to a worker
 }
 
 // rule explains a finding. It can't change a verdict. In its texts, JOB stands for the job's noun, and SERVICE for the
@@ -26,59 +24,59 @@ type evidence struct {
 type rule struct {
 	fits     func(e evidence) bool
 	why, fix string
-	// suffix ends the finding's name. Findings that end alike, but need different fixes, have different ones.
-	suffix string
 }
 
 // rules has the advice. The first that fits is given; without one, there is none.
 var rules = []rule{
 	{
 		fits: func(e evidence) bool { return e.Shape == judge.Carried },
-		why:  "the worker keeps an amount in memory from one JOB to the next",
-		fix:  "start afresh for each JOB", suffix: "-two-jobs",
-	},
-	{
-		fits: func(e evidence) bool { return e.Shape == judge.Tally },
-		why:  "the count is changed apart from the write that marks the JOB as done",
-		fix:  "if it is only a statistic, accept this finding; if not, make both changes in one transaction",
+		why:  "the amounts are right if the worker is restarted between two JOBs, so one JOB affects the other",
+		fix:  "keep no amount in memory from one JOB to the next, and let each add its own",
 	},
 	{
 		fits: func(e evidence) bool { return e.Shape == judge.Merged && e.sameKeys(true) },
 		why:  "both JOBs have the same key, so SERVICE takes the second for a repeat",
-		fix:  "build the key from the JOB's id", suffix: "-two-jobs",
+		fix:  "build the key from the JOB's id",
 	},
-	{fits: func(e evidence) bool { return e.name == noFault.name }, suffix: "-two-jobs"},
+	{fits: func(e evidence) bool { return e.name == noFault.name }},
 	{
 		fits: func(e evidence) bool { return e.name == lateCommit },
 		why:  "a job gets its id before it is committed, and the worker looks only for higher ids, or in an old snapshot",
-		fix:  "look for all unfinished jobs, whatever their id, and each time in a new transaction", suffix: "-" + lateCommit,
+		fix:  "look for all unfinished jobs, whatever their id, and each time in a new transaction",
 	},
 	{
 		fits: func(e evidence) bool { return e.Shape == judge.Refused },
 		why:  "the worker takes an unknown outcome for a refusal, and so the client won't ask again",
-		fix:  "reply with a 5xx unless it is certain that nothing was done", suffix: "-refused",
+		fix:  "reply with a 5xx unless it is certain that nothing was done",
+	},
+	{
+		fits: func(e evidence) bool { return e.cause.Mistake == undoes },
+		why:  "after an error the worker undoes its call, but the JOB ends as after a success",
+		fix:  "repeat the call with the same key and keep it, or let the JOB fail",
 	},
 	{
 		fits: func(e evidence) bool { return e.name == reordered },
 		why:  "webhooks come in any order, and the last one to arrive wins",
-		fix:  "ignore an event that is older than what is saved, or ask the sender for the current state", suffix: "-order",
+		fix:  "ignore an event that is older than what is saved, or ask the sender for the current state",
 	},
 	{
 		fits: func(e evidence) bool { return e.name == outOfOrder },
 		why:  "messages can overtake each other, and the worker relies on their order",
-		fix:  "ignore a message that is older than what is saved, and put off one that comes too early", suffix: "-order",
+		fix:  "ignore a message that is older than what is saved, and put off one that comes too early",
 	},
 	{
-		fits: func(e evidence) bool { return e.twice() && e.name == redelivered && e.phase == history.Request },
-		why:  "two workers have the same message, and both look whether it is done before either has written",
-		fix:  "save the message's id under a unique index first, and go on only if that has added a row", suffix: "-at-once",
+		fits: func(e evidence) bool {
+			return e.twice() && e.name == redelivered && e.phase == history.Request && e.readTwice(false)
+		},
+		why: "two workers have the same message, and both look whether it is done before either has written",
+		fix: "save the message's id under a unique index first, and go on only if that has added a row",
 	},
 	{
 		fits: func(e evidence) bool {
 			return e.name == lockTimeout && e.Difference.Kind != judge.Stuck && e.Difference.Call == nil
 		},
 		why: "this error undoes only its statement, and the worker goes on in the same transaction",
-		fix: "roll back before you try again", suffix: "-" + lockTimeout,
+		fix: "roll back before you try again",
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.name == redelivered && !e.honoursKeys },
@@ -100,20 +98,22 @@ var rules = []rule{
 	{
 		fits: func(e evidence) bool { return e.name == earlyWebhook },
 		why:  "the webhook comes before the worker has saved what it is about, and is acknowledged all the same",
-		fix:  "reply with a 5xx to a webhook that comes too early, or save all that it needs before the call", suffix: "-early",
+		fix:  "reply with a 5xx to a webhook that comes too early, or save all that it needs before the call",
 	},
 	{
-		fits: func(e evidence) bool { return e.name == race && e.Difference.Call == nil },
-		why:  "both JOBs read the same value before either has written",
-		fix:  "lock what is read until it is written, or change it in one statement", suffix: "-race",
+		fits: func(e evidence) bool {
+			return e.name == race && e.cause.Mistake == races && e.readTwice(e.Difference.Call == nil && e.Table != "")
+		},
+		why: "both JOBs read the same value before either has written",
+		fix: "lock what is read until it is written, or change it in one statement",
 	},
 	{
-		fits: func(e evidence) bool { return e.name == overlap },
+		fits: func(e evidence) bool { return e.name == overlap && e.readTwice(false) },
 		why:  "both requests look before either has written",
 		fix:  "lock the row that both are about, or let a unique index refuse the second",
 	},
 	{
-		fits: func(e evidence) bool { return e.name == doubleClick && e.twice() },
+		fits: func(e evidence) bool { return e.name == doubleClick && e.twice() && e.readTwice(false) },
 		why:  "the second copy of the request looks before the first has written",
 		fix:  "save the request's key or the event's id under a unique index, before the work",
 	},
@@ -121,8 +121,8 @@ var rules = []rule{
 		fits: func(e evidence) bool {
 			return e.twice() && e.wasResent() && !e.request.Sent.HasKey && !e.request.Sent.IsEvent
 		},
-		why: "clients send a request again, and nothing in this one shows that it is a repeat",
-		fix: "let the client send a key; save it with the result, and answer a repeat from there",
+		why: "clients send a request again, and the worker then does this work again",
+		fix: "recognise a repeat by a key or another unique value of the request, and save that in one transaction with the work",
 	},
 	{
 		fits: func(e evidence) bool {
@@ -134,12 +134,12 @@ var rules = []rule{
 	{
 		fits: func(e evidence) bool { return e.name == senderSlow },
 		why:  "the job is queued before its transaction commits, so a quick worker finds nothing",
-		fix:  "queue it after the commit, or in the same transaction", suffix: "-before-commit",
+		fix:  "queue it after the commit, or in the same transaction",
 	},
 	{
 		fits: func(e evidence) bool { return e.name == senderKilled },
 		why:  "the job is added in two steps, and nothing notices if the second is missing",
-		fix:  "make both in one transaction, or let the worker look for rows without a job", suffix: "-sender",
+		fix:  "make both in one transaction, or let the worker look for rows without a job",
 	},
 	{
 		fits: func(e evidence) bool {
@@ -154,9 +154,9 @@ var rules = []rule{
 		fix:  "save each call as done before the next",
 	},
 	{
-		fits: func(e evidence) bool { return e.name == silence && isUnfinished(e.Difference) && !e.wentOn() },
-		why:  "the worker never goes on without the reply: the call may have no timeout",
-		fix:  "give it one, and then repeat it with the same key", suffix: "-no-timeout",
+		fits: func(e evidence) bool { return e.cause.Mistake == waitsForever },
+		why:  "the call has no timeout: a day later, the worker still waits for the reply",
+		fix:  "give it one, and then repeat it with the same key",
 	},
 	{
 		fits: func(e evidence) bool { return e.name == slowConnect && e.lostCall() },
@@ -171,21 +171,20 @@ var rules = []rule{
 	{
 		fits: func(e evidence) bool { return e.Shape == judge.Elsewhere },
 		why:  "without a reply, the worker can't know whether SERVICE has done it, but it turns to another service",
-		fix:  "repeat the call with the same key until SERVICE replies", suffix: "-elsewhere",
+		fix:  "repeat the call with the same key until SERVICE replies",
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.isOneOf(lostReply, errorAfter) && e.isRepeatedAtOnce() },
 		why:  "the outcome was unknown, and the worker or its library repeated the request at once",
-		fix:  "repeat only idempotent requests: give it a key, or look for a setting or a newer version", suffix: "-at-once",
+		fix:  "repeat only idempotent requests: give it a key, or look for a setting or a newer version",
 	},
 	{
 		fits: func(e evidence) bool {
 			return e.twice() && e.name == secondWorker && !e.honoursKeys &&
 				(e.sameKeys(false) || e.sameKeys(true))
 		},
-		why:    "both workers took the same JOB",
-		fix:    "claim it in one statement that only one worker can win, such as select … for update skip locked",
-		suffix: "-two-workers",
+		why: "both workers took the same JOB",
+		fix: "claim it in one statement that only one worker can win, such as select … for update skip locked",
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.unavoidable && e.event == e.Subject },
@@ -220,7 +219,14 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.twice() && e.isOneOf(killed, lostReply) && e.Transactional && e.Difference.Call == nil
+			return e.twice() && e.isOneOf(killed, lostReply) && e.place == atWrite && e.Difference.Call == nil && e.sequel == ""
+		},
+		why: "the worker does not hear that its commit has succeeded, and saves the same again",
+		fix: "give the change a unique key, or make it only if the JOB is not done yet",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.twice() && e.isOneOf(killed, lostReply, cutOff) && e.place == atWrite && e.Difference.Call == nil
 		},
 		why: "the change and the mark that the JOB is done are committed separately",
 		fix: "make both in one transaction",
@@ -230,7 +236,7 @@ var rules = []rule{
 			return e.Shape == judge.Failed && e.place == atCall && e.isOneOf(lostReply, errorAfter, silence, lostThenDown)
 		},
 		why: "the worker takes a call with an unknown outcome for one that failed",
-		fix: "repeat it with the same key, or park the JOB in a state of its own", suffix: "-as-failed",
+		fix: "repeat it with the same key, or park the JOB in a state of its own",
 	},
 	{
 		fits: func(e evidence) bool {
@@ -241,20 +247,6 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.lostCall() && e.isOneOf(cutOff, rateLimit, unavailable, batch) && e.event == e.Subject && !e.requests
-		},
-		why: "the call failed, and the worker never repeats it",
-		fix: "save the JOB as done only if the call succeeds, and otherwise retry later",
-	},
-	{
-		fits: func(e evidence) bool {
-			return e.lostCall() && e.isOneOf(cutOff, rateLimit, unavailable, batch) && e.event == e.Subject
-		},
-		why: "the call failed, and the worker neither repeats it nor lets the client do so",
-		fix: "save the pending call with the JOB, and retry it until it succeeds",
-	},
-	{
-		fits: func(e evidence) bool {
 			return e.Difference.Kind == judge.Lost && e.place == atWrite && !e.Transactional && e.Blocking &&
 				e.Handling == ""
 		},
@@ -262,19 +254,21 @@ var rules = []rule{
 		fix: "use a queue that keeps a job until it is done",
 	},
 	{
-		fits: func(e evidence) bool {
-			return e.Difference.Kind == judge.Lost && e.Shape == judge.Plain && e.Difference.Call == nil &&
-				e.isOneOf(deadlock, readOnly) && !e.History.Any(func(op *history.Operation) bool { return op.Status >= 500 })
-		},
-		why: "the write failed, and the JOB counts as done all the same",
-		fix: "pass the error on, so that the JOB is repeated",
+		fits: func(e evidence) bool { return e.cause.Mistake == ignoresError && e.place == atRead },
+		why:  "the read failed, and the JOB counts as done all the same",
+		fix:  "pass the error on, so that the JOB is repeated",
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.name == killed && (e.lostCall() || e.Difference.Kind == judge.Lost && e.afterObserved)
+			return e.cause.Mistake == ignoresError && e.Operation.Kind == history.ServiceCall
 		},
-		why: "the JOB counts as done, and nothing that lasts shows that the call is still pending",
-		fix: "save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards",
+		why: "the call failed, and the worker never repeats it, but goes on as after a success",
+		fix: "let the JOB count as done only if the call succeeds, and otherwise retry later",
+	},
+	{
+		fits: func(e evidence) bool { return e.cause.Mistake == ignoresError },
+		why:  "the write failed, and the JOB counts as done all the same",
+		fix:  "pass the error on, so that the JOB is repeated",
 	},
 	{
 		fits: func(e evidence) bool {
@@ -284,9 +278,34 @@ var rules = []rule{
 		fix: "reply only after the commit",
 	},
 	{
-		fits: func(e evidence) bool { return e.Shape == judge.Midway && e.name == killed },
-		why:  "the JOB is marked before the work is done, and nothing picks it up if the worker dies",
+		fits: func(e evidence) bool {
+			return e.cause.Mistake == forgets && e.lostCall() && e.event == e.Subject && e.isOneOf(cutOff, rateLimit, unavailable, batch)
+		},
+		why: "the call failed, and the worker never repeats it: the JOB counts as done before the call has succeeded",
+		fix: "keep the JOB or the pending call in a store until the call succeeds, and retry it from there",
+	},
+	{
+		fits: func(e evidence) bool { return e.cause.Mistake == forgets && (e.lostCall() || e.afterObserved) },
+		why:  "the JOB counts as done, and nothing that lasts shows that the call is still pending",
+		fix:  "save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.cause.Mistake == forgets && e.place == atWrite && e.Transactional && e.Difference.Call == nil &&
+				(e.claimed || e.phase == history.Reply && e.sequel != "")
+		},
+		why: "the JOB's changes are committed one by one, and after an interruption the rest is never made",
+		fix: "make them in one transaction",
+	},
+	{
+		fits: func(e evidence) bool { return e.cause.Mistake == abandons && (e.Shape == judge.Midway || e.claimed) },
+		why:  "the JOB is marked before the work is done, and nothing picks it up if that is interrupted",
 		fix:  "find jobs that stay in this state too long, and retry them if that is safe",
+	},
+	{
+		fits: func(e evidence) bool { return e.cause.Mistake == abandons },
+		why:  "the JOB is still there, but after the fault nothing takes it up",
+		fix:  "look for unfinished JOBs at each start and from time to time, and connect again after an error",
 	},
 }
 
@@ -296,7 +315,6 @@ func (t *trial) explain(o *outcome, d judge.Difference) rule {
 	readyMade := isReadyMade(serviceOf(d.Subject))
 	e := evidence{
 		outcome: o, Difference: d, honoursKeys: readyMade && call.Key != nil, unavoidable: readyMade && call.Key == nil,
-		requests: t.job.requests, heartbeats: t.heartbeats,
 	}
 	service := ""
 	if d.Call != nil {
@@ -311,7 +329,7 @@ func (t *trial) explain(o *outcome, d judge.Difference) rule {
 	}
 	// A restart is a new run, so the advice must be about the items that a run works on.
 	fill := strings.NewReplacer("JOB", strings.Replace(t.job.noun, "run", "job", 1), "SERVICE", service)
-	return rule{why: fill.Replace(rules[at].why), fix: fill.Replace(rules[at].fix), suffix: rules[at].suffix}
+	return rule{why: fill.Replace(rules[at].why), fix: fill.Replace(rules[at].fix)}
 }
 
 func (e evidence) isOneOf(kinds ...string) bool { return slices.Contains(kinds, e.name) }
@@ -328,14 +346,23 @@ func (e evidence) wasAcknowledged() bool {
 	})
 }
 
-// wentOn reports whether the worker has changed something, or has ended, after the call that got the fault.
-func (e evidence) wentOn() bool {
-	operations := e.History.Operations
-	hit := operations[slices.IndexFunc(operations, func(op *history.Operation) bool { return op.Fault != "" })]
-	return slices.ContainsFunc(e.History.Workers, func(w history.Worker) bool {
-		return w.WorkerID == hit.WorkerID && (w.Crashed() || w.Succeeded())
-	}) || e.History.Of(hit.WorkerID).Any(func(op *history.Operation) bool {
-		return op.ID > hit.ID && op.Kind != history.Exit && !e.heartbeats[judge.ShapeOf(op)] && (isChange(op) || op.RollsBack)
+// readTwice reports whether a rival has made the same read as the held worker, and both have read before anybody saved a
+// change to that table. With ofSubject, it must be the table that is harmed.
+func (e evidence) readTwice(ofSubject bool) bool {
+	if !slices.ContainsFunc(e.History.Steps, func(s history.Step) bool { return s.Kind == "release" }) {
+		return false
+	}
+	held, release := e.heldFor()
+	isRead := func(op *history.Operation) bool { return op.Access == history.Reads && op.Object != "" && op.Replied() }
+	return e.History.Any(func(second *history.Operation) bool {
+		if !isRead(second) || second.ID < held.ID || second.Reply.Sequence > release.After || ofSubject && second.Object != e.Table {
+			return false
+		}
+		isWritten := func(op *history.Operation) bool { return slices.Contains(op.Writes, second.Object) && !op.Reply.Idle }
+		return e.History.Of(held.WorkerID).Any(func(first *history.Operation) bool {
+			return isRead(first) && first.ID < held.ID && judge.ShapeOf(first) == judge.ShapeOf(second) &&
+				first.Reply.Text == second.Reply.Text && first.Reply.Detail == second.Reply.Detail
+		}) && e.History.Any(func(op *history.Operation) bool { return op.ID >= held.ID && isWritten(op) })
 	})
 }
 

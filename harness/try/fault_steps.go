@@ -32,9 +32,9 @@ func release(s *script, p point) { s.add("release", &step.Release{HeldEvent: hel
 // kill kills the worker, and starts it again after a while.
 func kill(down time.Duration) func(*script, point) {
 	return func(s *script, p point) {
-		if s.job.requests { // a reply that does not wait for the held event gets out
-			s.add("wait", &step.Wait{Rest: true, Quiet: moment})
-		}
+		// All that does not wait for the held event gets done: a reply to the client, or calls of other threads. So the kill
+		// finds the same state in each run.
+		s.add("wait", &step.Wait{Rest: true, Quiet: moment})
 		s.add("kill", &step.Kill{Target: target(p)})
 		if down > 0 {
 			s.pause(down)
@@ -222,7 +222,7 @@ func resend(s *script, p point) {
 	release(s, p)
 }
 
-// sendNext sends the client's next request early, as the clean run had it.
+// sendNext sends the client's next request early, as the baseline had it.
 func sendNext(s *script, p point) {
 	next := p.request.next
 	send := &step.Send{To: text(next.To), For: text(jobProgram), Body: next.Sent.Body}

@@ -25,6 +25,9 @@ type fault struct {
 	steps func(s *script, p point)
 	// needsClock is true if minutes must pass for the workers too.
 	needsClock bool
+	// test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.Run.
+	test judge.Test
+	told bool
 	// words say what happens to the worker, and shows names the usual bug.
 	words, shows string
 }
@@ -77,7 +80,7 @@ var faults = []fault{
 	{name: lostReply, at: atCall, phase: history.Reply, steps: sever,
 		words: "never gets the reply", shows: "retries with a new key"},
 	{name: overlap, at: atCall | atWrite | inTransaction, only: mayOverlap, phase: history.Request, steps: sendNext,
-		words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
+		test: judge.Overlap, words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
 	{name: doubleClick, at: atCall | atWrite | inTransaction, only: mayBeClickedTwice, phase: history.Request,
 		steps: resend, words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
 	{name: secondWorker, at: atCall, only: allowsSecond, phase: history.Request, steps: overtake,
@@ -85,13 +88,13 @@ var faults = []fault{
 	{name: errorAfter, at: atCall, only: speaksHTTP, phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
 		words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
 	{name: rateLimit, at: atCall, only: speaksHTTP, phase: history.Request, steps: fail(http.StatusTooManyRequests),
-		words: "gets 429 with Retry-After", shows: "gives up at once"},
+		told: true, words: "gets 429 with Retry-After", shows: "gives up at once"},
 	{name: reordered, at: atRequest, only: hasLaterEvent, phase: history.Request, steps: sendNext,
-		words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
+		test: judge.AnyOrder, words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
 	{name: outOfOrder, at: atQueue, steps: reverseMessages,
-		words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
+		test: judge.AnyOrder, words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
 	{name: earlyWebhook, at: atCall, only: precedesWebhook, phase: history.Reply, steps: sendNext,
-		words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
+		test: judge.AnyOrder, words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
 	{name: lostReply, at: atWrite, phase: history.Reply, steps: sever,
 		words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
 	{name: killed, at: atWrite | atRoutine, phase: history.Reply, steps: kill(0),
@@ -105,9 +108,9 @@ var faults = []fault{
 	{name: senderSlow, at: atSender, only: commitsAfterPush, steps: holdSender,
 		words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
 	{name: senderKilled, at: atSender, only: leavesHalf, steps: killSender,
-		words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
+		test: judge.KilledSender, words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
 	{name: race, at: atCall | atWrite | inTransaction, only: mayRace, phase: history.Request, steps: raceSecondJob,
-		words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+		test: judge.Race, words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
 	{name: redelivered, at: atWrite | inTransaction, only: checksMessage, phase: history.Request, steps: outliveDelivery,
 		needsClock: true, words: "is slow here, until a second worker has the same message",
 		shows: "looks whether it is done, without a lock"},
@@ -124,9 +127,9 @@ var faults = []fault{
 	{name: secondWorker, at: atWrite | atRoutine | inTransaction, only: allowsSecond, phase: history.Request,
 		steps: overtake, words: "is slow here, and a second worker starts", shows: "a claim that both can win"},
 	{name: deadlock, at: atWrite | inTransaction, only: mayDeadlock, phase: history.Request, steps: failWithDeadlock,
-		words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
+		told: true, words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
 	{name: lockTimeout, at: inTransaction, only: mayTimeOut, phase: history.Request, steps: failWithLockTimeout,
-		words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
+		told: true, words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
 	{name: deployment, at: atCall, only: keepsRunning, phase: history.Request, steps: terminate, needsClock: true,
 		words: "gets SIGTERM, and SIGKILL 30 s later", shows: "each deployment loses or repeats a job"},
 	{name: slowConnect, at: atCall, only: exitsByItself, phase: history.Request, steps: delay,
@@ -140,13 +143,20 @@ var faults = []fault{
 	{name: cutOff, at: atWrite, phase: history.Request, steps: sever,
 		words: "loses its connection before this is saved", shows: "takes it for saved"},
 	{name: killed, at: atStartUp, steps: killStartUp,
-		words: "is killed while it starts", shows: "a migration that can't be repeated"},
+		test: judge.NoJob, words: "is killed while it starts", shows: "a migration that can't be repeated"},
 	{name: lateCommit, at: atJob, steps: commitLate,
-		words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
+		test: judge.Race, words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
 }
 
 // noFault is the run with two jobs, which may have a finding by itself.
-var noFault = planned{fault: fault{at: atJob, words: "gets two jobs", steps: func(s *script, _ point) { s.openTwo() }}}
+var noFault = planned{fault: fault{
+	at: atJob, test: judge.TwoJobs, words: "gets two jobs", steps: func(s *script, _ point) { s.openTwo() },
+}}
+
+// oneJob is the baseline. It takes the place of noFault if there is no second job that differs.
+var oneJob = planned{fault: fault{
+	at: atJob, test: judge.Alone, words: "gets one job", steps: func(s *script, _ point) { s.open(1) },
+}}
 
 // Kinds returns the names of the kinds of faults, the most harmful first.
 func Kinds() (names []string) {
@@ -184,7 +194,7 @@ func speaksHTTP(_ *trial, p point) bool { return p.To != scenario.MailName }
 // allowsSecond leaves out the writes of a request, which a second server never gets. Where each run is a job, a second
 // worker is compared with two runs.
 func allowsSecond(t *trial, p point) bool {
-	return (!t.job.once || t.twoJobs != nil) && (!p.inRequest || p.place == atCall)
+	return (!t.job.once || t.ranTwoJobs()) && (!p.inRequest || p.place == atCall)
 }
 
 // differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
@@ -230,7 +240,7 @@ func mayTimeOut(t *trial, p point) bool { return isLastWrite(t, p) && p.store.Lo
 
 // mayRace does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
 func mayRace(t *trial, p point) bool {
-	return p.afterRead && t.job.isAdded() && (t.hasTwoJobs() || t.twoJobs != nil && t.job.isMarked())
+	return p.afterRead && t.job.isAdded() && (t.hasTwoJobs() || t.ranTwoJobs() && t.job.isMarked())
 }
 
 func commitsAfterPush(_ *trial, p point) bool { return p.straddles }
@@ -243,7 +253,7 @@ func (t *trial) hasTwoJobs() bool {
 	count := func(h history.History) int { // each job has its own messages, even if it is the same again
 		return len(slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.MessageEffect }))
 	}
-	return t.twoJobs != nil && count(t.twoJobs.History) > count(t.clean())
+	return t.ranTwoJobs() && count(t.baseline.Two) > count(t.clean())
 }
 
 // jobPoint returns the point atJob, if two jobs can be added in transactions, and leave more than one. Its nth is the
@@ -258,7 +268,7 @@ func (t *trial) jobPoint() (p point, ok bool) {
 	target, _ := t.system.loaded().StoreOf(text(t.job.database)) // a file has one writer at a time
 	inTransactions := t.job.command == "" && t.job.sql[0] != "" && !target.Kind.Embedded ||
 		p.nth > 0 && t.job.sql[0] == "" && !t.job.requests
-	return p, inTransactions && t.twoJobs != nil && len(judge.Records(t.twoJobs.History)) > len(judge.Records(t.clean()))
+	return p, inTransactions && t.ranTwoJobs() && len(judge.Records(t.baseline.Two)) > len(judge.Records(t.clean()))
 }
 
 // planned is a fault at one point.
@@ -281,6 +291,9 @@ func (p planned) write(s *script, phase string) {
 
 // String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
 func (p planned) String() string { return p.where() + ": " + p.words }
+
+// key is the same for a fault in each try.
+func (p planned) key() string { return fmt.Sprintln(p.name, p.where(), p.words) }
 
 func (p planned) where() string {
 	where := p.event
@@ -344,17 +357,21 @@ func (t *trial) plan() []planned {
 	}
 	leaveOut("that --only or --skip leave out", func(p planned) bool { return t.leavesOut(p.name) })
 	leaveOut("that need the virtual clock", func(p planned) bool { return p.needsClock && t.date.IsZero() })
+	say := t.say
+	if t.isRepeat {
+		say = func(string, ...any) {}
+	}
 	if limit := t.MaxFaults; limit > 0 && limit < len(all) {
-		t.say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
+		say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
 		t.NotTested = append(t.NotTested,
 			fmt.Sprintf("%d less harmful faults (--max-faults 0): %s", len(all)-limit, countKinds(all[limit:])))
 		all, t.BeyondLimit = all[:limit], len(all)-limit
 	} else {
-		t.say("trying %s, such as crashes and lost replies", Faults(len(all)))
+		say("trying %s, such as crashes and lost replies", Faults(len(all)))
 	}
 	if t.ListFaults {
 		for _, each := range all {
-			t.say("  %s [%s]", each, each.name)
+			say("  %s [%s]", each, each.name)
 		}
 	}
 	return all
@@ -362,12 +379,6 @@ func (t *trial) plan() []planned {
 
 func (o Options) leavesOut(kind string) bool {
 	return slices.Contains(o.Skip, kind) || len(o.Only) > 0 && !slices.Contains(o.Only, kind)
-}
-
-// triesToo reports whether a kind of fault is tried at the point of another, here or in another shard.
-func (t *trial) triesToo(kind string, at planned) bool {
-	return t.Shards > 0 && t.MaxFaults == 0 && !t.leavesOut(kind) ||
-		slices.ContainsFunc(t.chosen, func(p planned) bool { return p.name == kind && p.where() == at.where() })
 }
 
 // countKinds returns a text such as "2 killed, 1 race".

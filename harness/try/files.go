@@ -27,7 +27,7 @@ const generatedHeader = "# Written by `lostreply try`, which replaces this file 
 
 // openFolder returns an error if the system.yaml in a folder belongs to the user, or if a file there is a FIFO. If the
 // job is a scenario of the user, the folder gets a link to its system.
-func openFolder(path string, job *scenario.Scenario, shared bool) (*folder, error) {
+func openFolder(path string, job *scenario.Scenario, shared, keepsSystem bool) (*folder, error) {
 	f := &folder{path: path, shared: shared, written: map[string]bool{}}
 	entries, _ := os.ReadDir(path) // it may not exist yet
 	for _, entry := range entries {
@@ -39,7 +39,7 @@ func openFolder(path string, job *scenario.Scenario, shared bool) (*folder, erro
 		return f, f.link(job.System.File)
 	}
 	text, err := os.ReadFile(f.systemFile())
-	if err == nil && !strings.HasPrefix(string(text), generatedHeader) {
+	if err == nil && !keepsSystem && !strings.HasPrefix(string(text), generatedHeader) {
 		return nil, fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file", path)
 	}
 	f.oldSystem = text
@@ -103,17 +103,17 @@ func isOurs(text []byte) bool {
 	return found != nil && signed(string(text[:found[0]]), string(text[found[1]:])) == string(text)
 }
 
-// breakpointStep matches the step that says where a scenario has its fault.
-var breakpointStep = regexp.MustCompile(`\n  - breakpoint: .*`)
+// faultSteps matches the steps that say where a scenario has its fault, and which that is.
+var faultSteps = regexp.MustCompile(`\n  - breakpoint: .*(\n  - wait: .*)?\n  - \w+`)
 
 // save writes the scenario that print returns for a name, and returns its file. It replaces a scenario that an earlier
-// try wrote with the same breakpoint. If the name is taken by any other, it gets a number.
+// try wrote with the same fault. If the name is taken by any other, it gets a number.
 func (f *folder) save(base, comment string, print func(name string) string) (string, error) {
 	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
 		file, text := f.fileOf(name), signed(comment, print(name))
 		old, err := os.ReadFile(file)
 		replaces := !f.shared && !f.written[file] && isOurs(old) &&
-			breakpointStep.FindString(string(old)) == breakpointStep.FindString(text)
+			faultSteps.FindString(string(old)) == faultSteps.FindString(text)
 		if err == nil && string(old) != text && !replaces {
 			continue
 		}

@@ -15,7 +15,7 @@ func TestScenarioForAnotherCrashIsNotReplaced(t *testing.T) {
 	} {
 		nextTry := &folder{path: path, written: map[string]bool{}}
 		file, err := nextTry.save("twice", each.comment, func(string) string {
-			return "steps:\n  - breakpoint: {worker: w, event: " + each.event + "}\n"
+			return "steps:\n  - breakpoint: {worker: w, event: " + each.event + "}\n  - kill: w\n"
 		})
 		if err != nil || filepath.Base(file) != each.want {
 			t.Errorf("%sis saved as %s (error: %v), want %s", each.comment, file, err, each.want)

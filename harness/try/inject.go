@@ -1,14 +1,12 @@
 package try
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 
@@ -23,106 +21,105 @@ import (
 type outcome struct {
 	planned
 	*observation
-	differences []judge.Difference
-	doubt       string // why the run proves nothing; empty if it does
-	notTested   string
-	remark      string // for the page only
-	hadMoreTime bool   // it replaces a run that has left work unfinished
-	norm        *judge.Norm
+	judge.Verdict
+	key string // under which the run is saved
+	// harms are the findings that the user has not accepted, and accepted has the names of the others.
+	harms    []judge.Difference
+	cause    cause
+	accepted []string
+
+	isJudged    bool
+	hadMoreTime bool // it replaces a run that has left work unfinished
 }
 
-// tryAll runs every fault. It reports them in order, so that the output is the same each time.
-func (r *reporter) tryAll(ctx context.Context, all []planned) error {
+// tryAll runs every fault, and returns the outcomes in order. After an interruption, it returns those that are finished.
+func (r *reporter) tryAll(ctx context.Context, all []planned) ([]*outcome, error) {
 	r.Planned = len(all)
+	if r.isRepeat { // the try may have been interrupted
+		all = slices.DeleteFunc(all, func(p planned) bool { return !r.saved.has(p.key()) })
+	}
 	r.Progress(0, len(all))
 	group, groupCtx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.NumCPU() + 1) // and the one that reports. More runs would only delay the first finding
-	var done atomic.Int64
-	outcomes := make([]chan *outcome, len(all))
-	for i := range outcomes {
-		outcomes[i] = make(chan *outcome, 1)
-	}
-	group.Go(func() error {
-		if err := r.tryPairs(groupCtx); err != nil {
-			return err
-		}
-		for _, next := range outcomes {
-			o := <-next
-			if o == nil {
-				continue
-			}
-			if err := r.add(groupCtx, o); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	for i, p := range all {
-		group.Go(func() error {
-			defer close(outcomes[i])
-			if groupCtx.Err() != nil {
-				return nil
-			}
-			defer func() { r.Progress(int(done.Add(1)), len(all)) }() // a finding keeps later ones from being reported
-			run, err := r.runValue(groupCtx, func(s *script) { p.write(s, string(p.phase)) }, nil)
-			if errors.As(err, new(NeedsInput)) { // the worker calls something after the fault that can have no fake
-				outcomes[i] <- &outcome{planned: p, doubt: err.Error()}
-				return nil
-			}
-			if err == nil {
-				outcomes[i] <- r.judge(groupCtx, p, run)
-			}
+	group.SetLimit(runtime.NumCPU() + 1)
+	var withoutFault []*outcome
+	outcomes, tally := make([]*outcome, len(all)), tally{planned: len(all), suspected: map[cause]bool{}}
+	if r.Shard <= 1 {
+		group.Go(func() (err error) {
+			withoutFault, err = r.tryWithoutFault(groupCtx)
 			return err
 		})
 	}
-	if err := group.Wait(); ctx.Err() == nil {
-		return err
+	for i, p := range all {
+		group.Go(func() error {
+			if groupCtx.Err() != nil {
+				return nil
+			}
+			run, err := r.saved.remember(p.key(), func() (*observation, error) {
+				return r.runValue(groupCtx, func(s *script) { p.write(s, string(p.phase)) }, nil)
+			})
+			if err != nil {
+				return err
+			}
+			o := r.judge(p, p.key(), run)
+			if o.Doubt == "" || ctx.Err() == nil { // the judge may have lacked an experiment
+				r.findHarms(o)
+				outcomes[i] = o
+				tally.add(r, o)
+			}
+			return nil
+		})
 	}
-	return nil
+	if err := group.Wait(); err != nil && ctx.Err() == nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(append(withoutFault, outcomes...), func(o *outcome) bool { return o == nil }), nil
+}
+
+// tally tells the user how the faults end, while they are tried.
+type tally struct {
+	mutex         sync.Mutex
+	done, planned int
+	suspected     map[cause]bool
+	doubts        []string
+}
+
+func (t *tally) add(r *reporter, o *outcome) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	if o.Doubt == "" {
+		t.done++
+	} else {
+		t.planned--
+	}
+	r.Progress(t.done, t.planned)
+	switch {
+	case r.isRepeat:
+	case o.Doubt != "" && !slices.Contains(t.doubts, o.Doubt):
+		t.doubts = append(t.doubts, o.Doubt)
+		r.say("no verdict for %s (%s): %s", o.where(), o.name, o.Doubt)
+	case len(o.harms) > 0 && !t.suspected[o.cause]:
+		t.suspected[o.cause] = true
+		r.Suspect(r.system.conceal(strings.ToLower(leading(o.harms).Headline()) + ": " + leading(o.harms).Text))
+	}
 }
 
 // judge asks the judge about a run, unless that proves nothing.
-func (t *trial) judge(ctx context.Context, p planned, r *observation) *outcome {
-	o := &outcome{planned: p, observation: r, norm: t.norm}
-	if o.doubt, _, _ = strings.Cut(r.problem(), "\n"); o.doubt != "" {
-		if o.notTested = t.whyImpossible(o); o.notTested != "" {
-			o.doubt = ""
-		}
+func (t *trial) judge(p planned, key string, r *observation) *outcome {
+	o := &outcome{planned: p, observation: r, key: key}
+	o.Doubt, _, _ = strings.Cut(r.problem(), "\n")
+	if o.NotTested = t.whyImpossible(o); o.NotTested != "" {
+		o.Doubt = ""
+	}
+	if o.Doubt != "" || o.NotTested != "" {
 		return o
 	}
-	switch p.name {
-	case noFault.name:
-		if refusals(o.History) > 2*refusals(t.clean()) {
-			o.notTested = "whether two jobs get an effect each, as the second is refused"
-			return o
-		}
-		o.differences = t.judgePair(ctx, o)
-		return o
-	case race, reordered, overlap, earlyWebhook:
-		t.judgeOrder(ctx, o)
-	case outOfOrder:
-		o.differences = o.norm.JudgeOrder(o.History, history.History{})
-		excuseStaleEvent(o.differences, "message")
-	default:
-		if p.name == lateCommit || p.name == secondWorker && t.job.once {
-			o.norm = t.norm.Against(t.twoJobs.History)
-		} else if p.place == atStartUp {
-			o.norm = t.norm.Against(t.norm.Start)
-		}
-		o.differences = o.norm.Judge(r.History, history.History{})
-		if slices.ContainsFunc(o.differences, func(d judge.Difference) bool { return d.Unsure }) && p.place != atStartUp {
-			o.differences = o.norm.Judge(r.History, t.refused(ctx, t.callNear(p)))
-		}
-	}
-	t.setAside(o)
-	if o.hasFinding() {
-		o.doubt = cmp.Or(o.doubt, t.guessedReply(r.History, o.differences[0]))
+	o.Verdict, o.isJudged = t.baseline.Judge(t.runOf(p, r)), true
+	if len(o.Findings) > 0 {
+		o.Doubt = t.guessedReply(r.History, o.Findings[0])
+	} else if p.Operation != nil && t.secondFailed(o) {
+		o.NotTested = cannotStartSecond
 	}
 	return o
-}
-
-func (o *outcome) hasFinding() bool {
-	return len(o.differences) > 0 && o.differences[0].Kind != judge.Note
 }
 
 // whyImpossible says what is not tested, if a run has proved nothing because its fault can't happen to these programs.
@@ -133,6 +130,11 @@ func (t *trial) whyImpossible(o *outcome) string {
 		stoppedAt = steps[len(steps)-1].Kind
 	}
 	switch {
+	case o.Doubt == "" && (o.name == reordered || o.name == overlap || o.name == earlyWebhook):
+		if succeeded, own := t.wasSentEarly(o.History, o.point); !own || !succeeded && o.name == reordered {
+			return labelOf(o.request.next.Operation) + " before its turn, as it depends on what came before"
+		}
+	case o.Doubt == "" || o.Operation == nil:
 	case o.name == lateCommit && len(o.History.Workers) == 0: // the second job waits for a lock of the first
 		return "two jobs that commit in reverse order, which can't be added"
 	case o.name == race && isHeld && stoppedAt == "sql":
@@ -158,89 +160,6 @@ func (t *trial) secondFailed(o *outcome) bool {
 		})
 }
 
-// judgeOrder judges a run in which jobs or requests overlap, or are swapped. What differs from the usual order may be
-// right for the other one, so that is run too.
-func (t *trial) judgeOrder(ctx context.Context, o *outcome) {
-	if o.name == race {
-		o.norm = t.norm.Against(t.twoJobs.History)
-	} else if succeeded, own := t.wasSentEarly(o.History, o.point); !own || !succeeded && o.name == reordered {
-		o.notTested = labelOf(o.request.next.Operation) + " before its turn, as it depends on what came before"
-		return
-	}
-	o.differences = o.norm.JudgeOrder(o.History, history.History{})
-	if o.name == reordered {
-		excuseStaleEvent(o.differences, "webhook")
-	}
-	if !o.hasFinding() || o.name == reordered || o.name == earlyWebhook { // a webhook must give the same result at any time
-		return
-	}
-	var other history.History
-	if o.name == race {
-		other = t.reference(ctx, "jobs 2, 1", func(s *script) { s.openInTurn(2, 1) }, nil)
-		if !t.job.takesOneAtATime && !t.job.requests {
-			o.norm = t.norm.Against(t.reference(ctx, "jobs 1, 2", func(s *script) { s.openInTurn(1, 2) }, nil))
-		}
-	} else {
-		first := t.requestPoint(o.request)
-		other = t.reference(ctx, fmt.Sprint("swapped ", first.Sending), func(s *script) {
-			s.holdAt(first, string(history.Request))
-			sendNext(s, first)
-		}, nil)
-	}
-	if o.differences = o.norm.JudgeOrder(o.History, other); len(other.Operations) == 0 {
-		o.doubt = "the run in the other order had no result"
-	}
-}
-
-// excuseStaleEvent makes notes of the differences if all ends as usual, and only something without an amount is missing,
-// such as a line of a history. A program may skip an event that is older than what it has.
-func excuseStaleEvent(all []judge.Difference, noun string) {
-	if slices.ContainsFunc(all, func(d judge.Difference) bool {
-		return d.Kind != judge.Note && (d.Kind != judge.Lost || d.Money || d.Field != "")
-	}) {
-		return
-	}
-	for i, d := range all {
-		if d.Kind == judge.Lost {
-			all[i].Kind, all[i].Text = judge.Note, "a "+noun+" that comes after a newer one may be skipped: "+d.Text
-		}
-	}
-}
-
-// refusals counts the requests of the job that were refused.
-func refusals(h history.History) int {
-	return len(slices.DeleteFunc(h.Sendings(func(history.WorkerID) bool { return true }), func(s history.Sending) bool {
-		return s[0].Sending == 0 || s.Outcome() != history.Refused
-	}))
-}
-
-// setAside removes the differences that a fault can't show, or makes them notes.
-func (t *trial) setAside(o *outcome) {
-	noSecond := t.secondFailed(o)
-	if noSecond {
-		o.notTested = cannotStartSecond
-	}
-	if o.name == slow && o.gaveUpWaiting() && t.triesToo(silence, o.planned) { // which has the better advice
-		o.differences, o.remark = nil, "not judged: the worker stops waiting, so this is the fault "+silence
-	}
-	o.differences = slices.DeleteFunc(o.differences, func(d judge.Difference) bool {
-		if d.Kind == judge.Stuck && t.date.IsZero() {
-			o.notTested = fmt.Sprintf("work that is unfinished after a few seconds, as the clock is real (%s)", d.Text)
-			return true
-		}
-		// In another order, two jobs may rightly give other values, or two batches.
-		return o.name == lateCommit && d.Kind != judge.Lost && d.Kind != judge.Stuck ||
-			d.Kind == judge.WontStart && d.Subject == secondOf(o.Worker) && noSecond
-	})
-	for i, d := range o.differences {
-		if o.request != nil && !o.request.repeatable && d.Kind == judge.Twice && d.Call == nil && !d.Money {
-			o.differences[i].Kind = judge.Note
-			o.differences[i].Text = fmt.Sprintf("%s is sent again after an error, and leaves %s", labelOf(o.request.Operation), d.Text)
-		}
-	}
-	slices.SortStableFunc(o.differences, judge.Compare)
-}
-
 // heldFor returns the operation that a run has held and released, and the step that has released it.
 func (o *outcome) heldFor() (*history.Operation, history.Step) {
 	step := o.History.Steps[slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "release" })]
@@ -257,17 +176,8 @@ func (o *outcome) gaveUpWaiting() bool {
 	})
 }
 
-// callNear returns the call at a point, or else the first call of the job.
-func (t *trial) callNear(p planned) string {
-	if p.place == atCall {
-		return p.event
-	}
-	at := slices.IndexFunc(t.clean().Operations, isServiceChange)
-	return t.clean().Operations[at].Names[0]
-}
-
 // guessedReply looks for a read with which the worker may ask a service whether the work is already done. The fake had
-// to guess the reply, and the worker may have acted on the guess. A read counts if the clean run does not have it, or
+// to guess the reply, and the worker may have acted on the guess. A read counts if the baseline does not have it, or
 // if it is about the call that went wrong. The result is advice for the user; empty if there is no such read.
 func (t *trial) guessedReply(h history.History, d judge.Difference) string {
 	for _, read := range h.Operations {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -128,14 +129,30 @@ func (j job) isMarked() bool {
 	return j.guessed != "" || j.sql[0] != j.sql[1] || strings.Contains(j.command, jobNumber)
 }
 
-var markWord = regexp.MustCompile(`[\w@+][\w@.+-]*`)
-
 // marks returns the words that only the first job has.
 func (j job) marks() []string {
 	wordsOf := func(n int) []string {
-		return markWord.FindAllString(j.sql[n-1]+" "+strings.ReplaceAll(j.command, jobNumber, strconv.Itoa(n)), -1)
+		return judge.WordsOf(j.sql[n-1] + " " + strings.ReplaceAll(j.command, jobNumber, strconv.Itoa(n)))
 	}
-	return slices.DeleteFunc(wordsOf(1), func(word string) bool { return slices.Contains(wordsOf(2), word) })
+	return slices.DeleteFunc(wordsOf(1), func(word string) bool {
+		return len(word) < 2 || slices.Contains(wordsOf(2), word) // a single character may be anywhere by chance
+	})
+}
+
+// textIn returns all that the job says in a run: its SQL, its command and its requests.
+func (j job) textIn(h history.History) string {
+	texts := []string{j.sql[0], strings.ReplaceAll(j.command, jobNumber, "1")}
+	for _, each := range h.Steps {
+		if each.Kind == "sql" || each.Kind == "send" {
+			texts = append(texts, each.Text)
+		}
+	}
+	for _, op := range h.Operations {
+		if op.Sent != nil {
+			texts = append(texts, op.Object, op.Sent.Body)
+		}
+	}
+	return strings.Join(texts, " ")
 }
 
 // withoutSenders returns the job with these programs as senders, and no longer as workers.

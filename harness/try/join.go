@@ -1,7 +1,6 @@
 package try
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,14 +23,13 @@ func (o Options) inShard(all []planned) []planned {
 	if o.Shards == 0 {
 		return all
 	}
-	keyOf := func(p planned) string { return fmt.Sprintln(p.name, p.where(), p.words) }
 	var keys []string
 	for _, p := range all {
-		keys = append(keys, keyOf(p))
+		keys = append(keys, p.key())
 	}
 	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
 	return slices.DeleteFunc(slices.Clone(all), func(p planned) bool {
-		return slices.Index(keys, keyOf(p))%o.Shards != o.Shard-1
+		return slices.Index(keys, p.key())%o.Shards != o.Shard-1
 	})
 }
 
@@ -43,6 +41,8 @@ type shard struct {
 	Page       report.Trial
 	Ranks      []judge.Difference  // of the findings, with only what judge.Compare needs
 	First      []int               // for each finding, the rank of its first fault
+	Causes     []cause             // of the findings
+	Subjects   [][]string          // of the findings
 	All        []report.TrialFault // of all shards, as this one sees them
 }
 
@@ -68,6 +68,12 @@ func (r *reporter) saveShard(page report.Trial) error {
 			rank.Call = &history.Operation{}
 		}
 		saved.Ranks, saved.First = append(saved.Ranks, rank), append(saved.First, each.rank)
+		saved.Causes = append(saved.Causes, each.cause)
+		var subjects []string
+		for _, subject := range each.subjects {
+			subjects = append(subjects, checksum(subject)) // it may have a secret
+		}
+		saved.Subjects = append(saved.Subjects, subjects)
 	}
 	for _, p := range inOrder(r.applicable()) {
 		saved.All = append(saved.All, r.cellOf(p))
@@ -88,7 +94,9 @@ func readShards(folder string) (all []shard, err error) {
 		var each shard
 		text, err := input.ReadFile(path)
 		if err == nil && (json.Unmarshal(text, &each) != nil || len(each.Ranks) != len(each.Report.Findings) ||
-			len(each.Ranks) != len(each.Page.Findings) || len(each.Ranks) != len(each.First)) {
+			len(each.Ranks) != len(each.Page.Findings) || len(each.Ranks) != len(each.First) ||
+			len(each.Ranks) != len(each.Causes) || len(each.Ranks) != len(each.Subjects) ||
+			len(each.Page.Questions) != len(each.Report.Questions)) {
 			err = fmt.Errorf("%s is damaged: run that shard again", path)
 		}
 		all = append(all, each)
@@ -139,17 +147,37 @@ func Join(folder string) (Report, error) {
 			*list = append(*list, *r.lists()[i]...)
 		}
 		for i, f := range r.Findings {
-			f.difference, f.rank = each.Ranks[i], each.First[i]
-			at := slices.IndexFunc(joined.Findings, func(other Finding) bool { return other.Name == f.Name })
+			f.difference, f.rank, f.cause, f.subjects = each.Ranks[i], each.First[i], each.Causes[i], each.Subjects[i]
+			at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
+				return isShared(other.cause, f.cause, other.subjects, f.subjects)
+			})
 			if at < 0 {
 				joined.Findings, drawn[f.Name] = append(joined.Findings, f), each.Page.Findings[i]
 				continue
 			}
 			known := &joined.Findings[at]
-			if f.Faults += known.Faults; f.rank < known.rank { // one run would have saved this one
-				*known, drawn[f.Name] = f, each.Page.Findings[i]
+			faults, other := f.Faults+known.Faults, f
+			if compareFindings(f, *known) < 0 { // one run would have told this one
+				other, *known, drawn[f.Name] = *known, f, each.Page.Findings[i]
 			}
-			known.Faults = f.Faults
+			known.Faults, known.subjects = faults, slices.Concat(known.subjects, other.subjects)
+			for _, harm := range append([]string{strings.ToLower(other.Headline) + ": " + other.Summary}, other.Also...) {
+				if !slices.Contains(known.Also, harm) && harm != strings.ToLower(known.Headline)+": "+known.Summary {
+					known.Also = append(known.Also, harm)
+				}
+			}
+		}
+		for i, q := range r.Questions {
+			at := slices.IndexFunc(joined.Questions, func(other Question) bool { return other.Name == q.Name })
+			if at < 0 {
+				q.run = each.Page.Questions[i].Run
+				joined.Questions = append(joined.Questions, q)
+				continue
+			}
+			joined.Questions[at].Faults += q.Faults
+			for _, s := range q.Subjects {
+				joined.Questions[at].add(s)
+			}
 		}
 		page.Faults = append(page.Faults, each.Page.Faults...)
 	}
@@ -161,13 +189,13 @@ func Join(folder string) (Report, error) {
 			}
 		}
 	}
-	slices.SortStableFunc(joined.Findings, func(a, b Finding) int {
-		return cmp.Or(judge.Compare(a.difference, b.difference), strings.Compare(a.Name, b.Name))
-	})
+	slices.SortStableFunc(joined.Findings, compareFindings)
 	for _, f := range joined.Findings {
-		page.Findings = append(page.Findings, drawn[f.Name])
+		finding := drawn[f.Name]
+		finding.Also = f.Ends()
+		page.Findings = append(page.Findings, finding)
 	}
 	joined.tidy(func(text string) string { return text })
-	err = joined.writePage(folder, page)
+	err = joined.writePage(folder, &page, "lostreply")
 	return joined, err
 }

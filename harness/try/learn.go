@@ -5,17 +5,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/propose"
 	"lostreply/harness/report/story"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -76,26 +75,46 @@ func (t learner) learn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	e := judge.Experiments{
-		Start: without.start, Restart: without.restart, Noun: t.job.noun, Senders: t.job.senders, Seeded: !t.job.isAdded(),
-	}
-	if t.job.isAdded() || !without.exits() { // otherwise a start is the job, with all that it does
-		t.heartbeats = judge.Heartbeats(without.restart)
-	}
-	e.Clean[0] = clean.History
-	t.findPoints(clean.History, without)
-	t.NotTested = append(t.NotTested, t.unseen(clean)...)
-	t.say("it %s", describeWork(t.points))
-	if e.Clean[1], err = t.runAgain(ctx); err != nil {
+	if err := t.checkRequests(clean, without); err != nil {
 		return err
 	}
-	if t.twoJobs != nil && t.job.isMarked() {
-		e.Two, e.Marks = t.twoJobs.History, t.job.marks()
+	e := judge.Experiments{
+		Start: without.start, Restart: without.restart, Plain: clean.History, Added: clean.added,
+		Job: t.job.textIn(clean.History), Noun: t.job.noun, Senders: t.job.senders, Seeded: !t.job.isAdded(),
 	}
-	e.Unavoidable, e.MadeUp = t.system.unavoidable(), t.system.madeUp()
-	t.norm, t.system.hasLearnt = judge.Learn(e), true
-	t.job.takesOneAtATime = t.takesOneAtATime()
+	if t.job.isMarked() {
+		e.Marks = t.job.marks()
+	}
+	t.study(e)
+	t.NotTested = append(t.NotTested, t.unseen(clean)...)
+	t.say("it %s", describeWork(t.points))
+	if err := t.runAgain(ctx, &e); err != nil {
+		return err
+	}
+	t.adopt(ctx, e)
 	return t.distrust(without)
+}
+
+// heartbeatsOf returns the shapes of the requests that get no fault.
+func (t *trial) heartbeatsOf(without idle) map[string]bool {
+	if !t.job.isAdded() && without.exits() { // a start is the job, with all that it does
+		return nil
+	}
+	return judge.Heartbeats(without.restart)
+}
+
+// study finds the points of the baseline.
+func (t *trial) study(e judge.Experiments) {
+	without := idle{start: e.Start, restart: e.Restart}
+	t.heartbeats = t.heartbeatsOf(without)
+	t.findPoints(e.Plain, without)
+}
+
+// adopt gives the experiments to the judge.
+func (t *trial) adopt(ctx context.Context, e judge.Experiments) {
+	e.Known = t.system.knowledge(e.Plain)
+	t.baseline, t.system.hasLearnt = judge.Learn(e, t.lab(ctx)), true
+	t.job.takesOneAtATime = t.takesOneAtATime()
 }
 
 const (
@@ -297,10 +316,15 @@ var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)
 // runClean runs the job without a fault.
 func (t learner) runClean(ctx context.Context, without idle) (*observation, error) {
 	t.Stage("running the job without a fault")
-	r, err := t.runValue(ctx, func(s *script) { s.open(1) }, nil)
+	var added cut
+	r, err := t.runValue(ctx, func(s *script) {
+		s.afterJob = []scenario.Step{added.probe()}
+		s.open(1)
+	}, nil)
 	if err != nil {
 		return nil, err
 	}
+	r.added = added.transactions
 	if why := r.problem(); t.job.guessed != "" && len(r.History.Workers) == 0 {
 		return nil, ignoredJob{NeedsInput{fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
 			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
@@ -314,14 +338,14 @@ func (t learner) runClean(ctx context.Context, without idle) (*observation, erro
 		if place := ignored[without.ignored]; place.IsLocal() && t.job.command != "" && len(without.ports) == 0 {
 			return nil, needsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
 				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
-				place, lastLines(r.History, everyone))
+				place, t.printed(r.History, everyone))
 		}
 		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.job.command, fmt.Sprint(":", place.Port)) {
 			return nil, needsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
 				place, strings.Join(without.ports, " and "))
 		}
 		return nil, needsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
-			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], lastLines(r.History, everyone))
+			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], t.printed(r.History, everyone))
 	}
 	mailOps := func(h history.History) int {
 		return len(h.Where(func(op *history.Operation) bool { return op.To == scenario.MailName }).Operations)
@@ -331,11 +355,14 @@ func (t learner) runClean(ctx context.Context, without idle) (*observation, erro
 	}) {
 		return nil, needsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
 			"takes any password. If the job lacks an address, give one with --job",
-			lastLines(r.History, everyone))
+			t.printed(r.History, everyone))
 	}
 	if !t.tookJob(r.History, without) {
+		if err := t.checkRequests(r, without); err != nil {
+			return nil, err
+		}
 		return nil, ignoredJob{NeedsInput{fmt.Errorf("your worker ignored the job. Add one that it handles: "+
-			"--job \"insert into …\"%s%s", without.requestAdvice(), lastLines(r.History, everyone))}}
+			"--job \"insert into …\"%s%s", without.requestAdvice(), t.printed(r.History, everyone))}}
 	}
 	return r, nil
 }
@@ -373,41 +400,37 @@ func (t learner) checkRun(r *observation) error {
 		if worker.Incarnation > 1 || !worker.Crashed() {
 			continue
 		}
-		lines, advice := append(worker.Printed(), "it ended: "+worker.Ending), t.jobAdvice(r.History)
-		if t.Setup == "" && noTable.MatchString(strings.Join(lines, "\n")) {
+		advice := t.jobAdvice(r.History)
+		if t.Setup == "" && noTable.MatchString(strings.Join(worker.Output, "\n")) {
 			advice = "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
 		}
-		return needsInputf("%s ended with an error, although there was no fault:\n  %s%s", worker.Worker,
-			strings.Join(lines, "\n  "), advice)
+		return needsInputf("%s ended with an error (%s), although there was no fault.%s%s", worker.Worker, worker.Ending,
+			t.printed(r.History, func(w history.Worker) bool { return w.WorkerID == worker.WorkerID }), advice)
 	}
 	return nil
 }
 
 // jobAdvice names the flags that replace what lostreply has made up for a job: the last reply, and the row.
 func (t learner) jobAdvice(h history.History) (advice string) {
-	for _, op := range slices.Backward(h.Operations) {
-		if op.Call != nil && t.system.makesUp(op) {
-			advice = fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
-				"  --answer '%s={\"…\": …}'", op.Server, t.system.label(op))
-			break
-		}
-	}
+	advice = t.answerAdvice(h)
 	if t.job.guessed != "" {
 		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job %s", inDoubleQuotes(t.job.sql[0]))
 	}
 	return advice
 }
 
-// otherDate is added to the date of the second clean run. Each part of the two dates differs.
+// otherDate is added to the date of the second baseline. Each part of the two dates differs.
 const otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Second
 
-// runAgain returns a second clean run. It also makes the run with two jobs.
-func (t learner) runAgain(ctx context.Context) (history.History, error) {
+// skippedIDs is how far each sequence is moved for the renumbered run. It is odd, and fits into the smallest columns.
+const skippedIDs = 37
+
+// runAgain adds the further runs without a fault: at another date, with other ids, and with two jobs.
+func (t learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	t.Stage("running the job again, and two jobs")
-	var again *observation
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() (err error) {
-		again, err = t.runValue(ctx, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
+	group.Go(func() error {
+		again, err := t.runValue(ctx, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
 			if !t.date.IsZero() {
 				s.Clock.Start = s.Clock.Start.Add(otherDate)
 			}
@@ -415,7 +438,19 @@ func (t learner) runAgain(ctx context.Context) (history.History, error) {
 		if err != nil {
 			return err
 		}
+		e.Later = again.History
 		return t.checkRun(again)
+	})
+	group.Go(func() error {
+		skip := probe(func(ctx context.Context, fx *run.Fixture) error { return run.SkipIDs(ctx, fx, skippedIDs) })
+		renumbered, err := t.runValue(ctx, func(s *script) {
+			s.beforeJob = []scenario.Step{skip.step()}
+			s.open(1)
+		}, nil)
+		if err == nil { // it may have failed, if the job names an id
+			e.Renumbered = renumbered.History
+		}
+		return err
 	})
 	why := "put " + jobNumber + " into --job"
 	if !t.job.isAdded() {
@@ -425,36 +460,38 @@ func (t learner) runAgain(ctx context.Context) (history.History, error) {
 		group.Go(func() error {
 			two, err := t.runValue(ctx, (*script).openTwo, nil)
 			if err == nil && two.problem() == "" {
-				t.twoJobs = two
+				e.Two = two.History
 			} else if err == nil && t.job.isMarked() {
 				why, _, _ = strings.Cut(two.problem(), "\n")
 			}
 			return err
 		})
 	}
-	if err := group.Wait(); err != nil {
-		return history.History{}, err
-	}
-	if t.twoJobs == nil || !t.job.isMarked() {
+	err := group.Wait()
+	if len(e.Two.Workers) == 0 || !t.job.isMarked() {
 		t.NotTested = append(t.NotTested, "whether two jobs get an effect each ("+why+")")
 	}
-	return again.History, nil
+	return err
 }
 
-// distrust stops if the clean run has failed or has left nothing, and notes what keeps it from being fully compared.
+// distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
 func (t learner) distrust(without idle) error {
 	clean := t.clean()
-	if how := t.norm.Failed(); how != "" {
+	anyway := without.start
+	if !t.job.isAdded() {
+		anyway = without.restart
+	}
+	if how := propose.Failed(clean, anyway); how != "" {
 		return needsInputf("your worker %s, although there was no fault.%s%s", how,
-			lastLines(clean, func(w history.Worker) bool { return !slices.Contains(t.job.senders, w.Program) }),
+			t.printed(clean, func(w history.Worker) bool { return !slices.Contains(t.job.senders, w.Program) }),
 			cmp.Or(t.jobAdvice(clean), "\nGive a job that succeeds with --job"))
 	}
-	if len(t.norm.Compared()) == 0 {
+	if len(t.baseline.Compared()) == 0 {
 		return needsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
 			"Give a job that changes something with --job")
 	}
-	for _, call := range t.norm.UnevenCalls() {
-		t.Inconclusive = append(t.Inconclusive, call+": two runs without a fault make this call a different number of times")
+	for _, group := range t.baseline.Uneven() {
+		t.Inconclusive = append(t.Inconclusive, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
 	}
 	for _, place := range sortedKeys(clean.Incomplete) {
 		unseen := slices.ContainsFunc(t.points, func(p point) bool {
@@ -486,9 +523,9 @@ func (t learner) distrust(without idle) error {
 
 // takesOneAtATime reports whether a worker that finds two jobs makes its first change once for each. It then leaves the
 // second job to another worker.
-func (t learner) takesOneAtATime() bool {
+func (t *trial) takesOneAtATime() bool {
 	at := slices.IndexFunc(t.points, func(p point) bool { return !p.routine })
-	if at < 0 || t.twoJobs == nil || t.job.requests {
+	if at < 0 || !t.ranTwoJobs() || t.job.requests {
 		return false
 	}
 	count := func(h history.History) int {
@@ -496,37 +533,7 @@ func (t learner) takesOneAtATime() bool {
 			return !op.Reply.Idle && judge.ShapeOf(op) == judge.ShapeOf(t.points[at].Operation)
 		}).Operations)
 	}
-	return count(t.twoJobs.History) > count(t.clean())
-}
-
-// reference returns a run that only some verdicts need. It is made once for each name, and is empty if it fails.
-func (t *trial) reference(
-	ctx context.Context, name string, write func(*script), change func(*scenario.Scenario),
-) history.History {
-	once, _ := t.references.LoadOrStore(name, sync.OnceValue(func() history.History {
-		r, err := t.runValue(ctx, write, change)
-		if err != nil || !r.complete {
-			return history.History{}
-		}
-		return r.History
-	}))
-	return once.(func() history.History)()
-}
-
-// refused returns a run in which a service refuses a call for good. It shows what a job looks like that has failed.
-func (t *trial) refused(ctx context.Context, call string) history.History {
-	answer := &scenario.Answer{Status: http.StatusBadRequest}
-	if serviceOf(call) == scenario.MailName {
-		answer.Status = 550 // RFC 5321, section 4.2.2
-	}
-	return t.reference(ctx, "refused "+call, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
-		var entries []scenario.ScriptEntry
-		for i := range run.MaxRefusals {
-			entries = append(entries, scenario.ScriptEntry{Request: i + 1, Accept: new(false), Answer: answer})
-		}
-		s.Services.Entries = slices.Clone(s.Services.Entries)
-		s.Services.Set(call, entries)
-	})
+	return count(t.baseline.Two) > count(t.clean())
 }
 
 // describeWork says what the workers do with a job: each thing once, in order.

@@ -15,25 +15,19 @@ import (
 )
 
 // drawRun draws a run for the page. A finding gets its messages too.
-func (r *reporter) drawRun(o *outcome, d judge.Difference, isFinding bool) report.TrialRun {
-	if o.observation == nil {
-		return report.TrialRun{Differences: []string{r.system.conceal(o.doubt)}}
-	}
+func (r *reporter) drawRun(o *outcome, harms []judge.Difference, isFinding bool) report.TrialRun {
 	if r.cleanStory == nil {
 		clean := &observation{Result: report.Result{History: r.clean()}}
-		r.cleanStory = r.forStory(&outcome{observation: clean}, judge.Difference{}).Story()
+		r.cleanStory = r.forStory(&outcome{observation: clean}, nil).Story()
 	}
 	var differences []string
-	for _, text := range listed(o.differences) {
+	for _, text := range append(listed(slices.Concat(o.Findings, o.Questions)), o.Notes...) {
 		differences = append(differences, r.system.conceal(text))
 	}
-	if why := cmp.Or(o.doubt, o.notTested); why != "" {
+	if why := cmp.Or(o.Doubt, o.NotTested); why != "" {
 		differences = []string{"not known: " + r.system.conceal(why)}
 	}
-	if o.remark != "" {
-		differences = append(differences, o.remark)
-	}
-	return report.DrawRun(r.forStory(o, d), r.cleanStory, differences, isFinding)
+	return report.DrawRun(r.forStory(o, harms), r.cleanStory, differences, isFinding)
 }
 
 // listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.
@@ -58,15 +52,17 @@ func listed(all []judge.Difference) (texts []string) {
 }
 
 // noteCell keeps a fault that was tried for the page's grid.
-func (r *reporter) noteCell(o *outcome, failed bool) {
+func (r *reporter) noteCell(o *outcome) {
 	cell := r.cellOf(o.planned)
-	switch cell.Run = r.drawRun(o, judge.Difference{}, false); {
-	case o.doubt != "":
+	switch cell.Run = r.drawRun(o, nil, false); {
+	case o.Doubt != "":
 		cell.Outcome = report.Unproved
-	case failed:
+	case len(o.harms) > 0:
 		cell.Outcome = report.Failed
-	case o.notTested != "":
-	case len(o.differences) > 0 || o.remark != "":
+	case o.NotTested != "":
+	case len(o.Questions) > 0 && len(o.Findings) == 0:
+		cell.Outcome = report.Unsure
+	case len(o.Findings)+len(o.Notes) > 0:
 		cell.Outcome = report.Noted
 	default:
 		cell.Outcome = report.Passed
@@ -76,6 +72,20 @@ func (r *reporter) noteCell(o *outcome, failed bool) {
 
 func (r *reporter) cellOf(p planned) report.TrialFault {
 	return report.TrialFault{Point: r.system.conceal(p.where()), Kind: p.name, Words: p.words, Outcome: report.NotTried}
+}
+
+// Ends returns what else a reader should know about how the finding's runs end, each with its heading.
+func (f Finding) Ends() (lines [][2]string) {
+	if f.Books != "" {
+		lines = append(lines, [2]string{"End", f.Books})
+	}
+	for _, each := range f.Also {
+		lines = append(lines, [2]string{"Also", each})
+	}
+	if f.Repeats != "" {
+		lines = append(lines, [2]string{"Note", f.Repeats})
+	}
+	return lines
 }
 
 // Verdict returns the result in one sentence.
@@ -92,6 +102,8 @@ func (r *Report) Verdict() string {
 	case len(r.Findings) > 1:
 		return fmt.Sprintf("With %s, there are %d findings: %s.", Faults(r.Tried), len(r.Findings),
 			strings.Join(headlines, ", "))
+	case len(r.Questions) > 0:
+		return fmt.Sprintf("With %s, there is no finding so far. The verdict depends on %s.", Faults(r.Tried), Questions(len(r.Questions)))
 	case r.Judged == 0:
 		return "There is no verdict, as no fault was judged."
 	case !r.isComplete():
@@ -103,7 +115,7 @@ func (r *Report) Verdict() string {
 }
 
 func (r *Report) isComplete() bool {
-	return r.Judged+r.Impossible >= r.Planned && len(r.Inconclusive) == 0
+	return r.Judged+r.Impossible >= r.Planned && len(r.Inconclusive)+len(r.Questions)+len(r.Mistakes) == 0
 }
 
 // Faults returns a text such as "1 fault" or "20 faults".
@@ -114,19 +126,33 @@ func Faults(count int) string {
 	return fmt.Sprint(count, " faults")
 }
 
+// Questions returns a text such as "1 question".
+func Questions(count int) string { return strings.Replace(Faults(count), "fault", "question", 1) }
+
+// JudgeCommand returns the command that judges the try in a folder again.
+func JudgeCommand(lostreply, folder string) string {
+	if filepath.Clean(folder) == DefaultFolder {
+		return lostreply + " judge"
+	}
+	return lostreply + " judge --out " + report.ShellWord(folder)
+}
+
+// DefaultFolder is the usual Options.Folder.
+const DefaultFolder = "lostreply-tests"
+
 // draw writes the page, and for a shard what Join needs.
 func (r *reporter) draw() error {
 	page := report.Trial{Faults: r.cells}
 	for _, each := range r.Findings {
 		page.Findings = append(page.Findings, report.TrialFinding{
-			Headline: each.Headline, Summary: each.Summary, Why: each.Why, Fix: each.Fix, Run: each.run,
+			Headline: each.Headline, Summary: each.Summary, Also: each.Ends(), Why: each.Why, Fix: each.Fix, Run: each.run,
 			Again: r.Rerun.CommandFor(report.Result{File: each.File, Scenario: each.Name}),
 		})
 	}
 	for _, p := range inOrder(r.inShard(r.applicable())) {
 		addCell(&page, r.cellOf(p))
 	}
-	if err := r.writePage(r.Folder, page); err != nil || r.Shards == 0 {
+	if err := r.writePage(r.Folder, &page, r.Rerun.Command); err != nil || r.Shards == 0 {
 		return err
 	}
 	return r.saveShard(page)
@@ -153,9 +179,18 @@ func addCell(page *report.Trial, cell report.TrialFault) (isNew bool) {
 const pageFile = "report.html"
 
 // writePage adds the verdict to a page with findings and faults, and writes it into a folder.
-func (r *Report) writePage(folder string, page report.Trial) error {
+func (r *Report) writePage(folder string, page *report.Trial, lostreply string) error {
+	for _, q := range r.Questions {
+		drawn := report.TrialQuestion{Summary: q.Summary, Run: q.run}
+		when, flags := q.Options()
+		for i := range when {
+			drawn.Answers = append(drawn.Answers, [2]string{when[i], JudgeCommand(lostreply, folder) + " " + flags[i]})
+		}
+		page.Questions = append(page.Questions, drawn)
+	}
 	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), Kinds()
 	page.Lists = []report.TrialList{
+		{Heading: "Mistakes", Items: r.Mistakes},
 		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
 		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
 		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Replies made up", Items: r.MadeUp},

@@ -2,7 +2,6 @@ package try
 
 import (
 	"context"
-	"slices"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -11,7 +10,8 @@ import (
 
 // twins is the run with two jobs that have equal amounts. Like noFault, it may have a finding by itself.
 var twins = planned{fault: fault{
-	at: atJob, words: "gets two jobs with equal amounts", steps: func(s *script, _ point) { s.open(1, store.Twin) },
+	at: atJob, test: judge.Twins, words: "gets two jobs with equal amounts",
+	steps: func(s *script, _ point) { s.open(1, store.Twin) },
 }}
 
 // hasTwin reports whether there is a job with the amounts of the first one, beside the second job.
@@ -25,40 +25,31 @@ func (j job) follower() int {
 	return 2
 }
 
-// tryPairs reports what two jobs show without any fault.
-func (r *reporter) tryPairs(ctx context.Context) error {
-	if r.twoJobs == nil || !r.job.isMarked() || r.Shard > 1 {
-		return nil
-	}
-	if err := r.add(ctx, r.judge(ctx, noFault, r.twoJobs)); err != nil {
-		return err
-	}
+// tryWithoutFault judges what one job and two jobs show without any fault.
+func (r *reporter) tryWithoutFault(ctx context.Context) (outcomes []*outcome, _ error) {
 	hasKey := func(op *history.Operation) bool { return op.Call != nil && op.Call.Key != "" }
-	if !r.job.hasTwin() || !slices.ContainsFunc(r.clean().Operations, hasKey) {
-		return nil
+	all := []planned{oneJob}
+	if r.ranTwoJobs() && r.job.isMarked() {
+		all = append(all, noFault)
 	}
-	run, err := r.runValue(ctx, func(s *script) { twins.write(s, "") }, nil)
-	if err != nil || len(run.History.Workers) == 0 { // the table may not allow equal amounts
-		return err
+	if len(all) > 1 && r.job.hasTwin() && r.clean().Any(hasKey) {
+		all = append(all, twins)
 	}
-	return r.add(ctx, r.judge(ctx, twins, run))
-}
-
-// judgePair judges a run of noFault or twins.
-func (t *trial) judgePair(ctx context.Context, o *outcome) []judge.Difference {
-	if o.words == twins.words {
-		return t.norm.JudgeTwins(o.History, t.twoJobs.History)
-	}
-	return t.norm.JudgeTwoJobs(o.History, t.job.marks(), func() history.History {
-		r, err := t.runValue(ctx, func(s *script) {
-			s.open(1)
-			s.settle()
-			s.open(2)
-		}, nil)
-		if err != nil || r.problem() != "" {
-			o.notTested = "the amounts of two jobs, which could not be run one after the other"
-			return history.History{}
+	for _, p := range all {
+		run, err := r.saved.remember(p.key(), func() (*observation, error) {
+			if p.test == judge.Twins {
+				return r.runValue(ctx, func(s *script) { p.write(s, "") }, nil)
+			}
+			return observed(map[judge.Test]history.History{judge.Alone: r.clean(), judge.TwoJobs: r.baseline.Two}[p.test]), nil
+		})
+		if err != nil {
+			return outcomes, err
 		}
-		return r.History
-	})
+		if len(run.History.Workers) > 0 { // the table may not allow equal amounts
+			o := r.judge(p, p.key(), run)
+			r.findHarms(o)
+			outcomes = append(outcomes, o)
+		}
+	}
+	return outcomes, nil
 }

@@ -44,7 +44,7 @@ func (p place) String() string {
 	return strings.Join(slices.Compact(names), ", ")
 }
 
-// point is where a fault can hurt: an operation of the clean run, and how a scenario gets there.
+// point is where a fault can hurt: an operation of the baseline, and how a scenario gets there.
 type point struct {
 	*history.Operation
 	place place
@@ -151,7 +151,7 @@ func readsOf(clean history.History, without idle) []*history.Operation {
 	}).Operations
 }
 
-// findPoints finds the requests and the points of the clean run, in order.
+// findPoints finds the requests and the points of the baseline, in order.
 func (t *trial) findPoints(clean history.History, without idle) {
 	workers := t.withoutSenders(clean)
 	changes, reads := changesOf(workers, t.heartbeats), readsOf(workers, without)
@@ -347,8 +347,8 @@ func (t *trial) senderChanges() []change {
 		return changesOf(h.Of(history.WorkerID{Worker: worker, Incarnation: 1}), nil)
 	}
 	var again []change
-	if t.twoJobs != nil {
-		again = of(t.twoJobs.History, secondOf(jobProgram))
+	if t.ranTwoJobs() {
+		again = of(t.baseline.Two, secondOf(jobProgram))
 	}
 	return slices.DeleteFunc(of(t.clean(), jobProgram), func(first change) bool {
 		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, func(other change) bool {

@@ -10,7 +10,7 @@ import (
 // maxResends is how often the job's request is sent again after no reply or a 5xx.
 const maxResends = 3
 
-// request is a request that the job sends to a worker in the clean run.
+// request is a request that the job sends to a worker in the baseline.
 type request struct {
 	*history.Operation
 	reaches bool // a worker uses a store or a service while it is handled
@@ -95,7 +95,7 @@ func mayBeClickedTwice(_ *trial, p point) bool {
 	return p.inRequest && p.request.repeatable && (p.afterRead || p.firstOfRequest || p.place == atCall)
 }
 
-// mayFollowReply selects the last write for a request. If that races with the reply, the clean run may not show it.
+// mayFollowReply selects the last write for a request. If that races with the reply, the baseline may not show it.
 func mayFollowReply(_ *trial, p point) bool {
 	return p.request != nil && (p.lastOfRequest || !p.inRequest)
 }
@@ -122,7 +122,7 @@ func mayOverlap(t *trial, p point) bool {
 		return false
 	}
 	next := p.request.next
-	return next.Sent.IsEvent || t.norm.Clean[1].Any(func(other *history.Operation) bool {
+	return next.Sent.IsEvent || t.baseline.Later.Any(func(other *history.Operation) bool {
 		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
 		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
 			sameHeader("Cookie") && sameHeader("Authorization")

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness"
 	"lostreply/harness/check"
@@ -20,11 +21,19 @@ import (
 // observation is what happened in one run. Its secrets are not concealed.
 type observation struct {
 	report.Result
-	complete bool // all steps ran
-	refused  []run.RefusedConnection
+	complete     bool   // all steps ran
+	timedOut     bool   // a worker has stopped waiting for a reply that never came
+	savedProblem string // see problem; it is set if the run comes from the cache
+	refused      []run.RefusedConnection
 	// These are known only for runs without a fault.
+	added     map[string]int  // see judge.Experiments.Added
 	hasTables bool            // see hasTables
 	files     []run.StoreFile // the embedded databases that the system lacks
+}
+
+// observed returns the observation of a run that has ended well.
+func observed(h history.History) *observation {
+	return &observation{Result: report.Result{History: h}, complete: true}
 }
 
 // probe is a step with which try looks into a run. It is in no file, and in no history.
@@ -103,9 +112,12 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
 	atStep, end := t.waits.begin(t.Setup != "", func(what string) { t.WaitsFor(t.system.conceal(what)) })
 	defer end()
-	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, Step: atStep,
+	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: atStep,
 		End: func(_ context.Context, fx *run.Fixture) (err error) {
-			if r.complete = true; !t.system.hasLearnt {
+			const longerThanTimeouts = 12 * time.Hour // and shorter than the time until the run kills its workers
+			r.complete = true
+			r.timedOut = slices.ContainsFunc(run.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
+			if !t.system.hasLearnt {
 				r.files, err = fx.Files.UnknownStores()
 			}
 			return err
@@ -122,6 +134,9 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 
 // problem says why a run proves nothing; empty if it does. A worker that has ended by itself is for the judge.
 func (r *observation) problem() string {
+	if r.savedProblem != "" {
+		return r.savedProblem
+	}
 	for _, op := range r.History.Operations {
 		if op.Call != nil && op.Call.Violation != "" {
 			return fmt.Sprintf("%s at %s: %s", op.Label(), op.Server, op.Call.Violation)
@@ -144,17 +159,6 @@ func (r *observation) problem() string {
 // failsACheck reports whether a check of the scenario has failed.
 func (r *observation) failsACheck() bool {
 	return slices.ContainsFunc(r.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
-}
-
-// lastLines returns what the first start of each of the programs has printed last, with a new line before it.
-func lastLines(h history.History, wanted func(history.Worker) bool) string {
-	var lines []string
-	for _, worker := range h.Workers {
-		if worker.Incarnation == 1 && len(worker.LastLines) > 0 && wanted(worker) {
-			lines = append(lines, worker.Printed()...)
-		}
-	}
-	return strings.Join(append([]string{""}, lines...), "\n")
 }
 
 // cut is a moment in a run.

@@ -21,6 +21,10 @@ type script struct {
 	thorough bool            // see step.Settle
 	extra    scenario.Names  // workers beside the job's that are started again if they end
 
+	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no worker
+	// has started by then.
+	beforeJob, afterJob []scenario.Step
+
 	twoAtOnce bool          // the workers find two jobs when they start
 	slowFor   time.Duration // see outliveLease
 }
@@ -69,6 +73,9 @@ func (s *script) sender(n int) *step.Start {
 
 // open adds the jobs with these numbers, and starts the workers.
 func (s *script) open(jobs ...int) {
+	if !s.job.requests {
+		s.steps = append(s.steps, s.beforeJob...)
+	}
 	if s.job.steps != nil {
 		s.addAll(s.job.steps)
 		return
@@ -78,8 +85,13 @@ func (s *script) open(jobs ...int) {
 			s.addSender(n, "run")
 		}
 	}
-	if s.startWorkers(); s.job.requests && len(jobs) > 0 { // a server may open further ports, or still write
+	if !s.job.requests && s.job.isAdded() {
+		s.steps = append(s.steps, s.afterJob...)
+	}
+	s.startWorkers()
+	if s.job.requests && len(jobs) > 0 { // a server may open further ports, or still write
 		s.add("wait", &step.Wait{Rest: true, Quiet: moment})
+		s.steps = append(s.steps, s.beforeJob...)
 	}
 	for i, n := range jobs {
 		if i > 0 && s.job.requests {
@@ -192,10 +204,14 @@ func (s *script) settle() {
 }
 
 // checksOf returns a check for each expectation.
-func checksOf(norm *judge.Norm, all []judge.Expectation) (checks []scenario.Step) {
+func checksOf(all []judge.Expectation) (checks []scenario.Step) {
 	for _, each := range all {
 		check := &step.Check{}
-		check.Expired = norm.Expires(each.Group)
+		if each.Replays {
+			checks = append(checks, journalCheck(each.Group, "acceptances", each.Count))
+			continue
+		}
+		check.Expired = each.Expired
 		check.Effects, check.Count = text(each.Group), &scenario.Count{Amount: scenario.Amount{Min: int64(each.Count)}}
 		if !each.OrMore {
 			check.Count.Max = &check.Count.Min
@@ -208,15 +224,15 @@ func checksOf(norm *judge.Norm, all []judge.Expectation) (checks []scenario.Step
 	return checks
 }
 
-// noConflictCheck checks that no two different requests of a call had the same key.
-func noConflictCheck(call string) scenario.Step {
+// journalCheck checks one of the counts of a call's journal.
+func journalCheck(call, counted string, count int) scenario.Step {
 	check := &step.Check{}
 	check.Journal, check.Count = text(call), &scenario.Count{ByName: &yaml.Map[scenario.Amount]{}}
-	check.Count.ByName.Set("conflicts", scenario.Amount{Max: new(int64)})
+	check.Count.ByName.Set(counted, scenario.Amount{Min: int64(count), Max: new(int64(count))})
 	return scenario.Step{Kind: "check", Action: check}
 }
 
-// endingCheck checks that a worker's last start ends as in the clean run.
+// endingCheck checks that a worker's last start ends as in the baseline.
 func endingCheck(clean history.History, worker string) scenario.Step {
 	check := &step.Check{Title: worker + " runs until the test ends it"}
 	check.Worker, check.Ended = scenario.Names{text(worker)}, &scenario.Ended{Signal: "KILL"}
@@ -226,7 +242,7 @@ func endingCheck(clean history.History, worker string) scenario.Step {
 	return scenario.Step{Kind: "check", Action: check}
 }
 
-// outcomesCheck checks that the job's requests end as in the clean run.
+// outcomesCheck checks that the job's requests end as in the baseline.
 func outcomesCheck(clean history.History) scenario.Step {
 	var outcomes []yaml.Value
 	for _, each := range clean.Sendings(func(id history.WorkerID) bool { return id.Worker == jobProgram }) {
@@ -240,7 +256,7 @@ func outcomesCheck(clean history.History) scenario.Step {
 // watchdog bounds each step in real time. A busy machine must not cause a verdict.
 const watchdog = 2 * time.Minute
 
-// patience is how much virtual time may pass while a breakpoint waits. Longer waits of the clean run are pauses before
+// patience is how much virtual time may pass while a breakpoint waits. Longer waits of the baseline are pauses before
 // it.
 const patience = 5 * time.Minute
 

@@ -14,6 +14,7 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -56,6 +57,7 @@ func (s *system) addCalls(r *observation, say func(string, ...any)) error {
 			if op.Call == nil || op.Call.Outcome == history.Incomplete || op.Verb == "" {
 				continue
 			}
+			s.usedAnswers[s.answerFor(op.Command)] = true
 			if op.Call.Kind == history.RequestCall && s.answerTo(op.Command) != "" {
 				s.changeAnswer(op)
 			}
@@ -133,9 +135,25 @@ func (s *system) addDescribed(argument string) error {
 	return nil
 }
 
+// answerFor returns the key of the --answer that fits a request; empty if none does. The longest wins.
+func (s *system) answerFor(request history.Command) (best string) {
+	for _, key := range sortedKeys(s.Answers) {
+		fits := judge.Matches(key, request.Label()) || judge.Matches(key, request.Verb+" "+pathPattern(request.Object))
+		if fits && (key == request.Label() || best != request.Label() && len(key) > len(best)) {
+			best = key
+		}
+	}
+	return best
+}
+
 // answerTo returns what --answer gives for a request; empty if nothing.
-func (s *system) answerTo(request history.Command) string {
-	return cmp.Or(s.Answers[request.Label()], s.Answers[request.Verb+" "+pathPattern(request.Object)])
+func (s *system) answerTo(request history.Command) string { return s.Answers[s.answerFor(request)] }
+
+// hasUsed reports whether a call has got the --answer with this key.
+func (s *system) hasUsed(key string) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.usedAnswers[key]
 }
 
 // giveAnswer gives a call the answer to a request, if there is one.
@@ -202,15 +220,15 @@ func (s *system) addCall(name string, request history.Command) {
 		return
 	}
 	s.giveAnswer(&call, request)
-	if call.Reads = !call.IsRead() && scenario.ReadingPath.MatchString(path); !call.IsRead() && !isReadyMade(name) {
+	if !call.IsRead() && !isReadyMade(name) {
 		// Nothing is known about a key that comes again with another body, so the worker gets the benefit of the doubt.
 		call.Key = &scenario.Key{Header: scenario.AnyKey, Reused: http.StatusOK}
 		if s.ExactlyOnce {
 			call.Key = &scenario.Key{Header: scenario.AnyKey, Replays: new(false)}
 		}
 	}
-	base := fakes.CallNameFor(strings.TrimSuffix(path, "/{id}"))
-	if base == "NAME" || !strings.Contains(strings.ToLower(s.secrets.Conceal(path)), base) {
+	base := strings.TrimLeft(fakes.CallNameFor(strings.TrimSuffix(path, "/{id}")), "_")
+	if base == "NAME" || base == "" || !strings.Contains(strings.ToLower(s.secrets.Conceal(path)), base) {
 		base = strings.ToLower(request.Verb)
 	}
 	callName := base
@@ -290,13 +308,6 @@ func serviceOf(call string) string {
 
 func isReadyMade(service string) bool { return slices.Contains(scenario.ReadyMadeNames(), service) }
 
-// madeUp returns the services of which nothing is known but the calls that were seen.
-func (s *system) madeUp() []string {
-	return slices.DeleteFunc(s.loaded().Services.Names(), func(name string) bool {
-		return s.Scenario != nil || isReadyMade(name)
-	})
-}
-
 // makesUp reports whether lostreply has made up the reply to a call.
 func (s *system) makesUp(op *history.Operation) bool {
 	call, _ := s.loaded().Call(scenario.CallName(op.To, op.Call.Name))
@@ -304,18 +315,4 @@ func (s *system) makesUp(op *history.Operation) bool {
 		return s.answerTo(op.Command) == ""
 	}
 	return call.Answer == nil && call.File.Value == "" && !isReadyMade(op.To)
-}
-
-// unavoidable returns the calls of ready-made services that offer no way to avoid a repeat, and the brokers.
-func (s *system) unavoidable() []string {
-	names := slices.DeleteFunc(s.loaded().CallNames(), func(name string) bool {
-		call, _ := s.loaded().Call(name)
-		return s.ExactlyOnce || call.Key != nil || !isReadyMade(serviceOf(name))
-	})
-	for _, each := range s.loaded().Stores() {
-		if each.Kind.Broker && !s.ExactlyOnce {
-			names = append(names, each.Name)
-		}
-	}
-	return names
 }

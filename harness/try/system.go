@@ -26,6 +26,7 @@ type system struct {
 	folder *folder
 
 	hasLearnt bool // the runs without a fault are over
+	isFixed   bool // the file is the user's, or that of an earlier try
 
 	mutex     sync.Mutex
 	described scenario.System  // what the file says; empty if it is the user's
@@ -33,15 +34,16 @@ type system struct {
 	current   *scenario.System // the file, loaded
 	secrets   *secret.Set
 
-	isMainUsed bool     // see mainDatabase
-	filesSeen  []string // see addFiles
+	isMainUsed  bool            // see mainDatabase
+	filesSeen   []string        // see addFiles
+	usedAnswers map[string]bool // the keys of Answers that a call has matched
 
 	lastAdvice string // ends the error of a try whose worker has called a package registry, or needs a sidecar
 }
 
 // newSystem describes the programs. Their services are not known yet, so it has all that are ready made.
-func newSystem(o Options, j job, f *folder) (*system, error) {
-	s := &system{Options: o, folder: f}
+func newSystem(o Options, j job, f *folder, isRepeat bool) (*system, error) {
+	s := &system{Options: o, folder: f, isFixed: isRepeat || o.Scenario != nil, usedAnswers: map[string]bool{}}
 	if o.Scenario != nil {
 		s.current, s.secrets = o.Scenario.System, o.Scenario.Secrets()
 		return s, nil
@@ -90,8 +92,8 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 		s.described.Services.Set(name, scenario.Service{})
 	}
 	var old struct {
-		System string
-		Accept map[string]string
+		System        string
+		Accept, Roles map[string]string
 	}
 	if err := plainyaml.Unmarshal(f.oldSystem, &old); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.systemFile(), err)
@@ -102,7 +104,14 @@ func newSystem(o Options, j job, f *folder) (*system, error) {
 	for _, name := range sortedKeys(old.Accept) {
 		s.described.Accept.Set(name, old.Accept[name])
 	}
+	for _, name := range sortedKeys(old.Roles) {
+		s.described.Roles.Set(name, text(old.Roles[name]))
+	}
 	s.described.Ignore, s.secrets = slices.Clone(o.Ignore), variables.Secrets().Except(public)
+	if isRepeat {
+		s.current, err = scenario.LoadSystem(f.path)
+		return s, err
+	}
 	for _, each := range o.OpenAPI {
 		o.Stage("reading " + each)
 		if err := s.addDescribed(each); err != nil {
@@ -139,13 +148,13 @@ func (s *system) loaded() *scenario.System {
 func (s *system) change(edit func() error) error {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.Scenario != nil {
+	if s.isFixed {
 		return nil
 	}
 	if err := edit(); err != nil {
 		return err
 	}
-	text := generatedHeader + "\n# It keeps only what you add under `accept`.\n" + withPlaceholders(s.described, s.secrets)
+	text := generatedHeader + "\n# It keeps only what you add under `accept` and `roles`.\n" + withPlaceholders(s.described, s.secrets)
 	if text == s.text {
 		return nil
 	}

@@ -4,11 +4,14 @@
 //
 // Start reading at Run. Its stages are in these files:
 //
-//   - learn.go runs the experiments without a fault, and job.go says how the workers get a job
+//   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. lab.go runs those
+//     that the judge asks for. job.go says how the workers get a job
 //   - faults.go lists the faults, and fault_steps.go has their steps; points.go and requests.go find where they apply
 //   - script.go turns an experiment or a fault into a scenario; run.go runs it, and waits.go says what it waits for
-//   - system.go describes the programs, and adds a fake for each service that they call
-//   - inject.go tries the faults; report.go, advice.go and files.go describe and save what they have shown
+//   - system.go describes the programs, and adds a fake for each service that they call. roles.go adds what is known
+//   - inject.go tries the faults. cause.go says which mistake a run shows, and findings.go makes one finding of each
+//   - tell.go chooses its story, and advice.go its Why and Fix. report.go and files.go save its test
+//   - questions.go collects what only the user can decide, and saved.go keeps the runs to judge them again
 //   - page.go draws all of it, and join.go splits the faults into shards and joins their results
 package try
 
@@ -16,7 +19,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"lostreply/harness/clock"
@@ -33,7 +35,9 @@ type Options struct {
 	Programs []Program
 	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs,
 	// Setup, Jobs, Answers, OpenAPI and Ignore are then empty.
-	Scenario *scenario.Scenario
+	Scenario *scenario.Scenario `json:"-"`
+	// Variant is the variant of its system that the runs have; empty for none.
+	Variant string
 	// Setup is the command that makes the tables, such as 'npm run migrate'. It is empty if the worker makes them.
 	Setup string
 	// Jobs are SQL or commands that together give the worker one job. In them, ${n} is the number of the job. Without
@@ -61,16 +65,16 @@ type Options struct {
 	// Folder is the folder for the scenarios and the report.
 	Folder string
 	// Rerun is the command that runs a scenario again, for the report.
-	Rerun report.Rerun
-	// Say is called with each thing that Run has found out about the worker.
-	Say func(text string)
-	// Found is called for each finding as soon as it is confirmed. Finding.Faults is not known yet then.
-	Found func(Finding)
+	Rerun report.Rerun `json:"-"`
+	// Say is called with each thing that Run has found out about the worker, from any goroutine.
+	Say func(text string) `json:"-"`
+	// Suspect is called, from any goroutine, with the harm of each run that may lead to a new finding.
+	Suspect func(harm string) `json:"-"`
 	// Stage is called when an experiment begins, and Progress before the first fault and after each. WaitsFor is called
 	// with what the oldest run waits for, whenever that changes. These two are called from any goroutine.
-	Stage    func(name string)
-	Progress func(done, planned int)
-	WaitsFor func(what string)
+	Stage    func(name string)       `json:"-"`
+	Progress func(done, planned int) `json:"-"`
+	WaitsFor func(what string)       `json:"-"`
 }
 
 // Program is a command with a name.
@@ -80,19 +84,27 @@ type Program struct {
 	Compose string
 }
 
-// Finding is one thing that goes wrong, with all faults that lead to it.
+// Finding is one mistake, with all the harm that it does.
 type Finding struct {
-	Name     string   `json:"name"`          // stripe-pay-twice; `accept` in system.yaml takes it
-	Headline string   `json:"headline"`      // CHARGED TWICE
-	Summary  string   `json:"summary"`       // 1 order, 2 charges
-	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
-	Why      string   `json:"why,omitempty"` // empty if no rule applies
-	Fix      string   `json:"fix,omitempty"`
-	Faults   int      `json:"faults"` // how many faults end like this; 0 if it needs none
-	File     string   `json:"file"`   // the scenario that shows it
+	Name     string   `json:"name"`     // stripe-pay-twice; `accept` in system.yaml takes it
+	Headline string   `json:"headline"` // CHARGED TWICE
+	Summary  string   `json:"summary"`  // 1 order, 2 charges
+	Story    []string `json:"story"`    // what the workers did, and what went wrong, line by line
+	// Books says how a table and a service disagree about an amount; empty if they don't.
+	Books string `json:"books,omitempty"`
+	// Also has the further harm that the mistake does, in this run or in others, the worst first.
+	Also []string `json:"also,omitempty"`
+	// Repeats says why its test may not fail each time; empty if it has repeated.
+	Repeats string `json:"repeats,omitempty"`
+	Why     string `json:"why,omitempty"` // empty if no rule applies
+	Fix     string `json:"fix,omitempty"`
+	Faults  int    `json:"faults"` // how many faults end like this; 0 if it needs none
+	File    string `json:"file"`   // the scenario that shows it
 
+	cause      cause
+	subjects   []string // all that it harms
 	difference judge.Difference
-	rank       int // of its first fault
+	rank       int // of the run that tells it: see outcome.order
 	run        report.TrialRun
 }
 
@@ -107,8 +119,12 @@ type Report struct {
 	Impossible int `json:"impossible,omitempty"`
 	// BeyondLimit is how many more faults there are than MaxFaults allows.
 	BeyondLimit int `json:"beyond_limit,omitempty"`
-	// Findings has those about money first.
+	// Findings has the worst first.
 	Findings []Finding `json:"findings"`
+	// Questions are the differences of which only the user can say whether they do harm.
+	Questions []Question `json:"questions,omitempty"`
+	// Mistakes are flags and roles that had no effect.
+	Mistakes []string `json:"mistakes,omitempty"`
 	// Picture is the file of the page that shows the verdict, the findings and all faults.
 	Picture string `json:"picture"`
 	// Compared are the calls, tables and keys by which runs were compared. SetAside is what else differs between runs.
@@ -140,16 +156,16 @@ type trial struct {
 	date   time.Time // at which runs start; zero if the clock is real
 	job    job
 
-	norm       *judge.Norm
-	twoJobs    *observation    // a run with two jobs and no fault; nil if there can be none
+	saved    *saved
+	isRepeat bool // it judges a saved try again
+
+	baseline   *judge.Baseline
 	heartbeats map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
 	cleanSteps []history.Step
 	requests   []*request
 	points     []point
-	chosen     []planned // the faults that are tried
 
-	waits      waits
-	references sync.Map // by name, a func() history.History: see reference
+	waits waits
 }
 
 // startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes
@@ -165,25 +181,29 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	if shared.WhyRealClock(ctx) == "" {
 		t.date = clock.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
 	}
-	folder, err := openFolder(t.Folder, t.Scenario, t.Shards > 0)
-	if err != nil {
-		return Report{}, NeedsInput{err}
+	t.saved, err = savedAt(t.Folder)
+	if err == nil {
+		err = t.saved.reset()
 	}
+	if err != nil {
+		return Report{}, fmt.Errorf("make room for the histories: %w", err)
+	}
+	folder, err := t.open()
 	defer func() {
-		if err != nil {
+		if err != nil && folder != nil {
 			folder.restore()
 		}
 		if errors.As(err, new(NeedsInput)) && t.system != nil {
 			err = NeedsInput{errors.New(t.system.conceal(err.Error() + t.system.lastAdvice))}
 		}
 	}()
-	if t.job, err = newJob(options); err != nil {
-		return Report{}, NeedsInput{err}
-	}
-	if t.system, err = newSystem(options, t.job, folder); err != nil {
-		return Report{}, NeedsInput{err}
+	if err != nil {
+		return Report{}, err
 	}
 	if err := (learner{t}).learn(ctx); err != nil {
+		return Report{}, err
+	}
+	if err := t.saved.noteLessons(t); err != nil {
 		return Report{}, err
 	}
 	removed, err := folder.removeStale(t.system.loaded())
@@ -193,17 +213,43 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	for _, file := range removed {
 		t.say("removed %s, which names what your worker no longer has", file)
 	}
-	r := &reporter{trial: t, folder: folder}
-	t.chosen = t.plan()
-	if err := r.tryAll(ctx, t.chosen); err != nil {
+	return t.tryAndReport(ctx, folder)
+}
+
+// open makes the job and the system from the options. It returns the folder even with an error, if it has opened that.
+func (t *trial) open() (*folder, error) {
+	folder, err := openFolder(t.Folder, t.Scenario, t.Shards > 0, t.isRepeat)
+	if err != nil {
+		return nil, NeedsInput{err}
+	}
+	t.job, err = newJob(t.Options)
+	if err == nil {
+		t.system, err = newSystem(t.Options, t.job, folder, t.isRepeat)
+	}
+	if err != nil {
+		return folder, NeedsInput{err}
+	}
+	return folder, nil
+}
+
+// tryAndReport tries the faults, and saves their runs for Last.Judge.
+func (t *trial) tryAndReport(ctx context.Context, folder *folder) (Report, error) {
+	r := &reporter{trial: t, folder: folder, harmed: map[string]bool{}}
+	t.saved.index.Judged = nil
+	outcomes, err := r.tryAll(ctx, t.plan())
+	if err != nil {
 		return Report{}, err
 	}
-	return r.finish()
+	result, err := r.finish(ctx, outcomes)
+	return result, errors.Join(err, t.saved.close(t.baseline.Known))
 }
 
 func (t *trial) say(format string, arguments ...any) {
 	t.Say(t.system.conceal(fmt.Sprintf(format, arguments...)))
 }
 
-// clean returns the first run with one job and no fault.
-func (t *trial) clean() history.History { return t.norm.Clean[0] }
+// clean returns the baseline: the first run with one job and no fault.
+func (t *trial) clean() history.History { return t.baseline.Plain }
+
+// ranTwoJobs reports whether there is a run with two jobs and no fault.
+func (t *trial) ranTwoJobs() bool { return len(t.baseline.Two.Workers) > 0 }

@@ -9,6 +9,11 @@ databases:
   sender: {schema: ../../examples/outbox/schema/sender.sql}
   queue: {schema: ../../examples/outbox/schema/queue.sql}
   receiver: {schema: ../../examples/outbox/schema/receiver.sql}
+# For `lostreply try OK.yaml`.
+roles:
+  delivery: at-least-once # the receiver's inbox ignores a repeat
+  dead_letter:parked: ignore
+  outbox.failures: ignore
 
 programs:
   # Writes a contract and its outbox message.

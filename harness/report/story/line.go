@@ -40,6 +40,8 @@ type Line struct {
 	passed     time.Duration // how far
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
+	// Needed marks a line that Text never leaves out, however long the story gets.
+	Needed bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
@@ -120,7 +122,8 @@ const maxLines = 9
 // maxWidth is the greatest width of the column before the outcomes, in characters.
 const maxWidth = 70
 
-// Text is a story for a terminal, in at most ten lines: the last may say how many are left out.
+// Text is a story for a terminal, in at most ten lines, unless more are needed. The last may say how many are left
+// out.
 func Text(all []Line) []string {
 	lines, omitted := condensed(all)
 	whoWidth, whatWidth := 0, 0
@@ -197,6 +200,9 @@ func condensed(all []Line) (lines []Line, omitted int) {
 		at := slices.IndexFunc(lines, func(l Line) bool { return l.saved() && !l.Main })
 		if at < 0 {
 			at = farthest(lines)
+			if at < 0 {
+				break
+			}
 			omitted++
 		}
 		lines = slices.Delete(lines, at, at+1)
@@ -210,9 +216,9 @@ func condensed(all []Line) (lines []Line, omitted int) {
 }
 
 // farthest is the index of the line that is farthest from any fault. In a tie, it is the last such line. A line with
-// Main set has the distance 0.
+// Main set has the distance 0. The result is -1 if all lines are needed.
 func farthest(lines []Line) int {
-	at, maxDistance := 0, -1
+	at, maxDistance := -1, -1
 	for i, each := range lines {
 		distance := len(lines)
 		for j, other := range lines {
@@ -223,7 +229,8 @@ func farthest(lines []Line) int {
 		if each.Main {
 			distance = 0
 		}
-		if distance >= maxDistance {
+		tellsTime := each.TimePasses && i+1 < len(lines) && lines[i+1].Needed
+		if distance >= maxDistance && !each.Needed && !tellsTime {
 			at, maxDistance = i, distance
 		}
 	}

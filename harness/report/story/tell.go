@@ -40,6 +40,7 @@ func Tell(h history.History) []Line {
 		t.addEvent(e)
 	}
 	t.addSteps(math.MaxInt)
+	addValues(t.lines, h)
 	return t.lines
 }
 

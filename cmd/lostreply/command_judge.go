@@ -1,0 +1,106 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/term"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/run"
+	"lostreply/harness/scenario"
+	"lostreply/harness/try"
+)
+
+// judgeCommand judges the last try again, and takes the answers to its questions.
+type judgeCommand struct {
+	Role []string `help:"Give a call, table, key or column a role, and save that in system.yaml. The roles are result, at-least-once and ignore." placeholder:"NAME=ROLE" sep:"none"`
+	Out  string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	JSON bool     `name:"json" help:"Print the findings and questions as JSON."`
+}
+
+func (c *judgeCommand) Run(ctx context.Context) error {
+	roles, err := try.ParseRoles(c.Role)
+	if err != nil {
+		return err
+	}
+	asks := !c.JSON && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
+	for input := bufio.NewScanner(os.Stdin); ; {
+		last, err := try.LastIn(c.Out)
+		if err == nil {
+			err = last.Declare(roles)
+		}
+		if err != nil {
+			return err
+		}
+		for _, name := range slices.Sorted(maps.Keys(roles)) {
+			fmt.Fprintf(os.Stderr, "saved in %s: %s has the role %s\n", filepath.Join(c.Out, scenario.SystemFile), name, roles[name])
+		}
+		result, err := withNarrator(ctx, &last.Options, c.JSON, false, func(shared *run.Shared) (try.Report, error) {
+			return last.Judge(ctx, shared)
+		})
+		if err != nil {
+			return err
+		}
+		roles = nil
+		if asks && ctx.Err() == nil {
+			roles = ask(ctx, result.Questions, input, os.Stdout)
+		}
+		if len(roles) == 0 {
+			return conclusion{
+				asJSON: c.JSON, variant: last.Options.Variant, folder: c.Out, interrupted: ctx.Err() != nil,
+				isShard: last.Options.Shards > 0, hasAsked: asks,
+			}.print(result)
+		}
+	}
+}
+
+// ask asks about each subject of each question, until the input ends. It returns the answers.
+func ask(ctx context.Context, questions []try.Question, input *bufio.Scanner, out io.Writer) judge.Roles {
+	roles := judge.Roles{}
+	for _, q := range questions {
+		fmt.Fprintln(out, questionText(q))
+		for _, s := range q.Subjects {
+			fmt.Fprintf(out, "\n   %s\n", s.Text)
+			for i, each := range s.Answers {
+				fmt.Fprintf(out, "   %d  If %s%s\n", i+1, each.If, map[bool]string{true: " (likely)"}[each.Likely])
+			}
+			choice, err := choose(ctx, input, out)
+			if err != nil {
+				return roles
+			}
+			if choice > 0 {
+				roles[s.Name] = s.Answers[choice-1].Role
+			}
+		}
+	}
+	return roles
+}
+
+// choose reads 1 or 2, or an empty line for 0. It fails at the end of the input, and after Ctrl-C.
+func choose(ctx context.Context, input *bufio.Scanner, out io.Writer) (int, error) {
+	for {
+		fmt.Fprint(out, "   1, 2, or Enter to decide later: ")
+		read := make(chan bool, 1)
+		go func() { read <- input.Scan() }() // nothing can interrupt it, but the command then ends
+		select {
+		case <-ctx.Done():
+			return 0, ctx.Err()
+		case ok := <-read:
+			if !ok {
+				return 0, errors.Join(io.EOF, input.Err())
+			}
+		}
+		if choice, valid := map[string]int{"": 0, "1": 1, "2": 2}[strings.TrimSpace(input.Text())]; valid {
+			return choice, nil
+		}
+	}
+}

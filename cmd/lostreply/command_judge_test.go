@@ -1,0 +1,30 @@
+package main
+
+import (
+	"bufio"
+	"io"
+	"maps"
+	"strings"
+	"testing"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/propose"
+	"lostreply/harness/try"
+)
+
+func TestAsk(t *testing.T) {
+	answers := propose.Answers(judge.Difference{})
+	questions := []try.Question{
+		{Subjects: []try.Subject{{Name: "a.x", Answers: answers}, {Name: "a.y", Answers: answers}}},
+		{Subjects: []try.Subject{{Name: "b", Answers: answers}}},
+	}
+	for typed, want := range map[string]judge.Roles{
+		"1\n2\n1\n":      {"a.x": judge.Result, "a.y": judge.Ignore, "b": judge.Result},
+		"\nyes\n 2 \n\n": {"a.y": judge.Ignore},
+		"2\n":            {"a.x": judge.Ignore}, // the input ends, and the answer is kept
+	} {
+		if got := ask(t.Context(), questions, bufio.NewScanner(strings.NewReader(typed)), io.Discard); !maps.Equal(got, want) {
+			t.Errorf("%q: got %v, want %v", typed, got, want)
+		}
+	}
+}

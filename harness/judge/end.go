@@ -1,0 +1,342 @@
+package judge
+
+import (
+	"maps"
+	"math"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"lostreply/harness/history"
+)
+
+// Experiments are the runs without a fault, and what else is known about the programs.
+type Experiments struct {
+	// Start and Restart are the halves of a run without a job. In the first, the programs do all that they do only once.
+	// In the second, they start again. So what happens there happens anyway: it is the background.
+	Start, Restart history.History
+	// Plain is the baseline: a run with one job. Later is the same at another date. In Renumbered, each sequence of ids
+	// starts elsewhere; it may be empty.
+	Plain, Later, Renumbered history.History
+	// Two is a run with two jobs; empty if there can be none. Marks are the words that only the first job has.
+	Two   history.History
+	Marks []string
+	// Job is the text of the job: its SQL, its command and its requests. Noun is what messages call it, such as "order".
+	Job, Noun string
+	// Added has, by store, the last transaction of Plain with which the job was added. It is nil if the job has no
+	// records of its own before the workers get it, as with a request.
+	Added map[string]int
+	// Senders are the programs that add the job. They are not under test.
+	Senders []string
+	// Seeded is true if the programs have their job anyway, so that Start has it too.
+	Seeded bool
+	Known  Knowledge
+}
+
+// Baseline is what the experiments have taught: how a run ends if nothing goes wrong.
+type Baseline struct {
+	Experiments
+	lab   Lab
+	roles sync.Map // the results of given, by field: a document has hundreds, and each is asked about in each run
+
+	background background
+	expiring   map[string]bool // groups whose rows are deleted when they are old
+	uneven     map[string]bool // groups whose size differs between Plain and Later
+	views      map[field]view
+	numbered   map[field]bool // fields that derive from a sequence
+	measures
+}
+
+// field is a field of the records of a group.
+type field struct{ group, name string }
+
+// view is how much of a field's value is compared.
+type view int
+
+const (
+	whole    view = iota
+	mentions      // whether it has a value, and which amounts that mentions
+	presence      // whether it has a value
+	nothing
+)
+
+// Learn finds out from the experiments what belongs to the end of a run, and which roles can be measured.
+func Learn(e Experiments, lab Lab) *Baseline {
+	b := &Baseline{Experiments: e, lab: lab, uneven: map[string]bool{}, views: map[field]view{}, numbered: map[field]bool{}}
+	b.learnBackground()
+	b.learnExpiring()
+	plain, later := b.end(e.Plain), b.end(e.Later)
+	for _, group := range keysOf(plain, later) {
+		b.uneven[group] = len(lasting(plain[group])) != len(lasting(later[group]))
+	}
+	b.learnViews(plain, later, presence)
+	b.learnAmounts(plain)
+	b.learnViews(plain, later, mentions) // which needs the amounts
+	b.learnReports(plain)
+	b.learnJob(b.end(e.Plain))
+	return b
+}
+
+// end returns the records of a run without the background, files, and what has the role Ignore.
+func (b *Baseline) end(h history.History) groups {
+	end := groups{}
+	for _, r := range withExpired(Records(h), b.expiring) {
+		if r.IsFile() || b.background.adds(r) || b.given(r, "") == Ignore {
+			continue
+		}
+		r = b.withoutNoise(r)
+		if r.added || r.Final() == nil || len(r.Changed()) > 0 {
+			end[r.Group] = append(end[r.Group], r)
+		}
+	}
+	return end
+}
+
+// withoutNoise removes the fields that change anyway or are ignored. Of a number such as a balance with an hourly fee,
+// the job's own steps stay.
+func (b *Baseline) withoutNoise(r *Record) *Record {
+	noisy := filter(fieldsOf(r), func(name string) bool { return b.background.moves(r, name) || b.given(r, name) == Ignore })
+	if len(noisy) == 0 {
+		return r
+	}
+	var states []State
+	for _, state := range r.states {
+		states = append(states, maps.Clone(state))
+	}
+	for _, name := range noisy {
+		own := b.background.ownSteps[changeOf(r, name)]
+		sum, _ := number(r.states[0][name])
+		for i, state := range states {
+			if step := r.with(r.states[max(0, i-1) : i+1]...).steps(name); len(step) > 0 && own[math.Abs(step[0])] {
+				sum += step[0]
+			}
+			delete(state, name)
+			if state != nil && own != nil && b.given(r, name) != Ignore {
+				state[name] = strconv.FormatFloat(sum, 'g', 12, 64)
+			}
+		}
+	}
+	return r.with(states...)
+}
+
+// learnViews gives each field the widest view in which the runs without a fault agree: whole, or else first or later.
+func (b *Baseline) learnViews(plain, later groups, first view) {
+	renumbered := b.end(b.Renumbered)
+	isIntact := endsAlike(plain, renumbered, b.uneven)
+	for group, records := range plain {
+		same, other := records, renumbered[group]
+		if !isIntact { // the job names an id, and has failed halfway. Its records still began as they should
+			same, other = beginnings(same), beginnings(other)
+		}
+		for _, name := range fieldsOf(slices.Concat(records, later[group])...) {
+			f := field{group, name}
+			b.views[f] = whole
+			isDated := !b.areAlike(records, later[group], name)
+			b.numbered[f] = !isDated && len(same) == len(other) && !b.areAlike(same, other, name)
+			for next := first; next <= nothing; next++ {
+				if !b.areAlike(records, later[group], name) || b.numbered[f] && !b.areAlike(same, other, name) {
+					b.views[f] = next
+				}
+			}
+		}
+	}
+}
+
+// endsAlike reports whether two ends have as many records, which end in the same words after as many changes.
+func endsAlike(a, b groups, uneven map[string]bool) bool {
+	outline := func(records []*Record) (all []string) {
+		for _, r := range records {
+			all = append(all, strconv.Itoa(len(r.states))+" "+strings.Join(keysOf(r.Final()), " "))
+		}
+		return slices.Sorted(slices.Values(all))
+	}
+	return !slices.ContainsFunc(keysOf(a), func(group string) bool {
+		return !uneven[group] && !slices.Equal(outline(a[group]), outline(b[group]))
+	})
+}
+
+// beginnings returns the records that were added, each as it was added.
+func beginnings(records []*Record) (first []*Record) {
+	for _, r := range filter(records, func(r *Record) bool { return r.added }) {
+		first = append(first, r.with(r.states[0]))
+	}
+	return first
+}
+
+// areAlike reports whether a field has had the same values in two runs. One may have skipped a value that did not last.
+func (b *Baseline) areAlike(first, second []*Record, name string) bool {
+	seen := func(records []*Record, onlyLast bool) map[string]bool {
+		values := map[string]bool{}
+		for _, r := range records {
+			for i, state := range r.states {
+				if !onlyLast || i == len(r.states)-1 {
+					values[b.value(r, state, name)] = true
+				}
+			}
+		}
+		return values
+	}
+	one, other := seen(first, false), seen(second, false)
+	return len(keysOf(one, other)) == max(len(one), len(other)) && maps.Equal(seen(first, true), seen(second, true))
+}
+
+// isSet is the value of a field that has one, if that is all that is compared.
+const isSet = "set"
+
+// longNumber matches a number in a text that is too long to be a part of a date or a time, apart from the year.
+var longNumber = regexp.MustCompile(`\b(\d+\.\d+|\d{4,})\b`)
+
+// value returns as much of a field's value as is compared.
+func (b *Baseline) value(r *Record, state State, name string) string {
+	text, view := state[name], b.views[field{r.Group, name}]
+	switch {
+	case text == "" || view == nothing:
+		return ""
+	case view == whole:
+		return text
+	case view == presence:
+		return isSet
+	}
+	return strings.Join(append([]string{isSet}, filter(longNumber.FindAllString(text, -1), b.isAmount)...), " with ")
+}
+
+func (b *Baseline) last(r *Record, name string) string { return b.value(r, r.Final(), name) }
+
+func (b *Baseline) isWhole(r *Record, name string) bool {
+	return b.views[field{r.Group, name}] == whole
+}
+
+// differing returns the fields in which two records end differently. The number of a new row does not count: a table
+// without a sequence may still count its rows up. Of a row that existed before, only what a run has changed counts.
+func (b *Baseline) differing(want, got *Record) []string {
+	return filter(keysOf(want.Final(), got.Final()), func(name string) bool {
+		one, other := b.last(want, name), b.last(got, name)
+		if one == other || !want.added && want.moves(name)+got.moves(name) == 0 {
+			return false
+		}
+		first, isNumber := number(one)
+		second, isAlsoNumber := number(other)
+		isID := want.added && one == want.id && other == got.id
+		return !isNumber || !isAlsoNumber || first != second && !isID
+	})
+}
+
+// equal reports whether two records end alike.
+func (b *Baseline) equal(want, got *Record) bool {
+	return want.Group == got.Group && want.added == got.added && (want.Final() == nil) == (got.Final() == nil) &&
+		len(b.differing(want, got)) == 0
+}
+
+// shortestLife is how long a row must have rested before its removal is an expiry. It is longer than a program works on
+// a job after its last new effect, and shorter than any time for which results are kept.
+const shortestLife = time.Minute
+
+// mayHaveExpired reports whether a row was added, and was removed long after its last write.
+func (r *Record) mayHaveExpired() bool {
+	last := len(r.dates) - 1
+	return r.kind == history.RowEffect && r.isTransient() && last > 0 && !r.dates[last-1].IsZero() &&
+		r.dates[last].Sub(r.dates[last-1]) >= shortestLife
+}
+
+// withExpired returns the records, but in some groups as they were before they expired.
+func withExpired(records []*Record, expiring map[string]bool) []*Record {
+	records = slices.Clone(records)
+	for i, r := range records {
+		if expiring[r.Group] && r.mayHaveExpired() {
+			records[i] = r.with(r.states[:len(r.states)-1]...)
+		}
+	}
+	return records
+}
+
+// learnExpiring finds the rows that the baseline deletes long after the job. A day later, a run that has lost such a row
+// would look like one that has not. A job that waits in a queue is also removed late, but something else comes of that.
+func (b *Baseline) learnExpiring() {
+	var lastEffect time.Time
+	records := slices.Concat(slices.Collect(maps.Values(b.end(b.Plain)))...)
+	for _, r := range filter(records, (*Record).Lasts) {
+		for i, date := range r.dates {
+			if date.After(lastEffect) && (i == 0 || !maps.Equal(r.states[i], r.states[i-1])) {
+				lastEffect = date
+			}
+		}
+	}
+	b.expiring = map[string]bool{}
+	for _, r := range filter(records, (*Record).mayHaveExpired) {
+		b.expiring[r.Group] = b.expiring[r.Group] || r.dates[len(r.dates)-1].Sub(lastEffect) >= shortestLife
+	}
+}
+
+// Compared lists the calls, tables and keys by which runs are compared.
+func (b *Baseline) Compared() []string {
+	var calls, others []string
+	for _, group := range keysOf(b.plain) {
+		switch r := b.plain[group][0]; {
+		case b.uneven[group]:
+		case r.call == nil:
+			others = append(others, r.table())
+		case r.call.Story != "": // it has no method and path
+			calls = append(calls, "each "+nounOf(r))
+		default:
+			calls = append(calls, r.call.Label()+" at "+r.call.Server)
+		}
+	}
+	return append(calls, slices.Compact(others)...)
+}
+
+// SetAside lists what is not compared, each with the reason.
+func (b *Baseline) SetAside() []string {
+	var anyway, generated, uneven, ignored, files []string
+	idle := slices.Concat(Records(b.Start), Records(b.Restart))
+	for _, r := range slices.Concat(Records(b.Restart), Records(b.Plain)) {
+		switch {
+		case r.IsFile():
+			if r.Lasts() && !slices.ContainsFunc(idle, func(other *Record) bool { return other.Group == r.Group }) {
+				files = append(files, path.Base(r.object))
+			}
+		case b.given(r, "") == Ignore:
+			ignored = append(ignored, r.table())
+		case b.background.adds(r):
+			anyway = append(anyway, r.Name())
+		case b.uneven[r.Group]:
+			uneven = append(uneven, r.Name())
+		default:
+			for _, name := range fieldsOf(r) {
+				column, _, _ := strings.Cut(name, ".") // one document can have hundreds of fields
+				switch {
+				case b.given(r, name) == Ignore:
+					ignored = append(ignored, r.nameOf(column))
+				case b.background.moves(r, name) && b.background.ownSteps[changeOf(r, name)] == nil:
+					anyway = append(anyway, r.nameOf(column))
+				case !b.isWhole(r, name) && !r.isTransient():
+					generated = append(generated, r.nameOf(column))
+				}
+			}
+		}
+	}
+	var lines []string
+	add := func(why string, names []string) {
+		if len(names) > 0 {
+			lines = append(lines, why+": "+strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", "))
+		}
+	}
+	add("what also changes without a job", anyway)
+	add("generated values, such as ids and times", generated)
+	add("what has another size in each run", uneven)
+	add("what has the role ignore", ignored)
+	add("files", files)
+	return lines
+}
+
+// Uneven returns the calls and the results of which two runs without a fault have a different number. No fault can be
+// judged by them.
+func (b *Baseline) Uneven() []string {
+	return filter(keysOf(b.plain), func(group string) bool {
+		r := b.plain[group][0]
+		return b.uneven[group] && (r.call != nil || b.given(r, "") == Result || slices.ContainsFunc(b.plain[group], b.hasAmount))
+	})
+}

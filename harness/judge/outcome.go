@@ -1,0 +1,109 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+)
+
+// judgeOutcome judges a job that ends in a state or a place of its own, such as "failed", "review" or a table of dead
+// letters. That explains what is missing, so it replaces those differences.
+//
+// The job has failed if it looks as it does when a service refuses it. That is a finding if the work was done, or if one
+// passing error was the cause. Otherwise it is parked, and only the user knows whether somebody looks after it.
+func (c *comparison) judgeOutcome() {
+	at := c.findOutcome()
+	if at < 0 {
+		c.dropWhatFollows()
+		return
+	}
+	e := c.found[at]
+	lacks := slices.ContainsFunc(c.found, isLacking)
+	c.found = filter(slices.Delete(c.found, at, at+1), func(other entry) bool {
+		return !other.lacks && (other.got != e.got || other.Topic == 0) && (!other.isNew || !c.isState(other))
+	})
+	e.Kind, e.Topic, e.lacks, e.Name = Stuck, 0, false, e.Name+":parked"
+	if value := c.last(e.got, e.Field); e.Field != "" && value != isSet && len(WordsOf(value)) == 1 && !strings.Contains(e.Field, ".") {
+		e.Name, e.Text = e.got.nameOf(e.Field)+":"+value, e.got.nameOf(e.Field)+" is "+shown(value)
+	} else if e.Field != "" {
+		e.Text = "it sets " + strings.TrimSuffix(e.Name, ":parked")
+	}
+	e.Expectation = c.expect(nil, e.got, e.Field) // to park the job in another state is a fix too
+
+	call := c.callAtFault()
+	var refused groups
+	if call != nil {
+		refused = c.end(c.lab(Experiment{Refuse: call.Group}))
+	}
+	looksRefused := e.got.Final()[history.DeadField] != "" || slices.ContainsFunc(lasting(refused[e.Subject]), func(r *Record) bool {
+		return e.Field == "" || c.last(r, e.Field) == c.last(e.got, e.Field)
+	})
+	isDone := call != nil && len(c.got[call.Group]) > len(refused[call.Group])
+	inOutage := slices.ContainsFunc(c.History.Steps, func(s history.Step) bool { return s.Kind == "outage" })
+	role := c.Known.of(e.got.place, e.Name)
+	if role == "" && (looksRefused && isDone || lacks && !inOutage && (looksRefused || c.Told)) {
+		role, e.Kind, e.Shape = Result, Lost, Failed
+		if call != nil {
+			e.Text, e.Money = tally(len(c.got[call.Group]), call)+" arrived, and "+e.Text, c.hasAmount(call)
+		}
+	}
+	c.add(e, role, AboutParking)
+}
+
+// isLacking reports whether a result is missing, or the job is unfinished.
+func isLacking(e entry) bool { return e.lacks && e.Topic == 0 }
+
+// isState reports whether a difference is in a word that is the job's state, or is a message that its broker has given
+// up on.
+func (c *comparison) isState(e entry) bool {
+	return e.got != nil && (e.Field == "" && e.got.Final()[history.DeadField] != "" ||
+		c.states[field{e.Subject, e.Field}] && c.isWhole(e.got, e.Field) && isWord(e.got.Final()[e.Field]))
+}
+
+// findOutcome returns the index of the difference that says what has become of the job, or -1. That is a new state. If
+// work is left, and no state says that the job is done, it may also be a new place, or any new value in the job's record.
+func (c *comparison) findOutcome() int {
+	if states := filter(c.found, func(e entry) bool { return e.isNew && c.isState(e) }); len(states) > 0 {
+		// The job goes through more states than the account of one attempt does.
+		longest := slices.MaxFunc(states, func(a, b entry) int { return len(a.got.states) - len(b.got.states) })
+		return slices.IndexFunc(c.found, func(e entry) bool { return e.got == longest.got && e.Field == longest.Field })
+	}
+	hasState := slices.ContainsFunc(c.statesOfJob(), func(f field) bool { return len(c.want[f.group]) > 0 })
+	isUnfinished := slices.ContainsFunc(c.found, func(e entry) bool { return e.lacks && c.states[field{e.Subject, e.Field}] })
+	if !slices.ContainsFunc(c.found, isLacking) || hasState && !isUnfinished {
+		return -1
+	}
+	return slices.IndexFunc(c.found, func(e entry) bool {
+		return e.isNew && e.Topic != 0 && (e.Field == "" || c.own[e.Subject] || c.Added == nil)
+	})
+}
+
+func (b *Baseline) statesOfJob() (all []field) {
+	for f := range b.states {
+		all = append(all, f)
+	}
+	return all
+}
+
+// callAtFault returns the call of the baseline that the fault has hit, or else its first call; nil if it makes none.
+func (c *comparison) callAtFault() *Record {
+	calls, faults := c.callsOf(c.plain), faultsOf(c.History)
+	if len(calls) == 0 {
+		return nil
+	}
+	first := slices.MinFunc(calls, func(a, b *Record) int { return a.call.ID - b.call.ID })
+	return cmp.Or(firstOf(calls, func(r *Record) bool { return len(faults) > 0 && faults[0].Has(r.Group) }), first)
+}
+
+// dropWhatFollows leaves out what is missing because the job is stuck. But a client that has its success relies on the
+// calls, whatever the state is.
+func (c *comparison) dropWhatFollows() {
+	isStuck := func(e entry) bool { return e.Kind == Stuck && e.Topic == 0 }
+	if !slices.ContainsFunc(c.found, isStuck) {
+		return
+	}
+	hasClient := len(c.requestsOf(c.History)) > 0
+	c.found = filter(c.found, func(e entry) bool { return !e.lacks || isStuck(e) || hasClient && e.Call != nil })
+}

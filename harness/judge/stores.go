@@ -1,0 +1,262 @@
+package judge
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+// compareStores compares the rows, keys and messages.
+func (c *comparison) compareStores() {
+	for _, group := range keysOf(c.want, c.got) {
+		all := slices.Concat(c.want[group], c.got[group])
+		if len(all) == 0 || c.uneven[group] || c.compareSharing(lasting(c.want[group]), lasting(c.got[group])) ||
+			all[0].call != nil {
+			continue
+		}
+		isNew := func(r *Record) bool { return r.added && !r.isTransient() }
+		c.compareNew(filter(c.want[group], isNew), filter(c.got[group], isNew))
+		isOld := func(r *Record) bool { return !r.added }
+		c.compareOld(filter(c.want[group], isOld), filter(c.got[group], isOld))
+	}
+}
+
+// compareSharing finds two records with the same number, such as that of an invoice or an order, where the allowed end
+// has another in each. It reports whether there are any.
+func (c *comparison) compareSharing(wanted, got []*Record) (found bool) {
+	if len(wanted) < 2 || len(wanted) != len(got) || !wanted[0].added {
+		return false
+	}
+	repeated := func(records []*Record, name string) *Record {
+		return firstOf(records, func(r *Record) bool {
+			return len(filter(records, func(other *Record) bool { return other.Final()[name] == r.Final()[name] })) > 1
+		})
+	}
+	for _, name := range keysOf(wanted[0].Final()) {
+		isNumbered := c.numbered[field{wanted[0].Group, name}]
+		if !isNumbered && (c.Test != Race || !c.isWhole(wanted[0], name) || wanted[0].call != nil) || repeated(wanted, name) != nil {
+			continue
+		}
+		r := repeated(got, name)
+		if r == nil || !hasDigit(r.Final()[name]) {
+			continue
+		}
+		d := about(Wrong, r, name, "%s have the same %s, %s", tally(2, r), name, shown(r.Final()[name]))
+		d.Shape, d.Expectation = Shared, Expectation{Group: r.Group, With: State{name: r.Final()[name]}, Count: 1}
+		role := c.given(r, name)
+		if role == "" && r.call != nil {
+			role = c.roleOfCall(r)
+		} else if role == "" {
+			role = c.roleOfRecord(r)
+		}
+		c.add(entry{Difference: d, want: r, got: r}, role, AboutValue)
+		found = true
+	}
+	return found
+}
+
+// compareOld compares the records that existed before the run. One that a run has not changed is as it began.
+func (c *comparison) compareOld(wanted, got []*Record) {
+	isSame := func(want, got *Record) bool { return want.id == got.id && want.id != "" }
+	wanted, got = unmatched(wanted, got, isSame, c.compareRecords)
+	wanted, got = unmatched(wanted, got, c.equal, nil) // the setup may give them random ids
+	for _, want := range wanted {
+		c.compareRecords(want, want.with(want.states[0]))
+	}
+	for _, r := range got {
+		c.compareRecords(r.with(r.states[0]), r)
+	}
+}
+
+// compareNew compares the records that the runs have added. Each without an equal partner gets the nearest one.
+func (c *comparison) compareNew(wanted, got []*Record) {
+	c.compareExpiries(wanted, got)
+	wanted, got = unmatched(wanted, got, c.equal, c.compareGeneratedMoves)
+	for _, want := range wanted {
+		others := filter(got, func(r *Record) bool { return c.copied(r) == nil })
+		if len(others) == 0 {
+			e := entry{Difference: c.aboutCount(Lost, want), want: want, lacks: true}
+			c.add(e, c.roleOfRecord(want), AboutValue)
+			continue
+		}
+		nearest := slices.MinFunc(others, func(a, b *Record) int { return len(c.differing(want, a)) - len(c.differing(want, b)) })
+		got = filter(got, func(r *Record) bool { return r != nearest })
+		c.compareRecords(want, nearest)
+	}
+	for _, r := range got {
+		c.judgeExtra(r)
+	}
+}
+
+// aboutCount describes a wrong number of records like r.
+func (c *comparison) aboutCount(kind Kind, r *Record) Difference {
+	count := func(end groups) int {
+		return len(filter(lasting(end[r.Group]), func(r *Record) bool { return r.added }))
+	}
+	d := about(kind, r, "", "%s, and not %d", tally(count(c.got), r), count(c.want))
+	switch count(c.want) {
+	case count(c.got):
+		d.Text = fmt.Sprintf("one %s is doubled, and another is missing", nounOf(r))
+	case 0:
+		d.Text = "it leaves " + tally(count(c.got), r)
+	}
+	d.Money, d.Expectation = c.hasAmount(r), c.expect(r, nil, "")
+	return d
+}
+
+// judgeExtra judges a record for which the allowed end has no partner.
+func (c *comparison) judgeExtra(r *Record) {
+	e := entry{Difference: c.aboutCount(Twice, r), got: r}
+	passing := firstOf(c.want[r.Group], (*Record).isTransient)
+	isRepeat := slices.ContainsFunc(lasting(c.got[r.Group]), func(other *Record) bool { return isSameContent(c.History, r, other) })
+	switch usual := lasting(slices.Concat(c.want[r.Group], c.plain[r.Group])); {
+	case r.kind == history.MessageEffect && len(usual) > 0 && isRepeat && slices.Contains(c.Known.Keyless, r.place):
+		c.note("%s gets the same message again, which its consumer must ignore (--exactly-once makes this a finding)", r.object)
+	case passing != nil && c.copied(r) == nil:
+		c.judgeLeftover(passing, r)
+	case len(usual) == 0:
+		e.Kind, e.isNew = Wrong, true
+		if r.Final()[history.DeadField] != "" {
+			e.Text = "its message is dead, in " + r.object
+		}
+		c.add(e, c.given(r, ""), AboutValue)
+	case slices.ContainsFunc(usual, func(like *Record) bool { return c.isCopy(like, r) }):
+		c.add(e, c.roleOfRecord(r), AboutValue)
+	default: // it says something else than the job's records do, as a line about an error would
+		c.add(e, c.given(r, ""), AboutValue)
+	}
+}
+
+// isCopy reports whether two records differ at most in numbers, such as the balance after each.
+func (c *comparison) isCopy(want, got *Record) bool {
+	return !slices.ContainsFunc(c.differing(want, got), func(name string) bool { return c.saysOtherwise(want, got, name) })
+}
+
+// judgeLeftover judges a record that the allowed end removes, such as a job in a queue.
+func (c *comparison) judgeLeftover(want, got *Record) {
+	d := about(Stuck, got, "", "the job stays in %s", got.object)
+	if !maps.Equal(got.Final(), got.states[0]) {
+		d.Shape = Midway
+	}
+	d.Expectation = c.expect(nil, got, "")
+	role := c.given(got, "")
+	if role == "" && (c.own[got.Group] || got.kind == history.MessageEffect) {
+		role = Result
+	} else if role == "" {
+		d.Text = fmt.Sprintf("a %s is never removed", nounOf(got))
+	}
+	c.add(entry{Difference: d, want: want, got: got, lacks: true}, role, AboutValue)
+	for _, name := range filter(keysOf(got.Final()), func(name string) bool { return got.moves(name) > 0 }) {
+		if value := c.last(got, name); isWord(value) && !c.passes(want, name, value) {
+			d := about(Wrong, got, name, "%s is %s", got.nameOf(name), shown(value))
+			d.Expectation = c.expect(nil, got, name)
+			c.add(entry{Difference: d, want: want, got: got, isNew: true}, "", AboutValue)
+		}
+	}
+}
+
+// passes reports whether a field of a record has had a value at some time.
+func (c *comparison) passes(r *Record, name, value string) bool {
+	return slices.ContainsFunc(r.states, func(state State) bool { return state != nil && c.value(r, state, name) == value })
+}
+
+// compareRecords judges each field in which a record ends otherwise than its partner in the allowed end.
+func (c *comparison) compareRecords(want, got *Record) {
+	switch {
+	case want.Final() == nil && got.Final() != nil:
+		d := about(Lost, got, "", "a %s is not removed", nounOf(got))
+		d.Expectation = c.expect(nil, got, "")
+		c.add(entry{Difference: d, want: want, got: got, lacks: true}, c.roleOfRecord(want), AboutValue)
+	case want.Final() != nil && got.Final() == nil:
+		c.add(entry{Difference: about(Lost, got, "", "a %s is removed", nounOf(got)), got: got}, c.roleOfRecord(got), AboutValue)
+	default:
+		for _, name := range c.differing(want, got) {
+			c.compareField(want, got, name)
+		}
+		c.compareGeneratedMoves(want, got)
+	}
+}
+
+// compareField judges a field that ends with another value.
+func (c *comparison) compareField(want, got *Record, name string) {
+	wanted, value := c.last(want, name), c.last(got, name)
+	d := about(Wrong, want, name, "%s is %s, and not %s", want.nameOf(name), shown(value), shown(wanted))
+	d.Expectation = c.expect(want, got, name)
+	e, role := entry{Difference: d, want: want, got: got}, c.roleOfField(want, got, name)
+	isState := c.states[field{want.Group, name}]
+	_, isNumber := number(wanted)
+	step, excess := want.distance(name), got.distance(name)-want.distance(name)
+	e.Money = c.HoldsAmounts(want.Group, name) || c.isAmountField(got, name)
+	if c.background.moves(want, name) { // its value is not the real one: see withoutNoise
+		e.Text = fmt.Sprintf("the %s moves %s by %.10g, and not by %.10g", c.Noun, want.nameOf(name), got.distance(name), step)
+	}
+	switch passed := c.passes(want, name, value); {
+	case isNumber && step*excess > 0 && got.moves(name) > want.moves(name):
+		e.Kind = Twice
+	case c.Test == AnyOrder || c.Test == Overlap || c.Test == Race: // no work was interrupted
+	case passed && isState && (c.own[want.Group] || want.added || len(want.states) > 2):
+		e.Kind, e.lacks, e.Text = Stuck, true, fmt.Sprintf("%s stays %s", want.nameOf(name), shown(value))
+		if value != c.value(want, want.states[0], name) {
+			e.Shape = Midway
+		}
+	case passed:
+		e.Kind, e.lacks = Lost, wanted != c.value(want, want.states[0], name)
+	default:
+		e.isNew = !isNumber || isState
+	}
+	// The job's state is a result if it is not reached, or is another word. A number may be a count beside the state.
+	if role == "" && isState && (c.passes(want, name, value) || isWord(value) && value != isSet) {
+		role = Result
+	}
+	c.add(e, role, AboutValue)
+}
+
+// compareGeneratedMoves judges the values that differ in each run, such as a balance that gets a prorated refund, or the
+// end of a subscription. What they must be is not known. But they must change, and not move on by the same step again.
+func (c *comparison) compareGeneratedMoves(want, got *Record) {
+	for _, name := range filter(keysOf(want.Final()), func(name string) bool { return !c.isWhole(want, name) && !want.isStamp(name) }) {
+		wanted, steps := want.steps(name), got.steps(name)
+		_, isNumber := number(want.Final()[name])
+		var d Difference
+		switch {
+		case !want.added && want.states[0][name] != want.Final()[name] && got.moves(name) == 0 && got.Final()[name] != "":
+			d = about(Lost, want, name, "%s stays as it was", want.nameOf(name))
+		case len(steps) <= len(wanted) || c.numbered[field{want.Group, name}]:
+			continue
+		// A time that is set from the present, such as the end of a lease, moves by another step each time.
+		case isNumber && !isTime(c.allowed, want.Final()[name]) && math.Abs(got.distance(name)) > math.Abs(want.distance(name)),
+			len(wanted) > 0 && !slices.ContainsFunc(steps, func(step float64) bool { return step != steps[0] }):
+			d = about(Twice, want, name, "%s moves %d times, and not %d", want.nameOf(name), len(steps), len(wanted))
+			d.Expectation = Expectation{Group: want.Group, With: State{name: got.Final()[name]}}
+		default:
+			continue
+		}
+		if d.Kind == Lost {
+			d.Expectation = c.counting(nil, want.Group, nil)
+			d.Expectation.Count, d.Expectation.OrMore = len(c.want[want.Group]), true
+		}
+		c.add(entry{Difference: d, want: want, got: got}, c.roleOfField(want, got, name), AboutValue)
+	}
+}
+
+// compareExpiries finds a row that the allowed end deletes when it is old, and that the run has kept for twice as long.
+func (c *comparison) compareExpiries(wanted, got []*Record) {
+	hasExpired := func(r *Record) bool { return len(r.dates) > len(r.states) }
+	if len(wanted) == 0 || slices.ContainsFunc(wanted, func(r *Record) bool { return !hasExpired(r) }) {
+		return
+	}
+	life, end := wanted[0].dates[len(wanted[0].dates)-1].Sub(wanted[0].dates[0]), c.History.Start
+	for _, op := range c.History.Operations {
+		if at := c.History.Start.Add(op.Reply.Time); at.After(end) {
+			end = at
+		}
+	}
+	if r := firstOf(got, func(r *Record) bool { return !hasExpired(r) && end.Sub(r.dates[len(r.dates)-1]) > 2*life }); r != nil {
+		d := about(Stuck, r, "", "a %s is never removed", nounOf(r))
+		d.Expectation = Expectation{Group: r.Group}
+		c.add(entry{Difference: d, want: wanted[0], got: r}, c.given(r, ""), AboutValue)
+	}
+}

@@ -1,0 +1,91 @@
+package story
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+)
+
+const (
+	maxValues     = 3  // in one line
+	maxValueBytes = 24 // of each
+)
+
+// addValues puts into the lines what their operations have changed: "saves orders.status: due → paid". It knows that for
+// the rows and keys whose effects name their operation.
+func addValues(lines []Line, h history.History) {
+	sequences := map[int]int{} // of the reply, by operation
+	for _, op := range h.Operations {
+		sequences[op.ID] = op.Reply.Sequence
+	}
+	for i, line := range lines {
+		effects := slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
+			return e.Kind == history.CallEffect || e.Operation == 0 || !slices.Contains(line.Events, sequences[e.Operation])
+		})
+		if len(effects) == 0 || line.Done == "" {
+			continue
+		}
+		values := valuesOf(effects)
+		if len(values) > maxValues {
+			values = append(values[:maxValues], "…")
+		}
+		if line.Database {
+			lines[i].What = "saves " + strings.Join(values, ", ")
+		} else {
+			lines[i].What += ", " + strings.Join(values, ", ")
+		}
+	}
+}
+
+// valuesOf describes effects. A value that changes several times is one chain: due → busy → paid.
+func valuesOf(effects []history.Effect) (texts []string) {
+	places := map[string]int{} // in texts, by the row and the column
+	change := func(row, name string, from, to any) {
+		if at, known := places[row+name]; known {
+			texts[at] += " → " + valueText(to)
+			return
+		}
+		places[row+name] = len(texts)
+		texts = append(texts, fmt.Sprintf("%s: %s → %s", name, valueText(from), valueText(to)))
+	}
+	for i, e := range effects {
+		count := len(texts)
+		before, _ := e.Before.(map[string]any)
+		after, hasFields := e.After.(map[string]any)
+		names := slices.Sorted(maps.Keys(after))
+		switch {
+		case e.After == nil:
+			texts = append(texts, "one row less in "+e.Object)
+		case !hasFields:
+			change(e.ID, e.Object, e.Before, e.After)
+		case e.Before == nil:
+			text := "a new row in " + e.Object
+			for i, name := range names {
+				names[i] = name + " " + valueText(after[name])
+			}
+			if len(names) > 0 {
+				text += " (" + strings.Join(names, ", ") + ")"
+			}
+			texts = append(texts, text)
+		default:
+			for _, name := range names {
+				change(e.ID, fmt.Sprintf(map[bool]string{false: "%s.%s", true: "%s[%s]"}[e.Kind == history.KeyEffect], e.Object, name),
+					before[name], after[name])
+			}
+		}
+		if len(texts) > count && count > 0 && e.Operation != effects[i-1].Operation { // it is another commit
+			texts[count] = "then " + texts[count]
+		}
+	}
+	return texts
+}
+
+func valueText(value any) string {
+	if value == nil {
+		return "empty"
+	}
+	return history.Truncate(strings.Join(strings.Fields(fmt.Sprint(value)), " "), maxValueBytes)
+}

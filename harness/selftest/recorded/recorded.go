@@ -1,0 +1,119 @@
+// Package recorded keeps the histories of the benchmark, so that the judge can be tested in seconds and without a
+// server. This command records them anew, which takes about an hour; -run TestBenchmark/traps records only some:
+//
+//	LOSTREPLY_TEST=long go test -timeout 4h ./harness/selftest -run TestBenchmark -update
+package recorded
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/klauspost/compress/zstd"
+
+	"lostreply/harness/history"
+	"lostreply/harness/try"
+)
+
+// Case is a case of the benchmark: see ../testdata/bench/README.md.
+type Case struct {
+	Folder string
+	Keys   map[string]string
+}
+
+// Cases reads all cases below a folder.
+func Cases(benchmark string) (all []Case, err error) {
+	files, _ := filepath.Glob(filepath.Join(benchmark, "*", "*", "case")) // the pattern is valid
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		c := Case{filepath.Dir(file), map[string]string{}}
+		for line := range strings.Lines(string(text)) {
+			key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
+			c.Keys[key] = value
+		}
+		all = append(all, c)
+	}
+	return all, nil
+}
+
+// Name is the case's folder below the benchmark, such as traps/big-table.
+func (c Case) Name() string {
+	return filepath.Base(filepath.Dir(c.Folder)) + "/" + filepath.Base(c.Folder)
+}
+
+// File is the name of the recording of the broken program, or of the fixed one.
+func (c Case) File(fixed bool) string {
+	return filepath.Base(c.Folder) + map[bool]string{true: "+fixed"}[fixed] + ".json.zst"
+}
+
+// Write saves the histories of the last try in a folder, without what the judge does not read.
+func Write(file, folder string) error {
+	last, err := try.LastIn(folder)
+	if err != nil {
+		return err
+	}
+	all, err := last.Histories()
+	if err != nil {
+		return err
+	}
+	Edit(&all, trimmed)
+	all.Experiments.Known.Given = nil // the benchmark is judged with those of today
+	text, err := json.Marshal(all)
+	if err != nil {
+		return err
+	}
+	packer, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBestCompression)) // only a stream can fail
+	return os.WriteFile(file, packer.EncodeAll(text, nil), 0o644)
+}
+
+// Read reads what Write has saved.
+func Read(file string) (all try.Histories, err error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return all, err
+	}
+	unpacker, _ := zstd.NewReader(nil) // only a stream can fail
+	defer unpacker.Close()
+	if text, err = unpacker.DecodeAll(text, nil); err != nil {
+		return all, err
+	}
+	err = json.Unmarshal(text, &all)
+	all.Experiments.Known.Given = try.KnownRoles()
+	return all, err
+}
+
+// Edit replaces each history of a try.
+func Edit(all *try.Histories, change func(history.History) history.History) {
+	e := &all.Experiments
+	for _, h := range []*history.History{&e.Start, &e.Restart, &e.Plain, &e.Later, &e.Renumbered, &e.Two} {
+		*h = change(*h)
+	}
+	for key, h := range all.Lab {
+		all.Lab[key] = change(h)
+	}
+	for i := range all.Runs {
+		all.Runs[i].History = change(all.Runs[i].History)
+	}
+}
+
+// trimmed leaves out polls, replies, files and what the workers print. The last two also name the recording machine.
+func trimmed(h history.History) history.History {
+	h.Effects = slices.DeleteFunc(h.Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
+	for i := range h.Workers {
+		h.Workers[i].Command, h.Workers[i].LastLines, h.Workers[i].Output = nil, nil, nil
+	}
+	return h.Where(func(op *history.Operation) bool {
+		isHeld := slices.ContainsFunc(h.Steps, func(s history.Step) bool { return s.Event != 0 && s.Event == op.Reply.Sequence })
+		return op.Kind != history.Query || op.Fault != "" || isHeld || op.MayChange() && !op.Reply.Idle
+	}).Edit(func(op *history.Operation) {
+		op.Reply.Text, op.Reply.Detail, op.Request.Detail = "", "", ""
+		if op.Kind != history.Query {
+			op.Request.Text = ""
+		}
+	})
+}

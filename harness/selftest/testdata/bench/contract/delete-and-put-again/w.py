@@ -1,0 +1,10 @@
+import os, time, datetime, psycopg, requests
+db = psycopg.connect(os.environ["DATABASE_URL"], autocommit=True)
+q = db.execute
+def due(): return [r[0] for r in q("select id from orders where status = %s", ["due"]).fetchall()]
+def mark(id, s="done"): q("update orders set status = %s where id = %s", [s, id])
+for id in due():
+    url = f"https://files.example.com/exports/{id}"
+    requests.delete(url, timeout=20)
+    requests.put(url, json={"state": "paid"}, timeout=20).raise_for_status()
+    mark(id)

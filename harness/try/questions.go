@@ -1,0 +1,113 @@
+package try
+
+import (
+	"slices"
+	"strings"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/propose"
+	"lostreply/harness/report"
+	"lostreply/harness/report/story"
+)
+
+// Question is a table, a key or a call that differs after a fault. No experiment can tell whether that does harm.
+type Question struct {
+	// Name is the table, the key or the call.
+	Name string `json:"name"`
+	// Summary says how it differs in the run that Story tells.
+	Summary string   `json:"summary"`
+	Story   []string `json:"story"`
+	// Subjects are the names that need a role, such as the columns of the table.
+	Subjects []Subject `json:"subjects"`
+	Faults   int       `json:"faults"` // how many faults raise it; 0 if it needs none
+
+	run report.TrialRun
+}
+
+// Subject is a name that needs a role.
+type Subject struct {
+	Name string `json:"name"` // accounts.credits
+	Text string `json:"text"` // accounts.credits is 98, and not 99
+	// Answers has first the one that makes it a finding.
+	Answers [2]propose.Answer `json:"answers"`
+}
+
+// Options returns a line for each of the two answers: when it is right, and the flags for `judge` that give it.
+func (q Question) Options() (when, flags [2]string) {
+	for i := range when {
+		when[i] = "If " + q.Subjects[0].Answers[i].If
+		var each []string
+		for _, s := range q.Subjects {
+			each = append(each, "--role "+report.ShellWord(s.Name+"="+string(s.Answers[i].Role)))
+		}
+		if q.Subjects[0].Answers[i].Likely {
+			when[i] += " (likely)"
+		}
+		flags[i] = strings.Join(each, " ")
+	}
+	return when, flags
+}
+
+// ask adds the questions of a run. There is one for each table, key or call, with the story of the first run that raises
+// it.
+func (r *reporter) ask(o *outcome) {
+	hide, raised := r.system.conceal, map[string]bool{}
+	for _, d := range o.Questions {
+		if r.harmed[d.Table] { // it is asked once that is fixed
+			continue
+		}
+		at := slices.IndexFunc(r.Questions, func(q Question) bool { return q.Name == hide(d.Table) })
+		if at < 0 {
+			at, r.Questions = len(r.Questions), append(r.Questions, Question{
+				Name: hide(d.Table), Summary: hide(d.Text), Story: story.Text(r.storyOf(o, []judge.Difference{d})),
+				run: r.drawRun(o, []judge.Difference{d}, true),
+			})
+		}
+		q := &r.Questions[at]
+		if !raised[d.Table] && o.name != noFault.name {
+			q.Faults++
+		}
+		raised[d.Table] = true
+		q.add(Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: propose.Answers(d)})
+	}
+}
+
+func (q *Question) add(s Subject) {
+	if !slices.ContainsFunc(q.Subjects, func(other Subject) bool { return other.Name == s.Name }) {
+		q.Subjects = append(q.Subjects, s)
+	}
+}
+
+// checkUse notes the --answer that no run has used, and the roles that match nothing. Both are likely misspelt, and
+// the verdict may then rest on something else than the user thinks.
+func (r *reporter) checkUse() error {
+	isWhole := r.Shards == 0 && len(r.Only)+len(r.Skip) == 0 && r.Tried == r.Planned && r.BeyondLimit == 0
+	for _, name := range sortedKeys(r.Answers) {
+		if !r.isRepeat && r.Shards == 0 && r.Tried == r.Planned && !r.system.hasUsed(name) {
+			r.saved.index.Report.Mistakes = append(r.saved.index.Report.Mistakes, "--answer '"+name+"': no run has made this "+
+				"call. Write its method and its path without the host; * stands for any text")
+		}
+	}
+	r.Mistakes = slices.Clone(r.saved.index.Report.Mistakes)
+	unused, err := (&Last{saved: r.saved}).unused(r.baseline.Known.Declared)
+	for _, name := range unused {
+		if isWhole {
+			r.Mistakes = append(r.Mistakes, "the role of "+name+" in "+r.folder.systemFile()+": "+matchesNothing)
+		} else { // a fault that was left out may lead to it
+			r.Notes = append(r.Notes, "the role of "+name+" matches nothing in the faults that were tried")
+		}
+	}
+	return err
+}
+
+// runOf returns what the judge must know about a run with a fault.
+func (t *trial) runOf(p planned, r *observation) judge.Run {
+	run := judge.Run{History: r.History, Test: p.test, Told: p.told}
+	if p.name == secondWorker && t.job.once {
+		run.Test = judge.Race
+	}
+	if p.test == judge.Overlap {
+		run.Request = p.request.Sending
+	}
+	return run
+}

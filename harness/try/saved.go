@@ -1,0 +1,300 @@
+package try
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"lostreply/harness/cache"
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/report"
+	"lostreply/harness/run"
+	"lostreply/harness/scenario"
+	"lostreply/harness/step"
+)
+
+// saved is the last try of a folder, with each of its runs. It lies in the private cache, since histories have secrets.
+type saved struct {
+	path string
+
+	mutex sync.Mutex
+	index savedIndex
+	err   error // the first error in writing a run
+}
+
+// savedIndex is all that a try knows after its experiments, and the names of its runs.
+type savedIndex struct {
+	Options      Options
+	ScenarioFile string
+	Job          savedJob
+	Date         time.Time
+	Report       Report
+	Experiments  judge.Experiments
+	Sent         [2]map[int]*history.Sent // of Plain and Later, by operation: a history's own JSON leaves these out
+	Experimented []string                 // the keys of the experiments that the judge has asked for
+	Judged       []savedVerdict           // the runs that count, in order
+}
+
+// savedVerdict names a run, and says how it is judged. The history in Run is empty.
+type savedVerdict struct {
+	Key, Fault string
+	Run        judge.Run
+}
+
+type savedJob struct {
+	Noun, Database, Guessed, Command string
+	SQL                              []string
+	Senders                          []string
+	Requests, Once                   bool
+}
+
+type savedRun struct {
+	Result             report.Result
+	Complete, TimedOut bool
+	Problem            string
+}
+
+const (
+	indexFile     = "try"
+	experimentKey = "experiment: "
+)
+
+func savedAt(folder string) (*saved, error) {
+	path, err := filepath.Abs(folder)
+	return &saved{path: filepath.Join(cache.Folder(), "tries", checksum(path))}, err
+}
+
+func checksum(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }
+
+// reset removes the last try. So no verdict can come from the runs of two.
+func (s *saved) reset() error { return errors.Join(os.RemoveAll(s.path), os.MkdirAll(s.path, 0o700)) }
+
+// These are safe for concurrent use. Without a stream, their constructors can't fail.
+var (
+	packer, _   = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest))
+	unpacker, _ = zstd.NewReader(nil)
+)
+
+func (s *saved) write(name string, value any) error {
+	text, err := json.Marshal(value)
+	if err == nil {
+		err = os.WriteFile(filepath.Join(s.path, name), packer.EncodeAll(text, nil), 0o600)
+	}
+	return err
+}
+
+func (s *saved) read(name string, into any) error {
+	text, err := os.ReadFile(filepath.Join(s.path, name))
+	if err == nil {
+		text, err = unpacker.DecodeAll(text, nil)
+	}
+	if err == nil {
+		err = json.Unmarshal(text, into)
+	}
+	return err
+}
+
+func (s *saved) recall(key string) (*observation, error) {
+	var r savedRun
+	err := s.read(checksum(key), &r)
+	return &observation{Result: r.Result, complete: r.Complete, timedOut: r.TimedOut, savedProblem: r.Problem}, err
+}
+
+func (s *saved) has(key string) bool {
+	_, err := os.Stat(filepath.Join(s.path, checksum(key)))
+	return err == nil
+}
+
+// remember returns the run that is saved under a key. If there is none, it makes and saves it.
+func (s *saved) remember(key string, makeRun func() (*observation, error)) (*observation, error) {
+	if s.has(key) {
+		return s.recall(key)
+	}
+	r, err := makeRun()
+	if errors.As(err, new(NeedsInput)) { // a worker calls something that can have no fake
+		r, err = &observation{savedProblem: err.Error()}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	err = s.write(checksum(key), savedRun{r.Result, r.complete, r.timedOut, r.problem()})
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.err == nil {
+		s.err = err
+	}
+	if strings.HasPrefix(key, experimentKey) {
+		s.index.Experimented = append(s.index.Experimented, key)
+	}
+	return r, nil
+}
+
+func sentOf(h history.History) map[int]*history.Sent {
+	all := map[int]*history.Sent{}
+	for _, op := range h.Operations {
+		if op.Sent != nil {
+			all[op.ID] = op.Sent
+		}
+	}
+	return all
+}
+
+// noteLessons keeps what the experiments have taught.
+func (s *saved) noteLessons(t *trial) (err error) {
+	j, e := t.job, t.baseline.Experiments
+	s.index.Options, s.index.Date, s.index.Report, s.index.Experiments = t.Options, t.date, t.Report, e
+	s.index.Job = savedJob{j.noun, j.database, j.guessed, j.command, j.sql[:], j.senders, j.requests, j.once}
+	s.index.Sent = [2]map[int]*history.Sent{sentOf(e.Plain), sentOf(e.Later)}
+	if t.Scenario != nil {
+		s.index.ScenarioFile, err = filepath.Abs(t.Scenario.File)
+	}
+	return err
+}
+
+// close writes the index. Only then can the try be judged again.
+func (s *saved) close(known judge.Knowledge) error {
+	s.index.Experiments.Known = known
+	if err := errors.Join(s.err, s.write(indexFile, s.index)); err != nil {
+		return fmt.Errorf("save the histories: %w", err)
+	}
+	return nil
+}
+
+// Last is the last try of a folder.
+type Last struct {
+	// Options are those that it had. Set their functions and Rerun before you call Judge.
+	Options Options
+	saved   *saved
+}
+
+// LastIn returns the last try that has written into a folder. Its error is NeedsInput if there is none.
+func LastIn(folder string) (*Last, error) {
+	s, err := savedAt(folder)
+	if err == nil {
+		err = s.read(indexFile, &s.index)
+	}
+	if _, statErr := os.Stat(filepath.Join(folder, scenario.SystemFile)); errors.Is(err, fs.ErrNotExist) || statErr != nil {
+		return nil, needsInputf("this machine has no finished try for %s: run `try` first, or name its folder with --out", folder)
+	} else if err != nil {
+		return nil, needsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
+	}
+	cache.Touch(s.path)
+	for i, h := range []history.History{s.index.Experiments.Plain, s.index.Experiments.Later} {
+		for _, op := range h.Operations {
+			op.Sent = s.index.Sent[i][op.ID]
+		}
+	}
+	last := &Last{Options: s.index.Options, saved: s}
+	last.Options.Folder = folder
+	return last, nil
+}
+
+// Histories is all that the judge gets to see in a try.
+type Histories struct {
+	Experiments judge.Experiments
+	// Lab has the experiments that it has asked for, by judge.Experiment.String.
+	Lab map[string]history.History
+	// Runs are those that it has judged, and Faults describes each.
+	Runs   []judge.Run
+	Faults []string
+}
+
+// Histories reads the runs of the try. They may have secrets.
+func (l *Last) Histories() (Histories, error) {
+	all := Histories{Experiments: l.saved.index.Experiments, Lab: map[string]history.History{}}
+	for _, key := range l.saved.index.Experimented {
+		r, err := l.saved.recall(key)
+		if err != nil {
+			return Histories{}, err
+		}
+		if !r.complete {
+			r.History = history.History{}
+		}
+		all.Lab[strings.TrimPrefix(key, experimentKey)] = r.History
+	}
+	for _, each := range l.saved.index.Judged {
+		r, err := l.saved.recall(each.Key)
+		if err != nil {
+			return Histories{}, err
+		}
+		each.Run.History = r.History
+		all.Runs, all.Faults = append(all.Runs, each.Run), append(all.Faults, each.Fault)
+	}
+	return all, nil
+}
+
+// Declare saves roles in system.yaml. Its error is NeedsInput if one matches nothing, and it then saves none.
+func (l *Last) Declare(roles judge.Roles) error {
+	if len(roles) == 0 {
+		return nil
+	}
+	unused, err := l.unused(roles)
+	if err != nil {
+		return err
+	}
+	if len(unused) > 0 {
+		return needsInputf("--role %s: %s", unused[0], matchesNothing)
+	}
+	return saveRoles(filepath.Join(l.Options.Folder, scenario.SystemFile), roles)
+}
+
+const matchesNothing = "no run has a call, a table, a key or a column of this name. Write it as a question does, such as " +
+	"orders, orders.status or stripe.pay"
+
+// unused returns the names of the roles that match nothing in any run.
+func (l *Last) unused(roles judge.Roles) ([]string, error) {
+	e := l.saved.index.Experiments
+	if unused := roles.Unused(e.Plain, e.Restart); len(unused) == 0 {
+		return nil, nil
+	}
+	all, err := l.Histories()
+	runs := []history.History{e.Plain, e.Restart}
+	for _, each := range all.Runs {
+		runs = append(runs, each.History)
+	}
+	for _, each := range all.Lab {
+		runs = append(runs, each)
+	}
+	return roles.Unused(runs...), err
+}
+
+// Judge judges the try again, with the roles that system.yaml has now. It makes only the runs that are not saved, such
+// as the one that confirms a new finding.
+func (l *Last) Judge(ctx context.Context, shared *run.Shared) (Report, error) {
+	index := l.saved.index
+	t := &trial{Options: l.Options, Report: index.Report, shared: shared, date: index.Date, saved: l.saved, isRepeat: true}
+	t.NotTested, t.Notes, t.Inconclusive = slices.Clone(t.NotTested), slices.Clone(t.Notes), slices.Clone(t.Inconclusive)
+	if index.ScenarioFile != "" {
+		suite, err := scenario.Load(step.All(), index.ScenarioFile)
+		if err != nil {
+			return Report{}, err
+		}
+		t.Scenario = suite.Scenarios[0]
+	}
+	folder, err := t.open()
+	if err != nil {
+		return Report{}, err
+	}
+	j := index.Job
+	if t.Scenario != nil {
+		t.job = t.job.withoutSenders(j.Senders)
+	}
+	t.job.noun, t.job.database, t.job.guessed, t.job.requests, t.job.once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
+	copy(t.job.sql[:], j.SQL)
+	t.system.publish(index.Experiments.Plain)
+	t.study(index.Experiments)
+	t.adopt(ctx, index.Experiments)
+	return t.tryAndReport(ctx, folder)
+}
