@@ -21,6 +21,7 @@ import (
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
 )
 
 // Check compares a value with an expectation. It gives one `ok` or `FAIL` line, or one for each named column.
@@ -216,6 +217,11 @@ func readEffects(ctx context.Context, fx *run.Fixture, wanted judge.Expectation)
 	if err != nil && !slices.ContainsFunc(records, func(r *judge.Record) bool { return r.Group == wanted.Group }) {
 		return check.Table{}, run.Inconclusive{Reason: fmt.Sprintf("the effects in %s are not known: %v", wanted.Group, err)}
 	}
+	if !slices.ContainsFunc(records, func(r *judge.Record) bool { return r.Group == wanted.Group }) {
+		if err := requireTable(ctx, fx, wanted.Group); err != nil {
+			return check.Table{}, err
+		}
+	}
 	records = wanted.Matching(records)
 	var table check.Table
 	for _, r := range records {
@@ -232,6 +238,30 @@ func readEffects(ctx context.Context, fx *run.Fixture, wanted judge.Expectation)
 		table.Rows = append(table.Rows, row)
 	}
 	return table, nil
+}
+
+// requireTable returns an error if a group is in a database that has no such table. A count of 0 would pass for any
+// misspelt name.
+func requireTable(ctx context.Context, fx *run.Fixture, group string) error {
+	place, name, _ := strings.Cut(group, ".")
+	if _, isService := fx.System().Services.Get(place); isService {
+		return nil
+	}
+	database, hasTables := fx.Stores.Get(yaml.Text{Value: place}).(store.Sampler)
+	if !hasTables {
+		return nil
+	}
+	tables, err := database.Tables(ctx)
+	if err != nil {
+		return fmt.Errorf("list the tables of %s: %w", place, err)
+	}
+	// One of the two may name the table with its schema.
+	if slices.ContainsFunc(tables, func(table string) bool {
+		return strings.HasSuffix("."+table, "."+name) || strings.HasSuffix(name, "."+table)
+	}) {
+		return nil
+	}
+	return run.Inconclusive{Reason: place + ": " + yaml.Unknown("table", name, tables)}
 }
 
 // comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an
