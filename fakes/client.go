@@ -13,10 +13,12 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"lostreply/harness/clock"
+	"lostreply/harness/fault"
 	"lostreply/harness/history"
 )
 
@@ -33,6 +35,8 @@ type Client struct {
 	mutex    sync.Mutex
 	requests []*clientRequest // see history.Operation.Sending
 	last     *clientRequest   // that the worker has made
+	// postponed waits for the next request like it; nil if none does.
+	postponed *clientRequest
 }
 
 // Turn says whether a client's request may go out.
@@ -113,6 +117,11 @@ type clientReply struct {
 	body []byte
 }
 
+// isAnswer reports whether a client need not ask again. The reply may be nil.
+func (r *clientReply) isAnswer() bool {
+	return r != nil && r.StatusCode < http.StatusInternalServerError
+}
+
 // describePeerCall returns the operation of a peer call.
 func (s *Server) describePeerCall(name string, r *http.Request, body []byte) history.Operation {
 	return history.Operation{
@@ -125,7 +134,8 @@ func (s *Server) describePeerCall(name string, r *http.Request, body []byte) his
 var (
 	eventHeader = regexp.MustCompile(`(?i)(webhook|svix|event|message|transmission|\bce)-id$|-delivery(-id)?$|-event-uuid$`)
 	eventField  = regexp.MustCompile(`(?i)^(event|webhook|notification|delivery|message)_?(s?id|uuid)$`)
-	// Any document may have a field "id". It is an event's if it looks like one, or if the event's type is beside it.
+	// Any document may have a field "id". It is an event's if it looks like one, if the event's type is beside it, or if
+	// it is sent to a hook.
 	eventID   = regexp.MustCompile(`(?i)^(evt?|event|wh)[_-]`)
 	eventType = regexp.MustCompile(`(?i)^(type|topic|event(_?(type|name))?)$`)
 )
@@ -143,6 +153,7 @@ func sentOf(r *http.Request, body []byte) *history.Sent {
 		}
 	}
 	id, hasID := fields["id"]
+	sent.IsEvent = r.Method == http.MethodPost && hasID && strings.Contains(r.URL.Path, "hook")
 	for name := range fields {
 		sent.IsEvent = sent.IsEvent || r.Method == http.MethodPost &&
 			(eventField.MatchString(name) || hasID && (eventID.MatchString(fmt.Sprint(id)) || eventType.MatchString(name)))
@@ -172,6 +183,31 @@ func (c *Client) add(op history.Operation, route Route, early *earlyReply) *clie
 		c.last = request
 	}
 	return request
+}
+
+// Postpone tells a client that its held request has succeeded. The request goes out only after the client's next one
+// with the same method and path. Postpone returns false, and does nothing, if anything else is held.
+func Postpone(held fault.Target) bool {
+	g, isCall := held.(*gatedCall)
+	if !isCall || g.request == nil {
+		return false
+	}
+	client := g.server.Client
+	client.mutex.Lock()
+	client.postponed = g.request
+	client.mutex.Unlock()
+	g.action = g.relayCopy(&clientReply{Response: &http.Response{StatusCode: http.StatusOK}, body: []byte("{}")})
+	return true
+}
+
+// takePostponed returns the request that waits for this one, or nil.
+func (c *Client) takePostponed(next *clientRequest) (first *clientRequest) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.postponed != nil && c.postponed.op.Command == next.op.Command {
+		first, c.postponed = c.postponed, nil
+	}
+	return first
 }
 
 // ErrNothingSent is the error of Server.Resend if there is no request.
@@ -214,12 +250,20 @@ func (c *Client) beside(task func()) {
 }
 
 // resendUntilAnswered takes the reply to a request, or nil, and returns the last one. The caller is a task of Work.
+//
+// If the context ends, the worker has stopped waiting, and the copies go on without it. A test that gives up after a
+// few seconds still stands for a client that tries again.
 func (s *Server) resendUntilAnswered(ctx context.Context, request *clientRequest, reply *clientReply) *clientReply {
-	for i := 0; i < s.Client.Resends && (reply == nil || reply.StatusCode >= http.StatusInternalServerError); i++ {
-		if s.Client.Time.Sleep(firstResendDelay<<i, ctx.Done()); ctx.Err() != nil {
+	for i := 0; i < s.Client.Resends && !reply.isAnswer(); i++ {
+		if s.Client.Time.Sleep(firstResendDelay<<i, ctx.Done()); ctx.Err() == nil {
+			reply = s.sendCopy(ctx, request)
+		}
+		if ctx.Err() != nil && !reply.isAnswer() && s.ctx.Err() == nil {
+			s.Client.beside(func() { s.resendUntilAnswered(s.ctx, request, nil) })
+		}
+		if ctx.Err() != nil {
 			break
 		}
-		reply = s.sendCopy(ctx, request)
 	}
 	return reply
 }

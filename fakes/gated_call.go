@@ -31,6 +31,8 @@ type gatedCall struct {
 	writer    http.ResponseWriter
 	callerCtx context.Context   // ends when the caller goes away
 	op        history.Operation // as it is recorded so far
+	request   *clientRequest    // nil unless it is a client's
+	key       string            // its key in Service.acceptances, once it is accepted and if that key keeps errors
 
 	decision  fault.Decision // the gate's, for the current phase
 	forwarded bool           // the decision lets the call go on
@@ -100,6 +102,9 @@ func (g *gatedCall) Fail(code string) {
 	reply := refusal(status, "this call fails, as the scenario says")
 	if status == http.StatusTooManyRequests {
 		reply.headers = map[string]string{"Retry-After": retryAfter}
+	}
+	if status == http.StatusInternalServerError && g.key != "" { // a 502 or a 504 comes from a gateway, which keeps nothing
+		g.server.service.keepError(g.key)
 	}
 	g.action = g.sendReply(reply)
 }

@@ -69,7 +69,11 @@ func (s *Service) recall(call call) (page map[string]any, recalled bool) {
 	if !recalled || !wanted.appliesTo(all) {
 		return pageOf(nil, call), false
 	}
-	return pageOf(slices.DeleteFunc(all, func(object map[string]any) bool { return !wanted.matches(object) }), call), true
+	all = slices.DeleteFunc(all, func(object map[string]any) bool { return !wanted.matches(object) })
+	for i, object := range all {
+		all[i] = s.completed(path, object)
+	}
+	return pageOf(all, call), true
 }
 
 // defaultLimit is the length of a page (https://docs.stripe.com/api/pagination).

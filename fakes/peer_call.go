@@ -15,6 +15,7 @@ import (
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/scenario"
 )
 
 // NewPeerServer makes the server for the peer calls of one incarnation of a worker. It reports each call to the gate,
@@ -112,9 +113,16 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 		if !server.Client.awaitTurn(gated.callerCtx, gated.op.Sending) {
 			return hangUp
 		}
+		if overtaken := server.Client.takePostponed(request); overtaken != nil {
+			_ = p.Conn.Close() // a program with one thread would wait for a request on it
+			reply := server.sendCopy(gated.callerCtx, request)
+			server.resendUntilAnswered(gated.callerCtx, overtaken, server.sendCopy(gated.callerCtx, overtaken))
+			return gated.relayCopy(server.resendUntilAnswered(gated.callerCtx, request, reply))
+		}
+		gated.request = request
 	}
 	if p.route.Name != "" {
-		gated.op.Names = []string{p.route.Name}
+		gated.op.Names = append([]string{p.route.Name}, scenario.RouteEvents(server.Labels, p.route.Name, gated.op.Command)...)
 	}
 	if !gated.askGate(history.Request) {
 		return gated.action

@@ -109,13 +109,21 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 		default:
 			result.body = mustMarshal(values.fillAll(answer.Body.Plain()))
 		}
+		if answer == base && !accepted.replayed {
+			applyRules(call, fields, values)
+		} else if answer == base && len(call.definition.Rules) > 0 {
+			maps.Copy(fields, accepted.replyFields)
+		}
 		if answer.Truncate != nil || answer.Stall != nil {
 			result.truncate, result.stall = answer.Truncate, answer.Stall
 		}
 	}
 	if result.body == nil {
-		result.body = mustMarshal(fields)
 		s.saveReply(call, accepted, fields, values)
+		if call.definition.Lists == "" && scenario.IsSuccess(result.status) {
+			fields = s.completed(call.path, fields)
+		}
+		result.body = mustMarshal(fields)
 	}
 	return result
 }
@@ -132,6 +140,9 @@ func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
 	id := cmp.Or(accepted.id, idOf(call))
 	if id != "" {
 		fields["id"] = id
+	}
+	if accepted.amount > 0 {
+		fields["amount"] = json.Number(fmt.Sprint(accepted.amount))
 	}
 	older, newer := s.objects[id], call.Fields
 	if call.Kind == history.ReadCall { // a read changes nothing, so the stored fields win over the call's

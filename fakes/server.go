@@ -30,6 +30,8 @@ const maxHeaderBytes = 64 << 10
 type Server struct {
 	// Client is set, before the first call, if peer calls may be sent again.
 	Client *Client
+	// Labels is set, before the first call, to the events that the scenario names: see scenario.RouteEvents.
+	Labels []string
 
 	service     *Service // nil for peer calls
 	description string   // the service or the programs, for messages

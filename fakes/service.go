@@ -34,6 +34,7 @@ import (
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // ErrClosed means that the service has been closed, so no worker can call it any more.
@@ -46,8 +47,11 @@ type Service struct {
 	logPath     string
 	endpoints   []endpoint
 	procedures  []protoreflect.MethodDescriptor
+	usual       yaml.Map[yaml.Value] // see scenario.Service.Objects
 	script      Script
 	gate        *fault.Gate
+
+	processing sync.Mutex // one call is processed at a time, so that each finds the state that the last has left
 
 	mutex             sync.Mutex // guards the fields below
 	arrivals, effects int
@@ -61,6 +65,7 @@ type Service struct {
 	idsByRef          map[string][]string
 	objects           map[string]map[string]any // the fields of the last reply, by id
 	collections       map[string][]listed       // by their path, the oldest first
+	taken             map[string]taken          // by the id of the object
 	servers           map[history.WorkerID]*Server
 	closed            bool
 }
@@ -78,11 +83,11 @@ type endpoint struct {
 func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
 	s := &Service{
 		name: name, displayName: definition.DisplayName(name), logPath: definition.Log,
-		procedures: definition.Proto.Methods, script: script, gate: gate,
+		procedures: definition.Proto.Methods, usual: definition.Objects, script: script, gate: gate,
 		arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{},
 		used:    map[*scenario.ScriptEntry]bool{},
 		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
-		objects: map[string]map[string]any{}, collections: map[string][]listed{},
+		objects: map[string]map[string]any{}, collections: map[string][]listed{}, taken: map[string]taken{},
 		servers: map[history.WorkerID]*Server{},
 	}
 	for _, entry := range definition.Calls.Entries {
@@ -161,6 +166,8 @@ type acceptance struct {
 	operation   int            // the ID of the first call
 	date        time.Time      // when that was accepted
 	replyFields map[string]any // the fields of the first reply, which a replay gets again
+	amount      int64          // what it has taken from another object; 0 for nothing, or if that is not known
+	hasFailed   bool           // a fault has made its reply a 500, which its key keeps
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 	conflict    bool           // it was refused, as another request has used its key
 }
@@ -193,10 +200,17 @@ func (s *Service) accept(operation int, call call) (accepted acceptance, refused
 				"the key "+call.Key+" is in use by a request that is still in progress"))
 		case accepted.request != request && !replaces:
 			return acceptance{conflict: true}, new(keyRefusal(reused, "", "the key "+call.Key+" was used before, for another request"))
+		case accepted.hasFailed:
+			return acceptance{}, new(refusal(http.StatusInternalServerError, "the first request with the key "+call.Key+" has failed"))
 		}
 	}
 	if !accepted.replayed {
-		accepted = acceptance{id: idOf(call), key: key, request: request, operation: operation, date: s.gate.Date()}
+		if refused := s.refuseByState(call); refused != nil {
+			return acceptance{}, refused
+		}
+		accepted = acceptance{
+			id: idOf(call), key: key, request: request, operation: operation, date: s.gate.Date(), amount: s.take(call),
+		}
 		if accepted.id == "" {
 			accepted.id = s.newID(call)
 		}
@@ -213,6 +227,15 @@ func (s *Service) accept(operation int, call call) (accepted acceptance, refused
 		})
 	}
 	return accepted, nil
+}
+
+// keepError makes each further call with a key fail.
+func (s *Service) keepError(key string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	accepted := s.acceptances[key]
+	accepted.hasFailed = true
+	s.acceptances[key] = accepted
 }
 
 // content is all that a call says, as a plain JSON value.

@@ -38,6 +38,9 @@ func (c *serviceCall) run() connAction {
 	}
 	c.op, c.entry = c.server.service.arrive(c.op, c.call)
 	reply, accepted := c.process()
+	if accepted.key != "" && c.call.definition.Key.KeepsErrors {
+		c.key = accepted.key
+	}
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
 		call.Conflict = accepted.conflict
@@ -120,6 +123,8 @@ func (s *Server) recordRefusal(line string, incomplete bool) {
 // process does the service's work between the two events: it accepts or refuses the call, and makes the reply.
 func (c *serviceCall) process() (reply, acceptance) {
 	service, accepted := c.server.service, acceptance{}
+	service.processing.Lock()
+	defer service.processing.Unlock()
 	if c.call.Violation != "" {
 		return refusal(c.call.rejection, c.call.Violation), accepted
 	}

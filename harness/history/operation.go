@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -46,7 +47,7 @@ type Operation struct {
 	Handling Handling `json:"handling,omitempty"`
 	// OneWay is true if the worker goes on without waiting for the reply. That only marks when the server has done it.
 	OneWay bool `json:"one_way,omitempty"`
-	// Opaque is true for a peer call in a protocol other than HTTP. How many there are may vary from run to run.
+	// Opaque is true for a peer call in a protocol other than HTTP/1. How many there are may vary from run to run.
 	Opaque bool `json:"opaque,omitempty"`
 	// Observed is true for a write that lostreply has seen only by its result, as in a file of SQLite. No fault can hit
 	// it, and its worker is the one that was active last.
@@ -92,6 +93,9 @@ func (h Handling) Story(queue string) string {
 // OutageFault is the Operation.Fault of a request that an outage has refused.
 const OutageFault = "outage"
 
+// PostponedFault is the Operation.Fault of a client's request that only goes out later, as a copy.
+const PostponedFault = "postpone"
+
 // Sent is an HTTP request.
 type Sent struct {
 	URL, Body string
@@ -127,6 +131,11 @@ const (
 
 // Has reports whether name is one of the operation's names.
 func (op *Operation) Has(name string) bool { return slices.Contains(op.Names, name) }
+
+// IsRouted reports whether it is a call to another program that has a method and a path: by HTTP or gRPC.
+func (op *Operation) IsRouted() bool {
+	return op.Kind == PeerCall && op.Object != "" && (!op.Opaque || op.Verb == http.MethodPost)
+}
 
 // Replied reports whether the other side has replied.
 func (op *Operation) Replied() bool { return op.Reply.Sequence > 0 }

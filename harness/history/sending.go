@@ -43,3 +43,8 @@ func (s Sending) Outcome() string {
 	}
 	return Unanswered
 }
+
+// ServerErrors returns how many copies got a 5xx.
+func (s Sending) ServerErrors() int {
+	return len(slices.DeleteFunc(slices.Clone(s), func(op *Operation) bool { return op.Status < http.StatusInternalServerError }))
+}

@@ -417,13 +417,13 @@ func (c *connection) sever() {
 }
 
 // drop tells the gate that this request gets no reply. Then it waits until the worker has the replies to all earlier
-// requests, so that the fault loses the same messages in every run.
+// requests, so that the fault loses the same messages in every run. Another program may never send those.
 func (r *heldRequest) drop() {
 	r.err = r.fromWorker.Flush()
 	r.listener.config.Gate.CountMissingReplies(r.op)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	for r.undelivered > 0 && r.err == nil && r.listener.ctx.Err() == nil {
+	for !r.Peer && r.undelivered > 0 && r.err == nil && r.listener.ctx.Err() == nil {
 		back := network.SocketOf(r.client).Away() // the server may wait for time to pass
 		r.delivered.Wait()
 		back()

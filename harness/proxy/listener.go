@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/scenario"
 )
 
 // Config configures a Listener.
@@ -138,13 +140,16 @@ func (l *Listener) namesOf(req *Request, server string) []string {
 	var names []string
 	if req.Peer {
 		names = append(names, server)
+		names = append(names, scenario.RouteEvents(l.config.Named, server, req.Command)...)
 	}
 	if len(l.named) == 0 {
 		return names
 	}
 	for _, label := range append([]string{req.Label()}, req.Aliases...) {
-		if name, ok := l.named[strings.ToLower(label)]; ok && !slices.Contains(names, name) {
-			names = append(names, name)
+		for _, event := range []string{label, scenario.EventAt(cmp.Or(l.config.To, server), label)} {
+			if name, ok := l.named[strings.ToLower(event)]; ok && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
 		}
 	}
 	return names

@@ -102,20 +102,25 @@ type Reply struct {
 	Raw                       fmt.Stringer
 }
 
-// peer reads the peer calls to a program that does not speak HTTP. Its events have that program's name.
+// peer reads the peer calls to a program that does not speak HTTP/1. Its events have that program's name.
 type peer struct {
 	Protocol
-	program string
+	program  string
+	hasBegun bool
 }
 
-// Peer returns the protocol for a connection to another program of the system.
-func Peer(program string, speaks Protocol) Protocol { return peer{speaks, program} }
+// Peer returns the protocol for a connection to another program of the system. It reads HTTP/2 itself.
+func Peer(program string, speaks Protocol) Protocol { return &peer{Protocol: speaks, program: program} }
 
 // Server returns the program's name.
-func (p peer) Server() string { return p.program }
+func (p *peer) Server() string { return p.program }
 
 // Request reads a request, and marks it as a peer call.
-func (p peer) Request(data []byte) (Request, int, error) {
+func (p *peer) Request(data []byte) (Request, int, error) {
+	if !p.hasBegun && bytes.HasPrefix(data, []byte("PRI * HTTP/2")) { // RFC 9113, section 3.4
+		p.Protocol = newMultiplexed()
+	}
+	p.hasBegun = p.hasBegun || len(data) > 0
 	req, size, err := p.Protocol.Request(data)
 	req.Peer, req.Verb = true, cmp.Or(req.Verb, p.program)
 	return req, size, err
@@ -144,8 +149,6 @@ func (f *fallback) Request(data []byte) (Request, int, error) {
 		return Request{}, 0, nil
 	case bytes.HasPrefix(data, []byte{0x16, 3}): // a TLS handshake: RFC 8446, section 5.1
 		return Request{}, 0, errors.New("it is encrypted")
-	case bytes.HasPrefix(data, []byte("PRI * HTTP/2")): // RFC 9113, section 3.4
-		return Request{}, 0, errors.New("HTTP/2 multiplexes requests")
 	case f.awaitsReply:
 		return Request{NoEvent: true}, len(data), nil
 	}

@@ -1,9 +1,15 @@
 package proxy_test
 
 import (
+	"bytes"
+	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
 
 	"lostreply/harness/history"
 	"lostreply/harness/proxy"
@@ -53,11 +59,48 @@ func TestARequestEndsWithItsReply(t *testing.T) {
 	}
 }
 
-func TestEncryptedConnectionsAndHTTP2HaveNoEvents(t *testing.T) {
-	for _, sent := range []string{"\x16\x03\x01\x00\xf4\x01", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"} {
-		speaks := proxy.Peer("shop", proxy.Fallback(lowerCase))
-		if asked, _, err := speaks.Request([]byte(sent)); err == nil {
-			t.Errorf("%q is taken for %+v", sent, asked)
+func TestEncryptedConnectionsHaveNoEvents(t *testing.T) {
+	if asked, _, err := proxy.Peer("shop", proxy.Fallback(lowerCase)).Request([]byte("\x16\x03\x01\x00\xf4\x01")); err == nil {
+		t.Errorf("a handshake is taken for %+v", asked)
+	}
+}
+
+func TestEachStreamOfHTTP2IsOneRequest(t *testing.T) {
+	sent := bytes.NewBufferString(http2.ClientPreface)
+	var block bytes.Buffer
+	frames, headers := http2.NewFramer(sent, nil), hpack.NewEncoder(&block)
+	for _, stream := range []uint32{1, 3, 3} { // the second has its path from the table, and the third are trailers
+		block.Reset()
+		_ = headers.WriteField(hpack.HeaderField{Name: ":method", Value: "POST"})
+		_ = headers.WriteField(hpack.HeaderField{Name: ":path", Value: "/shop.Billing/Charge"})
+		_ = frames.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: block.Bytes()[:1]})
+		_ = frames.WriteContinuation(stream, true, block.Bytes()[1:])
+		_ = frames.WriteData(stream, false, []byte("message"))
+	}
+	speaks := proxy.Peer("billing", proxy.Fallback(lowerCase))
+	var got []string
+	for from, to := 0, len("PRI * HTTP/2"); to <= sent.Len(); to++ { // the rest comes byte by byte
+		asked, size, err := speaks.Request(sent.Bytes()[from:to])
+		if err != nil {
+			t.Fatal(err)
 		}
+		if from += size; size > 0 && !asked.NoEvent {
+			got = append(got, fmt.Sprint(asked.Key, " ", asked.Label()))
+		}
+	}
+	for _, write := range []func() error{
+		func() error { return frames.WriteSettings() },
+		func() error { return frames.WriteHeaders(http2.HeadersFrameParam{StreamID: 3, EndHeaders: true}) },
+		func() error { return frames.WriteHeaders(http2.HeadersFrameParam{StreamID: 3, EndHeaders: true}) },
+		func() error { return frames.WriteRSTStream(1, http2.ErrCodeInternal) },
+	} {
+		sent.Reset()
+		_ = write()
+		if reply, _, _ := speaks.Reply(sent.Bytes(), nil); !reply.Pushed {
+			got = append(got, fmt.Sprint("reply ", reply.Key))
+		}
+	}
+	if want := []string{"1 POST /shop.Billing/Charge", "3 POST /shop.Billing/Charge", "reply 3", "reply 1"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -110,7 +110,8 @@ func (f *Files) UnknownStores() (found []StoreFile, err error) {
 		for _, layer := range slices.Concat(f.ofSetup, []sandbox.Layer{""}) {
 			paths, findErr := f.fx.sandbox.Find(kind.Magic, layer)
 			for _, path := range paths {
-				if !slices.Contains(known, path) {
+				// NSS keeps its certificates in SQLite, and so each browser that a test starts has such files.
+				if !slices.Contains(known, path) && filepath.Base(filepath.Dir(path)) != "nssdb" {
 					found, known = append(found, StoreFile{kind, path, layer != ""}), append(known, path)
 				}
 			}

@@ -118,11 +118,13 @@ func (fx *Fixture) newWorker(program, name string, routes *router) *Worker {
 		worker.Incarnation = previous.Incarnation + 1
 	}
 	worker.originalID = worker.id()
+	routes.isFirstStart.Store(worker.Incarnation == 1)
 	worker.proxy = proxy.New(fx.context, proxy.Config{
 		Worker: name, Incarnation: worker.Incarnation, Gate: fx.gate, Named: fx.scenario.Labels(),
 	})
 	if routes.isPrivate() {
 		worker.services[otherPrograms] = fakes.NewPeerServer(name, worker.Incarnation, fx.gate)
+		worker.services[otherPrograms].Labels = fx.scenario.Labels()
 		if resends := routes.resends(); resends != nil {
 			client := &fakes.Client{Resends: *resends, Time: fx.Time, Work: fx.Time.work}
 			if turn := fx.Turn; turn != nil {

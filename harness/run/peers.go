@@ -28,6 +28,9 @@ func (p *peers) add(r *router, connect func(ports []uint16) error) error {
 		return err
 	}
 	p.running = append(p.running, r)
+	if len(r.listensAt.LocalPorts()) > 0 { // system.yaml says so
+		p.updateOthers(r)
+	}
 	return nil
 }
 

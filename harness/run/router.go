@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -55,6 +56,8 @@ type router struct {
 	proxy     *proxy.Listener           // for peer calls that are not HTTP
 	services  map[string]*fakes.Server  // by service, otherPrograms or anyHost
 	onRefused chan<- struct{}           // gets a value after a refusal, unless it is full or nil
+
+	isFirstStart atomic.Bool // of the worker: see dialProgram
 
 	mutex   sync.Mutex // guards refused
 	refused []RefusedConnection
@@ -230,7 +233,7 @@ func (r *router) refuseUnknown(conn *network.Connection) bool {
 }
 
 // toProgram handles connections to another program of the system: to its host name, or to the localhost port on which
-// it listens. Each request over HTTP is an event. In other protocols, everything sent before a reply is one request.
+// it listens. Each request over HTTP or gRPC is an event. In other protocols, everything sent before a reply is one request.
 func (r *router) toProgram(conn *network.Connection) bool {
 	_, inSystem := r.peers.listeningAt(conn.Host, conn.Port)
 	if !inSystem {
@@ -271,19 +274,29 @@ func (r *router) resends() *int {
 const redialDelay = time.Second
 
 // dialProgram connects to the program that listens on an address. It returns nil if none does. A client that resends
-// tries until abort is closed: the program may be restarting.
+// tries until abort is closed: the program may be restarting. Any caller waits for a program that starts for the first
+// time. Otherwise it would depend on the machine whether the first call is refused.
 func (r *router) dialProgram(host string, port uint16, abort <-chan struct{}) (_ net.Conn, program string) {
-	for {
+	for pause := time.Millisecond; ; pause = min(2*pause, redialDelay) {
 		callees, _ := r.peers.listeningAt(host, port)
+		isStarting := false
 		for _, callee := range callees {
+			// A worker says that it listens just before it does. The clock moves only after that.
+			isStarting = isStarting || callee != r && callee.isFirstStart.Load() && (pause == time.Millisecond || !isClosed(callee.listening))
 			if server, err := r.dial(callee, host, port); err == nil { // otherwise this program doesn't listen there
 				return server, callee.program
 			}
 		}
-		if resends := r.resends(); resends == nil || *resends == 0 || isClosed(abort) {
+		switch resends := r.resends(); {
+		case isClosed(abort):
+			return nil, ""
+		case resends != nil && *resends > 0:
+			r.time.Sleep(redialDelay, abort)
+		case isStarting:
+			r.time.Sleep(pause, abort)
+		default:
 			return nil, ""
 		}
-		r.time.Sleep(redialDelay, abort)
 	}
 }
 
@@ -631,8 +644,12 @@ func (c RefusedConnection) remedy() string {
 		"`host: %s`", c.yamlAddress(), c.yamlAddress())
 }
 
-// refuse records a refused connection, unless system.yaml ignores its address.
+// refuse records a refused connection, unless system.yaml ignores its address. A client is not under test, so its calls
+// to the world don't count either: a browser looks for updates at a dozen hosts, and at others in the next run.
 func (r *router) refuse(refused RefusedConnection) {
+	if r.resends() != nil && refused.Store == nil && !(scenario.Place{Host: refused.Host}).IsLocal() {
+		return
+	}
 	for _, service := range r.system.Services.Entries {
 		for _, place := range service.Value.Host {
 			if edits := levenshtein.ComputeDistance(refused.Host, place.Host); edits == 1 || edits == 2 {

@@ -15,7 +15,7 @@ type Subject struct {
 	Fact     yaml.Text `key:"fact" one:"subject" min:"1" doc:"A fact of the system."`
 	Journal  yaml.Text `key:"journal" one:"subject" min:"1" doc:"The calls that a fake got, such as stripe or stripe.pay."`
 	Effects  yaml.Text `key:"effects" one:"subject" min:"1" doc:"What the run has added or changed in a table, a key or at a call, as it is now: main.orders, redis.balances[ann], stripe.pay. In a key's name, # stands for an id."`
-	Requests yaml.Text `key:"requests" one:"subject" min:"1" doc:"A worker's HTTP requests to other programs. Columns: request, and outcome (acknowledged, refused or unanswered)."`
+	Requests yaml.Text `key:"requests" one:"subject" min:"1" doc:"A worker's HTTP requests to other programs. Columns: request, outcome (acknowledged, refused or unanswered), and errors (how often it got a 5xx)."`
 	Worker   Names     `key:"worker" one:"subject" doc:"A worker."`
 	File     yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, beside system.yaml, and then in the folders of the programs."`
 	Field    string    `key:"field" doc:"The column to compare. Default: the only one."`

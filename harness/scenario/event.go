@@ -3,6 +3,8 @@ package scenario
 import (
 	"errors"
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -26,6 +28,30 @@ func (s *System) PeerEventName(program string) string {
 	return program
 }
 
+// EventAt returns the name for the events with a label at only one store or program: redis.set, api.POST /orders/*/pay.
+func EventAt(place, label string) string { return place + "." + label }
+
+// SplitEvent undoes EventAt. For any other name, the place is empty.
+func (s *System) SplitEvent(event string) (place, label string) {
+	place, label, _ = strings.Cut(event, ".")
+	_, isStore := s.StoreOf(yaml.Text{Value: place})
+	_, isProgram := s.Programs.Get(place)
+	if place == "" || label == "" || !isStore && !isProgram || slices.Contains(s.CallNames(), event) {
+		return "", event
+	}
+	return place, label
+}
+
+// RouteEvents returns those events that name a request to a program. In their paths, * stands for one segment.
+func RouteEvents(events []string, program string, request history.Command) (names []string) {
+	for _, event := range events {
+		if matches, _ := path.Match(event, EventAt(program, request.Label())); matches {
+			names = append(names, event)
+		}
+	}
+	return names
+}
+
 // KeepsConnection returns true if an event's connection can stay open afterwards: not for an exit or a mail.
 func (s *System) KeepsConnection(event string) bool {
 	return event != history.ExitName && !strings.HasPrefix(event, MailName+".")
@@ -40,7 +66,8 @@ func IsStatementLabel(event string) bool {
 // isLabel returns true if an event's name is the label of a statement, such as "update orders", or of a query to
 // another server, such as "lpush".
 func (s *System) isLabel(event string) bool {
-	return IsStatementLabel(event) ||
+	place, _ := s.SplitEvent(event)
+	return place != "" || IsStatementLabel(event) ||
 		s.hasOtherServers() && !strings.Contains(event, ".") && !slices.Contains(s.eventNames(), event)
 }
 
@@ -52,11 +79,24 @@ func (s *System) hasOtherServers() bool {
 	})
 }
 
+var route = regexp.MustCompile(`^[A-Z]+ /\S*$`)
+
 // validateEventName returns an error if no event can have the name.
 func (s *System) validateEventName(name string) error {
+	place, label := s.SplitEvent(name)
+	store, isStore := s.StoreOf(yaml.Text{Value: place})
 	switch {
 	case slices.Contains(s.eventNames(), name):
 		return nil
+	case place != "" && !isStore:
+		if !route.MatchString(label) {
+			return fmt.Errorf("a request to %s is named by its method and its path, such as %s", place, EventAt(place, "POST /orders/*/pay"))
+		}
+		return nil
+	case place != "" && store.Kind.SQL && label == history.CommitName:
+		return fmt.Errorf("name this commit under events in system.yaml: {database: %s, label: commit}", place)
+	case place != "" && store.Kind.SQL:
+		return ValidateLabel(label)
 	case IsStatementLabel(name) && !s.hasOtherServers():
 		return ValidateLabel(name)
 	case s.isLabel(name):

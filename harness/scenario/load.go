@@ -34,6 +34,17 @@ func LoadSystem(folder string) (*System, error) {
 	return system, loader.problems.err()
 }
 
+// ReadSystem reads the system file in a folder as it is written, with only its variables filled in. Ready-made services
+// are not completed, and only mistakes of form are found. If there is no file, the error is fs.ErrNotExist.
+func ReadSystem(folder string) (*System, error) {
+	file, loader := filepath.Join(folder, SystemFile), newLoader(nil)
+	if _, err := os.Stat(file); err != nil {
+		return nil, err
+	}
+	system := loader.decodeSystem(file)
+	return system, loader.problems.err()
+}
+
 type loader struct {
 	steps       []yaml.Kind
 	problems    problemList
@@ -231,7 +242,19 @@ func (l *loader) loadSystem(file string) *System {
 	if system, loaded := l.systems[file]; loaded {
 		return system
 	}
-	l.systems[file] = nil
+	system := l.decodeSystem(file)
+	if l.systems[file] = system; system == nil {
+		return nil
+	}
+	system.completePrograms()
+	system.completeServices(&l.problems)
+	system.validate(&l.problems)
+	l.suite.Systems = append(l.suite.Systems, system)
+	return system
+}
+
+// decodeSystem returns nil if the file can't be read.
+func (l *loader) decodeSystem(file string) *System {
 	source, err := input.ReadFile(file)
 	if err != nil {
 		l.problems.addf(yaml.StartOf(file), "can't be read: %v", err)
@@ -253,11 +276,6 @@ func (l *loader) loadSystem(file string) *System {
 	problems = yaml.Decode(filled, system)
 	l.problems.add(problems)
 	system.decoded = len(problems) == 0
-	system.completePrograms()
-	system.completeServices(&l.problems)
-	system.validate(&l.problems)
-	l.systems[file] = system
-	l.suite.Systems = append(l.suite.Systems, system)
 	return system
 }
 

@@ -28,13 +28,14 @@ import (
 
 // Service describes everything that the fake of a service does.
 type Service struct {
-	At      yaml.Position  `key:"-"`
-	Host    Places         `key:"host" doc:"Where programs call it."`
-	Key     *Key           `key:"key" doc:"The idempotency key of all calls except GETs."`
-	Calls   yaml.Map[Call] `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
-	Proto   Proto          `key:"proto" doc:"The .proto file of a gRPC service."`
-	OpenAPI yaml.Text      `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
-	Log     string         `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
+	At      yaml.Position        `key:"-"`
+	Host    Places               `key:"host" doc:"Where programs call it."`
+	Key     *Key                 `key:"key" doc:"The idempotency key of all calls except GETs."`
+	Calls   yaml.Map[Call]       `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
+	Objects yaml.Map[yaml.Value] `key:"objects" doc:"The fields that each of its objects has unless a call sets them, by the path that lists them."`
+	Proto   Proto                `key:"proto" doc:"The .proto file of a gRPC service."`
+	OpenAPI yaml.Text            `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
+	Log     string               `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
 }
 
 // Call is one endpoint of a service: which requests it is for, and what it answers. A call without a path changes the
@@ -57,20 +58,43 @@ type Call struct {
 	Reads   bool                           `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
 	Lists   string                         `key:"lists" doc:"The field of the reply that lists what was POSTed to this path, such as data."`
 	Makes   yaml.Map[yaml.Map[yaml.Value]] `key:"makes" doc:"Further objects that it makes, by the path that lists them. Each has the reply's fields, and those given here."`
+	Rules   []Rule                         `key:"rules" doc:"What depends on the state of the object whose id it has."`
+	Takes   *Takes                         `key:"takes" doc:"The object from whose amount it takes its own, as a refund does."`
 
 	// Example comes from File, or from the service's description. It is nil without either.
 	Example *Example `key:"-"`
 }
 
+// Rule makes a call depend on the state of its object. The service knows that only for an object that a call has made or
+// changed.
+type Rule struct {
+	At     yaml.Position        `key:"-"`
+	If     yaml.Map[Strings]    `key:"if,required" doc:"Fields of the object, each with one value or several: {status: [succeeded, canceled]}."`
+	Refuse string               `key:"refuse" one:"then" min:"1" doc:"Refuse the call with 400, this error code, and the object."`
+	Set    yaml.Map[yaml.Value] `key:"set" one:"then" doc:"Give the object these fields after the call."`
+}
+
+// Takes limits the field amount of a call to what is left of another object's. A call without an amount takes all.
+type Takes struct {
+	At       yaml.Position `key:"-"`
+	From     Strings       `key:"from,required" doc:"The fields of the call that may name the object."`
+	Via      string        `key:"via" doc:"If that object has this field, it names the one that counts instead."`
+	Sum      string        `key:"sum,required" doc:"The object's field for what has been taken."`
+	All      string        `key:"all,required" doc:"The object's field that says whether that is all."`
+	NoneLeft string        `key:"none_left,required" doc:"The error code if nothing is left."`
+	TooMuch  string        `key:"too_much,required" doc:"The error code if less is left than the call asks for."`
+}
+
 // Key says which header carries the idempotency key, and how a repeated key is treated. A file gives the header's
 // name, or a mapping.
 type Key struct {
-	At      yaml.Position `key:"-"`
-	Header  string        `key:"header,required" doc:"Name of the header, or any: whichever header or field services use for a key."`
-	Replays *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
-	Reused  int           `key:"reused" min:"200" max:"499" doc:"Status for a call with a known key but a different request. With 2xx, the call is a replay. Default: 422."`
-	InUse   int           `key:"in_use" min:"400" max:"499" doc:"Status for a call whose key is in use: the reply to its first call is held. Default: it is a replay."`
-	Expires time.Duration `key:"expires" doc:"A key is forgotten after this time. Default: never."`
+	At          yaml.Position `key:"-"`
+	Header      string        `key:"header,required" doc:"Name of the header, or any: whichever header or field services use for a key."`
+	Replays     *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
+	Reused      int           `key:"reused" min:"200" max:"499" doc:"Status for a call with a known key but a different request. With 2xx, the call is a replay. Default: 422."`
+	InUse       int           `key:"in_use" min:"400" max:"499" doc:"Status for a call whose key is in use: the reply to its first call is held. Default: it is a replay."`
+	Expires     time.Duration `key:"expires" doc:"A key is forgotten after this time. Default: never."`
+	KeepsErrors bool          `key:"keeps_errors" doc:"After fail with status 500 at a reply, each repeat with that key gets 500 too."`
 }
 
 // AnyKey is the Key.Header that stands for all headers and fields in which services expect a key.
@@ -543,6 +567,9 @@ func (s *Service) inherit(base Service) {
 	if len(s.Host) == 0 {
 		s.Host = base.Host
 	}
+	if s.Objects.Len() == 0 {
+		s.Objects = base.Objects
+	}
 	base.shareKey()
 	for _, call := range base.Calls.Entries {
 		s.addCall(call)
@@ -581,6 +608,10 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 	if custom.Makes.Len() > 0 {
 		merged.Makes = custom.Makes
 	}
+	if len(custom.Rules) > 0 {
+		merged.Rules = custom.Rules
+	}
+	merged.Takes = cmp.Or(custom.Takes, merged.Takes)
 	if custom.With.Len() > 0 {
 		merged.With = custom.With
 	}
@@ -605,6 +636,12 @@ func ValidateService(service Service) yaml.Problems {
 	}
 	if service.Key != nil {
 		problems.validateHeader(service.Key.At, service.Key.Header)
+	}
+	for _, object := range service.Objects.Entries {
+		problems.validatePath(object.At, object.Name)
+		if _, isMapping := object.Value.Data.(yaml.Map[yaml.Value]); !isMapping {
+			problems.addf(object.At, "objects: give the fields of %s as a mapping, such as {livemode: false}", object.Name)
+		}
 	}
 	taken := map[string]string{} // by method and path: the call that takes all such requests
 	for _, entry := range service.Calls.Entries {

@@ -43,6 +43,7 @@ type System struct {
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
 	Accept    yaml.Map[string]     `key:"accept" keys:"names" doc:"Findings of try that you accept, each with your reason. They become notes."`
 	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once or ignore."`
+	Try       *Try                 `key:"try" doc:"What lostreply try repeats if it gets no command."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
 	// File is the path of the system file, and Folder is its folder.
@@ -53,6 +54,19 @@ type System struct {
 	document  *yaml.Node // with its placeholders
 	variables *Variables
 	secrets   *secret.Set
+}
+
+// Try has the arguments of `lostreply try` that say what is tried. Its paths start at the folder in which try is called.
+type Try struct {
+	At          yaml.Position     `key:"-"`
+	Commands    Strings           `key:"commands" doc:"The commands that start the workers, or a Procfile."`
+	Compose     Strings           `key:"compose" doc:"As --compose."`
+	Setup       string            `key:"setup" doc:"As --setup."`
+	Jobs        yaml.Map[Strings] `key:"jobs" keys:"names" doc:"The SQL and the commands of each job, by its name."`
+	Answers     yaml.Map[string]  `key:"answers" doc:"As --answer, by method and path."`
+	OpenAPI     Strings           `key:"openapi" doc:"As --openapi."`
+	Ignore      Places            `key:"ignore" doc:"As --ignore."`
+	ExactlyOnce bool              `key:"exactly_once" doc:"As --exactly-once."`
 }
 
 // RoleNames returns the values of System.Roles.

@@ -18,7 +18,7 @@ import (
 type Breakpoint struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
-	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, commit or exit."`
+	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
 	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
 	Phase  string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: nothing is done yet; reply: it is done, and the worker does not know."`
 	Empty  bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`

@@ -183,9 +183,9 @@ func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject
 	case subject.Effects.Value != "":
 		return readEffects(ctx, fx, wantedEffects(subject))
 	case subject.Requests.Value != "":
-		table := check.Table{Columns: []string{"request", "outcome"}}
+		table := check.Table{Columns: []string{"request", "outcome", "errors"}}
 		for _, s := range fx.History().Sendings(func(id history.WorkerID) bool { return id.Worker == subject.Requests.Value }) {
-			table.Rows = append(table.Rows, []any{s[0].Label(), s.Outcome()})
+			table.Rows = append(table.Rows, []any{s[0].Label(), s.Outcome(), int64(s.ServerErrors())})
 		}
 		return table, nil
 	default:

@@ -67,6 +67,9 @@ func hasOtherServer(system *scenario.System) bool {
 // the called program, unless `events` in system.yaml already uses that name.
 func (s *Fail) isCall(system *scenario.System) bool {
 	held := s.breakpoint.Address.Event
+	if place, _ := system.SplitEvent(held); place != "" {
+		return slices.Contains(system.Programs.Names(), place)
+	}
 	return slices.Contains(system.CallNames(), held) ||
 		slices.Contains(system.Programs.Names(), held) && system.PeerEventName(held) != ""
 }

@@ -57,6 +57,7 @@ func All() []yaml.Kind {
 		kind[Kill]("kill"),
 		kind[Note]("note"),
 		kind[Outage]("outage"),
+		kind[Postpone]("postpone"),
 		kind[Refuse]("refuse"),
 		kind[Release]("release"),
 		kind[Resend]("resend"),

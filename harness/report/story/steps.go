@@ -185,7 +185,7 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 		line.What += ", and the worker ends before this arrives"
 	}
 	if lostReply {
-		line.To, line.Database = request.To, request.Database
+		line.To, line.Receiver, line.Database = request.To, request.Receiver, request.Database
 		t.lostReplies[request.What] = true
 	}
 	t.add(line)
@@ -199,7 +199,7 @@ func (t *teller) heldRequest(e history.Event, canLoseChanges bool) (line Line, h
 	case e.Kind == history.Exit, e.Sending > 0:
 		return Line{}, true
 	case e.Kind == history.PeerCall:
-		return noteLine(e, "calls "+e.Names[0]), false
+		return t.peerCallLine(e), isTold(e)
 	case e.Kind == history.ServiceCall:
 		return t.callLine(e), e.MayChange()
 	case canLoseChanges:

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -64,6 +65,7 @@ type teller struct {
 	unsaved     map[history.WorkerID]changes // what each worker has written since its last COMMIT
 	saved       changes                      // the changes in the last line, if Line.saved() is true for it
 	savedBy     uint32                       // their session
+	postponed   string                       // the request that a step has postponed, as accepted names it
 	hasClient   bool                         // there has been a request of a client
 	refused     map[history.WorkerID]bool    // workers that got an error from a database
 }
@@ -99,7 +101,8 @@ func (t *teller) addEvent(e history.Event) {
 	case e.Idle: // an empty poll
 	case e.Sending > 0:
 		t.addSending(e)
-	case e.Kind == history.PeerCall: // a call to another tested program, whose own events tell what it did
+	case e.Kind == history.PeerCall:
+		t.addPeerCall(e)
 	case e.Kind == history.ServiceCall:
 		t.addCall(e)
 	case e.Kind == history.Exit:
@@ -118,17 +121,17 @@ func (t *teller) addEvent(e history.Event) {
 // line comes when that goes on.
 func (t *teller) addSending(e history.Event) {
 	release, held := t.stepAt[e.Request.Sequence]
-	if e.Phase == history.Reply {
+	line, id := t.peerLine(e, "sends "+e.Label()), fmt.Sprint(e.WorkerID, " ", e.Sending)
+	if e.Fault == history.PostponedFault {
+		t.postponed = id
+	}
+	switch {
+	case e.Phase == history.Reply || e.Fault == history.PostponedFault:
 		return
-	}
-	line, id := noteLine(e, "sends "+e.Label()), fmt.Sprint(e.WorkerID, " ", e.Sending)
-	for _, w := range t.workers {
-		if w.Program == e.To && w.After < e.Sequence && w.Incarnation > line.Receiver.Incarnation {
-			line.Receiver = w.WorkerID
-		}
-	}
-	if t.accepted[id] {
+	case t.accepted[id]:
 		line.What += " again"
+	case t.postponed == id:
+		line.What, line.Fault = "sends the earlier "+e.Label()+" late", true
 	}
 	if t.accepted[id], t.hasClient, line.Main = true, true, true; e.Replied() {
 		line.What += fmt.Sprint(", and is told ", e.Status)
@@ -141,6 +144,47 @@ func (t *teller) addSending(e history.Event) {
 		return
 	}
 	t.add(line)
+}
+
+// peerLine makes a line from the worker of an event to the program that it calls.
+func (t *teller) peerLine(e history.Event, what string) Line {
+	line := noteLine(e, what)
+	for _, w := range t.workers {
+		if w.Program == e.To && w.After < e.Sequence && w.Incarnation > line.Receiver.Incarnation {
+			line.Receiver = w.WorkerID
+		}
+	}
+	return line
+}
+
+// peerCallLine is the line of a call to another program. The program's own events tell what it does.
+func (t *teller) peerCallLine(e history.Event) Line {
+	if !e.IsRouted() {
+		return noteLine(e, "calls "+e.Names[0])
+	}
+	return t.peerLine(e, "calls "+e.Label()+" at "+e.To)
+}
+
+// isTold reports whether a peer call has a line even if no step acts on it.
+func isTold(e history.Event) bool { return e.IsRouted() && e.Verb != http.MethodGet }
+
+// addPeerCall adds the line of a call that may change something, and one for an error in its reply. Polls in a row share
+// a line.
+func (t *teller) addPeerCall(e history.Event) {
+	if !isTold(e) {
+		return
+	}
+	line, last := t.peerCallLine(e), len(t.lines)-1
+	switch {
+	case e.Phase == history.Reply && e.Status >= http.StatusBadRequest && e.Fault == "":
+		t.add(noteLine(e, fmt.Sprint("is told ", e.Status, " by ", e.To)))
+	case e.Phase == history.Reply:
+	case last >= 0 && t.lines[last].WorkerID == line.WorkerID && t.lines[last].What == line.What && e.Fault == "":
+		t.lines[last].Events = append(t.lines[last].Events, e.Sequence)
+	default:
+		line.RequestLost = e.Fault != "" && !e.Replied()
+		t.add(line)
+	}
 }
 
 // addExit adds the line of a worker that crashed by itself. The line is marked as a fault only if no fault came before:

@@ -55,8 +55,10 @@ func NamedEvents(s *scenario.Scenario, database string) (events []NamedEvent) {
 		events = append(events,
 			NamedEvent{Name: entry.Name, Contains: entry.Value.Contains, Label: entry.Value.Label, Params: params})
 	}
-	for _, label := range s.Labels() {
-		events = append(events, NamedEvent{Name: label, Label: label})
+	for _, event := range s.Labels() {
+		if place, label := s.System.SplitEvent(event); place == "" || place == database {
+			events = append(events, NamedEvent{Name: event, Label: label})
+		}
 	}
 	return events
 }
