@@ -25,11 +25,11 @@ import (
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
 type tryCommand struct {
-	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, a Procfile, or a scenario without faults."`
+	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, a Procfile, or a scenario without faults. Without any, the last try is repeated; or give the names of some of its jobs."`
 	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
 	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
 	Fresh       bool              `help:"Run --setup again, although the cache has its result."`
-	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. Default: add a row to the table that the worker polls." placeholder:"SQL|COMMAND" sep:"none"`
+	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. For several jobs, begin each with its name: 'refund: curl …'. Default: add a row to the table that the worker polls." placeholder:"[NAME: ]SQL|COMMAND" sep:"none"`
 	Answer      map[string]string `help:"The body with which a fake service replies to this call, or @FILE. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
 	OpenAPI     []string          `name:"openapi" help:"Make a fake from this OpenAPI description of a service." placeholder:"[HOST=]FILE" sep:"none"`
 	Ignore      []string          `help:"An address that the job may call in vain, because lostreply has no fake for it." placeholder:"HOST:PORT"`
@@ -55,6 +55,10 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	if c.MaxFaults < 0 {
 		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
 	}
+	recalled, err := c.recall()
+	if err != nil {
+		return usageError{err}
+	}
 	// An answer is valid JSON only after the fake has filled in its placeholders: see Answer in docs/LANGUAGE.md.
 	filled := strings.NewReplacer("${count}", "0", "${ids}", "[]", "${replayed}", "true")
 	for call, body := range c.Answer {
@@ -73,11 +77,12 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return usageError{err}
 	}
+	options.Earlier, options.Selected = recalled.system, recalled.selected
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip, options.Variant = c.Only, c.Skip, c.Variant
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	if shards > 0 {
-		options.Subject = c.sameForAllShards(ctx)
+		options.Subject = fmt.Sprint(c.sameForAllShards(ctx), recalled.selected)
 	}
 	result, err := withNarrator(ctx, &options, c.JSON, c.Fresh, func(shared *run.Shared) (try.Report, error) {
 		return try.Run(ctx, shared, options)
@@ -88,6 +93,71 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	return conclusion{
 		asJSON: c.JSON, variant: c.Variant, folder: c.Out, interrupted: ctx.Err() != nil, isShard: shards > 0,
 	}.print(result)
+}
+
+// recalled is what a try without a command takes from the last one, beside its flags.
+type recalled struct {
+	system   *scenario.System // nil if it has a command
+	selected []string         // see try.Options
+}
+
+// recall completes the flags from the last try, if there is no command or only names of its jobs. A flag that is given
+// wins. A --job with a name is added to the others, and only that one is tried. That also holds if the commands are
+// given again.
+func (c *tryCommand) recall() (r recalled, err error) {
+	if r.system, err = try.Earlier(c.Out); r.system == nil && err == nil {
+		r.system, err = try.Earlier(try.DefaultFolder)
+	}
+	if r.system == nil || err != nil {
+		if len(c.Commands)+len(c.Compose) > 0 { // the file is replaced
+			err = nil
+		}
+		return recalled{}, err
+	}
+	last := r.system.Try
+	given, err := try.ParseJobs(c.Job)
+	if slices.Equal(c.Commands, last.Commands) && slices.Equal(c.Compose, last.Compose) && try.AreNamed(given) && try.AreNamed(last.Jobs) {
+		c.Commands, c.Compose = nil, nil
+	}
+	if len(c.Compose) > 0 || slices.ContainsFunc(c.Commands, func(argument string) bool { return strings.ContainsAny(argument, " ./") }) {
+		return recalled{}, nil
+	}
+	for _, name := range c.Commands {
+		if _, isJob := last.Jobs.Get(name); isJob {
+			continue
+		}
+		if _, err := exec.LookPath(name); err == nil || name == "Procfile" || npmScripts()[name] != "" || last.Jobs.Len() < 2 {
+			return recalled{}, nil
+		}
+		return recalled{}, errors.New(yaml.Unknown("job", name, last.Jobs.Names()))
+	}
+	jobs := last.Jobs
+	for _, each := range given.Entries {
+		jobs.Set(each.Name, each.Value)
+	}
+	for _, name := range jobs.Names() {
+		if slices.Contains(c.Commands, name) || slices.Contains(given.Names(), name) {
+			r.selected = append(r.selected, name)
+		}
+	}
+	c.Commands, c.Compose, c.Setup, c.Job = last.Commands, last.Compose, cmp.Or(c.Setup, last.Setup), nil
+	for _, each := range jobs.Entries {
+		for _, part := range each.Value {
+			c.Job = append(c.Job, each.Name+": "+part)
+		}
+	}
+	answers := map[string]string{}
+	for _, each := range last.Answers.Entries {
+		answers[each.Name] = each.Value
+	}
+	maps.Copy(answers, c.Answer)
+	for _, place := range last.Ignore {
+		c.Ignore = append(c.Ignore, place.String())
+	}
+	unique := func(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
+	c.Answer, c.Ignore, c.OpenAPI = answers, unique(c.Ignore), unique(append(c.OpenAPI, last.OpenAPI...))
+	c.ExactlyOnce = c.ExactlyOnce || last.ExactlyOnce
+	return r, err
 }
 
 // withNarrator opens what the runs of a try share, lets the options report to the user, and calls do. With fresh, the
@@ -158,7 +228,7 @@ func (c conclusion) print(result try.Report) error {
 
 // findingText is all that a finding says, after an empty line.
 func findingText(f try.Finding) string {
-	text := strings.Join(append([]string{"\n" + f.Headline + "   " + f.Summary}, f.Story...), "\n   ")
+	text := strings.Join(append([]string{"\n" + f.Headline + "   " + f.Title()}, f.Story...), "\n   ")
 	lines := f.Ends()
 	if f.Why != "" {
 		lines = append(lines, [2]string{"Why", f.Why}, [2]string{"Fix", f.Fix})
@@ -209,8 +279,18 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 			}
 			o.Ignore = append(o.Ignore, place)
 		}
+		if o.Jobs, err = try.ParseJobs(c.Job); err != nil {
+			return o, err
+		}
+		o.Given = &scenario.Try{
+			Commands: c.Commands, Compose: c.Compose, Setup: c.Setup, Jobs: o.Jobs, OpenAPI: c.OpenAPI, Ignore: o.Ignore,
+			ExactlyOnce: c.ExactlyOnce,
+		}
+		for _, call := range slices.Sorted(maps.Keys(c.Answer)) {
+			o.Given.Answers.Set(call, c.Answer[call])
+		}
 		o.Programs, err = c.programs()
-		o.Setup, o.Jobs, o.Answers, o.OpenAPI = expandNPMScript(c.Setup), c.Job, c.Answer, c.OpenAPI
+		o.Setup, o.Answers, o.OpenAPI = expandNPMScript(c.Setup), c.Answer, c.OpenAPI
 		return o, err
 	}
 	if c.Setup != "" || len(c.Compose)+len(c.Job)+len(c.Answer)+len(c.OpenAPI)+len(c.Ignore) > 0 {
@@ -278,8 +358,8 @@ func printSummary(r try.Report, variant string, interrupted bool) {
 		if each.Faults == 0 {
 			when = "without any fault"
 		}
-		if len(r.Findings) > 1 {
-			when += ": " + each.Summary
+		if len(r.Findings) > 1 || each.Job != "" {
+			when += ": " + each.Title()
 		}
 		fmt.Printf("%s %s.   Run it again: %s %s%s\n", each.Headline, when, commandName(), each.File, variant)
 	}
@@ -370,7 +450,7 @@ func programName(command string) string {
 	for _, word := range strings.Fields(command) {
 		base := filepath.Base(word)
 		name := identifier(strings.TrimSuffix(base, filepath.Ext(base)))
-		if !launcherWord.MatchString(word) && name != "" {
+		if !launcherWord.MatchString(word) && !(filepath.IsAbs(word) && launcherWord.MatchString(base)) && name != "" {
 			return name
 		}
 	}

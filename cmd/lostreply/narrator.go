@@ -101,8 +101,8 @@ func (n *narrator) progress(done, planned int) {
 	if done > n.done {
 		n.lastFaultDone = n.now()
 	}
-	if n.planned == 0 {
-		n.firstFaultBegan = n.now()
+	if n.planned == 0 || done == 0 && n.done >= n.planned { // the faults of a job begin
+		n.firstFaultBegan, n.done = n.now(), 0
 	}
 	n.done, n.planned = max(done, n.done), planned
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"lostreply/harness/history"
 )
@@ -48,6 +49,10 @@ func (b *Baseline) Judge(run Run) Verdict {
 		return b.judgeTwoJobs(run)
 	case NoJob:
 		return b.compare(run, b.Start)
+	case Missed:
+		if slices.ContainsFunc(run.History.Workers, func(w history.Worker) bool { return slices.Contains(b.Senders, w.Program) && w.Succeeded() }) {
+			return b.compare(run, b.Plain)
+		}
 	}
 	var nearest *Verdict
 	doubt := ""
@@ -146,26 +151,84 @@ func (s sending) told() string {
 // client never sent. Those without an answer have all or none: the first set has none of them, and the last has all.
 func (b *Baseline) choices(requests []sending) (sets [][]Request) {
 	usual := b.requestsOf(b.Plain)
+	likes := b.counterparts(requests, usual)
 	var none, unanswered []Request
 	for i, s := range requests {
-		told := s.told()
-		if told == history.Acknowledged || s.Nth <= len(usual) && usual[s.Nth-1].told() == told && s.status() == usual[s.Nth-1].status() {
+		like, told := likes[i], s.told()
+		isRepeated := slices.ContainsFunc(requests[i+1:], func(later sending) bool { // as a poll is
+			return s.isRead() && later.Worker == s.Worker && later.route() == s.route()
+		})
+		if like == nil || isRepeated || told == history.Acknowledged || like.told() == told && s.status() == like.status() {
 			continue
 		}
-		if told == history.Refused {
-			none = append(none, s.Request)
+		if request := (Request{s.Worker, like.Nth}); told == history.Refused {
+			none = append(none, request)
 		} else {
-			unanswered = append(unanswered, s.Request)
+			unanswered = append(unanswered, request)
 		}
-		isLast := !slices.ContainsFunc(requests[i+1:], func(later sending) bool { return later.Worker == s.Worker })
-		for nth := s.Nth + 1; isLast && nth <= len(usual); nth++ {
-			none = append(none, Request{s.Worker, nth})
-		}
+	}
+	for _, worker := range keysOf(workersOf(requests)) {
+		none = append(none, unsent(worker, requests, likes, usual)...)
 	}
 	for done := len(unanswered); done >= 0; done-- {
 		sets = append(sets, slices.Concat(none, unanswered[done:]))
 	}
 	return sets
+}
+
+func (s sending) isRead() bool { return s.copies[0].Verb == http.MethodGet }
+
+func workersOf(requests []sending) map[string]bool {
+	workers := map[string]bool{}
+	for _, s := range requests {
+		workers[s.Worker] = true
+	}
+	return workers
+}
+
+func (s sending) route() string { return withoutIDs(s.copies[0].Label()) }
+
+// counterparts returns for each request of a run the same one of a client in another run, or nil. A client may poll any
+// number of times, leave a step out or repeat one, and a browser reads in any order. So a change is the next one of its
+// route, and a read is the last one of its route before the next change.
+func (b *Baseline) counterparts(requests, others []sending) []*sending {
+	later := b.requestsOf(b.Later)
+	likes, next := make([]*sending, len(requests)), map[string]int{} // by worker, where its next change may be
+	for i, s := range requests {
+		for at := next[s.Worker]; at < len(others); at++ {
+			other := &others[at]
+			if s.isRead() && !other.isRead() {
+				break
+			}
+			isGenerated := len(later) > 0 && !slices.ContainsFunc(later, func(l sending) bool { return l.route() == other.route() })
+			if other.route() != s.route() && (!isGenerated || other.copies[0].Verb != s.copies[0].Verb) {
+				continue
+			}
+			if likes[i] = other; !s.isRead() {
+				next[s.Worker] = at + 1
+				break
+			}
+		}
+	}
+	return likes
+}
+
+// unsent returns the requests of the baseline that a client has left out. It may have given up after an error, or be a
+// test whose assertion has failed.
+func unsent(worker string, requests []sending, likes []*sending, usual []sending) (left []Request) {
+	sent, last, hasFailed := map[int]bool{}, 0, false
+	for i, like := range likes {
+		if like != nil && requests[i].Worker == worker {
+			sent[like.Nth], last, hasFailed = true, max(last, like.Nth), requests[i].told() != like.told()
+		}
+	}
+	for _, s := range usual {
+		hasFailed = hasFailed || s.Nth > last && !s.isRead()
+		if !sent[s.Nth] && (!s.isRead() || s.Nth > last && hasFailed) {
+			left = append(left, Request{worker, s.Nth})
+		}
+	}
+	return left
 }
 
 // orders returns the orders in which requests may have counted, after those that are done. One that had its reply
@@ -185,7 +248,7 @@ func orders(left []sending, done []Request) (all [][]Request) {
 	})
 	slices.SortFunc(next, func(a, b sending) int { return cmp.Compare(end(a), end(b)) })
 	// A request that only reads changes no end, so its place does not matter.
-	if at := slices.IndexFunc(next, func(s sending) bool { return s.copies[0].Verb == http.MethodGet }); at == 0 {
+	if at := slices.IndexFunc(next, sending.isRead); at == 0 {
 		next = next[:1]
 	}
 	for _, s := range next {
@@ -200,22 +263,50 @@ func orders(left []sending, done []Request) (all [][]Request) {
 // compareReplies compares what the clients were told. If one was refused, a result that is too much is a result of its
 // request.
 func (c *comparison) compareReplies() {
-	allowed := c.requestsOf(c.allowed)
-	for _, s := range c.requestsOf(c.History) {
-		at := slices.IndexFunc(allowed, func(other sending) bool { return other.Request == s.Request })
-		switch first := s.copies[0]; {
-		case at < 0 && s.told() == history.Refused: // it was withheld there
-			for i, each := range c.found {
-				if each.want == nil || !each.want.added && len(each.want.states) == 1 {
-					c.found[i].Kind, c.found[i].Shape = Lost, Refused
-					c.found[i].Text = fmt.Sprintf("the client is told %d, but %s", s.status(), each.Text)
-				}
+	for _, worker := range keysOf(workersOf(c.requestsOf(c.History))) {
+		isOwn := func(s sending) bool { return s.Worker == worker }
+		requests, allowed := filter(c.requestsOf(c.History), isOwn), filter(c.requestsOf(c.allowed), isOwn)
+		for i, like := range c.counterparts(requests, allowed) {
+			s, first := requests[i], requests[i].copies[0]
+			switch failed := c.failedBesideRival(s); {
+			case s.told() == history.Refused && !s.isRead() && (like == nil || like.told() != history.Refused && len(allowed) < len(requests)):
+				c.blameRefusal(s) // it was withheld there
+				return
+			case like == nil:
+			case failed != nil && like.copies.ServerErrors() == 0:
+				c.add(entry{Difference: Difference{Kind: Wrong, Shape: Rival, Subject: first.To, Text: fmt.Sprintf(
+					"%s gets %d, only because another request runs beside it", first.Label(), failed.Status)}}, Result, 0)
+			case c.Test == Race && s.told() == history.Acknowledged && like.told() == history.Refused && !s.isRead():
+				c.add(entry{Difference: Difference{Kind: Twice, Subject: first.To, Text: fmt.Sprintf(
+					"both clients succeed with %s; one after the other, one is told %d", first.Label(), like.status())}}, Result, 0)
 			}
-			return
-		case at >= 0 && c.Test == Race && s.told() == history.Acknowledged && allowed[at].told() == history.Refused &&
-			first.Verb != http.MethodGet:
-			c.add(entry{Difference: Difference{Kind: Twice, Subject: first.To, Text: fmt.Sprintf(
-				"both clients succeed with %s; one after the other, one is told %d", first.Label(), allowed[at].status())}}, Result, 0)
 		}
 	}
 }
+
+func (c *comparison) blameRefusal(s sending) {
+	for i, each := range c.found {
+		if each.want == nil || !each.want.added && len(each.want.states) == 1 {
+			c.found[i].Kind, c.found[i].Shape = Lost, Refused
+			c.found[i].Text = fmt.Sprintf("the client is told %d, but %s", s.status(), each.Text)
+		}
+	}
+}
+
+// failedBesideRival returns a copy of a request that has got a 5xx in a race, or nil. A timeout does not count: that comes
+// after time has passed, and before the held request goes on. Its cause is that lostreply holds the request.
+func (c *comparison) failedBesideRival(s sending) *history.Operation {
+	at := slices.IndexFunc(s.copies, func(op *history.Operation) bool {
+		isTimeout := op.Reply.Time-op.Request.Time >= shortestTimeout && slices.ContainsFunc(c.History.Steps, func(step history.Step) bool {
+			return step.Kind == "release" && step.After >= op.Reply.Sequence
+		})
+		return op.Status >= http.StatusInternalServerError && !isTimeout
+	})
+	if at < 0 || c.Test != Race && c.Test != Overlap {
+		return nil
+	}
+	return s.copies[at]
+}
+
+// shortestTimeout is more than work takes on the virtual clock, where a call takes a millisecond.
+const shortestTimeout = 100 * time.Millisecond

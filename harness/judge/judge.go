@@ -39,6 +39,8 @@ const (
 	OneJob       Test = ""              // one job with a fault
 	NoJob        Test = "no job"        // a fault at the start, and no job
 	KilledSender Test = "killed sender" // the program that adds the job is killed: all of the job is done, or none
+	Missed       Test = "missed"        // a webhook does not arrive: if its sender reports no error, it counts all the same
+	KeptError    Test = "kept error"    // a service keeps an error under the job's key: the job can't be finished
 	AnyOrder     Test = "any order"     // webhooks or messages come in another order, which must not matter
 	Overlap      Test = "overlap"       // two requests of the job overlap: either may count first
 	Race         Test = "race"          // two jobs overlap: either may count first
@@ -90,6 +92,7 @@ const (
 	Refused         // a client was told that its request is refused
 	Undone          // a later call has undone it
 	Shared          // two records have a value that each should have for itself
+	Rival           // a request gets a 5xx only because another one runs beside it
 )
 
 // Topic is what a question is about. Each is answered with a [Role].
@@ -178,6 +181,9 @@ func (b *Baseline) compare(run Run, allowed history.History) Verdict {
 	c.judgeOutcome()
 	c.compareReplies()
 	c.comparePrograms()
+	if run.Test == KeptError {
+		c.allowWaiting()
+	}
 	return c.verdict()
 }
 
@@ -228,6 +234,13 @@ func about(kind Kind, r *Record, field, format string, arguments ...any) Differe
 	}
 }
 
+// allowWaiting leaves only a repeat, and what shows that the program takes the work for failed.
+func (c *comparison) allowWaiting() {
+	c.found = filter(c.found, func(e entry) bool {
+		return e.Topic == 0 && (e.Kind == Twice || e.Shape == Failed || e.Shape == Refused || e.Shape == Undone)
+	})
+}
+
 // comparePrograms looks for a program that fails at every start, or that no longer exits.
 func (c *comparison) comparePrograms() {
 	starts := func(h history.History, worker string) []history.Worker {
@@ -246,7 +259,10 @@ func (c *comparison) comparePrograms() {
 		case last.Crashed() && len(got) > 2 && got[len(got)-2].Crashed() &&
 			!slices.ContainsFunc(slices.Concat(usual, starts(c.Restart, first.Worker)), history.Worker.Crashed):
 			d.Kind, d.Text = WontStart, "every later start fails with an error"
-			c.found = filter(c.found, func(e entry) bool { return !e.lacks }) // that follows
+			// What is missing follows from that. But if the fault has hit another program, it may be the other way round.
+			if faults := faultsOf(c.History); len(faults) == 0 || faults[0].Worker == first.Worker {
+				c.found = filter(c.found, func(e entry) bool { return !e.lacks })
+			}
 		case runs(last) && !slices.ContainsFunc(usual, runs):
 			d.Kind, d.Shape, d.Text = Stuck, Hangs, fmt.Sprintf("the %s hangs and never exits", last.Worker)
 		default:

@@ -23,7 +23,7 @@ import (
 //	later                  lets two hours pass
 //	fault                  kills the worker at the last reply
 //	start, crash, exit     begin and end an incarnation of the worker
-//	request STATUS         is a request of the job's sender; "again STATUS" is a copy of the last one
+//	request STATUS [ROUTE] is a request of the job's sender; "again STATUS" is a copy of the last one
 //	step KIND TEXT         is a step of the scenario
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
@@ -68,6 +68,7 @@ func historyOf(t *testing.T, date, script string) history.History {
 			}
 			op := add(history.Operation{Kind: history.PeerCall, Sending: sendings})
 			op.WorkerID = h.Workers[0].WorkerID
+			op.Verb, op.Object, _ = strings.Cut(rest, " ")
 			_, _ = fmt.Sscan(second, &op.Status)
 		case "POST", "PATCH", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
 			service, name, _ := strings.Cut(second, ".")
@@ -636,6 +637,15 @@ func TestOrders(t *testing.T) {
 			pays("ann", 4900) + pays("bob", 5300), "", pays("bob", 4900) + pays("ann", 5300),
 			"WRONG: the call to bank has customer bob, and not ann; WRONG: the call to bank has customer ann, and not bob",
 		},
+		"a row that two jobs add once": {
+			`deposits 1 {}; accounts 1 {"name": "shop"}`, `deposits 1 {}; accounts 1 {"name": "shop"}`,
+			`deposits 1 {}; accounts 1 {"name": "shop"}; accounts 2 {"name": "shop"}`, "DONE TWICE: 2 rows in accounts, and not 1",
+		},
+		"a 5xx that only the rival causes": {
+			"request 200;" + invoice, "request 200;" + invoice, "request 500; again 200;" + invoice,
+			"WRONG:  gets 500, only because another request runs beside it",
+		},
+		"a 5xx that comes in turn too": {"request 200;" + invoice, "request 503; again 200;" + invoice, "request 503; again 200;" + invoice, ""},
 		"one number for two rows": {
 			invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 2}`, invoice + `invoices 2 {"number": 1}`,
 			"WRONG: 2 rows in invoices have the same number, 1",
@@ -648,6 +658,38 @@ func TestOrders(t *testing.T) {
 		found := trial{clean: c.clean, two: c.clean, other: c.other, job: "10200"}.learn(t).Judge(run)
 		if got := verdict(found); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestATestThatGivesUpLeavesItsLaterRequestsOut(t *testing.T) {
+	t.Parallel()
+	const whole = "request 200 POST /orders; request 200 GET /orders/1; request 200 POST /pay; request 200 POST /logout"
+	b := trial{clean: whole}.learn(t)
+	for run, want := range map[string]string{
+		whole: "[[]]",
+		"request 200 POST /orders; request 404 GET /orders/1; request 200 GET /orders/1; request 200 POST /pay; request 200 POST /logout": "[[]]",
+		"request 200 POST /orders; request 404 GET /orders/1; request 404 GET /orders/1":                                                  "[[{job 2} {job 3} {job 4}]]",
+		"request 200 POST /orders; request 200 GET /orders/7; request 200 POST /logout":                                                   "[[{job 3}]]",
+		"request 200 POST /orders; request 200 GET /orders/1; request 500 POST /pay":                                                      "[[{job 4}] [{job 4} {job 3}]]",
+	} {
+		if got := fmt.Sprint(b.choices(b.requestsOf(historyOf(t, "2026-05-05", run)))); got != want {
+			t.Errorf("%s: may be without %s, want %s", run, got, want)
+		}
+	}
+}
+
+func TestWhileAKeyKeepsAnErrorTheJobMayWaitButNotFail(t *testing.T) {
+	t.Parallel()
+	b := trial{clean: due + claim + charge + paid, refused: due + claim + failure}.learn(t)
+	for run, want := range map[string]string{
+		due + claim + charge: "",
+		due + claim + charge + `orders 1 {"status": "review"}`: "",
+		due + claim + charge + failure:                         "LOST: 1 call arrived, and orders.status is failed",
+		due + claim + charge + charge + paid:                   "DONE TWICE: 1 order, 2 calls",
+	} {
+		if got := verdict(b.Judge(Run{History: historyOf(t, "2026-05-05", run), Test: KeptError})); got != want {
+			t.Errorf("%s: got %q, want %q", run, got, want)
 		}
 	}
 }

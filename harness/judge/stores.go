@@ -124,7 +124,12 @@ func (c *comparison) judgeExtra(r *Record) {
 		}
 		c.add(e, c.given(r, ""), AboutValue)
 	case slices.ContainsFunc(usual, func(like *Record) bool { return c.isCopy(like, r) }):
-		c.add(e, c.roleOfRecord(r), AboutValue)
+		role := c.roleOfRecord(r)
+		// The program takes care to add it only once: two jobs in turn do.
+		if role == "" && c.Test == Race && len(lasting(c.want[r.Group])) == len(lasting(c.plain[r.Group])) && c.copied(r) != nil {
+			role = Result
+		}
+		c.add(e, role, AboutValue)
 	default: // it says something else than the job's records do, as a line about an error would
 		c.add(e, c.given(r, ""), AboutValue)
 	}

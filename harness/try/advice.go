@@ -1,6 +1,7 @@
 package try
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -14,13 +15,14 @@ import (
 type evidence struct {
 	*outcome
 	judge.Difference
-	calls       []*history.Operation // the subject's calls that were accepted
-	honoursKeys bool                 // its service is known to ignore a repeat with the same key
-	unavoidable bool                 // it is known to have no keys
+	calls        []*history.Operation // the subject's calls that were accepted
+	honoursKeys  bool                 // its service is known to ignore a repeat with the same key
+	repeatedCall *history.Operation   // see repeatedPeerCall
+	unavoidable  bool                 // it is known to have no keys
 }
 
-// rule explains a finding. It can't change a verdict. In its texts, JOB stands for the job's noun, and SERVICE for the
-// service.
+// rule explains a finding. It can't change a verdict. In its texts, JOB stands for the job's noun, SERVICE for the
+// service, and CALLER and CALLEE for the programs of a call that is repeated.
 type rule struct {
 	fits     func(e evidence) bool
 	why, fix string
@@ -53,6 +55,33 @@ var rules = []rule{
 		fits: func(e evidence) bool { return e.cause.Mistake == undoes },
 		why:  "after an error the worker undoes its call, but the JOB ends as after a success",
 		fix:  "repeat the call with the same key and keep it, or let the JOB fail",
+	},
+	{
+		fits: func(e evidence) bool { return e.Shape == judge.Rival },
+		why:  "the request succeeds before or after the other one, but not beside it",
+		fix:  "let it wait for the other, as insert … on conflict does, or repeat its transaction after the conflict",
+	},
+	{
+		fits: func(e evidence) bool { return e.name == missed },
+		why:  "the sender does not try again and reports no error, and the receiver never asks what it has missed",
+		fix:  "send it until it is acknowledged, or let the receiver fetch missed events from time to time",
+	},
+	{
+		fits: func(e evidence) bool { return e.test == judge.KeptError },
+		why:  "SERVICE has done it, but keeps the 500 under its key, and the worker takes that for a failure",
+		fix:  "after a 500, ask SERVICE what it has done, or park the JOB in a state of its own",
+	},
+	{
+		fits: func(e evidence) bool { return !e.twice() && e.History.Any(e.isRefusedRepeat) },
+		why:  "SERVICE has done it, so it refuses the repeat, and the worker takes that for a failure",
+		fix:  "send a key built from the JOB's id, or look at the state that comes with the refusal",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.twice() && e.repeatedCall != nil && e.name != secondWorker && e.name != race
+		},
+		why: "CALLER can't know the outcome and calls again, and CALLEE does not recognise the repeat",
+		fix: "let CALLEE know a repeat by the JOB's id or a key: save that in one transaction with the work, and pass it on in calls",
 	},
 	{
 		fits: func(e evidence) bool { return e.name == reordered },
@@ -102,7 +131,7 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.name == race && e.cause.Mistake == races && e.readTwice(e.Difference.Call == nil && e.Table != "")
+			return e.name == race && e.cause.Mistake == races && e.readTwice(e.Difference.Call == nil && e.Table != "" && !e.twice())
 		},
 		why: "both JOBs read the same value before either has written",
 		fix: "lock what is read until it is written, or change it in one statement",
@@ -149,8 +178,8 @@ var rules = []rule{
 		fix: "renew the lease while the JOB runs, and check that it is still held before each call and write",
 	},
 	{
-		fits: func(e evidence) bool { return e.twice() && e.name == batch },
-		why:  "the worker does not save how far it got, so after an error the batch starts over",
+		fits: func(e evidence) bool { return e.twice() && e.place == atBatch },
+		why:  "the worker does not save how far it got, so after an error or a crash the batch starts over",
 		fix:  "save each call as done before the next",
 	},
 	{
@@ -180,11 +209,18 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.twice() && e.name == secondWorker && !e.honoursKeys &&
+			return e.twice() && (e.name == secondWorker || e.cause.Mistake == twoWorkers) && !e.honoursKeys &&
 				(e.sameKeys(false) || e.sameKeys(true))
 		},
 		why: "both workers took the same JOB",
 		fix: "claim it in one statement that only one worker can win, such as select … for update skip locked",
+	},
+	{
+		fits: func(e evidence) bool {
+			return e.twice() && e.unavoidable && e.place == atWrite && e.wasDeliveredAfterSaving()
+		},
+		why: "the broker delivers the message again, and the worker does not look whether it has already saved that work",
+		fix: "look at what is saved before the call",
 	},
 	{
 		fits: func(e evidence) bool { return e.twice() && e.unavoidable && e.event == e.Subject },
@@ -233,7 +269,7 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.Shape == judge.Failed && e.place == atCall && e.isOneOf(lostReply, errorAfter, silence, lostThenDown)
+			return e.Shape == judge.Failed && e.isCall() && e.isOneOf(lostReply, errorAfter, silence, lostThenDown)
 		},
 		why: "the worker takes a call with an unknown outcome for one that failed",
 		fix: "repeat it with the same key, or park the JOB in a state of its own",
@@ -260,7 +296,7 @@ var rules = []rule{
 	},
 	{
 		fits: func(e evidence) bool {
-			return e.cause.Mistake == ignoresError && e.Operation.Kind == history.ServiceCall
+			return e.cause.Mistake == ignoresError && e.Operation.Kind != history.Query
 		},
 		why: "the call failed, and the worker never repeats it, but goes on as after a success",
 		fix: "let the JOB count as done only if the call succeeds, and otherwise retry later",
@@ -316,7 +352,16 @@ func (t *trial) explain(o *outcome, d judge.Difference) rule {
 	e := evidence{
 		outcome: o, Difference: d, honoursKeys: readyMade && call.Key != nil, unavoidable: readyMade && call.Key == nil,
 	}
-	service := ""
+	service, caller, callee := "", "", ""
+	if e.repeatedCall = t.repeatedPeerCall(o.History); e.repeatedCall != nil {
+		caller, callee = e.repeatedCall.Worker, e.repeatedCall.To
+	}
+	if o.Operation != nil {
+		service = o.Server
+	}
+	if at := slices.IndexFunc(o.History.Operations, o.isRefusedRepeat); at >= 0 {
+		service = o.History.Operations[at].Server
+	}
 	if d.Call != nil {
 		service = d.Call.Server
 		e.calls = slices.DeleteFunc(o.History.Calls(d.Subject), func(op *history.Operation) bool {
@@ -328,7 +373,8 @@ func (t *trial) explain(o *outcome, d judge.Difference) rule {
 		return rule{}
 	}
 	// A restart is a new run, so the advice must be about the items that a run works on.
-	fill := strings.NewReplacer("JOB", strings.Replace(t.job.noun, "run", "job", 1), "SERVICE", service)
+	fill := strings.NewReplacer("JOB", strings.Replace(t.job.noun, "run", "job", 1), "SERVICE", service,
+		"CALLER", caller, "CALLEE", callee)
 	return rule{why: fill.Replace(rules[at].why), fix: fill.Replace(rules[at].fix)}
 }
 
@@ -343,6 +389,22 @@ func (e evidence) wasResent() bool {
 func (e evidence) wasAcknowledged() bool {
 	return e.History.Of(e.WorkerID).Any(func(op *history.Operation) bool {
 		return op.Handling == history.Acknowledges && op.Replied()
+	})
+}
+
+// isRefusedRepeat reports whether a service has refused a call because it has carried out the same one before.
+func (o *outcome) isRefusedRepeat(op *history.Operation) bool {
+	return op.Call != nil && op.Call.Status == http.StatusBadRequest && op.Fault == "" && !op.Call.Conflict &&
+		o.History.Any(func(first *history.Operation) bool {
+			return first.ID < op.ID && first.Call != nil && first.Call.Accepted && first.Command == op.Command && first.Call.Body == op.Call.Body
+		})
+}
+
+// wasDeliveredAfterSaving reports whether a worker has got a message after the fault, although its write had succeeded.
+func (e evidence) wasDeliveredAfterSaving() bool {
+	hit := e.hit()
+	return hit != nil && hit.Transactional && hit.Replied() && e.History.Any(func(op *history.Operation) bool {
+		return op.ID > hit.ID && op.Handling == history.Receives && op.Replied() && !op.Reply.Idle
 	})
 }
 
@@ -361,7 +423,8 @@ func (e evidence) readTwice(ofSubject bool) bool {
 		isWritten := func(op *history.Operation) bool { return slices.Contains(op.Writes, second.Object) && !op.Reply.Idle }
 		return e.History.Of(held.WorkerID).Any(func(first *history.Operation) bool {
 			return isRead(first) && first.ID < held.ID && judge.ShapeOf(first) == judge.ShapeOf(second) &&
-				first.Reply.Text == second.Reply.Text && first.Reply.Detail == second.Reply.Detail
+				first.Reply.Text == second.Reply.Text && first.Reply.Detail == second.Reply.Detail &&
+				(e.name != race || second.Object == e.Table || first.Request.Text == second.Request.Text) // two jobs may ask for a row each
 		}) && e.History.Any(func(op *history.Operation) bool { return op.ID >= held.ID && isWritten(op) })
 	})
 }

@@ -9,7 +9,7 @@ import (
 
 // cause is what a developer would change. The runs with one cause are one finding, whatever they harm: see isShared.
 type cause struct {
-	// Route is the request at which it happens, if the job has several.
+	// Route is the name of the job, and the request at which it happens if the job has several.
 	Route   string
 	Mistake mistake
 }
@@ -43,6 +43,7 @@ const (
 	failsToStart mistake = "fails-to-start"
 
 	races        mistake = "race"
+	missesHook   mistake = "missed"
 	needsOrder   mistake = "order"
 	needsItsTurn mistake = "early"
 	skipsIDs     mistake = "late-commit"
@@ -66,12 +67,12 @@ func (m mistake) suffix(harm judge.Kind) string {
 // byFault has the faults in which nothing fails. Each can show only one mistake.
 var byFault = map[string]mistake{
 	race: races, reordered: needsOrder, outOfOrder: needsOrder, earlyWebhook: needsItsTurn, lateCommit: skipsIDs,
-	senderSlow: queuesEarly, senderKilled: addsInSteps,
+	senderSlow: queuesEarly, senderKilled: addsInSteps, missed: missesHook,
 }
 
 // isRival reports whether a fault lets a second worker or request do the same work at the same time.
 func (f fault) isRival() bool {
-	return slices.Contains([]string{secondWorker, frozen, slow, doubleClick, overlap, race}, f.name) ||
+	return slices.Contains([]string{secondWorker, frozen, slow, slowCallee, doubleClick, overlap, race}, f.name) ||
 		f.name == redelivered && f.phase == history.Request
 }
 
@@ -82,7 +83,7 @@ func leading(harms []judge.Difference) judge.Difference {
 
 // causeOf returns the cause of a run's harms.
 func (t *trial) causeOf(o *outcome, harms []judge.Difference) cause {
-	return cause{t.routeOf(o.point), t.mistakeOf(o, harms)}
+	return cause{t.job.prefix("-") + t.routeOf(o.point), t.mistakeOf(o, harms)}
 }
 
 func (t *trial) mistakeOf(o *outcome, harms []judge.Difference) mistake {
@@ -91,7 +92,7 @@ func (t *trial) mistakeOf(o *outcome, harms []judge.Difference) mistake {
 	isRival := o.isRival() && (o.name != slow || !o.gaveUpWaiting())
 	// In a race, the second worker may simply take the first job too.
 	takesBoth := o.name == race && d.Kind == judge.Twice && !t.job.requests &&
-		len(o.History.Calls(d.Subject)) > len(t.baseline.Two.Calls(d.Subject))
+		(len(o.History.Calls(d.Subject)) > len(t.baseline.Two.Calls(d.Subject)) || writesOf(o.History, d.Table) > 2*writesOf(t.clean(), d.Table))
 	// A claim is a mistake of its own only if the worker keeps its jobs in a store. A client or a broker just repeats.
 	mayClaim := !t.job.requests && slices.ContainsFunc(t.points, func(p point) bool { return p.place == atWrite }) &&
 		!t.clean().Any(func(op *history.Operation) bool { return op.Handling == history.Receives })
@@ -102,6 +103,8 @@ func (t *trial) mistakeOf(o *outcome, harms []judge.Difference) mistake {
 		return mixesJobs
 	case byFault[o.name] != "" && !takesBoth:
 		return byFault[o.name]
+	case d.Shape == judge.Rival:
+		return races
 	case d.Kind == judge.WontStart:
 		return failsToStart
 	case d.Shape == judge.Refused:
@@ -128,6 +131,11 @@ func (t *trial) mistakeOf(o *outcome, harms []judge.Difference) mistake {
 		return abandons
 	}
 	return forgets
+}
+
+// writesOf counts the statements that have changed a table.
+func writesOf(h history.History, table string) int {
+	return len(h.Where(func(op *history.Operation) bool { return isChange(op) && slices.Contains(op.Writes, table) }).Operations)
 }
 
 // hit returns the operation that got the fault; nil if none did.

@@ -19,6 +19,8 @@ const (
 	outageLength = 5 * time.Minute
 	// connectTime is long for a program that does not wait, and shorter than timeouts are.
 	connectTime = 3 * time.Second
+	// callTimeout is longer than most programs wait for one another.
+	callTimeout = 2 * time.Minute
 	// moment lets other requests be handled while one is held, and no timeout expire.
 	moment = 500 * time.Millisecond
 )
@@ -102,10 +104,10 @@ func severInOutage(s *script, p point) {
 
 func secondOf(worker string) string { return worker + "-2" }
 
-// startSecond starts another worker like that of the point.
+// startSecond starts another worker like the one that has set the point off.
 func startSecond(s *script, p point) {
-	second := s.startOf(p.Worker)
-	second.As = scenario.Names{text(secondOf(p.Worker))}
+	second := s.startOf(p.origin)
+	second.As = scenario.Names{text(secondOf(p.origin))}
 	if s.add("start", &second); s.job.once { // its run is a job too, which must be done in the end
 		s.extra = second.As
 	}
@@ -142,6 +144,14 @@ func outliveLease(s *script, p point) {
 		startSecond(s, p)
 		s.rest()
 	}
+	release(s, p)
+}
+
+// outliveCaller holds a program until the one that has called it gives up, and perhaps calls again.
+func outliveCaller(s *script, p point) {
+	s.add("wait", &step.Wait{Rest: true, Quiet: moment})
+	s.pause(callTimeout)
+	s.rest()
 	release(s, p)
 }
 
@@ -221,6 +231,8 @@ func resend(s *script, p point) {
 	s.add("wait", &step.Wait{Rest: true, Quiet: moment})
 	release(s, p)
 }
+
+func postpone(s *script, p point) { s.add("postpone", &step.Postpone{HeldEvent: held(p)}) }
 
 // sendNext sends the client's next request early, as the baseline had it.
 func sendNext(s *script, p point) {

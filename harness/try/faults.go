@@ -28,6 +28,10 @@ type fault struct {
 	// test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.Run.
 	test judge.Test
 	told bool
+	// window selects the points at which it is tried before all other faults: see inTurn. It may be nil.
+	window func(p point) bool
+	// prefers selects the points that it begins with, if it has no window. It may be nil.
+	prefers func(p point) bool
 	// words say what happens to the worker, and shows names the usual bug.
 	words, shows string
 }
@@ -46,6 +50,8 @@ const (
 	lostThenDown = "lost-then-down"
 	batch        = "batch"
 	slow         = "slow"
+	slowCallee   = "slow-callee"
+	missed       = "missed"
 	slowConnect  = "slow-connect"
 	deployment   = "deployment"
 	deadlock     = "deadlock"
@@ -67,9 +73,9 @@ const (
 	outOfOrder       = "out-of-order"
 )
 
-// faults are all that are tried, the most harmful first. To add one, add it here, and its steps to fault_steps.go.
+// faults are all that are tried, first those that most often find a bug where they apply. To add one, add it here, and its steps to fault_steps.go.
 var faults = []fault{
-	{name: killed, at: atCall | atBatch, phase: history.Reply, steps: kill(downtime),
+	{name: killed, at: atCall | atBatch | atPeer, phase: history.Reply, steps: kill(downtime), window: isBeforeCommit,
 		words: "is killed before the reply arrives", shows: "calls again without a key"},
 	{name: repeated, at: atRequest, only: isRepeatable, phase: history.Reply, steps: resend,
 		words: "gets the request again", shows: "handles a webhook twice"},
@@ -77,73 +83,83 @@ var faults = []fault{
 		words: "gets a message again after it has acknowledged it", shows: "takes each message for a new one"},
 	{name: batch, at: atBatch, phase: history.Request, steps: refuse,
 		words: "gets an error near the end of a batch", shows: "the batch starts over"},
-	{name: lostReply, at: atCall, phase: history.Reply, steps: sever,
-		words: "never gets the reply", shows: "retries with a new key"},
-	{name: overlap, at: atCall | atWrite | inTransaction, only: mayOverlap, phase: history.Request, steps: sendNext,
-		test: judge.Overlap, words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
-	{name: doubleClick, at: atCall | atWrite | inTransaction, only: mayBeClickedTwice, phase: history.Request,
-		steps: resend, words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
-	{name: secondWorker, at: atCall, only: allowsSecond, phase: history.Request, steps: overtake,
-		words: "is slow here, and a second worker starts", shows: "both take the job"},
-	{name: errorAfter, at: atCall, only: speaksHTTP, phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
-		words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
-	{name: rateLimit, at: atCall, only: speaksHTTP, phase: history.Request, steps: fail(http.StatusTooManyRequests),
-		told: true, words: "gets 429 with Retry-After", shows: "gives up at once"},
-	{name: reordered, at: atRequest, only: hasLaterEvent, phase: history.Request, steps: sendNext,
+	{name: reordered, at: atRequest, only: hasLaterEvent, phase: history.Request, steps: postpone,
 		test: judge.AnyOrder, words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
+	{name: missed, at: atRequest, only: isSentOnce, phase: history.Request, steps: sever,
+		test: judge.Missed, words: "can't be reached for a webhook", shows: "relies on a sender that tries only once"},
 	{name: outOfOrder, at: atQueue, steps: reverseMessages,
 		test: judge.AnyOrder, words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
-	{name: earlyWebhook, at: atCall, only: precedesWebhook, phase: history.Reply, steps: sendNext,
-		test: judge.AnyOrder, words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
-	{name: lostReply, at: atWrite, phase: history.Reply, steps: sever,
-		words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
-	{name: killed, at: atWrite | atRoutine, phase: history.Reply, steps: kill(0),
-		words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
-	{name: killedAfterReply, at: atWrite, only: mayFollowReply, phase: history.Request, steps: kill(0),
-		words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
-	{name: killed, at: atWrite, only: followsUnheldWrite, phase: history.Request, steps: kill(0),
-		words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
-	{name: killed, at: atCall, only: differsFromKillBefore, phase: history.Request, steps: kill(0),
-		words: "is killed before this arrives", shows: "a queue in memory"},
 	{name: senderSlow, at: atSender, only: commitsAfterPush, steps: holdSender,
 		words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
 	{name: senderKilled, at: atSender, only: leavesHalf, steps: killSender,
 		test: judge.KilledSender, words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
-	{name: race, at: atCall | atWrite | inTransaction, only: mayRace, phase: history.Request, steps: raceSecondJob,
-		test: judge.Race, words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+	{name: earlyWebhook, at: atCall, only: precedesWebhook, phase: history.Reply, steps: sendNext,
+		test: judge.AnyOrder, words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
+	{name: slowConnect, at: atCall, only: exitsByItself, phase: history.Request, steps: delay,
+		words: "needs 3 s to connect", shows: "exits without waiting"},
+	{name: killed, at: atStartUp, steps: killStartUp,
+		test: judge.NoJob, words: "is killed while it starts", shows: "a migration that can't be repeated"},
+	{name: lockTimeout, at: inTransaction, only: mayTimeOut, phase: history.Request, steps: failWithLockTimeout,
+		told: true, words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
 	{name: redelivered, at: atWrite | inTransaction, only: checksMessage, phase: history.Request, steps: outliveDelivery,
 		needsClock: true, words: "is slow here, until a second worker has the same message",
 		shows: "looks whether it is done, without a lock"},
-	{name: silence, at: atCall | atRead, phase: history.Reply, steps: blackhole, needsClock: true,
+	{name: lostReply, at: atCall | atPeer, phase: history.Reply, steps: sever,
+		words: "never gets the reply", shows: "retries with a new key"},
+	{name: lostReply, at: atWrite, phase: history.Reply, steps: sever,
+		words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
+	{name: killed, at: atWrite | atRoutine, phase: history.Reply, steps: kill(0), window: isBeforeCall,
+		words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
+	{name: killed, at: atWrite, only: followsUnheldWrite, phase: history.Request, steps: kill(0),
+		words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
+	{name: overlap, at: atCall | atPeer | atWrite | inTransaction, only: mayOverlap, phase: history.Request, steps: sendNext,
+		test: judge.Overlap, words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
+	{name: race, at: atCall | atPeer | atWrite | inTransaction, only: mayRace, prefers: isCommit, phase: history.Request,
+		steps: raceSecondJob,
+		test:  judge.Race, words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+	{name: race, at: atWrite, only: mayRaceAfterTaking, phase: history.Reply, steps: raceSecondJob,
+		test: judge.Race, words: "has just taken its job when another one comes", shows: "works on more than it has taken"},
+	{name: doubleClick, at: atCall | atPeer | atWrite | inTransaction, only: mayBeClickedTwice, phase: history.Request,
+		steps: resend, words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
+	{name: secondWorker, at: atCall | atPeer, only: allowsSecond, phase: history.Request, steps: overtake,
+		words: "is slow here, and a second worker starts", shows: "both take the job"},
+	{name: rateLimit, at: atCall, only: speaksHTTP, phase: history.Request, steps: fail(http.StatusTooManyRequests),
+		told: true, words: "gets 429 with Retry-After", shows: "gives up at once"},
+	{name: killedAfterReply, at: atWrite, only: mayFollowReply, phase: history.Request, steps: kill(0), window: isAfterSuccess,
+		words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
+	{name: killed, at: atCall | atPeer, only: differsFromKillBefore, phase: history.Request, steps: kill(0),
+		words: "is killed before this arrives", shows: "a queue in memory"},
+	{name: silence, at: atCall | atPeer | atRead, phase: history.Reply, steps: blackhole, needsClock: true,
 		words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
+	{name: deadlock, at: atWrite | inTransaction, only: mayDeadlock, phase: history.Request, steps: failWithDeadlock,
+		told: true, words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
+	{name: errorAfter, at: atCall | atPeer, only: speaksHTTP, phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
+		words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
+	{name: slowCallee, at: atCall | atWrite, only: isCalled, phase: history.Request, steps: outliveCaller, needsClock: true,
+		words: "is so slow here that its caller stops waiting", shows: "the repeat overtakes the first call"},
+	{name: errorAfter, at: atCall, only: keepsErrors, phase: history.Reply, steps: fail(http.StatusInternalServerError),
+		test: judge.KeptError, words: "gets 500, although the call is done, and again for the same key",
+		shows: "marks it failed, or takes a new key"},
 	{name: frozen, at: atCall | atWrite, only: mayFreeze, phase: history.Reply, steps: freeze, needsClock: true,
 		words: "is frozen here until its lease has expired", shows: "goes on with a job that is no longer its own"},
-	{name: slow, at: atCall | atRead, only: followsClaim, phase: history.Reply, steps: outliveLease, needsClock: true,
+	{name: slow, at: atCall | atPeer | atRead, only: followsClaim, phase: history.Reply, steps: outliveLease, needsClock: true,
 		words: "waits so long for the reply that its lease expires", shows: "both workers do the job"},
 	{name: lostThenDown, at: atCall, phase: history.Reply, steps: severInOutage, needsClock: true,
 		words: "never gets the reply, and the service is down for minutes", shows: "marks it failed, although it happened"},
-	{name: unavailable, at: atCall | atRead, phase: history.Request, steps: refuse,
+	{name: unavailable, at: atCall | atPeer | atRead, only: takesErrors, phase: history.Request, steps: refuse,
 		words: "gets 503, or 451 for a mail", shows: "ignores the error"},
 	{name: secondWorker, at: atWrite | atRoutine | inTransaction, only: allowsSecond, phase: history.Request,
 		steps: overtake, words: "is slow here, and a second worker starts", shows: "a claim that both can win"},
-	{name: deadlock, at: atWrite | inTransaction, only: mayDeadlock, phase: history.Request, steps: failWithDeadlock,
-		told: true, words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
-	{name: lockTimeout, at: inTransaction, only: mayTimeOut, phase: history.Request, steps: failWithLockTimeout,
-		told: true, words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
 	{name: deployment, at: atCall, only: keepsRunning, phase: history.Request, steps: terminate, needsClock: true,
 		words: "gets SIGTERM, and SIGKILL 30 s later", shows: "each deployment loses or repeats a job"},
-	{name: slowConnect, at: atCall, only: exitsByItself, phase: history.Request, steps: delay,
-		words: "needs 3 s to connect", shows: "exits without waiting"},
 	{name: storeDown, at: atWrite, phase: history.Request, steps: severInOutage, needsClock: true,
 		words: "finds the store down for minutes", shows: "drops the job, or never connects again"},
 	{name: readOnly, at: atWrite | inTransaction, only: mayBeReadOnly, phase: history.Request, steps: failReadOnly,
 		needsClock: true, words: "finds the store read-only for minutes", shows: "calls at each attempt, and saves none"},
-	{name: cutOff, at: atCall, phase: history.Request, steps: sever,
+	{name: cutOff, at: atCall | atPeer, phase: history.Request, steps: sever,
 		words: "loses its connection before this arrives", shows: "never repeats the call"},
 	{name: cutOff, at: atWrite, phase: history.Request, steps: sever,
 		words: "loses its connection before this is saved", shows: "takes it for saved"},
-	{name: killed, at: atStartUp, steps: killStartUp,
-		test: judge.NoJob, words: "is killed while it starts", shows: "a migration that can't be repeated"},
 	{name: lateCommit, at: atJob, steps: commitLate,
 		test: judge.Race, words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
 }
@@ -157,6 +173,10 @@ var noFault = planned{fault: fault{
 var oneJob = planned{fault: fault{
 	at: atJob, test: judge.Alone, words: "gets one job", steps: func(s *script, _ point) { s.open(1) },
 }}
+
+func (f fault) beginsAt(p point) bool {
+	return f.window != nil && f.window(p) || f.prefers != nil && f.prefers(p)
+}
 
 // Kinds returns the names of the kinds of faults, the most harmful first.
 func Kinds() (names []string) {
@@ -189,12 +209,22 @@ func (o Options) checkKinds() error {
 
 // Where faults apply.
 
-func speaksHTTP(_ *trial, p point) bool { return p.To != scenario.MailName }
+func speaksHTTP(_ *trial, p point) bool { return p.To != scenario.MailName && !p.Opaque }
+
+// takesErrors leaves out gRPC between the user's programs. There, a connection that breaks gives the error UNAVAILABLE.
+func takesErrors(_ *trial, p point) bool { return !p.Opaque }
+
+func keepsErrors(t *trial, p point) bool {
+	call, _ := t.system.loaded().Call(p.event)
+	return p.Call != nil && p.Call.Key != "" && call.Key != nil && call.Key.KeepsErrors
+}
+
+func isCalled(_ *trial, p point) bool { return p.isCalled() }
 
 // allowsSecond leaves out the writes of a request, which a second server never gets. Where each run is a job, a second
 // worker is compared with two runs.
 func allowsSecond(t *trial, p point) bool {
-	return (!t.job.once || t.ranTwoJobs()) && (!p.inRequest || p.place == atCall)
+	return (!t.job.once || t.ranTwoJobs()) && (!p.inRequest || p.isCall())
 }
 
 // differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
@@ -211,7 +241,9 @@ func checksMessage(t *trial, p point) bool {
 	return p.received && p.afterRead && p.Handling == "" && isClaim(t, p)
 }
 
-func isClaim(t *trial, p point) bool { return p.sequel != "" && !p.inRequest && !t.job.once }
+func isClaim(t *trial, p point) bool {
+	return p.sequel != "" && !p.inRequest && !p.isCalled() && !t.job.once
+}
 
 // mayFreeze selects the claims, or the calls after one that can't be held.
 func mayFreeze(t *trial, p point) bool {
@@ -238,10 +270,20 @@ func mayDeadlock(t *trial, p point) bool { return isLastWrite(t, p) && p.store.D
 
 func mayTimeOut(t *trial, p point) bool { return isLastWrite(t, p) && p.store.LockTimeout != "" }
 
-// mayRace does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
-func mayRace(t *trial, p point) bool {
-	return p.afterRead && t.job.isAdded() && (t.hasTwoJobs() || t.ranTwoJobs() && t.job.isMarked())
+// mayBeStale reports whether the worker may go on with something that a rival has made untrue: it has just read, or is
+// about to commit. Any statement of a transaction may read, and none sees what another has not committed.
+func (p point) mayBeStale() bool { return p.afterRead || isCommit(p) }
+
+func isCommit(p point) bool { return p.Has(history.CommitName) }
+
+// hasRival does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
+func (t *trial) hasRival() bool {
+	return t.job.isAdded() && (t.hasTwoJobs() || t.ranTwoJobs() && t.job.isMarked())
 }
+
+func mayRace(t *trial, p point) bool { return p.mayBeStale() && t.hasRival() }
+
+func mayRaceAfterTaking(t *trial, p point) bool { return p.takesJob && t.hasRival() }
 
 func commitsAfterPush(_ *trial, p point) bool { return p.straddles }
 
@@ -260,6 +302,7 @@ func (t *trial) hasTwoJobs() bool {
 // COMMIT with which the --job command adds the job: its last one.
 func (t *trial) jobPoint() (p point, ok bool) {
 	p = point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: nameOf(t.job.workers[0])}}, place: atJob}
+	p.origin = p.Worker
 	for _, op := range t.clean().Operations {
 		if op.Worker == jobProgram && op.Has(history.CommitName) && isChange(op) {
 			p.nth++
@@ -302,6 +345,8 @@ func (p planned) where() string {
 		return "the worker"
 	case p.place == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
+	case p.Kind == history.PeerCall:
+		where = labelOf(p.Operation) + " of " + p.To
 	case p.Kind == history.ServiceCall && p.hasTwin:
 		where = p.Label() + " of " + p.To
 	case p.Kind == history.ServiceCall:
@@ -313,8 +358,8 @@ func (p planned) where() string {
 	return fmt.Sprintf("%s, at %s", p.Worker, where)
 }
 
-// applicable returns each fault at each point where it applies. Every kind has its turn before any has a second, and
-// they begin at different points. So the first faults differ as much as they can.
+// applicable returns each fault at each point where it applies, in the order of inTurn. The kinds begin at different
+// points, so the first faults differ as much as they can.
 func (t *trial) applicable() (all []planned) {
 	points := slices.Concat(t.points, t.requestPoints(), t.senderPoints(), t.queuePoints())
 	// A sender that queues its job before the commit has the fault senderSlow instead.
@@ -332,6 +377,9 @@ func (t *trial) applicable() (all []planned) {
 		}
 		best := len(slices.DeleteFunc(slices.Clone(own), func(p point) bool { return p.dullness > own[0].dullness }))
 		first := turns[own[0].place] % best
+		if at := slices.IndexFunc(own[:best], f.beginsAt); at >= 0 {
+			first = at
+		}
 		turns[own[0].place]++
 		for i, p := range slices.Concat(own[first:best], own[:first], own[best:]) {
 			all = append(all, planned{fault: f, point: p, turn: i, hasTwin: slices.ContainsFunc(points, func(other point) bool {
@@ -339,11 +387,7 @@ func (t *trial) applicable() (all []planned) {
 			})})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b planned) int { return cmp.Or(a.dullness/dull-b.dullness/dull, a.turn-b.turn) })
-	for i := range all {
-		all[i].rank = i
-	}
-	return all
+	return inTurn(all)
 }
 
 // plan chooses the faults, the most harmful first.

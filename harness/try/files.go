@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"lostreply/harness/input"
@@ -81,10 +82,10 @@ func (f *folder) systemFile() string { return filepath.Join(f.path, scenario.Sys
 
 func (f *folder) fileOf(name string) string { return filepath.Join(f.path, name+".yaml") }
 
-// isEmpty reports whether the folder has no scenario.
-func (f *folder) isEmpty() bool {
-	files, _ := filepath.Glob(f.fileOf("*")) // the pattern is valid
-	return len(files) == 1
+// hasNone reports whether the folder has no scenario whose name begins with a prefix.
+func (f *folder) hasNone(prefix string) bool {
+	files, _ := filepath.Glob(f.fileOf(prefix + "*")) // the pattern is valid
+	return !slices.ContainsFunc(files, func(file string) bool { return file != f.systemFile() })
 }
 
 // signature matches the line with a checksum. It shows whether the user has changed a scenario.

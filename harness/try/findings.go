@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/judge"
+	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -100,7 +101,10 @@ func suspicions(all []*outcome) (found []*suspicion) {
 // order is the place of a run among those with equal harm.
 func (o *outcome) order() int {
 	const last = 1 << 20
-	if o.isRival() {
+	switch {
+	case o.isRival() && (o.needsClock || o.name == race):
+		return 2*last + o.rank
+	case o.isRival():
 		return last + o.rank
 	}
 	return o.rank
@@ -209,9 +213,10 @@ func (r *reporter) announce(s *suspicion) (err error) {
 	d := leading(o.harms)
 	hide, name, advice := r.system.conceal, r.nameOf(s.cause, d), r.explain(o, d)
 	f := Finding{
-		Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
+		Job: r.job.prefix(""), Name: name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
 		Story: story.Text(r.storyOf(o, o.harms)),
-		cause: s.cause, subjects: s.subjects, difference: d, rank: o.order(), run: r.drawRun(o, o.harms, true),
+		cause: s.cause, subjects: s.subjects, difference: d, rank: o.order(),
+		drawn: report.TrialFinding{Run: r.drawRun(o, o.harms, true)},
 	}
 	harms := slices.Clone(o.harms)
 	for _, each := range s.runs {

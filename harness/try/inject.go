@@ -99,7 +99,7 @@ func (t *tally) add(r *reporter, o *outcome) {
 		r.say("no verdict for %s (%s): %s", o.where(), o.name, o.Doubt)
 	case len(o.harms) > 0 && !t.suspected[o.cause]:
 		t.suspected[o.cause] = true
-		r.Suspect(r.system.conceal(strings.ToLower(leading(o.harms).Headline()) + ": " + leading(o.harms).Text))
+		r.Suspect(r.job.prefix(", ") + r.system.conceal(strings.ToLower(leading(o.harms).Headline())+": "+leading(o.harms).Text))
 	}
 }
 
@@ -130,8 +130,8 @@ func (t *trial) whyImpossible(o *outcome) string {
 		stoppedAt = steps[len(steps)-1].Kind
 	}
 	switch {
-	case o.Doubt == "" && (o.name == reordered || o.name == overlap || o.name == earlyWebhook):
-		if succeeded, own := t.wasSentEarly(o.History, o.point); !own || !succeeded && o.name == reordered {
+	case o.Doubt == "" && (o.name == overlap || o.name == earlyWebhook):
+		if !t.wasOwnRequest(o.History) {
 			return labelOf(o.request.next.Operation) + " before its turn, as it depends on what came before"
 		}
 	case o.Doubt == "" || o.Operation == nil:
@@ -153,7 +153,7 @@ const cannotStartSecond = "a second worker, which can't start beside the first"
 
 // secondFailed reports whether the second worker has ended with an error before it has changed anything.
 func (t *trial) secondFailed(o *outcome) bool {
-	second := history.WorkerID{Worker: secondOf(o.Worker), Incarnation: 1}
+	second := history.WorkerID{Worker: secondOf(o.origin), Incarnation: 1}
 	return slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() }) &&
 		!o.History.Of(second).Any(func(op *history.Operation) bool {
 			return isChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) && !t.heartbeats[judge.ShapeOf(op)]

@@ -19,24 +19,26 @@ import (
 
 // job says which workers there are, and how they get something to do.
 type job struct {
+	name string // see ParseJobs
 	noun string // what messages call it: order, letter, job, run
 
 	sql      [store.Twin]string // the statements that add the first job, the second, and for a guess the twin of the first
 	database string             // where they run
-	command  string             // the program jobProgram runs it
-	requests bool               // that program sends requests to a worker, so the workers must start first
+	command  string             // see programOfJob
+	requests bool               // that program is a client or a test of the workers, so they must start first
 	guessed  string             // the table for which lostreply has made up the statements
 	// steps are those of the user's scenario. They replace all of the above, and start the workers too.
 	steps []scenario.Step
 
 	workers []*step.Start // each starts one worker that is under test, and that is started again if it ends
+	servers []string      // programs that listen on a port
 	senders []string      // programs that add the job
 	once    bool          // each run of the workers is a job of its own
 
 	takesOneAtATime bool // see trial.takesOneAtATime
 }
 
-// jobProgram and setupProgram are the programs in system.yaml that run --job and --setup.
+// jobProgram is the worker that runs the command of a job, and setupProgram the program that runs --setup.
 const (
 	jobProgram   = "job"
 	setupProgram = "setup"
@@ -48,17 +50,18 @@ const jobNumber = "${n}"
 // jobSQL matches a --job that is SQL, and no command.
 var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|replace|select|update|with|call|copy|do|notify)\s`)
 
-func newJob(o Options) (job, error) {
+func newJob(o Options, name string) (job, error) {
 	if o.Scenario != nil {
 		return jobOf(o.Scenario)
 	}
-	j := job{noun: "job", database: mainDatabase}
+	j := job{name: name, noun: "job", database: mainDatabase}
 	var statements, commands []string
-	for _, each := range o.Jobs {
+	parts, _ := o.Jobs.Get(name)
+	for _, each := range parts {
 		if jobSQL.MatchString(each) {
 			statements = append(statements, strings.TrimRight(strings.TrimSpace(each), ";"))
 		} else {
-			commands, j.senders = append(commands, each), []string{jobProgram}
+			commands, j.senders = append(commands, each), []string{programOfJob(name)}
 		}
 	}
 	for i := range j.sql[:2] {
@@ -111,6 +114,18 @@ func jobOf(s *scenario.Scenario) (job, error) {
 		return job{}, fmt.Errorf("%s starts no worker", s.File)
 	}
 	return j, nil
+}
+
+// arrange says how the workers start, once it is known which of them are servers and whether the job is their client.
+func (t *trial) arrange(servers []string) {
+	if t.job.servers = servers; t.Scenario != nil {
+		return
+	}
+	t.job.workers = serversFirst(t.job.workers, servers)
+	for _, worker := range t.job.workers {
+		// For the sake of another job, it may be ready only when it listens. By then it may have begun this one.
+		worker.Early = t.Jobs.Len() > 1 && !t.job.requests
+	}
 }
 
 func sameCommand(a, b *step.Start) bool {

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/history"
 	"lostreply/harness/input"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
@@ -33,17 +32,32 @@ func (o Options) inShard(all []planned) []planned {
 	})
 }
 
-// shard is what one shard leaves for Join. Its texts have no secrets.
+// shard is what one shard leaves for Join.
 type shard struct {
 	Number, Of int
 	Subject    string // the checksum of Options.Subject
-	Report     Report
-	Page       report.Trial
-	Ranks      []judge.Difference  // of the findings, with only what judge.Compare needs
-	First      []int               // for each finding, the rank of its first fault
-	Causes     []cause             // of the findings
-	Subjects   [][]string          // of the findings
-	All        []report.TrialFault // of all shards, as this one sees them
+	Parts      []part
+}
+
+// part is the result of one job in one shard. Its texts have no secrets.
+type part struct {
+	Report  Report
+	Details []findingDetail     // one for each finding
+	Page    report.Trial        // with its faults, and the run of each question
+	All     []report.TrialFault // of all shards, as this one sees them
+}
+
+// findingDetail is what it takes to sort, join and draw a finding.
+type findingDetail struct {
+	Rank     judge.Difference // with only what judge.Compare needs
+	First    int              // the rank of its first fault
+	Cause    cause
+	Subjects []string
+	Drawn    report.TrialFinding
+}
+
+func (p part) isDamaged() bool {
+	return len(p.Details) != len(p.Report.Findings) || len(p.Page.Questions) != len(p.Report.Questions)
 }
 
 const shardFile = "shard-%v-of-%v.json"
@@ -58,31 +72,12 @@ func RemoveShard(folder string, number, of int) error {
 	return err
 }
 
-func (r *reporter) saveShard(page report.Trial) error {
-	saved := shard{Number: r.Shard, Of: r.Shards, Report: r.Report, Page: page}
-	saved.Subject = fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(r.Subject)))
-	for _, each := range r.Findings {
-		d := each.difference
-		rank := judge.Difference{Kind: d.Kind, Shape: d.Shape, Money: d.Money}
-		if d.Call != nil {
-			rank.Call = &history.Operation{}
-		}
-		saved.Ranks, saved.First = append(saved.Ranks, rank), append(saved.First, each.rank)
-		saved.Causes = append(saved.Causes, each.cause)
-		var subjects []string
-		for _, subject := range each.subjects {
-			subjects = append(subjects, checksum(subject)) // it may have a secret
-		}
-		saved.Subjects = append(saved.Subjects, subjects)
-	}
-	for _, p := range inOrder(r.applicable()) {
-		saved.All = append(saved.All, r.cellOf(p))
-	}
-	text, err := json.Marshal(saved)
+func (o Options) saveShard(parts []part) error {
+	text, err := json.Marshal(shard{o.Shard, o.Shards, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Subject))), parts})
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(r.Folder, fmt.Sprintf(shardFile, r.Shard, r.Shards)), text, 0o644)
+	return os.WriteFile(filepath.Join(o.Folder, fmt.Sprintf(shardFile, o.Shard, o.Shards)), text, 0o644)
 }
 
 // readShards returns the shards in a folder and below it, in order. Its error says which are missing.
@@ -93,10 +88,7 @@ func readShards(folder string) (all []shard, err error) {
 		}
 		var each shard
 		text, err := input.ReadFile(path)
-		if err == nil && (json.Unmarshal(text, &each) != nil || len(each.Ranks) != len(each.Report.Findings) ||
-			len(each.Ranks) != len(each.Page.Findings) || len(each.Ranks) != len(each.First) ||
-			len(each.Ranks) != len(each.Causes) || len(each.Ranks) != len(each.Subjects) ||
-			len(each.Page.Questions) != len(each.Report.Questions)) {
+		if err == nil && (json.Unmarshal(text, &each) != nil || len(each.Parts) == 0 || slices.ContainsFunc(each.Parts, part.isDamaged)) {
 			err = fmt.Errorf("%s is damaged: run that shard again", path)
 		}
 		all = append(all, each)
@@ -138,8 +130,27 @@ func Join(folder string) (Report, error) {
 		_ = os.Remove(filepath.Join(folder, pageFile)) // if there is one, it has an older verdict
 		return Report{}, NeedsInput{err}
 	}
-	joined, page, drawn := Report{Findings: []Finding{}}, report.Trial{}, map[string]report.TrialFinding{}
+	var parts []part
 	for _, each := range shards {
+		parts = append(parts, each.Parts...)
+	}
+	joined, page := merge(parts)
+	for _, each := range parts {
+		for _, cell := range each.All {
+			if addCell(&page, cell) {
+				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf(
+					"%s, %s: no shard has tried it, as their runs without a fault differ", strings.Replace(cell.Point, ": ", ", ", 1), cell.Words))
+			}
+		}
+	}
+	err = joined.writePage(folder, &page, "lostreply")
+	return joined, err
+}
+
+// merge makes one report and one page from the results of several jobs or shards. The page has no rows yet.
+func merge(parts []part) (joined Report, page report.Trial) {
+	joined.Findings = []Finding{}
+	for _, each := range parts {
 		r := each.Report
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
 		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
@@ -147,18 +158,19 @@ func Join(folder string) (Report, error) {
 			*list = append(*list, *r.lists()[i]...)
 		}
 		for i, f := range r.Findings {
-			f.difference, f.rank, f.cause, f.subjects = each.Ranks[i], each.First[i], each.Causes[i], each.Subjects[i]
+			detail := each.Details[i]
+			f.difference, f.rank, f.cause, f.subjects, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Subjects, detail.Drawn
 			at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
 				return isShared(other.cause, f.cause, other.subjects, f.subjects)
 			})
 			if at < 0 {
-				joined.Findings, drawn[f.Name] = append(joined.Findings, f), each.Page.Findings[i]
+				joined.Findings = append(joined.Findings, f)
 				continue
 			}
 			known := &joined.Findings[at]
 			faults, other := f.Faults+known.Faults, f
 			if compareFindings(f, *known) < 0 { // one run would have told this one
-				other, *known, drawn[f.Name] = *known, f, each.Page.Findings[i]
+				other, *known = *known, f
 			}
 			known.Faults, known.subjects = faults, slices.Concat(known.subjects, other.subjects)
 			for _, harm := range append([]string{strings.ToLower(other.Headline) + ": " + other.Summary}, other.Also...) {
@@ -181,21 +193,11 @@ func Join(folder string) (Report, error) {
 		}
 		page.Faults = append(page.Faults, each.Page.Faults...)
 	}
-	for _, each := range shards {
-		for _, cell := range each.All {
-			if addCell(&page, cell) {
-				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf(
-					"%s, %s: no shard has tried it, as their runs without a fault differ", cell.Point, cell.Words))
-			}
-		}
-	}
 	slices.SortStableFunc(joined.Findings, compareFindings)
 	for _, f := range joined.Findings {
-		finding := drawn[f.Name]
-		finding.Also = f.Ends()
-		page.Findings = append(page.Findings, finding)
+		f.drawn.Also = f.Ends()
+		page.Findings = append(page.Findings, f.drawn)
 	}
 	joined.tidy(func(text string) string { return text })
-	err = joined.writePage(folder, &page, "lostreply")
-	return joined, err
+	return joined, page
 }

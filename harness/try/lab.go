@@ -29,7 +29,9 @@ func (t *trial) lab(ctx context.Context) judge.Lab {
 }
 
 func (t *trial) experiment(ctx context.Context, e judge.Experiment) (*observation, error) {
-	nothingArrives := e.Jobs == nil && t.job.requests && t.job.sql[0] == "" && len(e.Withheld) >= len(t.requests)
+	nothingArrives := e.Jobs == nil && t.job.requests && t.job.sql[0] == "" && !slices.ContainsFunc(t.requests, func(r *request) bool {
+		return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
+	})
 	switch {
 	case e.Refuse != "":
 		return t.runValue(ctx, func(s *script) { s.open(1) }, refuseForGood(e.Refuse))

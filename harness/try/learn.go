@@ -24,17 +24,25 @@ import (
 // idle is what the workers do without a job: at their first start, and after a restart.
 type idle struct {
 	start, restart history.History
-	listening      []string // the programs that listen on a port
-	ports          []string // where they listen
-	guesses        []job    // jobs for the tables that they poll, the most likely first
-	unseen         []job    // jobs for the tables that they may poll unseen: see findPolled
-	ignored        int      // how many addresses they call in vain
+	listening      []string            // the programs that listen on a port
+	ports          []string            // where they listen
+	addresses      map[string][]uint16 // by program, those ports that it has at each start; only if there are several programs
+	guesses        []job               // jobs for the tables that they poll, the most likely first
+	unseen         []job               // jobs for the tables that they may poll unseen: see findPolled
+	ignored        int                 // how many addresses they call in vain
 }
 
 // exits reports whether all workers end by themselves, as cron jobs do.
 func (i idle) exits() bool {
 	return !slices.ContainsFunc(i.start.Workers, func(w history.Worker) bool {
 		return w.Incarnation == 1 && !w.Succeeded()
+	})
+}
+
+// unusedServers returns the programs that listen, and that get no request in a run.
+func (i idle) unusedServers(h history.History) []string {
+	return slices.DeleteFunc(slices.Clone(i.listening), func(program string) bool {
+		return h.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == program })
 	})
 }
 
@@ -52,7 +60,18 @@ type learner struct{ *trial }
 
 // learn makes the experiments without a fault. It stops if they can't be trusted.
 func (t learner) learn(ctx context.Context) error {
+	t.system.hasLearnt = false
 	without, err := t.runIdle(ctx)
+	if len(without.addresses) > 0 && t.Scenario == nil {
+		t.arrange(without.listening)
+		wasStranger, changeErr := t.system.addAddresses(without.addresses)
+		if changeErr != nil {
+			return changeErr
+		}
+		if wasStranger || err != nil {
+			without, err = t.runIdle(ctx)
+		}
+	}
 	if errors.As(err, new(NeedsInput)) && t.system.addRedis() { // a program may fail because it has no REDIS_URL
 		without, err = t.runIdle(ctx)
 	}
@@ -63,20 +82,24 @@ func (t learner) learn(ctx context.Context) error {
 		return err
 	}
 	if t.job.requests = t.job.command != "" && len(without.listening) > 0; t.job.requests {
-		err = t.system.addServers(without.listening)
-	} else if len(without.listening) > 0 && t.Scenario == nil {
+		err = t.system.addServers(without.listening, t.job.name)
+	} else if len(without.listening) > 0 && t.Scenario == nil && len(t.Programs) == 1 {
 		t.NotTested = append(t.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
 			strings.Join(without.ports, " and "), without.ports[0]))
 	}
 	if err != nil {
 		return err
 	}
+	t.arrange(without.listening)
 	clean, err := t.findJob(ctx, &without)
 	if err != nil {
 		return err
 	}
 	if err := t.checkRequests(clean, without); err != nil {
 		return err
+	}
+	if unused := without.unusedServers(clean.History); len(unused) > 0 && len(t.Programs) > 1 && t.Jobs.Len() < 2 {
+		t.NotTested = append(t.NotTested, "requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)")
 	}
 	e := judge.Experiments{
 		Start: without.start, Restart: without.restart, Plain: clean.History, Added: clean.added,
@@ -128,13 +151,24 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 	t.Stage("running without a job")
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *run.Fixture) error {
-		without.listening, without.ports = nil, nil
+		without.listening, without.ports, without.addresses = nil, nil, map[string][]uint16{}
 		for _, worker := range fx.Workers() {
 			if len(worker.Ports()) > 0 {
 				without.listening = append(without.listening, worker.Program)
 			}
+			if len(worker.Ports()) > 0 && len(t.Programs) > 1 {
+				without.addresses[worker.Program] = worker.Ports()
+			}
 			for _, port := range worker.Ports() {
 				without.ports = append(without.ports, fmt.Sprint(port))
+			}
+		}
+		return nil
+	})
+	sameAgain := probe(func(_ context.Context, fx *run.Fixture) error { // the kernel may have chosen a port
+		for name, ports := range without.addresses {
+			if worker, err := fx.Worker(name); err == nil && !worker.HasEnded() {
+				without.addresses[name] = slices.DeleteFunc(ports, func(port uint16) bool { return !slices.Contains(worker.Ports(), port) })
 			}
 		}
 		return nil
@@ -163,6 +197,10 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 		s.steps = append(s.steps, middle.probe())
 		for _, worker := range t.job.workers {
 			s.add("start", worker)
+		}
+		if len(t.Programs) > 1 {
+			s.rest()
+			s.steps = append(s.steps, sameAgain.step())
 		}
 	}, func(s *scenario.Scenario) { s.DiscoveryOnly, s.Steps = true, append(s.Steps, guess.step()) })
 	if err != nil {
@@ -324,6 +362,14 @@ func (t learner) runClean(ctx context.Context, without idle) (*observation, erro
 	if err != nil {
 		return nil, err
 	}
+	if t.hasFailedJob(r.History) && !t.job.requests { // it may be a test, which waits for the workers
+		t.job.requests = true
+		t.arrange(t.job.servers)
+		if err := t.system.addServers(nil, t.job.name); err != nil {
+			return nil, err
+		}
+		return t.runClean(ctx, without)
+	}
 	r.added = added.transactions
 	if why := r.problem(); t.job.guessed != "" && len(r.History.Workers) == 0 {
 		return nil, ignoredJob{NeedsInput{fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
@@ -397,7 +443,7 @@ func (t learner) checkRun(r *observation) error {
 		return needsInputf("%s", why)
 	}
 	for _, worker := range r.History.Workers {
-		if worker.Incarnation > 1 || !worker.Crashed() {
+		if worker.Incarnation > 1 || !worker.Crashed() || t.isJob(worker) { // checkRequests knows more about the job
 			continue
 		}
 		advice := t.jobAdvice(r.History)
@@ -439,6 +485,9 @@ func (t learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 			return err
 		}
 		e.Later = again.History
+		if t.hasFailedJob(again.History) { // it may have a date in it
+			return needsInputf("the job fails at a date that is over a year later.%s", t.printed(again.History, t.isJob))
+		}
 		return t.checkRun(again)
 	})
 	group.Go(func() error {
@@ -459,7 +508,9 @@ func (t learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	if t.job.isAdded() || t.job.once {
 		group.Go(func() error {
 			two, err := t.runValue(ctx, (*script).openTwo, nil)
-			if err == nil && two.problem() == "" {
+			if err == nil && !t.job.requests && t.hasFailedJob(two.History) {
+				why = "the command of the second fails"
+			} else if err == nil && two.problem() == "" {
 				e.Two = two.History
 			} else if err == nil && t.job.isMarked() {
 				why, _, _ = strings.Cut(two.problem(), "\n")
@@ -485,6 +536,10 @@ func (t learner) distrust(without idle) error {
 		return needsInputf("your worker %s, although there was no fault.%s%s", how,
 			t.printed(clean, func(w history.Worker) bool { return !slices.Contains(t.job.senders, w.Program) }),
 			cmp.Or(t.jobAdvice(clean), "\nGive a job that succeeds with --job"))
+	}
+	if len(t.baseline.Compared()) == 0 && len(t.baseline.Known.Declared) > 0 {
+		return needsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
+			"or give another job", t.system.loaded().File)
 	}
 	if len(t.baseline.Compared()) == 0 {
 		return needsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
@@ -559,7 +614,7 @@ func describeWork(points []point) string {
 			continue
 		case p.To == scenario.MailName:
 			part = p.Call.Does
-		case p.Kind == history.ServiceCall:
+		case p.Kind != history.Query:
 			part = fmt.Sprintf("calls %s at %s", p.Label(), p.Server)
 		}
 		if !described[part] {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
 )
@@ -71,7 +72,7 @@ func (r *reporter) noteCell(o *outcome) {
 }
 
 func (r *reporter) cellOf(p planned) report.TrialFault {
-	return report.TrialFault{Point: r.system.conceal(p.where()), Kind: p.name, Words: p.words, Outcome: report.NotTried}
+	return report.TrialFault{Point: r.job.prefix(": ") + r.system.conceal(p.where()), Kind: p.name, Words: p.words, Outcome: report.NotTried}
 }
 
 // Ends returns what else a reader should know about how the finding's runs end, each with its heading.
@@ -140,22 +141,61 @@ func JudgeCommand(lostreply, folder string) string {
 // DefaultFolder is the usual Options.Folder.
 const DefaultFolder = "lostreply-tests"
 
-// draw writes the page, and for a shard what Join needs.
-func (r *reporter) draw() error {
-	page := report.Trial{Faults: r.cells}
-	for _, each := range r.Findings {
-		page.Findings = append(page.Findings, report.TrialFinding{
-			Headline: each.Headline, Summary: each.Summary, Also: each.Ends(), Why: each.Why, Fix: each.Fix, Run: each.run,
-			Again: r.Rerun.CommandFor(report.Result{File: each.File, Scenario: each.Name}),
-		})
+// part returns the result of the job.
+func (r *reporter) part() part {
+	for _, list := range []*[]string{&r.SetAside, &r.NotTested} {
+		for i, each := range *list {
+			if each != "" {
+				(*list)[i] = r.job.prefix(": ") + each
+			}
+		}
 	}
-	for _, p := range inOrder(r.inShard(r.applicable())) {
-		addCell(&page, r.cellOf(p))
+	r.tidy(r.system.conceal)
+	p := part{Report: r.Report, Page: report.Trial{Faults: r.cells}}
+	for _, f := range r.Findings {
+		f.drawn.Headline, f.drawn.Summary, f.drawn.Why, f.drawn.Fix = f.Headline, f.Title(), f.Why, f.Fix
+		f.drawn.Again = r.Rerun.CommandFor(report.Result{File: f.File, Scenario: f.Name})
+		rank := judge.Difference{Kind: f.difference.Kind, Shape: f.difference.Shape, Money: f.difference.Money}
+		if f.difference.Call != nil {
+			rank.Call = &history.Operation{}
+		}
+		detail := findingDetail{Rank: rank, First: f.rank, Cause: f.cause, Drawn: f.drawn}
+		for _, subject := range f.subjects {
+			detail.Subjects = append(detail.Subjects, checksum(subject)) // it may have a secret
+		}
+		p.Details = append(p.Details, detail)
 	}
-	if err := r.writePage(r.Folder, &page, r.Rerun.Command); err != nil || r.Shards == 0 {
-		return err
+	for _, q := range r.Questions {
+		p.Page.Questions = append(p.Page.Questions, report.TrialQuestion{Run: q.run})
 	}
-	return r.saveShard(page)
+	for _, each := range inOrder(r.inShard(r.applicable())) {
+		addCell(&p.Page, r.cellOf(each))
+	}
+	for _, each := range inOrder(r.applicable()) {
+		p.All = append(p.All, r.cellOf(each))
+	}
+	return p
+}
+
+// publish joins the results of the jobs and writes the page. For a shard, it also writes what Join needs.
+func (o Options) publish(parts []part) (Report, error) {
+	joined, page := merge(parts)
+	for _, each := range parts {
+		page.Points = append(page.Points, each.Page.Points...)
+	}
+	err := joined.writePage(o.Folder, &page, o.Rerun.Command)
+	if err == nil && o.Shards > 0 {
+		err = o.saveShard(parts)
+	}
+	return joined, err
+}
+
+// Title is the summary, with the name of the job if that has one.
+func (f Finding) Title() string {
+	if f.Job == "" {
+		return f.Summary
+	}
+	return f.Summary + " (job " + f.Job + ")"
 }
 
 // inOrder sorts faults by the job's steps.

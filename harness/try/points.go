@@ -19,6 +19,7 @@ type place int
 const (
 	atCall        place = 1 << iota // a call that changes something at a service
 	atBatch                         // one of the last two of several such calls that are alike
+	atPeer                          // a call to another of the user's programs that may change something
 	atRead                          // a call that only reads, and that the job causes
 	atWrite                         // a write or a COMMIT that lasts
 	atRoutine                       // a write that lasts, and that the workers make without the job too
@@ -34,7 +35,7 @@ const (
 func (p place) String() string {
 	var names []string
 	for i, name := range []string{
-		"call", "call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
+		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
 		"the job", "the job",
 	} {
 		if p&(1<<i) != 0 {
@@ -65,12 +66,23 @@ type point struct {
 	received      bool                // it has got the job from a broker
 	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
 	straddles     bool                // it commits a transaction during which another change was made
+	takesJob      bool                // it takes the job from a queue, or is the first lasting change of a worker that has found one
+	// These mark the windows in which work exists only in memory: see inTurn.
+	isBeforeCall, isBeforeCommit, isAfterSuccess bool
+	// origin is the worker that has set it off. That is another one if the worker serves its call: see isCalled.
+	origin string
 	// sequel is the event that shows that a worker has done the job from here on. It is empty if nothing is left to do.
 	sequel string
 
 	request                                  *request // that has led to it; nil if none has
 	inRequest, firstOfRequest, lastOfRequest bool     // inRequest: the client still waits for the reply
 }
+
+// isCalled reports whether another of the user's programs waits for it.
+func (p point) isCalled() bool { return p.origin != p.Worker }
+
+// isCall reports whether it may change something at a service, or at another program.
+func (p point) isCall() bool { return p.place&(atCall|atBatch|atPeer) != 0 }
 
 // dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
 const dull = 100
@@ -156,6 +168,10 @@ func (t *trial) findPoints(clean history.History, without idle) {
 	workers := t.withoutSenders(clean)
 	changes, reads := changesOf(workers, t.heartbeats), readsOf(workers, without)
 	routine := t.routineOf(changes, without)
+	changes = append(changes, peerCallsOf(workers, without, slices.DeleteFunc(slices.Clone(changes), func(each change) bool {
+		excess, comesAnyway := routine[each.shape]
+		return comesAnyway && excess >= 0
+	}))...)
 	for _, op := range reads {
 		if op.Kind == history.ServiceCall && len(op.Names) > 0 {
 			changes = append(changes, change{Operation: op})
@@ -178,7 +194,7 @@ func (t *trial) findPoints(clean history.History, without idle) {
 		}
 		last = each.Request.Time
 		p := t.pointAt(clean, each.Operation)
-		if p.pauses, p.routine = pauses, isRoutine; p.Kind == history.ServiceCall {
+		if p.pauses, p.routine = pauses, isRoutine; p.Kind != history.Query {
 			each.shape = p.event
 		} else if isRoutine && p.place == atWrite {
 			p.place = atRoutine
@@ -193,8 +209,10 @@ func (t *trial) findPoints(clean history.History, without idle) {
 }
 
 func (t *trial) pointAt(clean history.History, op *history.Operation) point {
-	p := point{Operation: op, place: atWrite}
-	switch p.event, p.nth = eventOf(clean, op); {
+	p := point{Operation: op, place: atWrite, origin: op.Worker}
+	switch p.event, p.nth = eventOf(clean, op, len(t.system.loaded().Stores()) > 1); {
+	case op.Kind == history.PeerCall:
+		p.place = placeOfPeerCall(op)
 	case op.Kind == history.ServiceCall && op.MayChange():
 		p.place = atCall
 	case op.Kind == history.ServiceCall:
@@ -226,7 +244,7 @@ func relate(points []point, reads []*history.Operation, requests []*request) {
 			since, p.afterObserved = previous.Reply.Sequence, previous.Observed
 			p.afterChange = previous.place != inTransaction && !previous.Observed && !previous.OneWay
 		}
-		p.claimed = slices.ContainsFunc(earlier, func(o point) bool { return o.place == atWrite })
+		p.claimed = slices.ContainsFunc(earlier, func(o point) bool { return o.place == atWrite || o.place == atPeer })
 		p.received = slices.ContainsFunc(earlier, func(o point) bool { return o.Handling == history.Receives })
 		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
 			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since && read.Reply.Sequence < p.Request.Sequence
@@ -234,17 +252,27 @@ func relate(points []point, reads []*history.Operation, requests []*request) {
 		next := slices.IndexFunc(later, func(o point) bool { return o.Kind == history.Query && o.Session == p.Session })
 		p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) &&
 			(p.place == atWrite || next >= 0 && later[next].Has(history.CommitName))
-		switch call := slices.IndexFunc(later, func(o point) bool { return o.place == atCall }); {
-		case p.place == atCall:
+		lasting := slices.DeleteFunc(slices.Clone(later), func(o point) bool { return o.place == inTransaction })
+		p.isBeforeCall = len(lasting) > 0 && (lasting[0].isCall() || lasting[0].To != p.To)
+		p.isBeforeCommit = len(lasting) > 0 && lasting[0].place == atWrite
+		switch call := slices.IndexFunc(later, point.isCall); {
+		case p.isCall():
 			p.sequel = p.event
 		case call >= 0:
 			p.sequel = later[call].event
 		case len(later) > 0 && !later[len(later)-1].Observed:
 			p.sequel = later[len(later)-1].event
 		}
-		if p.request, p.inRequest = causeOf(p.Operation, requests); p.request != nil && p.place != atRead {
+		origin := originOf(p.Operation, points)
+		p.origin = origin.Worker
+		if p.request, p.inRequest = causeOf(origin, requests); p.request != nil && p.place != atRead {
 			p.firstOfRequest, p.request.changes = !p.request.changes, true
+			p.request.calls = p.request.calls || p.isCall() || p.Handling == history.Publishes
 		}
+		p.isAfterSuccess = p.request != nil && !p.inRequest && p.place == atWrite &&
+			!slices.ContainsFunc(points[:i], func(o point) bool { return o.request == p.request && o.isAfterSuccess })
+		p.takesJob = p.place == atWrite && !p.inRequest && !p.isCalled() &&
+			(p.Blocking || p.Handling == history.Receives || !p.claimed && p.sequel != "")
 	}
 	markRepeatable(requests)
 	seen := map[*request]bool{}
@@ -280,7 +308,7 @@ func (t *trial) choose(all []point, shapes []string) (points []point) {
 		mayOnlyRead := p.Kind == history.Query && p.Access == history.Unknown && len(p.Writes) == 0 &&
 			!p.Has(history.CommitName) // or make tables
 		switch {
-		case mayOnlyRead || p.routine || p.request != nil && !p.request.repeatable:
+		case mayOnlyRead || p.routine || p.request != nil && !p.request.repeatable && !p.request.calls:
 			p.dullness += dull
 		case p.place == atRead:
 			p.dullness += maxPointsPerShape
@@ -334,7 +362,7 @@ func (t *trial) queuePoints() (points []point) {
 		})
 		if first[queue] != content && at >= 0 && !slices.ContainsFunc(points, func(p point) bool { return p.To == e.Place }) &&
 			t.clean().Any(func(op *history.Operation) bool { return op.Worker == jobProgram && op.To == e.Place }) {
-			points = append(points, point{Operation: workers.Operations[at], place: atQueue})
+			points = append(points, point{Operation: workers.Operations[at], place: atQueue, origin: workers.Operations[at].Worker})
 		}
 	}
 	return points
@@ -357,18 +385,26 @@ func (t *trial) senderChanges() []change {
 	})
 }
 
-// eventOf returns the name and the number by which a breakpoint finds an operation.
-func eventOf(h history.History, op *history.Operation) (name string, nth int) {
+// eventOf returns the name and the number by which a breakpoint finds an operation. A bare verb, such as set, could mean
+// something else at another store. So with several, it names its store.
+func eventOf(h history.History, op *history.Operation, hasSeveralStores bool) (name string, nth int) {
+	if op.Kind == history.PeerCall {
+		return routeEventOf(h, op)
+	}
 	if len(op.Names) > 0 {
 		return op.Names[0], op.At(history.Reply).Nth(op.Names[0])
 	}
 	commands := op.Commands()
 	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
+	namesStore := hasSeveralStores && main.Object == ""
 	for _, other := range h.Of(op.WorkerID).Operations {
 		if other.Replied() && other.Reply.Sequence <= op.Reply.Sequence && !other.Reply.Idle &&
-			slices.Contains(other.Commands(), main) {
+			slices.Contains(other.Commands(), main) && (!namesStore || other.To == op.To) {
 			nth++
 		}
+	}
+	if namesStore {
+		return scenario.EventAt(op.To, main.Label()), nth
 	}
 	return main.Label(), nth
 }
@@ -383,13 +419,15 @@ func (p *point) reach(t *trial) (why string) {
 	if p.Incarnation > 1 {
 		return "in later runs of " + p.Worker
 	}
-	p.before = len(slices.DeleteFunc(slices.Clone(t.cleanSteps), func(s history.Step) bool {
-		return s.After >= p.Request.Sequence
-	})) - 1
+	comes := p.Request.Sequence
+	if p.Blocking || p.Handling == history.Receives { // it has waited for the job
+		comes = p.Reply.Sequence
+	}
+	p.before = len(slices.DeleteFunc(slices.Clone(t.cleanSteps), func(s history.Step) bool { return s.After >= comes })) - 1
 	if p.before < len(steps) {
 		p.pauses = nil
 		if start := step.StartOf(steps[p.before].Action); start != nil && nameOf(start) == p.Worker {
-			if program, _ := system.Programs.Get(start.Program.Value); program.Ready != nil {
+			if program, _ := system.Programs.Get(start.Program.Value); program.Ready != nil && !start.Early {
 				return beforeReady(p.Worker)
 			}
 		}

@@ -78,28 +78,6 @@ func (q *Question) add(s Subject) {
 	}
 }
 
-// checkUse notes the --answer that no run has used, and the roles that match nothing. Both are likely misspelt, and
-// the verdict may then rest on something else than the user thinks.
-func (r *reporter) checkUse() error {
-	isWhole := r.Shards == 0 && len(r.Only)+len(r.Skip) == 0 && r.Tried == r.Planned && r.BeyondLimit == 0
-	for _, name := range sortedKeys(r.Answers) {
-		if !r.isRepeat && r.Shards == 0 && r.Tried == r.Planned && !r.system.hasUsed(name) {
-			r.saved.index.Report.Mistakes = append(r.saved.index.Report.Mistakes, "--answer '"+name+"': no run has made this "+
-				"call. Write its method and its path without the host; * stands for any text")
-		}
-	}
-	r.Mistakes = slices.Clone(r.saved.index.Report.Mistakes)
-	unused, err := (&Last{saved: r.saved}).unused(r.baseline.Known.Declared)
-	for _, name := range unused {
-		if isWhole {
-			r.Mistakes = append(r.Mistakes, "the role of "+name+" in "+r.folder.systemFile()+": "+matchesNothing)
-		} else { // a fault that was left out may lead to it
-			r.Notes = append(r.Notes, "the role of "+name+" matches nothing in the faults that were tried")
-		}
-	}
-	return err
-}
-
 // runOf returns what the judge must know about a run with a fault.
 func (t *trial) runOf(p planned, r *observation) judge.Run {
 	run := judge.Run{History: r.History, Test: p.test, Told: p.told}

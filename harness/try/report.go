@@ -3,7 +3,6 @@ package try
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -35,7 +34,7 @@ func (r *reporter) add(o *outcome) {
 		r.noteCell(o)
 	}
 	if o.Doubt != "" {
-		what := strings.Replace(o.planned.String(), ": ", ", ", 1) // the command splits at the first colon
+		what := r.job.prefix(", ") + strings.Replace(o.planned.String(), ": ", ", ", 1) // the command splits at the first colon
 		r.Inconclusive = append(r.Inconclusive, what+": "+o.Doubt)
 		return
 	}
@@ -57,18 +56,6 @@ func (r *reporter) add(o *outcome) {
 	r.NotTested, r.Notes, r.accepted = append(r.NotTested, o.NotTested), append(r.Notes, o.Notes...), append(r.accepted, o.accepted...)
 	if r.harmless == nil && isFault && o.NotTested == "" && len(o.Findings)+len(o.Questions) == 0 {
 		r.harmless = o
-	}
-}
-
-// noteUnusedAccepts says which names under `accept` no fault has shown. It can't know that if faults were left out.
-func (r *reporter) noteUnusedAccepts() {
-	if r.Shards > 0 || r.Tried < r.Planned || r.BeyondLimit > 0 {
-		return
-	}
-	for _, name := range r.system.loaded().Accept.Names() {
-		if !slices.Contains(r.accepted, name) {
-			r.Notes = append(r.Notes, "you accept "+name+", but nothing of that name was found: it is fixed, or misspelt")
-		}
 	}
 }
 
@@ -96,6 +83,9 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 	}
 	if d.Shape == judge.Refused {
 		checks = []scenario.Step{outcomesCheck(r.clean())}
+	}
+	if d.Shape == judge.Rival {
+		checks = errorChecks(o.History)
 	}
 	var second []judge.Expectation
 	if guards && r.ranTwoJobs() && r.job.isMarked() {
@@ -131,14 +121,14 @@ func compareFindings(a, b Finding) int {
 	return cmp.Or(judge.Compare(a.difference, b.difference), a.rank-b.rank)
 }
 
-// finish makes the findings and the questions of the runs, and draws them.
-func (r *reporter) finish(ctx context.Context, outcomes []*outcome) (Report, error) {
+// finish makes the findings and the questions of the runs.
+func (r *reporter) finish(ctx context.Context, outcomes []*outcome) error {
 	found, err := r.confirmAll(ctx, outcomes)
 	for _, each := range found {
 		err = cmp.Or(err, r.announce(each))
 	}
 	if err != nil {
-		return Report{}, err
+		return err
 	}
 	slices.SortStableFunc(r.Findings, compareFindings)
 	for _, o := range outcomes {
@@ -150,16 +140,12 @@ func (r *reporter) finish(ctx context.Context, outcomes []*outcome) (Report, err
 		}
 	}
 	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.baseline.Compared(), r.baseline.SetAside()
-	r.noteUnusedAccepts()
-	err = r.checkUse()
-	r.tidy(r.system.conceal)
-	if err == nil && r.harmless != nil && r.folder.isEmpty() {
-		_, err = r.folder.save(nameFrom(r.job.noun, "-"),
+	if r.harmless != nil && r.folder.hasNone(r.job.prefix("-")) {
+		_, err = r.folder.save(nameFrom(r.job.prefix("-")+r.job.noun, "-"),
 			"# `try` found no problem here. Keep this test to catch one later.\n",
 			func(name string) string { return r.system.print(r.test(r.harmless, judge.Difference{}, name, false)) })
 	}
-	err = errors.Join(err, r.draw())
-	return r.Report, err
+	return err
 }
 
 func (r *Report) lists() []*[]string {

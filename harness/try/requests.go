@@ -3,6 +3,7 @@ package try
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 )
@@ -15,6 +16,7 @@ type request struct {
 	*history.Operation
 	reaches bool // a worker uses a store or a service while it is handled
 	changes bool // it leads to a change, perhaps after its reply
+	calls   bool // one of these is a call or a message
 	// repeatable is false for logins and preparations, which a client does not repeat after a success.
 	repeatable bool
 	next       *request // the next one that reaches a store or a service
@@ -82,7 +84,7 @@ func (t *trial) requestPoints() (points []point) {
 }
 
 func (t *trial) requestPoint(r *request) point {
-	p := point{Operation: r.Operation, place: atRequest, request: r, event: r.Names[0]}
+	p := point{Operation: r.Operation, place: atRequest, request: r, event: r.Names[0], origin: r.Worker}
 	p.nth = r.At(history.Request).Nth(p.event)
 	p.reach(t) // the job starts last, so it always can
 	return p
@@ -90,14 +92,19 @@ func (t *trial) requestPoint(r *request) point {
 
 func isRepeatable(_ *trial, p point) bool { return p.request.repeatable }
 
-// mayBeClickedTwice selects the points between a read and a write, and the calls.
+// mayBeClickedTwice selects the points at which a rival can be missed, and the calls.
 func mayBeClickedTwice(_ *trial, p point) bool {
-	return p.inRequest && p.request.repeatable && (p.afterRead || p.firstOfRequest || p.place == atCall)
+	return p.inRequest && p.request.repeatable && (p.mayBeStale() || p.firstOfRequest || p.isCall())
 }
 
 // mayFollowReply selects the last write for a request. If that races with the reply, the baseline may not show it.
 func mayFollowReply(_ *trial, p point) bool {
 	return p.request != nil && (p.lastOfRequest || !p.inRequest)
+}
+
+// isSentOnce selects a webhook that one of the user's programs sends. curl stands for a sender that tries again.
+func isSentOnce(_ *trial, p point) bool {
+	return p.Sent.IsEvent && p.request.changes && !strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
 }
 
 // hasLaterEvent selects a webhook that another one to the same route follows.
@@ -116,9 +123,9 @@ func precedesWebhook(t *trial, p point) bool {
 		})
 }
 
-// mayOverlap selects the points between a read and a write, if the next request does not depend on the run.
+// mayOverlap selects the points at which a rival can be missed, if the next request does not depend on the run.
 func mayOverlap(t *trial, p point) bool {
-	if !p.inRequest || !p.afterRead || p.request.next == nil {
+	if !p.inRequest || !p.mayBeStale() || p.request.next == nil {
 		return false
 	}
 	next := p.request.next
@@ -129,13 +136,9 @@ func mayOverlap(t *trial, p point) bool {
 	})
 }
 
-// wasSentEarly reports whether the request that a run has sent early has succeeded, and was the job's own.
-func (t *trial) wasSentEarly(h history.History, p point) (succeeded, own bool) {
-	at := slices.IndexFunc(h.Operations, func(op *history.Operation) bool {
-		return op.Sending > 0 && len(op.Names) == 0 && op.Label() == p.request.next.Label()
-	})
-	succeeded = at >= 0 && h.Operations[at].Replied() && h.Operations[at].Status < http.StatusBadRequest
-	return succeeded, !h.Any(func(op *history.Operation) bool { return op.Sending > len(t.requests) })
+// wasOwnRequest reports whether the request that a run has sent early was one that the job then made itself.
+func (t *trial) wasOwnRequest(h history.History) bool {
+	return !h.Any(func(op *history.Operation) bool { return op.Sending > len(t.requests) })
 }
 
 // routeOf returns a part of a finding's name if the job uses several routes, such as "post-webhook".

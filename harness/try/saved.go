@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,7 +26,7 @@ import (
 	"lostreply/harness/step"
 )
 
-// saved is the last try of a folder, with each of its runs. It lies in the private cache, since histories have secrets.
+// saved is one job of the last try of a folder, with each of its runs. It lies in the private cache, since histories have secrets.
 type saved struct {
 	path string
 
@@ -37,6 +38,7 @@ type saved struct {
 // savedIndex is all that a try knows after its experiments, and the names of its runs.
 type savedIndex struct {
 	Options      Options
+	Jobs         [][]string // of the options: the name of each, and its parts
 	ScenarioFile string
 	Job          savedJob
 	Date         time.Time
@@ -54,10 +56,10 @@ type savedVerdict struct {
 }
 
 type savedJob struct {
-	Noun, Database, Guessed, Command string
-	SQL                              []string
-	Senders                          []string
-	Requests, Once                   bool
+	Noun, Database, Guessed string
+	SQL                     []string
+	Senders, Servers        []string
+	Requests, Once          bool
 }
 
 type savedRun struct {
@@ -71,15 +73,22 @@ const (
 	experimentKey = "experiment: "
 )
 
-func savedAt(folder string) (*saved, error) {
+// savedAt returns the place for the nth job, from 0, of a try that writes into a folder.
+func savedAt(folder string, nth int) (*saved, error) {
 	path, err := filepath.Abs(folder)
-	return &saved{path: filepath.Join(cache.Folder(), "tries", checksum(path))}, err
+	return &saved{path: filepath.Join(cache.Folder(), "tries", checksum(path), fmt.Sprint(nth))}, err
 }
 
 func checksum(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }
 
-// reset removes the last try. So no verdict can come from the runs of two.
-func (s *saved) reset() error { return errors.Join(os.RemoveAll(s.path), os.MkdirAll(s.path, 0o700)) }
+// removeSaved removes the last try of a folder. So no verdict can come from the runs of two.
+func removeSaved(folder string) error {
+	s, err := savedAt(folder, 0)
+	if err != nil {
+		return err
+	}
+	return os.RemoveAll(filepath.Dir(s.path))
+}
 
 // These are safe for concurrent use. Without a stream, their constructors can't fail.
 var (
@@ -155,7 +164,11 @@ func sentOf(h history.History) map[int]*history.Sent {
 func (s *saved) noteLessons(t *trial) (err error) {
 	j, e := t.job, t.baseline.Experiments
 	s.index.Options, s.index.Date, s.index.Report, s.index.Experiments = t.Options, t.date, t.Report, e
-	s.index.Job = savedJob{j.noun, j.database, j.guessed, j.command, j.sql[:], j.senders, j.requests, j.once}
+	s.index.Report.NotTested, s.index.Report.Notes = slices.Clone(t.NotTested), slices.Clone(t.Notes)
+	s.index.Job = savedJob{j.noun, j.database, j.guessed, j.sql[:], j.senders, j.servers, j.requests, j.once}
+	for _, each := range t.Jobs.Entries {
+		s.index.Jobs = append(s.index.Jobs, append([]string{each.Name}, each.Value...))
+	}
 	s.index.Sent = [2]map[int]*history.Sent{sentOf(e.Plain), sentOf(e.Later)}
 	if t.Scenario != nil {
 		s.index.ScenarioFile, err = filepath.Abs(t.Scenario.File)
@@ -176,27 +189,33 @@ func (s *saved) close(known judge.Knowledge) error {
 type Last struct {
 	// Options are those that it had. Set their functions and Rerun before you call Judge.
 	Options Options
-	saved   *saved
+	saved   []*saved // for each job that it has tried
 }
 
 // LastIn returns the last try that has written into a folder. Its error is NeedsInput if there is none.
 func LastIn(folder string) (*Last, error) {
-	s, err := savedAt(folder)
-	if err == nil {
-		err = s.read(indexFile, &s.index)
-	}
-	if _, statErr := os.Stat(filepath.Join(folder, scenario.SystemFile)); errors.Is(err, fs.ErrNotExist) || statErr != nil {
-		return nil, needsInputf("this machine has no finished try for %s: run `try` first, or name its folder with --out", folder)
-	} else if err != nil {
-		return nil, needsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
-	}
-	cache.Touch(s.path)
-	for i, h := range []history.History{s.index.Experiments.Plain, s.index.Experiments.Later} {
-		for _, op := range h.Operations {
-			op.Sent = s.index.Sent[i][op.ID]
+	last := &Last{}
+	for i := 0; i < len(last.Options.jobNames()); i++ {
+		s, err := savedAt(folder, i)
+		if err == nil {
+			err = s.read(indexFile, &s.index)
+		}
+		if _, statErr := os.Stat(filepath.Join(folder, scenario.SystemFile)); errors.Is(err, fs.ErrNotExist) || statErr != nil {
+			return nil, needsInputf("this machine has no finished try for %s: run `try` first, or name its folder with --out", folder)
+		} else if err != nil {
+			return nil, needsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
+		}
+		cache.Touch(filepath.Dir(s.path))
+		for i, h := range []history.History{s.index.Experiments.Plain, s.index.Experiments.Later} {
+			for _, op := range h.Operations {
+				op.Sent = s.index.Sent[i][op.ID]
+			}
+		}
+		last.Options, last.saved = s.index.Options, append(last.saved, s)
+		for _, each := range s.index.Jobs {
+			last.Options.Jobs.Set(each[0], each[1:])
 		}
 	}
-	last := &Last{Options: s.index.Options, saved: s}
 	last.Options.Folder = folder
 	return last, nil
 }
@@ -211,11 +230,13 @@ type Histories struct {
 	Faults []string
 }
 
-// Histories reads the runs of the try. They may have secrets.
-func (l *Last) Histories() (Histories, error) {
-	all := Histories{Experiments: l.saved.index.Experiments, Lab: map[string]history.History{}}
-	for _, key := range l.saved.index.Experimented {
-		r, err := l.saved.recall(key)
+// Histories reads the runs of the try's first job. They may have secrets.
+func (l *Last) Histories() (Histories, error) { return l.saved[0].histories() }
+
+func (s *saved) histories() (Histories, error) {
+	all := Histories{Experiments: s.index.Experiments, Lab: map[string]history.History{}}
+	for _, key := range s.index.Experimented {
+		r, err := s.recall(key)
 		if err != nil {
 			return Histories{}, err
 		}
@@ -224,8 +245,8 @@ func (l *Last) Histories() (Histories, error) {
 		}
 		all.Lab[strings.TrimPrefix(key, experimentKey)] = r.History
 	}
-	for _, each := range l.saved.index.Judged {
-		r, err := l.saved.recall(each.Key)
+	for _, each := range s.index.Judged {
+		r, err := s.recall(each.Key)
 		if err != nil {
 			return Histories{}, err
 		}
@@ -255,46 +276,57 @@ const matchesNothing = "no run has a call, a table, a key or a column of this na
 
 // unused returns the names of the roles that match nothing in any run.
 func (l *Last) unused(roles judge.Roles) ([]string, error) {
-	e := l.saved.index.Experiments
-	if unused := roles.Unused(e.Plain, e.Restart); len(unused) == 0 {
+	var runs []history.History
+	for _, s := range l.saved {
+		runs = append(runs, s.index.Experiments.Plain, s.index.Experiments.Restart)
+	}
+	if unused := roles.Unused(runs...); len(unused) == 0 {
 		return nil, nil
 	}
-	all, err := l.Histories()
-	runs := []history.History{e.Plain, e.Restart}
-	for _, each := range all.Runs {
-		runs = append(runs, each.History)
+	for _, s := range l.saved {
+		all, err := s.histories()
+		if err != nil {
+			return nil, err
+		}
+		for _, each := range all.Runs {
+			runs = append(runs, each.History)
+		}
+		runs = slices.AppendSeq(runs, maps.Values(all.Lab))
 	}
-	for _, each := range all.Lab {
-		runs = append(runs, each)
-	}
-	return roles.Unused(runs...), err
+	return roles.Unused(runs...), nil
 }
 
 // Judge judges the try again, with the roles that system.yaml has now. It makes only the runs that are not saved, such
 // as the one that confirms a new finding.
 func (l *Last) Judge(ctx context.Context, shared *run.Shared) (Report, error) {
-	index := l.saved.index
-	t := &trial{Options: l.Options, Report: index.Report, shared: shared, date: index.Date, saved: l.saved, isRepeat: true}
-	t.NotTested, t.Notes, t.Inconclusive = slices.Clone(t.NotTested), slices.Clone(t.Notes), slices.Clone(t.Inconclusive)
-	if index.ScenarioFile != "" {
-		suite, err := scenario.Load(step.All(), index.ScenarioFile)
+	options := l.Options
+	if file := l.saved[0].index.ScenarioFile; file != "" {
+		suite, err := scenario.Load(step.All(), file)
 		if err != nil {
 			return Report{}, err
 		}
-		t.Scenario = suite.Scenarios[0]
+		options.Scenario = suite.Scenarios[0]
 	}
-	folder, err := t.open()
+	trials, folder, err := open(shared, options, true)
 	if err != nil {
 		return Report{}, err
 	}
-	j := index.Job
-	if t.Scenario != nil {
-		t.job = t.job.withoutSenders(j.Senders)
+	for i, t := range trials {
+		index := l.saved[i].index
+		t.Report, t.date, t.saved = index.Report, index.Date, l.saved[i]
+		for _, list := range t.lists() {
+			*list = slices.Clone(*list)
+		}
+		j := index.Job
+		if t.Scenario != nil {
+			t.job = t.job.withoutSenders(j.Senders)
+		}
+		t.job.noun, t.job.database, t.job.guessed, t.job.requests, t.job.once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
+		copy(t.job.sql[:], j.SQL)
+		t.arrange(j.Servers)
+		t.system.publish(index.Experiments.Plain)
+		t.study(index.Experiments)
+		t.adopt(ctx, index.Experiments)
 	}
-	t.job.noun, t.job.database, t.job.guessed, t.job.requests, t.job.once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
-	copy(t.job.sql[:], j.SQL)
-	t.system.publish(index.Experiments.Plain)
-	t.study(index.Experiments)
-	t.adopt(ctx, index.Experiments)
-	return t.tryAndReport(ctx, folder)
+	return tryAndReport(ctx, trials, folder)
 }

@@ -61,7 +61,10 @@ func (s *script) startWorkers() {
 
 // sender returns the step that starts the --job command for the nth job.
 func (s *script) sender(n int) *step.Start {
-	start := &step.Start{Program: text(jobProgram)}
+	start := &step.Start{Program: text(programOfJob(s.job.name))}
+	if start.Program.Value != jobProgram {
+		start.As = scenario.Names{text(jobProgram)}
+	}
 	if n > 1 {
 		start.As = scenario.Names{text(fmt.Sprint(jobProgram, "-", n))}
 	}
@@ -251,6 +254,21 @@ func outcomesCheck(clean history.History) scenario.Step {
 	check := &step.Check{}
 	check.Requests, check.Field, check.Column = text(jobProgram), "outcome", &outcomes
 	return scenario.Step{Kind: "check", Action: check}
+}
+
+// errorChecks checks that no request of a run's clients gets a 5xx.
+func errorChecks(h history.History) (checks []scenario.Step) {
+	for _, client := range []string{jobProgram, secondOf(jobProgram)} {
+		var errors []yaml.Value
+		for range h.Sendings(func(id history.WorkerID) bool { return id.Worker == client }) {
+			errors = append(errors, yaml.Value{Data: int64(0)})
+		}
+		check := &step.Check{}
+		if check.Requests, check.Field, check.Column = text(client), "errors", &errors; len(errors) > 0 {
+			checks = append(checks, scenario.Step{Kind: "check", Action: check})
+		}
+	}
+	return checks
 }
 
 // watchdog bounds each step in real time. A busy machine must not cause a verdict.

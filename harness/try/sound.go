@@ -44,6 +44,10 @@ func (t learner) checkRequests(clean *observation, without idle) error {
 		return fails("no request of the job succeeds, although there was no fault: %s gets %d %s", first.Label(), first.Status,
 			history.Truncate(strings.Join(strings.Fields(body), " "), maxErrorLine))
 	}
+	if t.hasFailedJob(h) {
+		return needsInputf("the job's command fails, although there was no fault.%s%s",
+			t.printed(h, func(w history.Worker) bool { return t.isJob(w) || len(errorLines(w)) > 0 }), t.answerAdvice(h))
+	}
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 		return isWorker(w) && slices.ContainsFunc(errorLines(w), func(line string) bool { return !without.logs(line) })
 	})
@@ -58,6 +62,17 @@ func (t learner) checkRequests(clean *observation, without idle) error {
 		}
 	}
 	return nil
+}
+
+// isJob reports whether a worker runs the command of the job.
+func (t *trial) isJob(w history.Worker) bool {
+	return t.Scenario == nil && slices.Contains(t.job.senders, w.Program)
+}
+
+// hasFailedJob reports whether the command of the job has ended with an error. That counts only without a fault: a test
+// may well fail if a reply is late.
+func (t *trial) hasFailedJob(h history.History) bool {
+	return slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return t.isJob(w) && w.Crashed() })
 }
 
 var digits = regexp.MustCompile(`\d+`)

@@ -42,7 +42,7 @@ type system struct {
 }
 
 // newSystem describes the programs. Their services are not known yet, so it has all that are ready made.
-func newSystem(o Options, j job, f *folder, isRepeat bool) (*system, error) {
+func newSystem(o Options, f *folder, isRepeat bool) (*system, error) {
 	s := &system{Options: o, folder: f, isFixed: isRepeat || o.Scenario != nil, usedAnswers: map[string]bool{}}
 	if o.Scenario != nil {
 		s.current, s.secrets = o.Scenario.System, o.Scenario.Secrets()
@@ -81,12 +81,15 @@ func newSystem(o Options, j job, f *folder, isRepeat bool) (*system, error) {
 	main.Server = scenario.ServerAt(variables.Lookup("DATABASE_URL"))
 	s.described.Databases.Set(mainDatabase, main)
 	s.isMainUsed = main.Server != "" && !s.described.Stores()[0].Kind.Embedded
-	if j.command != "" { // its exit status is ignored: a client such as curl fails if the worker crashes during a request
-		program := programOf(strings.ReplaceAll(j.command, jobNumber, "${args.n}") + " || true")
+	for _, name := range o.Jobs.Names() {
+		j, _ := newJob(o, name) // only a scenario can be invalid
+		program := programOf(strings.ReplaceAll(j.command, jobNumber, "${args.n}"))
 		if strings.Contains(j.command, jobNumber) {
 			program.Args.Set("n", scenario.Argument{Type: "integer", Default: &yaml.Value{Data: int64(1)}})
 		}
-		s.described.Programs.Set(jobProgram, program)
+		if j.command != "" {
+			s.described.Programs.Set(programOfJob(name), program)
+		}
 	}
 	for _, name := range scenario.ReadyMadeNames() {
 		s.described.Services.Set(name, scenario.Service{})
@@ -98,6 +101,9 @@ func newSystem(o Options, j job, f *folder, isRepeat bool) (*system, error) {
 	if err := plainyaml.Unmarshal(f.oldSystem, &old); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.systemFile(), err)
 	}
+	if o.Earlier != nil && f.oldSystem == nil { // it writes into another folder, as a shard does
+		s.described.Name, s.described.Accept, s.described.Roles = o.Earlier.Name, o.Earlier.Accept, o.Earlier.Roles
+	}
 	if old.System != "" { // the saved scenarios name it, whatever the project's folder is called here
 		s.described.Name = text(old.System)
 	}
@@ -107,10 +113,13 @@ func newSystem(o Options, j job, f *folder, isRepeat bool) (*system, error) {
 	for _, name := range sortedKeys(old.Roles) {
 		s.described.Roles.Set(name, text(old.Roles[name]))
 	}
-	s.described.Ignore, s.secrets = slices.Clone(o.Ignore), variables.Secrets().Except(public)
+	s.described.Try, s.described.Ignore, s.secrets = o.Given, slices.Clone(o.Ignore), variables.Secrets().Except(public)
 	if isRepeat {
 		s.current, err = scenario.LoadSystem(f.path)
 		return s, err
+	}
+	if o.Earlier != nil && o.Earlier.Folder == filepath.Clean(f.path) && !o.hasAllJobs() {
+		s.keep(o.Earlier)
 	}
 	for _, each := range o.OpenAPI {
 		o.Stage("reading " + each)
@@ -120,6 +129,31 @@ func newSystem(o Options, j job, f *folder, isRepeat bool) (*system, error) {
 	}
 	return s, s.change(func() error { return nil })
 }
+
+// keep keeps what an earlier try has found out. The tests of the jobs that are not tried now need that.
+func (s *system) keep(earlier *scenario.System) {
+	kept := *earlier
+	kept.Try, kept.Programs, kept.Ignore = s.described.Try, s.described.Programs, s.described.Ignore
+	for _, place := range earlier.Ignore {
+		if !kept.Ignore.Match(place.Host, place.Port) {
+			kept.Ignore = append(kept.Ignore, place)
+		}
+	}
+	for i, each := range kept.Programs.Entries {
+		old, _ := earlier.Programs.Get(each.Name)
+		program := &kept.Programs.Entries[i].Value
+		program.Ready, program.Host, program.Resends = old.Ready, old.Host, old.Resends
+	}
+	main, _ := s.described.Databases.Get(mainDatabase)
+	for i, each := range kept.Databases.Entries {
+		if each.Name == mainDatabase || each.Value.File == "" {
+			kept.Databases.Entries[i].Value.Setup = main.Setup
+		}
+	}
+	s.described, s.isMainUsed = kept, true
+}
+
+type serviceEntry = yaml.Entry[scenario.Service]
 
 // simpleCommand matches a command that needs no shell.
 var simpleCommand = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)
@@ -154,7 +188,7 @@ func (s *system) change(edit func() error) error {
 	if err := edit(); err != nil {
 		return err
 	}
-	text := generatedHeader + "\n# It keeps only what you add under `accept` and `roles`.\n" + withPlaceholders(s.described, s.secrets)
+	text := generatedHeader + "\n# It keeps what you write under `accept` and `roles`. Without a command, it repeats what is under `try`.\n" + withPlaceholders(s.described, s.secrets)
 	if text == s.text {
 		return nil
 	}
@@ -183,16 +217,18 @@ func (s *system) addRedis() (added bool) {
 }
 
 // addServers lets the --job command call these programs by their names, as a client that sends a request again.
-func (s *system) addServers(programs []string) error {
+func (s *system) addServers(programs []string, job string) error {
 	return s.change(func() error {
 		for _, name := range programs {
 			program, _ := s.described.Programs.Get(name)
-			program.Ready, program.Host = &scenario.Ready{Listens: true}, scenario.Places{{Host: name}}
+			if program.Ready = (&scenario.Ready{Listens: true}); len(program.Host) == 0 {
+				program.Host = scenario.Places{{Host: name}}
+			}
 			s.described.Programs.Set(name, program)
 		}
-		client, _ := s.described.Programs.Get(jobProgram)
+		client, _ := s.described.Programs.Get(programOfJob(job))
 		client.Resends = new(maxResends)
-		s.described.Programs.Set(jobProgram, client)
+		s.described.Programs.Set(programOfJob(job), client)
 		return nil
 	})
 }

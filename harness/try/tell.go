@@ -2,6 +2,7 @@ package try
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -28,12 +29,16 @@ func (r *reporter) forStory(o *outcome, harms []judge.Difference) report.Result 
 	for _, each := range changesOf(r.withoutSenders(h), judge.Heartbeats(r.baseline.Restart)) {
 		work[each.ID] = true
 	}
+	polls := judge.Heartbeats(r.baseline.Restart)
 	h.Effects = r.tellingEffects(h, harms)
 	for _, e := range h.Effects {
 		work[e.Operation] = true
 	}
 	result.History = h.Where(func(op *history.Operation) bool {
-		if op.Kind != history.Exit || op.Incarnation == 1 {
+		switch {
+		case op.Kind == history.Exit && r.Scenario == nil && strings.TrimSuffix(op.Worker, "-2") == jobProgram:
+			return false // a client may fail after a fault
+		case op.Kind != history.Exit || op.Incarnation == 1:
 			return true
 		}
 		stays := showsExit
@@ -41,7 +46,12 @@ func (r *reporter) forStory(o *outcome, harms []judge.Difference) report.Result 
 		return stays
 	}).Edit(func(op *history.Operation) {
 		isPoll := op.Access == history.Reads && len(op.Writes) > 0 // see History.WithKnownReads
-		if (isPoll || isChange(op) && !work[op.ID]) && op.Fault == "" && op.Kind != history.PeerCall {
+		isEmpty := isPoll || isChange(op) && !work[op.ID]
+		if op.Kind == history.PeerCall {
+			isEmpty = op.Sending == 0 && op.Replied() && op.Status < http.StatusBadRequest && polls[judge.ShapeOf(op)] &&
+				!h.Any(func(other *history.Operation) bool { return work[other.ID] && isServing(other, op) })
+		}
+		if isEmpty && op.Fault == "" {
 			op.Request.Idle, op.Reply.Idle = true, true
 		}
 	})
@@ -165,7 +175,7 @@ func (r *reporter) storyOf(o *outcome, harms []judge.Difference) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
-		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault ||
+		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || o.isRefusedRepeat(e.Operation) ||
 			e.Sending > 0 && o.request != nil && (e.Sending == o.request.Sending || len(e.Names) == 0) ||
 			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||
 			slices.ContainsFunc(harms, func(d judge.Difference) bool {
@@ -173,6 +183,14 @@ func (r *reporter) storyOf(o *outcome, harms []judge.Difference) []story.Line {
 				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.clean().Calls(d.Subject)) <= fewCalls ||
 					e.Handling != "" && e.Object == object
 			})
+	}
+	for _, call := range result.History.Operations { // and the calls between programs that lead to those
+		if call.IsRouted() && call.Sending == 0 && result.History.Any(func(op *history.Operation) bool {
+			return (needed[op.Request.Sequence] || needed[op.Reply.Sequence]) &&
+				(isServing(op, call) || !call.Replied() && op.Worker == call.To && op.ID > call.ID)
+		}) {
+			needed[call.Request.Sequence] = true
+		}
 	}
 	lines := result.Story()
 	for i, each := range lines {

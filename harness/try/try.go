@@ -6,19 +6,22 @@
 //
 //   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. lab.go runs those
 //     that the judge asks for. job.go says how the workers get a job
-//   - faults.go lists the faults, and fault_steps.go has their steps; points.go and requests.go find where they apply
+//   - faults.go lists the faults, and fault_steps.go has their steps; points.go, requests.go and peers.go find where they
+//     apply, and budget.go says which come first
 //   - script.go turns an experiment or a fault into a scenario; run.go runs it, and waits.go says what it waits for
 //   - system.go describes the programs, and adds a fake for each service that they call. roles.go adds what is known
 //   - inject.go tries the faults. cause.go says which mistake a run shows, and findings.go makes one finding of each
 //   - tell.go chooses its story, and advice.go its Why and Fix. report.go and files.go save its test
 //   - questions.go collects what only the user can decide, and saved.go keeps the runs to judge them again
 //   - page.go draws all of it, and join.go splits the faults into shards and joins their results
+//   - named.go has what a try with several jobs needs beside that
 package try
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"lostreply/harness/clock"
@@ -27,6 +30,7 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Options say what to try, and how.
@@ -40,9 +44,13 @@ type Options struct {
 	Variant string
 	// Setup is the command that makes the tables, such as 'npm run migrate'. It is empty if the worker makes them.
 	Setup string
-	// Jobs are SQL or commands that together give the worker one job. In them, ${n} is the number of the job. Without
-	// any, Run finds out by itself.
-	Jobs []string
+	// Jobs has, by its name, the SQL and the commands that together give the worker a job: see ParseJobs. In them, ${n} is
+	// the number of the job. Without any, Run finds out by itself. Selected names those that are tried; empty for all.
+	Jobs     yaml.Map[scenario.Strings] `json:"-"`
+	Selected []string
+	// Given is saved in system.yaml, for a try without arguments. Earlier is that file, if this is such a try.
+	Given   *scenario.Try    `json:"-"`
+	Earlier *scenario.System `json:"-"`
 	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x". @FILE stands for a file's content.
 	Answers map[string]string
 	// OpenAPI are the descriptions of services, each as FILE or HOST=FILE.
@@ -86,10 +94,11 @@ type Program struct {
 
 // Finding is one mistake, with all the harm that it does.
 type Finding struct {
-	Name     string   `json:"name"`     // stripe-pay-twice; `accept` in system.yaml takes it
-	Headline string   `json:"headline"` // CHARGED TWICE
-	Summary  string   `json:"summary"`  // 1 order, 2 charges
-	Story    []string `json:"story"`    // what the workers did, and what went wrong, line by line
+	Job      string   `json:"job,omitempty"` // the name of its job; empty if that has none
+	Name     string   `json:"name"`          // stripe-pay-twice; `accept` in system.yaml takes it
+	Headline string   `json:"headline"`      // CHARGED TWICE
+	Summary  string   `json:"summary"`       // 1 order, 2 charges
+	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
 	// Books says how a table and a service disagree about an amount; empty if they don't.
 	Books string `json:"books,omitempty"`
 	// Also has the further harm that the mistake does, in this run or in others, the worst first.
@@ -105,7 +114,7 @@ type Finding struct {
 	subjects   []string // all that it harms
 	difference judge.Difference
 	rank       int // of the run that tells it: see outcome.order
-	run        report.TrialRun
+	drawn      report.TrialFinding
 }
 
 // Report is the result of Run.
@@ -147,7 +156,7 @@ func needsInputf(format string, arguments ...any) error {
 	return NeedsInput{fmt.Errorf(format, arguments...)}
 }
 
-// trial is what is known about the programs during one call of Run.
+// trial is what is known about the programs and one of their jobs.
 type trial struct {
 	Options
 	Report // so far
@@ -172,80 +181,98 @@ type trial struct {
 // back on another day. That shows a key that contains the hour or the date.
 const startOfRuns = 23*time.Hour + 50*time.Minute
 
-// Run tries a worker. Its error is NeedsInput if the caller must supply more options.
+// Run tries a worker with each job. Its error is NeedsInput if the caller must supply more options.
 func Run(ctx context.Context, shared *run.Shared, options Options) (result Report, err error) {
 	if err := options.checkKinds(); err != nil {
 		return Report{}, err
 	}
-	t := &trial{Options: options, shared: shared}
-	if shared.WhyRealClock(ctx) == "" {
-		t.date = clock.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
-	}
-	t.saved, err = savedAt(t.Folder)
-	if err == nil {
-		err = t.saved.reset()
-	}
-	if err != nil {
+	if err := removeSaved(options.Folder); err != nil {
 		return Report{}, fmt.Errorf("make room for the histories: %w", err)
 	}
-	folder, err := t.open()
+	trials, folder, err := open(shared, options, false)
 	defer func() {
 		if err != nil && folder != nil {
 			folder.restore()
-		}
-		if errors.As(err, new(NeedsInput)) && t.system != nil {
-			err = NeedsInput{errors.New(t.system.conceal(err.Error() + t.system.lastAdvice))}
 		}
 	}()
 	if err != nil {
 		return Report{}, err
 	}
-	if err := (learner{t}).learn(ctx); err != nil {
-		return Report{}, err
+	// All jobs are learnt first. So a mistake in the last shows soon, and each test is written for the whole system.
+	for i, t := range trials {
+		if shared.WhyRealClock(ctx) == "" {
+			t.date = clock.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
+		}
+		if t.saved, err = savedAt(t.Folder, i); err == nil {
+			err = os.MkdirAll(t.saved.path, 0o700)
+		}
+		if err == nil {
+			err = learner{t}.learn(ctx)
+		}
+		if err == nil {
+			err = t.saved.noteLessons(t)
+		}
+		if err != nil {
+			return Report{}, t.ofJob(err)
+		}
 	}
-	if err := t.saved.noteLessons(t); err != nil {
-		return Report{}, err
-	}
-	removed, err := folder.removeStale(t.system.loaded())
+	removed, err := folder.removeStale(trials[0].system.loaded())
 	if err != nil {
 		return Report{}, err
 	}
 	for _, file := range removed {
-		t.say("removed %s, which names what your worker no longer has", file)
+		options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
 	}
-	return t.tryAndReport(ctx, folder)
+	return tryAndReport(ctx, trials, folder)
 }
 
-// open makes the job and the system from the options. It returns the folder even with an error, if it has opened that.
-func (t *trial) open() (*folder, error) {
-	folder, err := openFolder(t.Folder, t.Scenario, t.Shards > 0, t.isRepeat)
+// open makes a trial for each job. All have the same system. It returns the folder even with an error, if it has opened
+// that.
+func open(shared *run.Shared, o Options, isRepeat bool) (trials []*trial, _ *folder, _ error) {
+	folder, err := openFolder(o.Folder, o.Scenario, o.Shards > 0, isRepeat)
 	if err != nil {
-		return nil, NeedsInput{err}
+		return nil, nil, NeedsInput{err}
 	}
-	t.job, err = newJob(t.Options)
-	if err == nil {
-		t.system, err = newSystem(t.Options, t.job, folder, t.isRepeat)
-	}
+	system, err := newSystem(o, folder, isRepeat)
 	if err != nil {
-		return folder, NeedsInput{err}
+		return nil, folder, NeedsInput{err}
 	}
-	return folder, nil
+	for _, name := range o.jobNames() {
+		t := &trial{Options: o, shared: shared, system: system, isRepeat: isRepeat}
+		if t.job, err = newJob(o, name); err != nil {
+			return nil, folder, NeedsInput{err}
+		}
+		trials = append(trials, t)
+	}
+	return trials, folder, nil
 }
 
-// tryAndReport tries the faults, and saves their runs for Last.Judge.
-func (t *trial) tryAndReport(ctx context.Context, folder *folder) (Report, error) {
-	r := &reporter{trial: t, folder: folder, harmed: map[string]bool{}}
-	t.saved.index.Judged = nil
-	outcomes, err := r.tryAll(ctx, t.plan())
-	if err != nil {
-		return Report{}, err
+// tryAndReport tries the faults of each job, and saves their runs for Last.Judge.
+func tryAndReport(ctx context.Context, trials []*trial, folder *folder) (Report, error) {
+	var all []*reporter
+	for _, t := range trials {
+		r := &reporter{trial: t, folder: folder, harmed: map[string]bool{}}
+		t.saved.index.Judged = nil
+		outcomes, err := r.tryAll(ctx, t.plan())
+		if err == nil {
+			err = r.finish(ctx, outcomes)
+		}
+		if err != nil {
+			return Report{}, t.ofJob(err)
+		}
+		all = append(all, r)
 	}
-	result, err := r.finish(ctx, outcomes)
-	return result, errors.Join(err, t.saved.close(t.baseline.Known))
+	err := checkUse(all)
+	var parts []part
+	for _, r := range all {
+		parts, err = append(parts, r.part()), errors.Join(err, r.saved.close(r.baseline.Known))
+	}
+	result, writeErr := trials[0].publish(parts)
+	return result, errors.Join(err, writeErr)
 }
 
 func (t *trial) say(format string, arguments ...any) {
-	t.Say(t.system.conceal(fmt.Sprintf(format, arguments...)))
+	t.Say(t.job.prefix(": ") + t.system.conceal(fmt.Sprintf(format, arguments...)))
 }
 
 // clean returns the baseline: the first run with one job and no fault.

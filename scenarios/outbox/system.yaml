@@ -12,6 +12,9 @@ databases:
 # For `lostreply try OK.yaml`.
 roles:
   delivery: at-least-once # the receiver's inbox ignores a repeat
+  delivery.buried_at: ignore
+  delivery.failures: ignore
+  delivery.last_error: ignore
   dead_letter:parked: ignore
   outbox.failures: ignore
 
