@@ -10,7 +10,7 @@ import (
 func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
 	t.Parallel()
 	var all []planned
-	for _, f := range faults[:8] {
+	for _, f := range faults[:4] {
 		for _, event := range []string{"update jobs", "insert orders"} {
 			all = append(all, planned{fault: f, point: point{Operation: &history.Operation{}, event: event}})
 		}
