@@ -16,6 +16,7 @@ require (
 	github.com/getkin/kin-openapi v0.151.0 // reads OpenAPI descriptions. Later versions need a newer parser than actionlint
 	github.com/go-sql-driver/mysql v1.11.0 // MySQL's driver
 	github.com/gofrs/flock v0.13.2 // file locks that end with their process
+	github.com/gomodule/redigo v1.9.3 // a client of Redis, in tests
 	github.com/google/go-cmp v0.7.0 // readable differences in tests
 	github.com/google/nftables v0.3.0 // the rules of private networks
 	github.com/jackc/pgx/v5 v5.13.0 // PostgreSQL's driver and protocol
@@ -28,7 +29,6 @@ require (
 	github.com/nats-io/nats.go v1.55.0 // its client
 	github.com/ncruces/go-sqlite3 v0.38.0 // SQLite without cgo
 	github.com/rabbitmq/amqp091-go v1.17.0 // a client of RabbitMQ, in tests
-	github.com/redis/go-redis/v9 v9.24.1 // Redis's client
 	github.com/rogpeppe/go-internal v1.16.0 // tests that are scripts
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // checks the published JSON Schema, in tests
 	github.com/willabides/kongplete v0.4.0 // completion in shells
@@ -52,7 +52,6 @@ require (
 	github.com/aws/aws-sdk-go-v2/internal/endpoints/v2 v2.8.12 // indirect
 	github.com/aws/smithy-go v1.28.9 // indirect
 	github.com/bmatcuk/doublestar/v4 v4.10.0 // indirect
-	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/clipperhouse/uax29/v2 v2.7.0 // indirect
 	github.com/distribution/reference v0.5.0 // indirect
 	github.com/docker/go-connections v0.4.0 // indirect
@@ -88,7 +87,6 @@ require (
 	github.com/sirupsen/logrus v1.10.1 // indirect
 	github.com/xhit/go-str2duration/v2 v2.1.0 // indirect
 	github.com/xi2/xz v0.0.0-20171230120015-48954b6210f8 // indirect
-	go.uber.org/atomic v1.12.0 // indirect
 	go.yaml.in/yaml/v4 v4.0.0-rc.3 // indirect
 	golang.org/x/crypto v0.61.0 // indirect
 	golang.org/x/time v0.16.0 // indirect

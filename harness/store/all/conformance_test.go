@@ -13,10 +13,10 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/go-sql-driver/mysql"
+	"github.com/gomodule/redigo/redis"
 	"github.com/jackc/pgx/v5"
 	"github.com/ncruces/go-sqlite3"
 	amqp "github.com/rabbitmq/amqp091-go"
-	"github.com/redis/go-redis/v9"
 
 	"lostreply/harness/history"
 	"lostreply/harness/store"
@@ -95,12 +95,12 @@ var subjects = map[string]subject{
 	"Redis": {
 		keys: "redis: {}", name: "redis",
 		set: func(ctx context.Context, url string, number int) error {
-			options, err := redis.ParseURL(url + "?max_retries=-1")
+			conn, err := redis.DialURLContext(ctx, url)
 			if err != nil {
 				return err
 			}
-			client := redis.NewClient(options)
-			return errors.Join(client.Set(ctx, "kept", number, 0).Err(), client.Close())
+			_, err = redis.DoContext(conn, ctx, "SET", "kept", number)
+			return errors.Join(err, conn.Close())
 		},
 		read: []string{"GET", "kept"}, write: []string{"GETDEL", "kept"},
 		effects: [3]string{`1 kept() [null,"1"]`, `2 kept() ["1","2"]`, `3 kept() ["2","3"]`},

@@ -15,8 +15,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/redis/go-redis/v9"
-
 	"lostreply/harness/history"
 )
 
@@ -117,15 +115,18 @@ func (r *replay) run(ctx context.Context, place string, commands [][]string) err
 		if _, err := r.server.Do(ctx, words...); err != nil {
 			return fmt.Errorf("%s: %w", command[0], err)
 		}
-		keys, err := r.server.client.CommandGetKeys(ctx, words...).Result()
-		if _, hasNoKeys := errors.AsType[redis.Error](err); hasNoKeys { // such as FLUSHALL
-			keys, err = slices.Collect(maps.Keys(r.values)), nil
+		keys, err := r.server.Do(ctx, append([]string{"COMMAND", "GETKEYS"}, words...)...)
+		if errors.As(err, new(errorReply)) { // it has no keys, such as FLUSHALL
+			for key := range r.values {
+				touched[key] = true
+			}
+			continue
 		}
 		if err != nil {
 			return err
 		}
-		for _, key := range keys {
-			touched[key] = true
+		for _, key := range keys.([]any) {
+			touched[key.(string)] = true
 		}
 	}
 	transaction := 1
@@ -148,58 +149,49 @@ func (r *replay) run(ctx context.Context, place string, commands [][]string) err
 
 // withoutExpiry returns a command without its time to live. That time may be over by now, and the second server would
 // drop the key too early.
-func withoutExpiry(command []string) (words []any) {
+func withoutExpiry(command []string) []string {
 	switch last := len(command) - 2; {
 	case command[0] == "set" && last >= 3 && strings.EqualFold(command[last], "pxat"):
 		command = command[:last]
 	case command[0] == "restore":
 		command[2] = "0"
 	}
-	for _, word := range command {
-		words = append(words, word)
-	}
-	return words
+	return command
 }
 
 // valueOf returns a key's value, or nil if there is no such key. A list is a list, and so is a set, in sorted order. A
 // hash is a map, and so are a sorted set, from member to score, and a stream, from id to fields.
 func (r *replay) valueOf(ctx context.Context, key string) (any, error) {
-	client := r.server.client
-	kind, err := client.Type(ctx, key).Result()
+	kind, err := r.server.Do(ctx, "TYPE", key)
 	if err != nil || kind == "none" {
 		return nil, err
 	}
-	var value any
-	fields := map[any]any{}
-	switch kind {
-	case "string":
-		value, err = r.server.Do(ctx, "GET", key)
-	case "list":
-		value, err = r.server.Do(ctx, "LRANGE", key, 0, -1)
-	case "set":
-		value, err = r.server.Do(ctx, "SORT", key, "ALPHA")
-	case "hash":
-		value, err = r.server.Do(ctx, "HGETALL", key)
-	case "zset":
-		members := client.ZRangeWithScores(ctx, key, 0, -1)
-		for _, each := range members.Val() {
-			fields[each.Member] = strconv.FormatFloat(each.Score, 'f', -1, 64)
-		}
-		value, err = fields, members.Err()
-	case "stream":
-		entries := client.XRange(ctx, key, "-", "+")
-		for _, each := range entries.Val() {
-			entry := map[any]any{}
-			for name, text := range each.Values {
-				entry[name] = text
-			}
-			fields[each.ID] = entry
-		}
-		value, err = fields, entries.Err()
-	default: // the type of a module
-		value, err = r.server.Do(ctx, "DUMP", key)
+	command, isKnown := map[any][]string{
+		"string": {"GET", key}, "list": {"LRANGE", key, "0", "-1"}, "set": {"SORT", key, "ALPHA"}, "hash": {"HGETALL", key},
+		"zset": {"ZRANGE", key, "0", "-1", "WITHSCORES"}, "stream": {"XRANGE", key, "-", "+"},
+	}[kind]
+	if !isKnown { // the type of a module
+		command = []string{"DUMP", key}
 	}
-	return plain(value), err
+	value, err := r.server.Do(ctx, command...)
+	if err != nil || kind != "zset" && kind != "stream" {
+		return plain(value), err
+	}
+	fields := map[any]any{}
+	for _, each := range value.([]any) {
+		pair := each.([]any)
+		switch content := pair[1].(type) {
+		case float64:
+			fields[pair[0]] = strconv.FormatFloat(content, 'f', -1, 64)
+		case []any:
+			entry := map[any]any{}
+			for field := range slices.Chunk(content, 2) {
+				entry[field[0]] = field[1]
+			}
+			fields[pair[0]] = entry
+		}
+	}
+	return plain(fields), nil
 }
 
 // plain converts texts, and lists and maps of them, to what history.Effect holds.

@@ -21,11 +21,7 @@ func (s *Server) Query(ctx context.Context, command ...string) (check.Table, err
 	if commandKinds[strings.ToLower(command[0])] != reads {
 		return check.Table{}, fmt.Errorf("%s is not a read-only command that returns data", command[0])
 	}
-	var words []any
-	for _, word := range command {
-		words = append(words, word)
-	}
-	value, err := s.Do(ctx, words...)
+	value, err := s.Do(ctx, command...)
 	if err != nil {
 		return check.Table{}, err
 	}

@@ -114,7 +114,7 @@ func (s *Store) Advance(ctx context.Context, by time.Duration) error {
 	if s.spec.Clock != nil {
 		return nil
 	}
-	if _, err := s.Do(ctx, "EVAL", advanceScript, 0, by.Milliseconds()); err != nil {
+	if _, err := s.Do(ctx, "EVAL", advanceScript, "0", fmt.Sprint(by.Milliseconds())); err != nil {
 		return fmt.Errorf("expire Redis keys: %w", err)
 	}
 	return nil

@@ -25,11 +25,7 @@ func open(t *testing.T) bench {
 func (b bench) do(commands ...string) {
 	b.Helper()
 	for _, command := range commands {
-		var words []any
-		for word := range strings.SplitSeq(command, " ") {
-			words = append(words, word)
-		}
-		_, err := b.server.Do(b.Context(), words...)
+		_, err := b.server.Do(b.Context(), strings.Split(command, " ")...)
 		b.Must(err)
 	}
 }

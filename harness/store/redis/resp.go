@@ -65,6 +65,49 @@ func (r *respScanner) next(data []byte) (int, error) {
 	return size, nil
 }
 
+// errorReply is an error with which the server has replied.
+type errorReply string
+
+func (e errorReply) Error() string { return string(e) }
+
+// decode returns the first value in data, which respScanner has found complete, and what follows it. The value is nil,
+// an int64, a float64, a string, a bool, an errorReply, a []any or a map[any]any.
+func decode(data []byte) (value any, rest []byte) {
+	line, rest, _ := bytes.Cut(data, crlf)
+	text := string(line[1:])
+	number, _ := strconv.ParseInt(text, 10, 64)
+	switch line[0] {
+	case '_':
+		return nil, rest
+	case '-':
+		return errorReply(text), rest
+	case ':':
+		return number, rest
+	case '#':
+		return text == "t", rest
+	case ',':
+		fraction, _ := strconv.ParseFloat(text, 64)
+		return fraction, rest
+	case '$', '=', '!':
+		return string(rest[:number]), rest[int(number)+len(crlf):]
+	case '*', '~':
+		items := make([]any, number)
+		for i := range items {
+			items[i], rest = decode(rest)
+		}
+		return items, rest
+	case '%':
+		fields := map[any]any{}
+		for range number {
+			var name any
+			name, rest = decode(rest)
+			fields[name], rest = decode(rest)
+		}
+		return fields, rest
+	}
+	return text, rest
+}
+
 var crlf = []byte("\r\n")
 
 // maxLine is the longest line that servers accept, in bytes.

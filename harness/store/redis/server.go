@@ -1,18 +1,18 @@
 package redis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"time"
-
-	"github.com/redis/go-redis/v9"
 
 	"lostreply/harness/clock"
 	"lostreply/harness/sandbox/process"
@@ -50,22 +50,13 @@ type Server struct {
 	program string
 	folder  string
 	group   *process.Group
-	client  *redis.Client
 }
 
 // startTimeout is the longest time that a start may take.
 const startTimeout = 30 * time.Second
 
-// discardLogger drops what the client library would print, such as that a crashed server refuses connections.
-type discardLogger struct{}
-
-func (discardLogger) Printf(context.Context, string, ...any) {}
-
-var disableLogging = sync.OnceFunc(func() { redis.SetLogger(discardLogger{}) })
-
 // Start starts an empty server, and waits until it replies. Call Close afterwards.
 func Start(ctx context.Context, options Options) (*Server, error) {
-	disableLogging()
 	program, err := Find()
 	if err != nil {
 		return nil, err
@@ -75,12 +66,6 @@ func Start(ctx context.Context, options Options) (*Server, error) {
 		return nil, fmt.Errorf("make a folder for Redis: %w", err)
 	}
 	s := &Server{options: options, program: program, folder: folder}
-	// The client never repeats a command: a crash must show at once, and nothing may be done twice. Only the context
-	// bounds how long a command takes. DialerRetries: 1 means one attempt.
-	s.client = redis.NewClient(&redis.Options{
-		Network: "unix", Addr: s.socket(), MaxRetries: -1, DialerRetries: 1, ContextTimeoutEnabled: true,
-		ReadTimeout: -1, WriteTimeout: -1,
-	})
 	if err := s.launch(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start Redis: %w", err), s.Close(ctx))
 	}
@@ -111,13 +96,7 @@ func (s *Server) launch(ctx context.Context) error {
 		if group.LeaderHasEnded() {
 			return false, fmt.Errorf("%s ended (%s): %v", s.program, group.Ending(), group.LastLines(10))
 		}
-		// Try the socket first: after a failed connection, the client refuses all commands for up to a second.
-		conn, err := s.Dial(ctx)
-		if err != nil {
-			return false, nil
-		}
-		_ = conn.Close()
-		_, err = s.Do(ctx, "PING")
+		_, err := s.Do(ctx, "PING")
 		return err == nil, nil
 	})
 }
@@ -128,17 +107,34 @@ func (s *Server) Dial(ctx context.Context) (net.Conn, error) {
 	return dialer.DialContext(ctx, "unix", s.socket())
 }
 
-// Do runs a command. Its result can be an int64, a float64, a string, a bool, a []any, a map[any]any or nil.
-func (s *Server) Do(ctx context.Context, command ...any) (any, error) {
-	value, err := s.client.Do(ctx, command...).Result()
-	if err == redis.Nil {
-		return nil, nil
+// Do runs a command, on a connection of its own. Its result is that of decode.
+//
+// This needs no client library, as the proxy reads the protocol anyway. The usual one took a fifth of the first build.
+func (s *Server) Do(ctx context.Context, command ...string) (value any, err error) {
+	conn, err := s.Dial(ctx)
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	if errors.Is(err, os.ErrDeadlineExceeded) {
-		<-ctx.Done() // the socket may time out a moment before the context, whose cause is only known then
-		return nil, context.Cause(ctx)
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	_, err = conn.Write(slices.Concat(encodeCommand("HELLO", "3"), encodeCommand(command...), encodeCommand("QUIT")))
+	var replies []byte
+	if err == nil {
+		replies, err = io.ReadAll(conn)
 	}
-	return value, err
+	for i := 0; i < 2 && err == nil; i++ { // the first reply is that to HELLO
+		var size int
+		if size, err = new(respScanner).next(replies); size == 0 {
+			return nil, cmp.Or(err, io.ErrUnexpectedEOF)
+		}
+		value, _ = decode(replies[:size])
+		err, _ = value.(error)
+		replies = replies[size:]
+	}
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	return value, nil
 }
 
 // Crash kills the server with SIGKILL, so it can't shut down cleanly. It succeeds if the server is already down.
@@ -160,5 +156,5 @@ func (s *Server) Close(ctx context.Context) error {
 	if s.group != nil {
 		err = s.Crash(ctx)
 	}
-	return errors.Join(err, s.client.Close(), os.RemoveAll(s.folder))
+	return errors.Join(err, os.RemoveAll(s.folder))
 }
