@@ -19,7 +19,8 @@ build() {
   # Two runs may build at once. With GOTMPDIR on the same file system, go build replaces the binary atomically.
   # The leading dot hides a killed build's leftovers from `go test ./...`.
   local temporary=${1%/*}/.lostreply-build
-  mkdir -p "$temporary" && GOTMPDIR=$temporary go -C "$here" build -buildvcs=false -o "$1" ./cmd/lostreply ||
+  # With less garbage collection, the compiler is a quarter faster.
+  mkdir -p "$temporary" && GOGC=${GOGC:-400} GOTMPDIR=$temporary go -C "$here" build -buildvcs=false -o "$1" ./cmd/lostreply ||
     fail "lostreply does not build, see above; if a folder can't be written to, name another in LOSTREPLY_BIN"
 }
 

@@ -56,6 +56,9 @@ func (r *variantsRun) run(ctx context.Context, parallel int) (err error) {
 	if err := shared.Prepare(ctx, scenariosOf(r.plan.clean)); err != nil {
 		return err
 	}
+	if err := shared.Expect(scenariosOf(slices.Concat(r.plan.runs...))); err != nil {
+		return err
+	}
 	for _, runs := range slices.Concat([][]mutation.Run{r.plan.clean}, r.plan.runs, [][]mutation.Run{r.plan.controls}) {
 		batches = append(batches, &batch{runs: runs, done: make(chan struct{})})
 	}

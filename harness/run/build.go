@@ -9,7 +9,6 @@ import (
 	"runtime"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
@@ -36,13 +35,47 @@ func (shared *Shared) programOf(s *scenario.Scenario, name string) scenario.Prog
 	return s.System.ProgramWithVariant(name, shared.VariantOf(s))
 }
 
-// Build builds the Go programs of the scenarios' systems before any scenario runs.
-func (shared *Shared) Build(ctx context.Context, scenarios []*scenario.Scenario) error {
-	return shared.prepareBuilds(ctx, shared.runnable(ctx, scenarios), func(string) {})
+// Expect tells the builder which mutations these scenarios will need, so that it can build several at once. Its error is
+// the first that can't be read.
+func (shared *Shared) Expect(scenarios []*scenario.Scenario) error {
+	keys, err := shared.buildKeys(scenarios)
+	for key := range keys {
+		if key.mutation == "" {
+			continue
+		}
+		mutation, err := build.LoadMutation(key.mutationsFolder, key.mutation)
+		if err != nil {
+			return err
+		}
+		shared.builder.Expect(key.Program, mutation)
+	}
+	return err
 }
 
-// prepareBuilds builds every Go program of the scenarios' systems. It logs a line for each build.
-func (shared *Shared) prepareBuilds(ctx context.Context, scenarios []*scenario.Scenario, log func(line string)) error {
+// Build builds the Go programs of the scenarios' systems.
+func (shared *Shared) Build(ctx context.Context, scenarios []*scenario.Scenario) error {
+	return shared.buildAll(ctx, shared.runnable(ctx, scenarios), func(string) {})
+}
+
+// buildAll is Build, and logs a line for each build.
+func (shared *Shared) buildAll(ctx context.Context, scenarios []*scenario.Scenario, log func(line string)) error {
+	names, err := shared.buildKeys(scenarios)
+	if err != nil {
+		return err
+	}
+	var building errgroup.Group
+	building.SetLimit(runtime.NumCPU())
+	for key, name := range names {
+		building.Go(func() error {
+			_, err := shared.build(ctx, key, func() { log("building " + name) })
+			return err
+		})
+	}
+	return building.Wait()
+}
+
+// buildKeys returns the Go programs of the scenarios' systems, each with its name in the log.
+func (shared *Shared) buildKeys(scenarios []*scenario.Scenario) (map[buildKey]string, error) {
 	names := map[buildKey]string{}
 	for _, s := range scenarios {
 		for _, name := range s.System.Programs.Names() {
@@ -52,24 +85,12 @@ func (shared *Shared) prepareBuilds(ctx context.Context, scenarios []*scenario.S
 			}
 			key, err := shared.buildKey(s, &program)
 			if err != nil {
-				return err
+				return nil, err
 			}
 			names[key] = buildName(s, key)
 		}
 	}
-	var building errgroup.Group
-	building.SetLimit(runtime.NumCPU())
-	var started atomic.Int64 // how many builds have begun, or needed no work
-	for key, name := range names {
-		building.Go(func() error {
-			number := started.Add(1)
-			_, err := shared.build(ctx, key, func() {
-				log(fmt.Sprintf("building %s (%d of %d)", name, number, len(names)))
-			})
-			return err
-		})
-	}
-	return building.Wait()
+	return names, nil
 }
 
 // buildName is the name of a build in the log.
@@ -77,7 +98,7 @@ func buildName(s *scenario.Scenario, key buildKey) string {
 	if key.mutation == "" {
 		return s.System.Name.Value
 	}
-	return s.System.Name.Value + " with mutation " + key.mutation
+	return s.System.Name.Value + " with its mutations"
 }
 
 func (shared *Shared) buildKey(s *scenario.Scenario, program *scenario.Program) (buildKey, error) {
@@ -96,14 +117,16 @@ func (shared *Shared) buildKey(s *scenario.Scenario, program *scenario.Program) 
 
 // build returns the path of a built program. It calls onStart first, unless the program is in the cache.
 func (shared *Shared) build(ctx context.Context, key buildKey, onStart func()) (string, error) {
-	var mutation *scenario.Mutation
-	if key.mutation != "" {
-		var err error
-		if mutation, err = build.LoadMutation(key.mutationsFolder, key.mutation); err != nil {
-			return "", err
+	lazy, _ := shared.builds.LoadOrStore(key, newOnce(func(ctx context.Context) (_ string, err error) {
+		var mutation *scenario.Mutation
+		if key.mutation != "" {
+			if mutation, err = build.LoadMutation(key.mutationsFolder, key.mutation); err != nil {
+				return "", err
+			}
 		}
-	}
-	return shared.builder.Build(ctx, key.Program, mutation, onStart)
+		return shared.builder.Build(ctx, key.Program, mutation, onStart)
+	}))
+	return lazy.(*once[string]).get(ctx)
 }
 
 // buildFor builds a scenario's programs in advance, so that build time does not count against the steps' deadlines. It

@@ -64,6 +64,7 @@ type Shared struct {
 	runs         atomic.Int64 // how many runs of scenarios nameRun has named
 
 	builder  build.Builder
+	builds   sync.Map // *once[string] by buildKey
 	installs installs
 
 	authority       *once[savedAuthority]
@@ -134,8 +135,8 @@ func (shared *Shared) nameRun(s *scenario.Scenario) string {
 	return fmt.Sprintf("%s:%s:%d", s.System.Name.Value, s.Name(), shared.runs.Add(1))
 }
 
-// Prepare starts and builds everything that the scenarios need, in parallel. Its error is the first failure: for
-// example, there is no PostgreSQL, or a program does not compile.
+// Prepare starts the stores of the scenarios, and builds the programs of the first. Each of the others builds its own when
+// its turn comes. Its error is the first failure: for example, there is no PostgreSQL, or a program does not compile.
 func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenario) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
@@ -144,7 +145,12 @@ func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenari
 	})
 	runnable := shared.runnable(ctx, scenarios)
 	group.Go(func() error { return shared.prepareStores(ctx, runnable...) })
-	group.Go(func() error { return shared.prepareBuilds(ctx, runnable, shared.options.Log) })
+	group.Go(func() error {
+		if err := shared.Expect(runnable); err != nil {
+			return err
+		}
+		return shared.buildAll(ctx, runnable[:min(1, len(runnable))], shared.options.Log)
+	})
 	return group.Wait()
 }
 

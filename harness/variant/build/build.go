@@ -49,10 +49,24 @@ type Builder struct {
 	sources sync.Map // *sources by Program
 }
 
-// sources has a hash of a program's sources, as the Builder first saw them.
+// sources is what a Builder knows about one program.
 type sources struct {
-	mutex sync.Mutex // is held while the toolchain is asked, so that a program's mutations ask only once
-	hash  string
+	mutex    sync.Mutex // is held while the toolchain works for all mutations, so that it does that only once
+	hash     string     // of the sources, as the Builder first saw them
+	expected []*scenario.Mutation
+}
+
+func (b *Builder) sourcesOf(program Program) *sources {
+	entry, _ := b.sources.LoadOrStore(program, &sources{})
+	return entry.(*sources)
+}
+
+// Expect says that Build may be called with a mutation. One build then carries all that it can: see carry.go.
+func (b *Builder) Expect(program Program, mutation *scenario.Mutation) {
+	known := b.sourcesOf(program)
+	known.mutex.Lock()
+	defer known.mutex.Unlock()
+	known.expected = append(known.expected, mutation)
 }
 
 // Build returns the path of a program's binary. If mutation is nil, it builds the unchanged program. It calls onCompile
@@ -71,15 +85,16 @@ func (b *Builder) Build(
 	if err := os.MkdirAll(filepath.Join(b.CacheDir, "bin"), 0o755); err != nil {
 		return "", err
 	}
-	sources, err := b.sourceHash(ctx, program)
+	hash, err := b.sourceHash(ctx, program)
 	if err == nil {
-		parts := []string{sources}
-		for _, path := range slices.Sorted(maps.Keys(edited)) {
-			parts = append(parts, path, string(edited[path]))
-		}
-		folder := filepath.Join(b.CacheDir, "bin", digest(parts...))
+		folder := b.folderOf(hash, edited)
 		if !cache.Touch(folder) {
 			onCompile()
+			if mutation != nil {
+				b.compileExpected(ctx, program)
+			}
+		}
+		if !cache.Touch(folder) {
 			err = compile(ctx, program, edited, folder)
 		}
 		if err == nil {
@@ -87,6 +102,35 @@ func (b *Builder) Build(
 		}
 	}
 	return "", fmt.Errorf("build %s%s: %w", program.Package, errSuffix, err)
+}
+
+// folderOf returns the place in the cache for sources with this hash and these edited files.
+func (b *Builder) folderOf(hash string, edited map[string][]byte) string {
+	parts := []string{hash}
+	for _, path := range slices.Sorted(maps.Keys(edited)) {
+		parts = append(parts, path, string(edited[path]))
+	}
+	return filepath.Join(b.CacheDir, "bin", digest(parts...))
+}
+
+// compileExpected makes one build for the expected mutations. It reports no error: each that is left is then built by
+// itself, which shows whose error it is.
+func (b *Builder) compileExpected(ctx context.Context, program Program) {
+	known := b.sourcesOf(program)
+	known.mutex.Lock()
+	defer known.mutex.Unlock()
+	carrier, folders := newCarrier(), []string{}
+	for _, mutation := range known.expected {
+		edited, err := Apply(program.Root, mutation)
+		folder := b.folderOf(known.hash, edited)
+		if err == nil && !slices.Contains(folders, folder) && !cache.Touch(folder) && carrier.add(filepath.Base(folder), edited) {
+			folders = append(folders, folder)
+		}
+	}
+	known.expected = nil
+	if files, err := carrier.files(); err == nil && len(folders) > 1 {
+		_ = compile(ctx, program, files, folders...)
+	}
 }
 
 func onlyFile(folder string) (string, error) {
@@ -102,8 +146,7 @@ func onlyFile(folder string) (string, error) {
 
 // sourceHash is a hash of everything that a program without a mutation is built from.
 func (b *Builder) sourceHash(ctx context.Context, program Program) (string, error) {
-	entry, _ := b.sources.LoadOrStore(program, &sources{})
-	known := entry.(*sources)
+	known := b.sourcesOf(program)
 	known.mutex.Lock()
 	defer known.mutex.Unlock()
 	if known.hash == "" {
@@ -117,10 +160,10 @@ func (b *Builder) sourceHash(ctx context.Context, program Program) (string, erro
 	return known.hash, nil
 }
 
-// compile builds a program into a folder of the cache. It works in a temporary folder and renames that at the end, so
+// compile builds a program into folders of the cache. It works in temporary folders and renames those at the end, so
 // nobody sees a half-written binary.
-func compile(ctx context.Context, program Program, edited map[string][]byte, folder string) error {
-	tempDir, err := os.MkdirTemp(filepath.Dir(folder), "partial-")
+func compile(ctx context.Context, program Program, edited map[string][]byte, folders ...string) error {
+	tempDir, err := os.MkdirTemp(filepath.Dir(folders[0]), "partial-")
 	if err != nil {
 		return err
 	}
@@ -143,8 +186,18 @@ func compile(ctx context.Context, program Program, edited map[string][]byte, fol
 	if err != nil {
 		return err
 	}
-	if err := os.Rename(target, folder); err != nil && !cache.Touch(folder) { // another process may have been faster
+	binary, err := onlyFile(target)
+	if err != nil {
 		return err
+	}
+	for _, folder := range folders {
+		next := filepath.Join(tempDir, filepath.Base(folder))
+		if err := errors.Join(os.Mkdir(next, 0o755), os.Link(binary, filepath.Join(next, filepath.Base(binary)))); err != nil {
+			return err
+		}
+		if err := os.Rename(next, folder); err != nil && !cache.Touch(folder) { // another process may have been faster
+			return err
+		}
 	}
 	return nil
 }
@@ -165,7 +218,8 @@ const outputGrace = 5 * time.Second
 func goCommand(ctx context.Context, program Program, arguments ...string) ([]byte, error) {
 	command := exec.CommandContext(ctx, "go", arguments...)
 	command.Dir = program.Root
-	command.Env = append(append(os.Environ(), "PWD="+program.Root), strings.Split(program.Settings, "\n")...)
+	// The compiler is a quarter faster with less garbage collection. A later value wins, such as the user's.
+	command.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"PWD=" + program.Root}, strings.Split(program.Settings, "\n"))
 	var output, stderr bytes.Buffer
 	command.Stdout, command.Stderr = &output, &stderr
 	err := runTool(command)

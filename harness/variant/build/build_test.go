@@ -98,6 +98,34 @@ func TestBuildCache(t *testing.T) {
 	}
 }
 
+// One binary carries the mutations of functions, and each has only its own bug. One that does not compile spoils no other.
+func TestOneBuildCarriesSeveralMutations(t *testing.T) {
+	sent := mutation(t, edit("Finish", `&& token == "t1"`, ""))
+	plain := mutation(t, edit("Label", `fmt.Sprintf("parcel %d", id)`, `"parcel"`))
+	broken := mutation(t, edit("Label", `"parcel %d"`, `missing`))
+	for _, expected := range [][]*scenario.Mutation{{sent, plain}, {sent, plain, broken}} {
+		builder, program := build.Builder{CacheDir: t.TempDir()}, build.Program{Root: checkout(t), Package: courier}
+		for _, each := range expected {
+			builder.Expect(program, each)
+		}
+		var binaries []os.FileInfo
+		for i, want := range []string{"SENT parcel 1 X row fragile", "STALE parcel X row fragile"} {
+			binary, err := builder.Build(t.Context(), program, expected[i], func() {})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if output, err := exec.Command(binary).CombinedOutput(); strings.TrimSpace(string(output)) != want {
+				t.Errorf("mutation %d of %d says %q (%v), want %q", i+1, len(expected), output, err, want)
+			}
+			info, _ := os.Stat(binary)
+			binaries = append(binaries, info)
+		}
+		if isOne := os.SameFile(binaries[0], binaries[1]); isOne != (len(expected) == 2) {
+			t.Errorf("of %d mutations, the first two are in one binary: %t", len(expected), isOne)
+		}
+	}
+}
+
 // Builds with different settings share a cache, but not their binaries.
 func TestSettingsDecideWhatIsBuilt(t *testing.T) {
 	root, cache := t.TempDir(), t.TempDir()

@@ -435,6 +435,18 @@ func (f parsedFile) usesAny(names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return f.names[name] })
 }
 
+// declarations returns all but the imports.
+func (f parsedFile) declarations() []ast.Decl {
+	return slices.DeleteFunc(slices.Clone(f.file.Decls), func(each ast.Decl) bool {
+		general, ok := each.(*ast.GenDecl)
+		return ok && general.Tok == token.IMPORT
+	})
+}
+
+func (f parsedFile) text(content []byte, from, to token.Pos) string {
+	return string(content[f.offset(from):f.offset(to)])
+}
+
 func (f parsedFile) offset(at token.Pos) int { return f.positions.Position(at).Offset }
 
 var (
