@@ -38,6 +38,7 @@ type tryCommand struct {
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
 	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/TRY.md lists them." placeholder:"KIND"`
 	Skip        []string          `help:"Leave these kinds of faults out." placeholder:"KIND"`
+	Parallel    int               `help:"Make N runs at once. Default: one for each core, or as many as fit into the memory." placeholder:"N"`
 	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out, and then use join." placeholder:"I/N"`
 	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
 	Verbose     bool              `short:"v" help:"List the faults before trying them."`
@@ -54,6 +55,9 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	}
 	if c.MaxFaults < 0 {
 		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
+	}
+	if err := checkParallel(c.Parallel); err != nil {
+		return err
 	}
 	recalled, err := c.recall()
 	if err != nil {
@@ -79,7 +83,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	}
 	options.Earlier, options.Selected = recalled.system, recalled.selected
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
-	options.Only, options.Skip, options.Variant = c.Only, c.Skip, c.Variant
+	options.Only, options.Skip, options.Variant, options.Parallel = c.Only, c.Skip, c.Variant, c.Parallel
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	if shards > 0 {
 		options.Subject = fmt.Sprint(c.sameForAllShards(ctx), recalled.selected)
@@ -191,6 +195,7 @@ func withNarrator(
 func (c *tryCommand) sameForAllShards(ctx context.Context) string {
 	flags := *c
 	flags.Shard, flags.Out, flags.Verbose, flags.JSON, flags.Fresh = "", "", false, false, false
+	flags.Parallel = 0
 	commit, _ := exec.CommandContext(ctx, "git", "rev-parse", "HEAD").Output()
 	return fmt.Sprintf("%#v %s %s", flags, version, commit)
 }

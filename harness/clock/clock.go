@@ -35,6 +35,26 @@ func WithDeadline(ctx context.Context, limit time.Duration) (context.Context, co
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w after %s", ErrDeadline, limit))
 }
 
+// WithBudget is WithDeadline for a limit that is not in real time. About once a second, it calls spend with the real time
+// since the last call. That returns how much of the limit is spent in all.
+func WithBudget(
+	ctx context.Context, limit time.Duration, spend func(passed time.Duration) time.Duration,
+) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		for spent, last := time.Duration(0), time.Now(); spent < limit; {
+			select {
+			case <-ctx.Done():
+				return
+			case now := <-time.After(min(time.Second, max(limit-spent, longestPause))):
+				spent, last = spend(now.Sub(last)), now
+			}
+		}
+		cancel(fmt.Errorf("%w after %s", ErrDeadline, limit))
+	}()
+	return ctx, func() { cancel(nil) }
+}
+
 // Waiter is Until, or a function like it that lets virtual time pass meanwhile.
 type Waiter func(ctx context.Context, condition func(context.Context) (bool, error)) error
 

@@ -103,15 +103,16 @@ func (w *Work) Idle() (stamp uint64, idle bool) {
 	}
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	idle = true
+	// A file may be closed before the poll. Its number then shows an error or another file, which at worst looks like work.
+	files := make([]unix.PollFd, 0, len(w.watched))
 	w.watched = slices.DeleteFunc(w.watched, func(each *watch) (closed bool) {
 		events := each.events()
 		return each.file.Control(func(fd uintptr) {
-			if idle && events != 0 {
-				count, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: events}}, 0)
-				idle = count == 0
+			if events != 0 {
+				files = append(files, unix.PollFd{Fd: int32(fd), Events: events})
 			}
 		}) != nil
 	})
-	return stamp, idle && w.changes.Load() == stamp
+	count, _ := unix.Poll(files, 0)
+	return stamp, count == 0 && w.changes.Load() == stamp
 }

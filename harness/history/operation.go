@@ -245,6 +245,9 @@ type Message struct {
 	// protocol sets Raw, and History.Final turns that into Text after the run.
 	Text string       `json:"text,omitempty"`
 	Raw  fmt.Stringer `json:"-"`
+	// Values is for a protocol that keeps no text. It has the message's values while the run goes on, so that a repeat can
+	// be told from new work. It is empty if they are too long.
+	Values string `json:"-"`
 }
 
 // RolledBack is the Message.ErrorCode of a COMMIT whose transaction had already failed. PostgreSQL has no error code

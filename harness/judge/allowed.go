@@ -26,6 +26,8 @@ type Experiment struct {
 	Withheld, Order []Request
 	// Swap is the number of a request that arrives after the next one.
 	Swap int
+	// Lasts is how long the run lasts, if that is not the usual day: see Run.Lasted.
+	Lasts time.Duration
 }
 
 // Request is the nth request that a worker sends, from 1.
@@ -36,7 +38,11 @@ type Request struct {
 
 // String is the same for equal experiments.
 func (e Experiment) String() string {
-	return fmt.Sprint("refuse ", e.Refuse, " jobs ", e.Jobs, e.Apart, " without ", e.Withheld, " order ", e.Order, " swap ", e.Swap)
+	text := fmt.Sprint("refuse ", e.Refuse, " jobs ", e.Jobs, e.Apart, " without ", e.Withheld, " order ", e.Order, " swap ", e.Swap)
+	if e.Lasts > 0 {
+		text += fmt.Sprint(" lasts ", e.Lasts)
+	}
+	return text
 }
 
 // maxOrders limits the orders of requests that are run for one race. Beyond it, the race has no verdict.
@@ -80,11 +86,17 @@ func (b *Baseline) Judge(run Run) Verdict {
 // allowedEnds returns a function for each run whose end is allowed. Most verdicts need only the first.
 func (b *Baseline) allowedEnds(run Run) (ends []func() history.History) {
 	known := func(h history.History) { ends = append(ends, func() history.History { return h }) }
-	add := func(e Experiment) { ends = append(ends, func() history.History { return b.lab(e) }) }
+	add := func(e Experiment) {
+		e.Lasts = run.Lasted
+		ends = append(ends, func() history.History { return b.lab(e) })
+	}
 	requests := b.requestsOf(run.History)
 	for _, withheld := range b.choices(requests) {
 		switch {
 		case run.Test != Race && len(withheld) == 0:
+			if run.Lasted > 0 { // a job that was done late may not have aged yet, so the usual end is allowed too
+				add(Experiment{})
+			}
 			known(b.Plain)
 		case run.Test != Race:
 			add(Experiment{Withheld: withheld})

@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 )
@@ -29,6 +30,8 @@ type Run struct {
 	Told bool `json:",omitempty"`
 	// Request is the number of the request that the next one overlaps, if Test is Overlap.
 	Request int `json:",omitempty"`
+	// Lasted is how long the run has lasted, if it got more time than the baseline. Its allowed ends then get that too.
+	Lasted time.Duration `json:",omitempty"`
 }
 
 // Test says what a run has tested, and so which ends are allowed.

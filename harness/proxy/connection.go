@@ -248,7 +248,7 @@ func (c *connection) reportReply(op history.Operation, parsed *Reply, size int) 
 	r := &c.reply
 	op.Reply = history.Message{
 		Idle: parsed.Idle, EmptyWrite: parsed.EmptyWrite, InTransaction: parsed.InTransaction, ErrorCode: parsed.Error,
-		Raw: parsed.Raw,
+		Raw: parsed.Raw, Values: parsed.Values,
 	}
 	op.Reply.Detail = cmp.Or(parsed.Detail, op.Request.Detail)
 	var err error
@@ -278,7 +278,7 @@ func (c *connection) operation(req *Request) history.Operation {
 		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server, Session: c.session,
 		Command: req.Command, Item: req.Item, Story: req.Story, Names: c.listener.namesOf(req, server),
 		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling, OneWay: req.OneWay,
-		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw},
+		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw, Values: req.Values},
 	}
 	if sql := req.SQL; sql != nil {
 		op.Transactional, op.Then, op.Names, op.Writes, op.RollsBack = true, sql.Then, sql.Names, sql.Writes, sql.RollsBack

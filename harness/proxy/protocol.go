@@ -66,6 +66,8 @@ type Request struct {
 	SQL *SQL
 	// Raw gives its whole text: see history.Message. It may be nil.
 	Raw fmt.Stringer
+	// Values is that of history.Message.
+	Values string
 }
 
 // SQL is what a history knows about statements beyond the first one's command: see history.Operation.
@@ -97,9 +99,10 @@ type Reply struct {
 	Error string
 	// Detail is extra text for reports.
 	Detail string
-	// EmptyWrite, InTransaction and Raw are those of history.Message.
+	// EmptyWrite, InTransaction, Raw and Values are those of history.Message.
 	EmptyWrite, InTransaction bool
 	Raw                       fmt.Stringer
+	Values                    string
 }
 
 // peer reads the peer calls to a program that does not speak HTTP/1. Its events have that program's name.

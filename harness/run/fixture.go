@@ -35,6 +35,8 @@ type Fixture struct {
 	Time     *Timeline
 	// Turn is fakes.Client.Turn for the workers that start from now on. It may be nil.
 	Turn func(worker string, nth int) fakes.Turn
+	// WritesClassArchives makes each Java that starts from now on save its classes when it exits: see java.go.
+	WritesClassArchives bool
 
 	scenario *scenario.Scenario
 	system   *scenario.System

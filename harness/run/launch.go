@@ -20,7 +20,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/fakes"
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/sandbox/network/trust"
@@ -100,6 +99,7 @@ func (fx *Fixture) prepare(
 	}
 	worker.values[scenario.ScratchName] = fx.Files.scratch
 	spec, err := worker.spec(ctx, fx.scenario, arguments, worker.values, fx.scenario.RunsInContainer(worker.id()))
+	spec.Env = fx.withClassArchive(spec.Env, worker.Program)
 	spec.Name = "worker " + worker.Name
 	spec.Marker = process.Marker(fx.shared.runID, fx.name+":"+worker.Name, worker.Incarnation)
 	return spec, err
@@ -444,7 +444,7 @@ func probe(ctx context.Context, worker *Worker, url string) (Reply, error) {
 // StartSidecars starts the sidecars, and returns when all are ready. The context that it returns ends if a sidecar
 // ends.
 func (fx *Fixture) StartSidecars(ctx context.Context) (context.Context, error) {
-	starting, cancel := clock.WithDeadline(ctx, fx.scenario.StepTimeout())
+	starting, cancel := fx.Time.WithDeadline(ctx, fx.scenario.StepTimeout())
 	defer cancel()
 	var err error
 	for _, program := range fx.system.Programs.Entries {

@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/sandbox/process"
 	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario/yaml"
 )
@@ -46,10 +47,16 @@ func (fx *Fixture) AwaitRest(ctx context.Context, workers []*Worker, quiet time.
 		err = fx.Time.drive(ctx, course{look: r.look, forTime: true})
 	}
 	if err != nil {
-		return Inconclusive{Hints: lastActivity(fx.running()), Reason: fmt.Sprintf("the workers did not come to rest: "+
+		return Inconclusive{Hints: lastActivity(fx.Running()), Reason: fmt.Sprintf("the workers did not come to rest: "+
 			"%v. End the steps with one that waits for their work, such as `await`, and set `ends: now`", err)}
 	}
 	return nil
+}
+
+// LatestNews returns the age of the run at its last effect that was no repeat, or 0.
+func (fx *Fixture) LatestNews() time.Duration {
+	news := fx.news.read()
+	return max(news.newAt, news.alikeAt)
 }
 
 // rest is one wait for rest.
@@ -79,7 +86,7 @@ func (r *rest) look(_ context.Context, idle *virtual.Idle) (time.Duration, error
 	switch {
 	case isHeld && !idle.Due && r.haveLooked(max(from, news.alikeAt)), !r.isPending(idle) && first == nil:
 		return arrived, nil
-	case !isHeld && slices.ContainsFunc(r.fx.running(), func(w *Worker) bool { return w.terminated }):
+	case !isHeld && slices.ContainsFunc(r.fx.Running(), func(w *Worker) bool { return w.terminated }):
 		return max(end, t.Elapsed()+time.Second), nil // it ends at the latest with its grace period
 	case t.hasReached(idle, end):
 		return arrived, nil
@@ -92,7 +99,7 @@ func (r *rest) look(_ context.Context, idle *virtual.Idle) (time.Duration, error
 
 // isPending reports whether a worker may do anything more. It has a timer, or waits for a server that may have one.
 func (r *rest) isPending(idle *virtual.Idle) bool {
-	running := r.fx.running()
+	running := r.fx.Running()
 	return len(running) > 0 && (idle.Pending || slices.ContainsFunc(running, (*Worker).usesStores))
 }
 
@@ -124,9 +131,9 @@ func (r *rest) haveLooked(since time.Duration) bool {
 func (r *rest) awaitInRealTime(ctx context.Context) error {
 	r.quiet = min(r.quiet, realQuiet)
 	awaitSleep := func() error {
-		ctx, cancel := clock.WithDeadline(ctx, r.fx.scenario.StepTimeout())
+		ctx, cancel := r.fx.Time.WithDeadline(ctx, r.fx.scenario.StepTimeout())
 		defer cancel()
-		for _, w := range append(r.fx.running(), r.fx.sidecars...) {
+		for _, w := range append(r.fx.Running(), r.fx.sidecars...) {
 			if err := w.group.AwaitSleep(ctx); err != nil {
 				return err
 			}
@@ -147,8 +154,8 @@ func (r *rest) awaitInRealTime(ctx context.Context) error {
 	return err
 }
 
-// running returns the workers that have neither ended nor been stopped.
-func (fx *Fixture) running() []*Worker {
+// Running returns the workers that have neither ended nor been stopped.
+func (fx *Fixture) Running() []*Worker {
 	return slices.DeleteFunc(fx.Workers(), func(w *Worker) bool { return !w.isRunning() })
 }
 
@@ -210,6 +217,9 @@ func (n *news) classify(e history.Event) {
 	same := withoutTimes(e, n.start)
 	alike := idPattern.ReplaceAllString(same, "")
 	_, hasText := e.Request.Content()
+	if e.Request.Values != "" && e.Reply.Values != "" {
+		same, hasText = same+removeTimes(e.Request.Values+e.Reply.Values, n.start.Add(e.Reply.Time)), true
+	}
 	switch {
 	case e.Kind == history.Exit || !n.alike[alike]:
 		n.seen.newAt, n.seen.latest = e.Reply.Time, e.Operation.String()
@@ -220,12 +230,15 @@ func (n *news) classify(e history.Event) {
 	n.same[same], n.alike[alike] = true, true
 }
 
-// withoutTimes returns an operation's request and reply, without the times in them. A number is a time only if it is near
-// the date of the reply. Otherwise it may be an id.
+// withoutTimes returns an operation's request and reply, without the times in them.
 func withoutTimes(e history.Event, start time.Time) string {
+	return removeTimes(e.Label()+"\n"+textOf(&e.Request)+"\n"+textOf(&e.Reply), start.Add(e.Reply.Time))
+}
+
+// removeTimes takes a number for a time only if it is near the date of the text. Otherwise it may be an id.
+func removeTimes(text string, written time.Time) string {
 	const near = 7 * 24 * time.Hour
-	date := float64(start.Add(e.Reply.Time).Unix())
-	text := e.Label() + "\n" + textOf(&e.Request) + "\n" + textOf(&e.Reply)
+	date := float64(written.Unix())
 	return timePattern.ReplaceAllStringFunc(text, func(found string) string {
 		number, notNumber := strconv.ParseFloat(found, 64)
 		for number > 10*date {
@@ -262,6 +275,7 @@ func (fx *Fixture) watchTime() {
 		return reported != before
 	}
 	t.isEnding = func() bool { return slices.ContainsFunc(append(fx.Workers(), fx.sidecars...), (*Worker).isEnding) }
+	t.usage = fx.Usage
 	if t.clock == nil {
 		return
 	}
@@ -277,4 +291,14 @@ func (fx *Fixture) watchTime() {
 			}
 		}
 	}
+}
+
+// Usage returns what the workers and sidecars use that still run.
+func (fx *Fixture) Usage() (sum process.Usage) {
+	for _, w := range append(fx.Workers(), fx.sidecars...) {
+		if !w.HasEnded() {
+			sum.Add(w.group.Usage())
+		}
+	}
+	return sum
 }

@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/clock"
 	"lostreply/harness/sandbox"
+	"lostreply/harness/sandbox/process"
 	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -148,10 +149,13 @@ type Timeline struct {
 	isEnding func() bool    // a worker's processes are gone, and lostreply is about to notice
 	hasNews  func() bool    // there was a new effect since the last call
 
+	usage func() process.Usage // of the programs
+
 	awaitsTime atomic.Bool // see course.forTime
 
 	mutex  sync.Mutex
 	alarms []*alarm // the earliest first
+	needs  Needs
 }
 
 // alarm is a timer of lostreply itself.
@@ -173,6 +177,7 @@ func (t storeTime) After(length time.Duration, ring func()) (stop func() bool) {
 func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slot int) (*Timeline, error) {
 	never := func() bool { return false }
 	t := &Timeline{Start: clock.Now(), slot: slot, scenario: s, isEnding: never, hasNews: never}
+	t.usage = func() process.Usage { return process.Usage{} }
 	whyReal, err := shared.clocks.whyReal.get(ctx)
 	if err != nil {
 		return nil, err
@@ -189,6 +194,44 @@ func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slo
 		shared.clocks.forget(slot) // the next run gets a new one
 	}
 	return t, err
+}
+
+// IsReal reports whether the programs run in real time.
+func (t *Timeline) IsReal() bool { return t.clock == nil }
+
+// Needs is the most that the programs of a run were seen to need.
+type Needs struct {
+	// Wait is the longest wait, as WithDeadline counts it.
+	Wait time.Duration
+	// Memory is in bytes.
+	Memory int64
+}
+
+// Needs returns what the programs have needed so far.
+func (t *Timeline) Needs() Needs {
+	memory := t.usage().Memory
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.needs.Memory = max(t.needs.Memory, memory)
+	return t.needs
+}
+
+// WithDeadline is clock.WithDeadline for a wait for the programs. While they work, it counts their CPU time if that is
+// less than the real time. So a busy machine makes a run slower, but does not end it.
+func (t *Timeline) WithDeadline(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	var last *process.Usage
+	var spent time.Duration
+	return clock.WithBudget(ctx, limit, func(passed time.Duration) time.Duration {
+		now := t.usage()
+		if last != nil && now.IsWorking {
+			passed = max(0, min(passed, now.CPU-last.CPU))
+		}
+		last, spent = &now, spent+passed
+		t.mutex.Lock()
+		defer t.mutex.Unlock()
+		t.needs = Needs{max(t.needs.Wait, spent), max(t.needs.Memory, now.Memory)}
+		return spent
+	})
 }
 
 // Now is the date that the programs see.
@@ -419,7 +462,7 @@ func (t *Timeline) step(
 ) (idle *virtual.Idle, until time.Duration, err error) {
 	if c.forTime {
 		var cancel context.CancelFunc
-		ctx, cancel = clock.WithDeadline(ctx, t.scenario.StepTimeout())
+		ctx, cancel = t.WithDeadline(ctx, t.scenario.StepTimeout())
 		defer cancel()
 	}
 	q := question{Timeline: t}
@@ -594,8 +637,8 @@ func (fx *Fixture) Advance(ctx context.Context, by time.Duration, pause bool) er
 		fx.shared.options.Log(fmt.Sprintf("%s: advance takes long, as the workers meet each of their timers for %s. "+
 			"With `pause: true` the time passes at once", fx.scenario.File, yaml.DurationText(by)))
 	})()
-	if err := fx.Time.pass(ctx, by, pause || len(fx.running()) == 0); err != nil {
-		return Inconclusive{Reason: fmt.Sprintf("advance: %v", err), Hints: lastActivity(fx.running())}
+	if err := fx.Time.pass(ctx, by, pause || len(fx.Running()) == 0); err != nil {
+		return Inconclusive{Reason: fmt.Sprintf("advance: %v", err), Hints: lastActivity(fx.Running())}
 	}
 	return nil
 }

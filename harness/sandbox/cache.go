@@ -108,7 +108,8 @@ func (c *cacheRule) keeps(view, path string, info fs.FileInfo) bool {
 		return false
 	}
 	kind := c.kindOf(view, filepath.Dir(path))
-	return kind == compilerCache ||
+	isClassArchive := filepath.Ext(path) == ".jsa" && exists(filepath.Dir(path)) // of Java
+	return kind == compilerCache || isClassArchive ||
 		kind == generalCache && c.StartUpFiles[path] == versionOf(info) && !mayBeLock(view+path, info)
 }
 

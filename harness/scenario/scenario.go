@@ -32,7 +32,7 @@ type Scenario struct {
 	Variant    yaml.Text               `key:"variant" doc:"The variant that a negative control runs against."`
 	Clock      Clock                   `key:"clock" doc:"How the clock is set. Default: as the system says."`
 	Quiet      time.Duration           `key:"quiet" min:"1" doc:"The run is at rest when no new effect has come for this long. Default: 2m."`
-	Deadline   time.Duration           `key:"deadline" doc:"The real time that a step may take, as a guard against a hang. Default: 30s."`
+	Deadline   time.Duration           `key:"deadline" doc:"The real time that a step may take, as a guard against a hang. While the programs work, only their CPU time counts. Default: 30s."`
 	Tags       []yaml.Text             `key:"tags" doc:"For --tag. A scenario tagged slow runs only if you name its path or tag."`
 	Limits     []string                `key:"limits" doc:"What the scenario does not prove."`
 	Matrix     yaml.Map[[]yaml.Value]  `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`

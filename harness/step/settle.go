@@ -13,15 +13,19 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Settle gives the workers every chance to finish: almost a day passes, and workers that have ended are started again,
-// as a supervisor or cron would do. Leases and delayed retries come due, but no idempotency key expires. At the end, it
-// kills all workers that still run.
+// Settle gives the workers time to finish: almost a day passes, and workers that have ended are started again, as a
+// supervisor or cron would do. Leases and delayed retries come due, but no idempotency key expires. At the end, it kills
+// all workers that still run.
 //
 // A day of polls would take too long. So the workers run only for short stretches, with growing pauses between them.
+// That shows whether more comes. It does not show that nothing would ever come, since a pause is only one tick for a
+// timer. Thorough is for that.
 type Settle struct {
 	Supervised
 	Once     bool `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
-	Thorough bool `key:"thorough" doc:"End with many short pauses, for a worker that acts only at every tenth tick of a timer."`
+	Thorough bool `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes with each of their timers, and after the day up to 32 days."`
+	// Until makes a thorough step go on until the run has lasted this long, whatever the checks say.
+	Until time.Duration `key:"-"`
 }
 
 // Supervised are the workers that a step starts again.
@@ -85,28 +89,40 @@ func StartOf(action scenario.Action) *Start {
 	return nil
 }
 
+const day = 24 * time.Hour
+
 // pauses are the gaps between the stretches in which the workers run. A start costs more than a stretch, so workers
-// that have ended are started again only after some. With the extra pauses and the thorough ones, all add up to less
-// than 22 h 45 min.
+// that have ended are started again only after some. With the extra pauses and the time that Settle.Thorough adds to
+// them, they last less than 22 h 45 min.
 var pauses = []struct {
 	length   time.Duration
 	restarts bool
 }{
 	{20 * time.Second, false}, {time.Minute, false}, {5 * time.Minute, true}, {65 * time.Minute, false},
-	{5 * time.Hour, false}, {15*time.Hour + 40*time.Minute, true}, {extraPause, false},
+	{5 * time.Hour, false}, {15*time.Hour + 25*time.Minute, true}, {extraPause, false},
+}
+
+// laterStops are the ages of a run at which the workers run again after that. The first is just before a key of 24 hours
+// expires. The others are an hour after a round number of days, as people write those.
+var laterStops = []time.Duration{
+	day - 35*time.Minute, day + time.Hour, 2*day + time.Hour, 4*day + time.Hour, 8*day + time.Hour, 16*day + time.Hour, 32 * day,
 }
 
 const (
 	// FirstStretch is how long the workers must be quiet before the first pause. A worker may still be at its job then, so
 	// that pause is shorter than leases are.
 	FirstStretch = 6 * time.Second
-	// laterStretch lets the workers act on the timers that a pause has made due.
+	// After a pause, a glance lets each overdue timer fire. Only if that leads to something new, a laterStretch follows.
+	glance       = 20 * time.Millisecond
 	laterStretch = 2 * time.Second
 	// New work may lead to more, so it is followed by an extraPause, at most maxExtraPauses times.
 	extraPause     = 2 * time.Minute
 	maxExtraPauses = 6
-	// A pause of any length is only one tick for a timer. So Settle.Thorough adds this many of a minute each.
-	thoroughPauses = 24
+	// In trueMinutes, the workers meet each of their timers. That outlasts the timeouts of libraries that count ticks,
+	// such as the 300 s of Node.js's fetch, and a reconciler that runs each quarter of an hour.
+	trueMinutes = 16
+	// ticks is a number of short pauses, for a worker that looks for old jobs only at every twentieth tick of a timer.
+	ticks = 24
 )
 
 // settling is one use of the step.
@@ -126,31 +142,23 @@ func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	if err := state.outlastOutages(ctx); err != nil {
 		return nil, err
 	}
-	var pending time.Duration
-	extras, spent := 0, fx.Time.Elapsed()
-	for _, pause := range pauses {
-		// Hours that a fault has taken count, so that no key expires. After a whole day, this is the next job.
-		if pending += pause.length; pause.length > maxTakeover && spent < maxTakeover {
-			pending -= spent
+	spent := fx.Time.Elapsed()
+	for i := 0; i < trueMinutes && len(fx.Running()) > 0 && s.needsTime(ctx, fx); i++ {
+		if err := fx.Advance(ctx, time.Minute, false); err != nil {
+			return nil, err
 		}
-		runs := slices.ContainsFunc(fx.Workers(), func(w *run.Worker) bool { return !w.HasEnded() })
-		if !runs && !pause.restarts {
-			continue
-		}
-		news, err := state.pause(ctx, pending, pause.restarts)
-		for pending = 0; err == nil && news && extras < maxExtraPauses; extras++ {
-			news, err = state.pause(ctx, extraPause, pause.restarts)
-		}
-		if err != nil {
+		if err := state.stretch(ctx, glance); err != nil {
 			return nil, err
 		}
 	}
-	for i := 0; s.Thorough && i < thoroughPauses; i++ {
-		if err := fx.Advance(ctx, time.Minute, true); err != nil {
-			return nil, err
-		}
-		if err := fx.AwaitRest(ctx, nil, laterStretch/2); err != nil {
-			return nil, err
+	if err := state.passDay(ctx, spent); err != nil {
+		return nil, err
+	}
+	for i, stop := range laterStops {
+		if stop > fx.Time.Elapsed() && s.needsTime(ctx, fx) {
+			if err := state.pauseUntil(ctx, stop, i == 0 || i == len(laterStops)-1); err != nil {
+				return nil, err
+			}
 		}
 	}
 	for _, worker := range fx.Workers() {
@@ -162,6 +170,66 @@ func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 		}
 	}
 	return nil, nil
+}
+
+// needsTime reports whether the workers get more time than the usual day. That needs a virtual clock.
+func (s *Settle) needsTime(ctx context.Context, fx *run.Fixture) bool {
+	if !s.Thorough || fx.Time.IsReal() {
+		return false
+	}
+	if s.Until > 0 {
+		return fx.Time.Elapsed() < s.Until
+	}
+	return slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) bool {
+		expected, isCheck := each.Action.(*Check)
+		if !isCheck {
+			return false
+		}
+		now := *expected
+		now.As, now.Within = "", fx.Scenario().StepTimeout() // see Check.fresh
+		lines, err := evaluate(ctx, fx, &now)
+		return err != nil || !allPass(lines)
+	})
+}
+
+// passDay lets the pauses pass. The hours that the run has already spent count, so that no key expires. After a whole
+// day, this is the next job.
+func (s settling) passDay(ctx context.Context, spent time.Duration) error {
+	var pending time.Duration
+	extras := 0
+	for _, pause := range pauses {
+		pending += pause.length
+		if pause.length > maxTakeover && spent < maxTakeover {
+			pending -= spent
+		}
+		if len(s.fx.Running()) == 0 && !pause.restarts {
+			continue
+		}
+		news, err := s.pause(ctx, pending, pause.restarts)
+		for pending = 0; err == nil && news && extras < maxExtraPauses; extras++ {
+			news, err = s.pause(ctx, extraPause, pause.restarts)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return s.stretch(ctx, laterStretch) // for what takes several timers before it shows, such as a new connection
+}
+
+// pauseUntil lets time pass until the run has an age, and then lets the workers do all that has come due.
+func (s settling) pauseUntil(ctx context.Context, age time.Duration, withTicks bool) error {
+	clear(s.seen) // a worker may now get further with what it has tried before
+	news, err := s.pause(ctx, age-s.fx.Time.Elapsed(), true)
+	if err == nil {
+		err = s.stretch(ctx, laterStretch)
+	}
+	for i := 0; err == nil && news && i < maxExtraPauses; i++ {
+		news, err = s.pause(ctx, extraPause, true)
+	}
+	for i := 0; err == nil && withTicks && i < ticks && len(s.fx.Running()) > 0; i++ {
+		_, err = s.pause(ctx, 40*time.Second, false)
+	}
+	return err
 }
 
 // outlastOutages lets the time of an outage pass in growing pauses, so that workers use up their attempts as they would.
@@ -185,7 +253,7 @@ func (s settling) outlastOutages(ctx context.Context) error {
 // pause lets time pass at once, and then lets the workers run. It reports whether they did new work. For a worker that
 // keeps running, that is a change that came after no earlier pause. For one that ends, it is any lasting effect.
 func (s settling) pause(ctx context.Context, length time.Duration, restarts bool) (news bool, err error) {
-	before, starts := s.fx.Recorded(), len(s.fx.Workers())
+	before, began, starts := s.fx.Recorded(), s.fx.Time.Elapsed(), len(s.fx.Workers())
 	if err := s.fx.Advance(ctx, length, true); err != nil {
 		return false, err
 	}
@@ -197,6 +265,9 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		_, err = s.restart(ctx, func(w history.Worker) bool { return !s.once || !w.Succeeded() })
 	}
 	if err == nil {
+		err = s.stretch(ctx, glance)
+	}
+	if err == nil && (len(s.fx.Workers()) > starts || s.fx.LatestNews() > began) {
 		err = s.stretch(ctx, laterStretch)
 	}
 	for _, op := range s.fx.History().Operations {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
 	"lostreply/harness/report"
 	"lostreply/harness/run"
 	"lostreply/harness/scenario"
@@ -98,7 +97,7 @@ func Do(ctx context.Context, fx *run.Fixture, step scenario.Step) ([]report.Entr
 	}
 	if action, ok := step.Action.(withOwnDeadline); !ok || !action.hasOwnDeadline() {
 		var cancel context.CancelFunc
-		ctx, cancel = clock.WithDeadline(ctx, limit)
+		ctx, cancel = fx.Time.WithDeadline(ctx, limit)
 		defer cancel()
 	}
 	if step.Kind == skippedFault {

@@ -31,6 +31,17 @@ func inTurn(all []planned) []planned {
 	return all
 }
 
+// failedFirst moves the faults with these keys to the front, and returns how many it has found. Their ranks stay, so
+// the same run tells a finding in each try.
+func failedFirst(all []planned, keys []string) (count int) {
+	isNew := func(p planned) bool { return !slices.Contains(keys, p.key()) }
+	slices.SortStableFunc(all, func(a, b planned) int { return compareBools(isNew(a), isNew(b)) })
+	for count < len(all) && !isNew(all[count]) {
+		count++
+	}
+	return count
+}
+
 func (p planned) isInWindow() bool { return p.window != nil && p.window(p.point) }
 
 // The windows.

@@ -405,6 +405,9 @@ func (t *trial) plan() []planned {
 	if t.isRepeat {
 		say = func(string, ...any) {}
 	}
+	if count := failedFirst(all, t.failedBefore); count > 0 {
+		say("beginning with the %s that did harm last time", Faults(count))
+	}
 	if limit := t.MaxFaults; limit > 0 && limit < len(all) {
 		say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
 		t.NotTested = append(t.NotTested,

@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
@@ -126,7 +127,6 @@ func (r *reporter) confirmAll(ctx context.Context, all []*outcome) ([]*suspicion
 		}
 		r.Stage("running each finding again")
 		var group errgroup.Group
-		group.SetLimit(runtime.NumCPU())
 		for _, s := range open {
 			group.Go(func() error { return r.confirm(ctx, s) })
 		}
@@ -164,22 +164,30 @@ func (r *reporter) confirm(ctx context.Context, s *suspicion) error {
 			return err
 		}
 		second := r.judge(o.planned, key, again)
+		if isUnfinished(d) && !second.shows(d) && len(second.Findings)+len(second.Questions) > 0 {
+			again.lasted = endOf(again.History).Truncate(time.Hour) // what differs may only come with the time
+			second = r.judge(o.planned, key, again)
+		}
 		if err := ctx.Err(); err != nil { // the judge may have lacked an experiment
 			return err
 		}
 		tries++
-		switch {
-		case slices.ContainsFunc(second.Findings, func(other judge.Difference) bool {
-			return other.Kind == d.Kind && other.Subject == d.Subject
-		}):
-			shown, failing = shown+1, again
-		case !o.hadMoreTime && second.Doubt == "" && (o.name == slow || isUnfinished(d) && r.workedLonger(second, o)):
-			// Unfinished work is repeated with more time, in which the worker may have finished it. A slow call is repeated
-			// with time in which the worker may renew its lease.
+		r.findHarms(second)
+		// Unfinished work is repeated with more time, in which the worker may finish it, or show why it does not. A slow
+		// call is repeated with time in which the worker may renew its lease.
+		knowsBetter := o.name == slow && !second.shows(d) ||
+			isUnfinished(d) && (!second.shows(d) || second.cause != o.cause) && r.differsByTime(second, o)
+		if knowsBetter && !o.hadMoreTime && second.Doubt == "" {
 			*o = *second
 			o.hadMoreTime = true
-			r.findHarms(o)
+			if changes := changesOf(o.History, r.heartbeats); len(o.Findings) == 0 && len(changes) > 0 &&
+				changes[len(changes)-1].Reply.Time > longestSettle {
+				o.Notes = append(o.Notes, fmt.Sprintf("after some faults, work on the %s ends only a day or more later", r.job.noun))
+			}
 			return nil
+		}
+		if second.shows(d) {
+			shown, failing = shown+1, again
 		}
 	}
 	if failing == nil {
@@ -193,18 +201,53 @@ func (r *reporter) confirm(ctx context.Context, s *suspicion) error {
 	return nil
 }
 
-// workedLonger reports whether a run has changed something at a time at which another had already ended.
-func (t *trial) workedLonger(run, other *outcome) bool {
-	var end time.Duration
-	for _, op := range other.History.Operations {
+// shows reports whether a run has a finding like d.
+func (o *outcome) shows(d judge.Difference) bool {
+	return slices.ContainsFunc(o.Findings, func(other judge.Difference) bool {
+		return other.Kind == d.Kind && other.Subject == d.Subject
+	})
+}
+
+// longestSettle is more than the step settle takes, unless it is thorough.
+const longestSettle = 24 * time.Hour
+
+// endOf returns the age of a run at its last event.
+func endOf(h history.History) (end time.Duration) {
+	for _, op := range h.Operations {
 		end = max(end, op.Reply.Time)
 	}
-	return slices.ContainsFunc(changesOf(run.History, t.heartbeats), func(each change) bool { return each.Reply.Time > end })
+	return end
+}
+
+// differsByTime reports whether two runs with one fault have ended differently because the first got more time. They
+// then have made the same changes until their clocks took different ways, and the first has gone on after that.
+// Otherwise the cause is chance.
+func (t *trial) differsByTime(longer, shorter *outcome) bool {
+	split := func(h history.History) (before map[string]bool, goesOn bool) {
+		parting := step.FirstStretch
+		for _, each := range h.Steps {
+			if each.Kind == "settle" {
+				parting = each.Time + step.FirstStretch
+			}
+		}
+		before = map[string]bool{}
+		for _, each := range changesOf(h, t.heartbeats) {
+			if each.Reply.Time < parting {
+				before[each.shape] = true
+			} else {
+				goesOn = true
+			}
+		}
+		return before, goesOn
+	}
+	before, goesOn := split(longer.History)
+	expected, _ := split(shorter.History)
+	return (goesOn || longer.timedOut && !shorter.timedOut) && maps.Equal(before, expected)
 }
 
 // isUnfinished reports whether more time could still make a difference go away.
 func isUnfinished(d judge.Difference) bool {
-	return d.Kind == judge.Stuck || d.Kind == judge.Lost && d.Shape == judge.Plain
+	return d.Kind == judge.Stuck || d.Kind == judge.Lost && (d.Shape == judge.Plain || d.Shape == judge.Failed)
 }
 
 // announce saves the scenario of a finding, and adds the finding to the report.

@@ -3,7 +3,6 @@ package try
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -40,7 +39,7 @@ func (r *reporter) tryAll(ctx context.Context, all []planned) ([]*outcome, error
 	}
 	r.Progress(0, len(all))
 	group, groupCtx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.NumCPU() + 1)
+	group.SetLimit(r.limits.Parallel + 1) // so that the runs begin in order. The further one is being judged
 	var withoutFault []*outcome
 	outcomes, tally := make([]*outcome, len(all)), tally{planned: len(all), suspected: map[cause]bool{}}
 	if r.Shard <= 1 {

@@ -37,13 +37,14 @@ func (t *trial) experiment(ctx context.Context, e judge.Experiment) (*observatio
 		return t.runValue(ctx, func(s *script) { s.open(1) }, refuseForGood(e.Refuse))
 	case len(e.Withheld) > 0 && len(t.requests) == 0: // only a client's requests can be withheld
 		return &observation{}, nil
-	case len(e.Withheld) > 0 && nothingArrives:
+	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0:
 		return observed(t.baseline.Start), nil
 	case e.Jobs != nil && !t.job.isAdded(): // each run is a job, and all are alike
 		return observed(t.baseline.Two), nil
 	}
 	return t.runValue(ctx, func(s *script) {
 		s.steps = append(s.steps, inTurns(e).step())
+		s.thorough, s.until = e.Lasts > 0, e.Lasts
 		switch {
 		case e.Swap > 0:
 			first := t.requestPoint(t.requests[e.Swap-1])

@@ -29,7 +29,8 @@ type idle struct {
 	addresses      map[string][]uint16 // by program, those ports that it has at each start; only if there are several programs
 	guesses        []job               // jobs for the tables that they poll, the most likely first
 	unseen         []job               // jobs for the tables that they may poll unseen: see findPolled
-	ignored        int                 // how many addresses they call in vain
+	hasJava        bool
+	ignored        int // how many addresses they call in vain
 }
 
 // exits reports whether all workers end by themselves, as cron jobs do.
@@ -78,6 +79,9 @@ func (t learner) learn(ctx context.Context) error {
 	if err == nil && t.Scenario != nil {
 		without, err = t.findSenders(ctx, without)
 	}
+	if err == nil && without.hasJava {
+		err = t.archiveClasses(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -111,6 +115,7 @@ func (t learner) learn(ctx context.Context) error {
 	t.study(e)
 	t.NotTested = append(t.NotTested, t.unseen(clean)...)
 	t.say("it %s", describeWork(t.points))
+	t.setLimits(t.meter.deadline())
 	if err := t.runAgain(ctx, &e); err != nil {
 		return err
 	}
@@ -152,6 +157,7 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *run.Fixture) error {
 		without.listening, without.ports, without.addresses = nil, nil, map[string][]uint16{}
+		without.hasJava = len(fx.JavaProcesses()) > 0
 		for _, worker := range fx.Workers() {
 			if len(worker.Ports()) > 0 {
 				without.listening = append(without.listening, worker.Program)
@@ -209,6 +215,23 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 	without.start, without.restart = middle.split(r.History)
 	without.ignored = len(t.system.loaded().Ignore)
 	return without, t.checkRun(r)
+}
+
+// archiveClasses makes the run in which Java saves its classes. If that has no result, later runs are only slower.
+func (t learner) archiveClasses(ctx context.Context) error {
+	t.Stage("letting Java save its classes")
+	_, err := t.runValue(ctx, func(s *script) {
+		s.steps = append(s.steps, probe(func(_ context.Context, fx *run.Fixture) error {
+			fx.WritesClassArchives = true
+			return nil
+		}).step())
+		s.startWorkers()
+		s.rest()
+		s.steps = append(s.steps, probe(func(ctx context.Context, fx *run.Fixture) error {
+			return cmp.Or(fx.EndJava(ctx), errors.New("the run has done its work")) // which spares it the day
+		}).step())
+	}, nil)
+	return err
 }
 
 // guessJobs makes up jobs for the tables that the workers poll.

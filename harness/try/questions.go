@@ -80,7 +80,7 @@ func (q *Question) add(s Subject) {
 
 // runOf returns what the judge must know about a run with a fault.
 func (t *trial) runOf(p planned, r *observation) judge.Run {
-	run := judge.Run{History: r.History, Test: p.test, Told: p.told}
+	run := judge.Run{History: r.History, Test: p.test, Told: p.told, Lasted: r.lasted}
 	if p.name == secondWorker && t.job.once {
 		run.Test = judge.Race
 	}

@@ -39,8 +39,11 @@ func (r *reporter) add(o *outcome) {
 		return
 	}
 	if o.isJudged {
-		run := r.runOf(o.planned, &observation{})
+		run := r.runOf(o.planned, &observation{lasted: o.lasted})
 		r.saved.index.Judged = append(r.saved.index.Judged, savedVerdict{o.key, strings.TrimSpace(o.planned.key()), run})
+	}
+	if len(o.harms) > 0 {
+		r.saved.index.Failed = append(r.saved.index.Failed, o.planned.key())
 	}
 	if len(o.Findings) == 0 { // beside a finding, they may only follow from it
 		r.ask(o)

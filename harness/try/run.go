@@ -21,9 +21,10 @@ import (
 // observation is what happened in one run. Its secrets are not concealed.
 type observation struct {
 	report.Result
-	complete     bool   // all steps ran
-	timedOut     bool   // a worker has stopped waiting for a reply that never came
-	savedProblem string // see problem; it is set if the run comes from the cache
+	complete     bool          // all steps ran
+	timedOut     bool          // a worker has stopped waiting for a reply that never came
+	lasted       time.Duration // see judge.Run
+	savedProblem string        // see problem; it is set if the run comes from the cache
 	refused      []run.RefusedConnection
 	// These are known only for runs without a fault.
 	added     map[string]int  // see judge.Experiments.Added
@@ -100,6 +101,7 @@ var errUnknownCall = errors.New("a worker made a call for which there is no fake
 
 func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation {
 	r := &observation{}
+	defer t.meter.awaitTurn()()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var fixture *run.Fixture
@@ -112,10 +114,17 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
 	atStep, end := t.waits.begin(t.Setup != "", func(what string) { t.WaitsFor(t.system.conceal(what)) })
 	defer end()
-	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: atStep,
+	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
+		if atStep(next); fixture != nil && !t.system.hasLearnt {
+			t.meter.note(fixture.Time.Needs())
+		}
+	},
 		End: func(_ context.Context, fx *run.Fixture) (err error) {
 			const longerThanTimeouts = 12 * time.Hour // and shorter than the time until the run kills its workers
 			r.complete = true
+			if !t.system.hasLearnt {
+				t.meter.note(fx.Time.Needs())
+			}
 			r.timedOut = slices.ContainsFunc(run.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
 			if !t.system.hasLearnt {
 				r.files, err = fx.Files.UnknownStores()

@@ -42,6 +42,10 @@ type savedIndex struct {
 	ScenarioFile string
 	Job          savedJob
 	Date         time.Time
+	Deadline     time.Duration
+	Needs        run.Needs
+	FailedBefore []string // see trial
+	Failed       []string // the keys of the faults that have done harm
 	Report       Report
 	Experiments  judge.Experiments
 	Sent         [2]map[int]*history.Sent // of Plain and Later, by operation: a history's own JSON leaves these out
@@ -56,10 +60,10 @@ type savedVerdict struct {
 }
 
 type savedJob struct {
-	Noun, Database, Guessed string
-	SQL                     []string
-	Senders, Servers        []string
-	Requests, Once          bool
+	Name, Noun, Database, Guessed string
+	SQL                           []string
+	Senders, Servers              []string
+	Requests, Once                bool
 }
 
 type savedRun struct {
@@ -165,7 +169,8 @@ func (s *saved) noteLessons(t *trial) (err error) {
 	j, e := t.job, t.baseline.Experiments
 	s.index.Options, s.index.Date, s.index.Report, s.index.Experiments = t.Options, t.date, t.Report, e
 	s.index.Report.NotTested, s.index.Report.Notes = slices.Clone(t.NotTested), slices.Clone(t.Notes)
-	s.index.Job = savedJob{j.noun, j.database, j.guessed, j.sql[:], j.senders, j.servers, j.requests, j.once}
+	s.index.Deadline, s.index.Needs, s.index.FailedBefore = t.limits.Deadline, t.meter.needs, t.failedBefore
+	s.index.Job = savedJob{j.name, j.noun, j.database, j.guessed, j.sql[:], j.senders, j.servers, j.requests, j.once}
 	for _, each := range t.Jobs.Entries {
 		s.index.Jobs = append(s.index.Jobs, append([]string{each.Name}, each.Value...))
 	}
@@ -218,6 +223,17 @@ func LastIn(folder string) (*Last, error) {
 	}
 	last.Options.Folder = folder
 	return last, nil
+}
+
+// failedIn returns, by job, the keys of the faults that did harm in the last try of a folder.
+func failedIn(folder string) map[string][]string {
+	failed := map[string][]string{}
+	if last, err := LastIn(folder); err == nil { // otherwise there was none
+		for _, s := range last.saved {
+			failed[s.index.Job.Name] = s.index.Failed
+		}
+	}
+	return failed
 }
 
 // Histories is all that the judge gets to see in a try.
@@ -317,6 +333,8 @@ func (l *Last) Judge(ctx context.Context, shared *run.Shared) (Report, error) {
 		for _, list := range t.lists() {
 			*list = slices.Clone(*list)
 		}
+		t.failedBefore, t.meter.needs = index.FailedBefore, index.Needs
+		t.setLimits(index.Deadline)
 		j := index.Job
 		if t.Scenario != nil {
 			t.job = t.job.withoutSenders(j.Senders)

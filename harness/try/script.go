@@ -19,6 +19,7 @@ type script struct {
 	steps    []scenario.Step
 	later    []scenario.Step // what is left of the job's steps after a fault
 	thorough bool            // see step.Settle
+	until    time.Duration   // the same
 	extra    scenario.Names  // workers beside the job's that are started again if they end
 
 	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no worker
@@ -198,7 +199,7 @@ func (s *script) settle() {
 	s.addAll(s.later)
 	s.later = nil
 	s.dropLastRest()
-	settle := &step.Settle{Once: s.job.once, Thorough: s.thorough}
+	settle := &step.Settle{Once: s.job.once, Thorough: s.thorough, Until: s.until}
 	for _, worker := range s.job.workers {
 		settle.Worker = append(settle.Worker, text(nameOf(worker)))
 	}
@@ -271,9 +272,6 @@ func errorChecks(h history.History) (checks []scenario.Step) {
 	return checks
 }
 
-// watchdog bounds each step in real time. A busy machine must not cause a verdict.
-const watchdog = 2 * time.Minute
-
 // patience is how much virtual time may pass while a breakpoint waits. Longer waits of the baseline are pauses before
 // it.
 const patience = 5 * time.Minute
@@ -287,7 +285,7 @@ func (t *trial) scenarioOf(write func(*script)) *scenario.Scenario {
 	write(s)
 	s.settle()
 	result := &scenario.Scenario{
-		ID: text("tried"), Title: "what is left", Deadline: watchdog, Patience: patience, Steps: s.steps,
+		ID: text("tried"), Title: "what is left", Deadline: t.limits.Deadline, Patience: patience, Steps: s.steps,
 	}
 	if t.Scenario != nil {
 		result.Clock, result.Services = t.Scenario.ClockOf(), t.Scenario.Services

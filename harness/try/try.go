@@ -8,7 +8,8 @@
 //     that the judge asks for. job.go says how the workers get a job
 //   - faults.go lists the faults, and fault_steps.go has their steps; points.go, requests.go and peers.go find where they
 //     apply, and budget.go says which come first
-//   - script.go turns an experiment or a fault into a scenario; run.go runs it, and waits.go says what it waits for
+//   - script.go turns an experiment or a fault into a scenario; run.go runs it, limits.go says how many at once and for
+//     how long, and waits.go says what it waits for
 //   - system.go describes the programs, and adds a fake for each service that they call. roles.go adds what is known
 //   - inject.go tries the faults. cause.go says which mistake a run shows, and findings.go makes one finding of each
 //   - tell.go chooses its story, and advice.go its Why and Fix. report.go and files.go save its test
@@ -63,6 +64,8 @@ type Options struct {
 	MaxFaults int
 	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
 	Only, Skip []string
+	// Parallel is how many runs are made at once; 0 to choose that from the cores and the memory.
+	Parallel int
 	// ListFaults makes Run name each fault before it tries them.
 	ListFaults bool
 	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
@@ -175,6 +178,11 @@ type trial struct {
 	points     []point
 
 	waits waits
+	meter meter
+	// limits are generous until the experiments have measured the programs.
+	limits limits
+	// failedBefore has the keys of the faults that did harm in the last try.
+	failedBefore []string
 }
 
 // startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes
@@ -186,6 +194,7 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 	if err := options.checkKinds(); err != nil {
 		return Report{}, err
 	}
+	failedBefore := failedIn(options.Folder)
 	if err := removeSaved(options.Folder); err != nil {
 		return Report{}, fmt.Errorf("make room for the histories: %w", err)
 	}
@@ -206,6 +215,7 @@ func Run(ctx context.Context, shared *run.Shared, options Options) (result Repor
 		if t.saved, err = savedAt(t.Folder, i); err == nil {
 			err = os.MkdirAll(t.saved.path, 0o700)
 		}
+		t.failedBefore = failedBefore[t.job.name]
 		if err == nil {
 			err = learner{t}.learn(ctx)
 		}
@@ -242,6 +252,7 @@ func open(shared *run.Shared, o Options, isRepeat bool) (trials []*trial, _ *fol
 		if t.job, err = newJob(o, name); err != nil {
 			return nil, folder, NeedsInput{err}
 		}
+		t.setLimits(firstDeadline)
 		trials = append(trials, t)
 	}
 	return trials, folder, nil
@@ -252,7 +263,7 @@ func tryAndReport(ctx context.Context, trials []*trial, folder *folder) (Report,
 	var all []*reporter
 	for _, t := range trials {
 		r := &reporter{trial: t, folder: folder, harmed: map[string]bool{}}
-		t.saved.index.Judged = nil
+		t.saved.index.Judged, t.saved.index.Failed = nil, nil
 		outcomes, err := r.tryAll(ctx, t.plan())
 		if err == nil {
 			err = r.finish(ctx, outcomes)

@@ -50,6 +50,9 @@ func awaited(s scenario.Step) string {
 	case *step.Wait:
 		return "the workers to finish"
 	case *step.Settle:
+		if action.Thorough {
+			return "up to 32 virtual days to pass"
+		}
 		return "a virtual day to pass"
 	}
 	return "the step " + s.Kind

@@ -130,6 +130,12 @@ func (g *Group) members() ([]int, error) {
 	return pids, err
 }
 
+// Members returns the ids of the worker's processes. Without a list of the machine's processes, there are none.
+func (g *Group) Members() []int {
+	pids, _ := g.members()
+	return pids
+}
+
 // signal signals the worker's process group, and the given members that have left it. It ignores errors: the caller
 // checks the effect on each member.
 func (g *Group) signal(members []int, signal unix.Signal) {

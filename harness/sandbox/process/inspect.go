@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Info describes a process at one moment.
@@ -17,7 +18,36 @@ type Info struct {
 	State byte
 	// started is the time of its start, in clock ticks. It tells two processes with the same pid apart.
 	started string
+	usage   Usage
 }
+
+// Usage is what processes use at one moment.
+type Usage struct {
+	// CPU is their CPU time so far, with that of their children that have ended.
+	CPU time.Duration
+	// Memory is their resident memory, in bytes.
+	Memory int64
+	// IsWorking is true if a thread runs, or waits for a CPU.
+	IsWorking bool
+}
+
+// Add adds what other processes use.
+func (u *Usage) Add(other Usage) {
+	u.CPU, u.Memory, u.IsWorking = u.CPU+other.CPU, u.Memory+other.Memory, u.IsWorking || other.IsWorking
+}
+
+// Usage returns what the worker's processes use.
+func (g *Group) Usage() (sum Usage) {
+	for _, pid := range g.Members() {
+		info, _ := Inspect(pid)
+		info.usage.IsWorking = anyThreadIn('R', pid)
+		sum.Add(info.usage)
+	}
+	return sum
+}
+
+// clockTick is the unit of times in /proc. It is the same on all machines that Go runs on: see USER_HZ in time(7).
+const clockTick = 10 * time.Millisecond
 
 // isDead reports whether a process or thread in this state can't run any more: it is a zombie, or is being removed.
 func isDead(state byte) bool { return state == 'Z' || state == 'X' || state == 'x' }
@@ -33,8 +63,15 @@ func readStat(path string) (info Info, found bool) {
 	}
 	// The program's name comes before the fields in parentheses, and may have parentheses itself.
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-	parent, err := strconv.Atoi(fields[1])
-	return Info{Parent: parent, State: fields[0][0], started: fields[19]}, err == nil
+	field := func(number int) int64 { // as the manual numbers them
+		value, _ := strconv.ParseInt(fields[number-3], 10, 64)
+		return value
+	}
+	usage := Usage{
+		CPU:    time.Duration(field(14)+field(15)+field(16)+field(17)) * clockTick,
+		Memory: field(24) * int64(os.Getpagesize()),
+	}
+	return Info{Parent: int(field(4)), State: fields[0][0], started: fields[19], usage: usage}, true
 }
 
 // OwnPID returns the id that a process has in its own PID namespace: the last of NSpid in proc_pid_status(5).

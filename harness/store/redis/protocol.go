@@ -3,6 +3,7 @@ package redis
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,7 +43,24 @@ func (r *protocol) Request(data []byte) (proxy.Request, int, error) {
 	_, command, _ := bytes.Cut(data[:size], crlf) // the first line is the number of words
 	arguments := wordReader{command}
 	name := strings.ToLower(string(arguments.next()))
-	return r.parseCommand(name, arguments), size, nil
+	req := r.parseCommand(name, arguments)
+	if r.transaction != nil {
+		r.transaction.Values += string(command)
+	} else {
+		req.Values = valuesOf(req.Values + string(command))
+	}
+	return req, size, nil
+}
+
+// lengths matches the line before a value. It differs between two heartbeats if a time has one digit less.
+var lengths = regexp.MustCompile(`(?m)^\$\d+\r\n`)
+
+// valuesOf returns history.Message.Values for a message.
+func valuesOf[T string | []byte](message T) string {
+	if len(message) > history.MaxShownBytes {
+		return ""
+	}
+	return lengths.ReplaceAllString(string(message), "")
 }
 
 // parseCommand returns the Request for a command, and updates the connection's state.
@@ -194,7 +212,7 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 		return proxy.Reply{}, 0, err
 	}
 	data = data[:size]
-	reply := proxy.Reply{}
+	reply := proxy.Reply{Values: valuesOf(data)}
 	switch first := data[0]; {
 	case first == '>' || first == '*' && r.isSubscribed():
 		array := wordReader{data[bytes.Index(data, crlf)+len(crlf):]}
