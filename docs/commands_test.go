@@ -179,7 +179,7 @@ func actionlint(t *testing.T, workflow string) (said string, sound bool) {
 // TestWorkflows lints our workflow and those in the docs. It also checks that actionlint catches mistakes.
 func TestWorkflows(t *testing.T) {
 	own := read(t, ".github/workflows/ci.yml")
-	workflows := map[string]string{"ci.yml": own}
+	workflows := map[string]string{"ci.yml": own, "recipes.yml": read(t, ".github/workflows/recipes.yml")}
 	for _, page := range pages(t) {
 		for _, each := range blocks(read(t, page)) {
 			if each.info == "yaml workflow" {

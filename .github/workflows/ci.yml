@@ -1,4 +1,5 @@
-# Every change runs .ci/run. Each night, and for tags and manual runs, the parts of .ci/long run beside it.
+# Every change runs .ci/run. Each night, and for tags and manual runs, the parts of .ci/long run beside it. The
+# recipes for several machines run only when they change: see recipes.yml.
 # A tag also builds the release. It is kept with the run, and not published.
 name: ci
 on:
@@ -19,13 +20,14 @@ jobs:
       - id: list
         env: {LONG: "${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}"}
         run: |
-          parts=$(echo run && if $LONG; then .ci/long --list | sed 's/^/long /'; fi)
+          parts=$(echo run && if $LONG; then .ci/long --list | sed '/^recipes$/d; s/^/long /'; fi)
           echo "parts=$(jq -cRn '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
   check:
     needs: parts
     strategy: {fail-fast: false, matrix: {part: "${{ fromJSON(needs.parts.outputs.parts) }}"}}
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    # The longest parts have a limit of 4 hours of their own. GitHub allows 6.
+    timeout-minutes: ${{ matrix.part == 'run' && 30 || 330 }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
@@ -37,7 +39,7 @@ jobs:
           key: lostreply-${{ runner.os }}-${{ hashFiles('go.sum') }}
           restore-keys: lostreply-${{ runner.os }}-
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows sandboxes
-      - if: contains(fromJSON('["long release", "long recipes", "long applications"]'), matrix.part)
+      - if: contains(fromJSON('["long release", "long applications"]'), matrix.part)
         uses: mamba-org/setup-micromamba@v2
       - if: matrix.part != 'long release' && matrix.part != 'long applications'
         run: .ci/${{ matrix.part }}

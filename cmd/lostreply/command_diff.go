@@ -9,23 +9,11 @@ import (
 
 // diffCommand shows what changed between two evidence files or folders.
 type diffCommand struct {
-	Old string `arg:"" help:"An evidence file, or a folder of them. With --format html: a folder that 'run --out' wrote."`
+	Old string `arg:"" help:"An evidence file, or a folder of them."`
 	New string `arg:"" help:"The file or folder to compare it with."`
-
-	Format string `enum:"text,html" default:"text" help:"text lists the changed lines. html draws each changed scenario, before and after."`
 }
 
 func (c *diffCommand) Run() error {
-	if c.Format == "html" {
-		changed, err := report.CompareHTML(os.Stdout, c.Old, c.New)
-		switch {
-		case err != nil:
-			return usageError{err}
-		case changed > 0:
-			return status(exitFailed)
-		}
-		return nil
-	}
 	changes, files, err := report.DiffPaths(c.Old, c.New)
 	if err != nil {
 		return usageError{err}

@@ -13,7 +13,6 @@ type showCommand struct {
 	selection `embed:""`
 	runFlags  `embed:""`
 	Out       string `help:"Write the picture to this file. Default: SCENARIO.svg." placeholder:"FILE" type:"path"`
-	Mermaid   bool   `help:"Print the picture as Mermaid text, which GitHub and GitLab can draw."`
 }
 
 // Run exits with status 0 even if the scenario fails.
@@ -30,17 +29,13 @@ func (c *showCommand) Run(ctx context.Context) error {
 	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) { result = r }); err != nil {
 		return err
 	}
-	picture := result.Picture()
-	switch {
-	case result.Skipped != "":
+	if result.Skipped != "" {
 		return fmt.Errorf("there is nothing to show: %s was skipped: %s", result.Scenario, result.Skipped)
-	case c.Mermaid:
-		fmt.Print(picture.Mermaid())
-		return nil
-	case c.Out == "":
+	}
+	if c.Out == "" {
 		c.Out = report.FileName(result.Scenario) + ".svg"
 	}
-	if err := os.WriteFile(c.Out, []byte(picture.SVG()), 0o644); err != nil {
+	if err := os.WriteFile(c.Out, []byte(result.Picture().SVG()), 0o644); err != nil {
 		return usageError{fmt.Errorf("write the picture: %w", err)}
 	}
 	fmt.Println(relative(c.Out))

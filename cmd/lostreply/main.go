@@ -31,7 +31,6 @@ type commands struct {
 	Join       joinCommand       `cmd:"" help:"Make one verdict and one page from the results of try --shard."`
 	Run        runCommand        `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
 	Show       showCommand       `cmd:"" help:"Run one scenario, and draw what happened."`
-	Report     reportCommand     `cmd:"" help:"Write a bug report: one Markdown page with a failing scenario and the files to run it."`
 	List       listCommand       `cmd:"" help:"List scenarios without running them."`
 	Lint       lintCommand       `cmd:"" help:"Look for mistakes in the YAML files, without running anything."`
 	Schema     schemaCommand     `cmd:"" help:"Print the JSON Schema of the YAML files, or of the JSON report."`

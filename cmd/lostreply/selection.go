@@ -274,10 +274,6 @@ func defaultFolders() []string {
 // loadTarget loads a file or a folder. If path does not exist or has no scenario, loadTarget takes it as the name of
 // a system. It also returns the path that it really loaded.
 func loadTarget(path string) (string, *scenario.Suite, error) {
-	if filepath.Ext(path) == ".md" {
-		return path, nil, fmt.Errorf("%s is a Markdown page, which lostreply does not run. If it is a bug report, read "+
-			"its files, save them in an empty folder, and run the scenario there", path)
-	}
 	suite, err := scenario.Load(step.All(), path)
 	_, statErr := os.Stat(path)
 	noScenarios := statErr != nil || errors.Is(err, scenario.ErrNothingSelected)

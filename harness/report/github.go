@@ -97,9 +97,6 @@ func workflowCommand(kind, file string, line int, title, message string) string 
 // maxExplained is how many failed scenarios a step summary explains: GitHub refuses a summary of more than 1 MiB.
 const maxExplained = 50
 
-// maxPictures is how many of the explained scenarios get a picture. It is small because the browser must draw each one.
-const maxPictures = 10
-
 // stepSummary writes a page in Markdown for $GITHUB_STEP_SUMMARY.
 type stepSummary struct {
 	out     io.Writer
@@ -128,10 +125,7 @@ func (s *stepSummary) explain(page *strings.Builder) {
 			page.WriteString("There are more; the log has them all.\n\n")
 			break
 		}
-		fmt.Fprintf(page, "### %s %s\n\n%s\n\n", r.System, r.Scenario, Fenced("", s.explanation(r)))
-		if diagram := r.Picture(); len(diagram.Lines) > 0 && explained <= maxPictures {
-			fmt.Fprintf(page, "```mermaid\n%s```\n\n", diagram.Mermaid())
-		}
+		fmt.Fprintf(page, "### %s %s\n\n%s\n\n", r.System, r.Scenario, fenced(s.explanation(r)))
 	}
 }
 
@@ -143,7 +137,7 @@ func (s *stepSummary) Close(end End) error {
 		fmt.Fprintf(&page, "%s\n\n", note)
 	}
 	if end.Error != "" {
-		fmt.Fprintf(&page, "### Error in lostreply\n\n%s\n\n", Fenced("", end.Error))
+		fmt.Fprintf(&page, "### Error in lostreply\n\n%s\n\n", fenced(end.Error))
 	}
 	s.explain(&page)
 	page.WriteString("| | system | scenario | title | checks | took | attempts |\n" +
@@ -174,11 +168,11 @@ func (s *stepSummary) explanation(r Result) string {
 	return text
 }
 
-// Fenced makes a code block in Markdown. Its fence is longer than any fence in the text.
-func Fenced(language, text string) string {
+// fenced makes a code block in Markdown. Its fence is longer than any fence in the text.
+func fenced(text string) string {
 	fence := "```"
 	for strings.Contains(text, fence) {
 		fence += "`"
 	}
-	return fence + language + "\n" + strings.TrimSuffix(text, "\n") + "\n" + fence
+	return fence + "\n" + strings.TrimSuffix(text, "\n") + "\n" + fence
 }

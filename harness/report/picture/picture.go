@@ -1,5 +1,5 @@
-// Package picture draws a run as a sequence diagram: SVG for pages and reports, Mermaid for a pull request. Package
-// story decides what is told, and in which words. This package decides only where it is drawn.
+// Package picture draws a run as a sequence diagram in SVG. Package story
+// decides what is told, and in which words. This package decides only where it is drawn.
 //
 //	PostgreSQL   worker                   Stripe
 //	    |          |-- charges 49.00 EUR --->|     a row, made from a story.Line
@@ -25,7 +25,7 @@ type Picture struct {
 	// Starts gives the order of the workers' lanes; later starts come right after the first. If it is empty,
 	// they are in order of appearance.
 	Starts []history.WorkerID
-	// ComparedWith is the story of another run, for `lostreply diff`. Lines that only this run has are highlighted.
+	// ComparedWith is the story of another run, such as the one without a fault. Lines that only this run has are highlighted.
 	// If ComparedWith is nil, nothing is highlighted.
 	ComparedWith []story.Line
 	// Failed are the checks that failed, such as "stripe.pay effects: expected 1, was 2". They are drawn in red, below
@@ -133,13 +133,6 @@ func rows(p Picture) []row {
 		all = append(all, row{Line: lines[i], highlighted: highlighted[i]})
 	}
 	return all
-}
-
-// Matches reports whether two runs had the same lines and the same failed checks. The order of the lines doesn't
-// matter: it varies if several workers run at once.
-func (p Picture) Matches(other Picture) bool {
-	return len(p.Lines) == len(other.Lines) && !slices.Contains(missingFrom(other.Lines, p.Lines), true) &&
-		slices.Equal(p.Failed, other.Failed)
 }
 
 // missingFrom reports, for each element of `lines`, whether `other` lacks it. Repeats count: if `lines` has two equal
