@@ -18,14 +18,18 @@ linters:
           allow: [lostreply/harness/store/all]
           deny: [pkg: lostreply/harness/store/]
         below-a-run:
-          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,doctor,step,run,selftest}/**"]
+          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,doctor,step,fixture,prepare,route,selftest}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step,
-                 pkg: lostreply/harness/run, pkg: lostreply/fakes]
+                 pkg: lostreply/harness/fixture, pkg: lostreply/harness/prepare, pkg: lostreply/harness/route,
+                 pkg: lostreply/fakes]
+        below-the-fixture:
+          files: ["${config-path}/harness/{prepare,route}/**"]
+          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step, pkg: lostreply/harness/fixture]
         below-the-servers:
-          files: ["${config-path}/{fakes,harness/{sandbox,cache,clock,report,check,scenario,history,fault}}/**"]
+          files: ["${config-path}/{fakes,harness/{sandbox,cache,realtime,report,check,scenario,history,fault}}/**"]
           deny: [pkg: lostreply/harness/store, pkg: lostreply/harness/proxy, pkg: lostreply/harness/variant]
         below-the-sandbox:
-          files: ["${config-path}/harness/{clock,report,check,scenario,history,fault}/**"]
+          files: ["${config-path}/harness/{realtime,report,check,scenario,history,fault}/**"]
           list-mode: lax
           allow: [lostreply/harness/sandbox/secret] # it imports nothing
           deny: [pkg: lostreply/harness/sandbox, pkg: lostreply/harness/cache]
@@ -35,7 +39,7 @@ linters:
     forbidigo:
       forbid:
         - pattern: ^time\.(Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
-          msg: wait for an event or a condition, with clock.WithDeadline or clock.Until
+          msg: wait for an event or a condition, with realtime.WithDeadline or realtime.Until
     misspell: {ignore-rules: [wrok]} # a deliberate typo
     revive:
       rules:
@@ -46,7 +50,7 @@ linters:
     staticcheck: {checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022]}
   exclusions:
     rules:
-      - {linters: [forbidigo], path: ^(harness/clock|dispatcher|examples)/}
+      - {linters: [forbidigo], path: ^(harness/realtime|dispatcher|examples)/}
       - {linters: [depguard, revive], path: _test\.go$}
 formatters:
   enable: [gofmt]

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"lostreply/harness/testinput"
-	"lostreply/harness/try"
+	"lostreply/harness/try/plan"
 )
 
 // binary is the path of lostreply, built once for all tests.
@@ -92,7 +92,7 @@ func TestTableOfFaults(t *testing.T) {
 	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
 	before, rest, _ := strings.Cut(read(t, "docs", "TRY.md"), begin)
 	_, after, _ := strings.Cut(rest, end)
-	generated(t, "docs/TRY.md", []byte(before+begin+"\n"+try.Table()+"\n"+end+after))
+	generated(t, "docs/TRY.md", []byte(before+begin+"\n"+plan.Table()+"\n"+end+after))
 }
 
 // Every subcommand needs a row. Flags are documented in --help.

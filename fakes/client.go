@@ -17,9 +17,9 @@ import (
 	"sync"
 	"time"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 )
 
 // Client sends a worker's peer calls again, as client libraries, browsers and senders of webhooks do. The worker sees
@@ -28,7 +28,7 @@ type Client struct {
 	// Resends is how often a request is sent again after no reply or a 5xx.
 	Resends int
 	Time    Timer
-	Work    *clock.Work
+	Work    *realtime.Work
 	// Turn says what happens to the nth request, from 1. It is nil if all are sent at once.
 	Turn func(nth int) Turn
 
@@ -64,7 +64,7 @@ func (c *Client) awaitTurn(ctx context.Context, nth int) bool {
 type Timer interface {
 	// After calls ring when a length of time has passed, unless stop is called first.
 	After(length time.Duration, ring func()) (stop func() bool)
-	// Sleep keeps a task of clock.Work waiting, or until abort is closed.
+	// Sleep keeps a task of realtime.Work waiting, or until abort is closed.
 	Sleep(length time.Duration, abort <-chan struct{})
 }
 

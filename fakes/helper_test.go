@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"lostreply/fakes"
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -186,7 +186,7 @@ func newRequest(t *testing.T, method, url, body string, headers ...string) *http
 // call makes one call and waits for the reply.
 func (s *testService) call(method, path, body string, headers ...string) result {
 	s.t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	defer cancel()
 	return do(ctx, caller(), newRequest(s.t, method, s.url+path, body, headers...))
 }
@@ -226,7 +226,7 @@ func (s *testService) begin(method, path, body string, headers ...string) *openC
 
 func (p *openCall) result() result {
 	p.t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	defer cancel()
 	select {
 	case r := <-p.done:
@@ -248,7 +248,7 @@ func (p *openCall) hangUp() {
 
 func (s *testService) awaitReached(breakpoint *fault.Breakpoint) {
 	s.t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	defer cancel()
 	select {
 	case <-breakpoint.Reached():
@@ -267,7 +267,7 @@ func (s *testService) resolve(breakpoint *fault.Breakpoint, does func(fault.Targ
 // awaitDone waits until the fault has taken effect.
 func (s *testService) awaitDone(breakpoint *fault.Breakpoint) {
 	s.t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	defer cancel()
 	select {
 	case <-breakpoint.Done():
@@ -282,10 +282,10 @@ func (s *testService) awaitDone(breakpoint *fault.Breakpoint) {
 // await waits for a matching journal record.
 func (s *testService) await(what string, wanted func(journalRecord) bool) journalRecord {
 	s.t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	defer cancel()
 	var journal []journalRecord
-	err := clock.Until(ctx, func(context.Context) (bool, error) {
+	err := realtime.Until(ctx, func(context.Context) (bool, error) {
 		journal = s.Journal()
 		return slices.ContainsFunc(journal, wanted), nil
 	})
@@ -303,7 +303,7 @@ func (s *testService) awaitOutcome(outcome history.Outcome) journalRecord {
 // settle waits until no call is open. So it also proves that every handler ends.
 func (s *testService) settle() {
 	s.t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	defer cancel()
 	if err := s.trySettle(ctx); err != nil {
 		s.t.Fatal(err)

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
 
@@ -100,9 +100,9 @@ func TestAMailConnectionEndsWhenItsWorkerHangsUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	go func() { _ = client.Mail("shop@example.com") }()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	defer cancel()
-	err = clock.Until(ctx, func(context.Context) (bool, error) {
+	err = realtime.Until(ctx, func(context.Context) (bool, error) {
 		journal := s.Journal()
 		return journal[len(journal)-1].Outcome == history.Hung, nil
 	})

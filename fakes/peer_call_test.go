@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"lostreply/fakes"
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -44,7 +44,7 @@ func connectToProgram(
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = worker.Close() })
-	if err := worker.SetDeadline(clock.Now().Add(patience)); err != nil {
+	if err := worker.SetDeadline(realtime.Now().Add(patience)); err != nil {
 		t.Fatal(err)
 	}
 	return worker, bufio.NewReader(worker), program

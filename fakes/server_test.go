@@ -16,9 +16,9 @@ import (
 	"testing"
 
 	"lostreply/fakes"
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 )
 
 func TestFiftyCallersAtOnce(t *testing.T) {
@@ -174,10 +174,10 @@ func TestCloseLeavesNothingRunning(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 	// A connection's goroutine runs briefly after it reports that it is done.
-	ctx, cancel := clock.WithDeadline(t.Context(), patience)
+	ctx, cancel := realtime.WithDeadline(t.Context(), patience)
 	defer cancel()
 	ended := func(context.Context) (bool, error) { return goroutinesOfFakes() == "", nil }
-	if err := clock.Until(ctx, ended); err != nil {
+	if err := realtime.Until(ctx, ended); err != nil {
 		t.Errorf("still running: %v\n%s", err, goroutinesOfFakes())
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"lostreply/fakes"
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -38,15 +38,15 @@ func TestACallIsWorkUnlessItIsHeld(t *testing.T) {
 		"mail": func(s *testService) { s.mail("ann@example.com") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			work, err := clock.NewWork(new(atomic.Uint64))
+			work, err := realtime.NewWork(new(atomic.Uint64))
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer work.Close()
 			becomesIdle := func(limit time.Duration) bool {
-				ctx, cancel := clock.WithDeadline(t.Context(), limit)
+				ctx, cancel := realtime.WithDeadline(t.Context(), limit)
 				defer cancel()
-				return clock.Until(ctx, func(context.Context) (bool, error) {
+				return realtime.Until(ctx, func(context.Context) (bool, error) {
 					_, idle := work.Idle()
 					return idle, nil
 				}) == nil
@@ -95,7 +95,7 @@ func TestACallIsWorkUnlessItIsHeld(t *testing.T) {
 }
 
 // servePeer returns a function that passes a connection's calls on to another program.
-func servePeer(t *testing.T, gate *fault.Gate, work *clock.Work) func(net.Conn) {
+func servePeer(t *testing.T, gate *fault.Gate, work *realtime.Work) func(net.Conn) {
 	program := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(program.Close)
 	server := fakes.NewPeerServer("a", 1, gate)

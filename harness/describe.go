@@ -3,15 +3,15 @@ package harness
 import (
 	"slices"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
 
 // describeStep describes a step for the history.
-func describeStep(fx *run.Fixture, s scenario.Step, r *report.Result) history.Step {
+func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) history.Step {
 	described := history.Step{Kind: s.Kind, After: fx.Recorded(), Time: fx.Time.Elapsed()}
 	if action, ok := s.Action.(step.WithStoryText); ok {
 		described.Text = action.StoryText()
@@ -49,7 +49,7 @@ func heldEvent(breakpoint *scenario.Breakpoint, r *report.Result) int {
 }
 
 // lastHeldEvent is the sequence number of the worker's last event that is still held; 0 if none is.
-func lastHeldEvent(fx *run.Fixture, worker string, r *report.Result) int {
+func lastHeldEvent(fx *fixture.Fixture, worker string, r *report.Result) int {
 	current, err := fx.Worker(worker)
 	if err != nil {
 		return 0
@@ -70,7 +70,7 @@ func lastHeldEvent(fx *run.Fixture, worker string, r *report.Result) int {
 
 // describeWorkers describes each incarnation of each worker. It sorts them in the order in which the steps name them,
 // because the order in which they start can vary.
-func describeWorkers(fx *run.Fixture, s *scenario.Scenario, keepOutput bool) []history.Worker {
+func describeWorkers(fx *fixture.Fixture, s *scenario.Scenario, keepOutput bool) []history.Worker {
 	var all []history.Worker
 	for _, worker := range fx.Workers() {
 		all = append(all, worker.Describe(keepOutput))

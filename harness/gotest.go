@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"lostreply/harness/check"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -47,7 +47,7 @@ func Run(t *testing.T, paths ...string) {
 	if err := openProgramFiles(suite.Systems); err != nil {
 		t.Fatal(err)
 	}
-	shared, err := run.Open(run.Options{
+	shared, err := prepare.Open(prepare.Options{
 		Log: func(line string) { t.Log(line) },
 	})
 	if err != nil {

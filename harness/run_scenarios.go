@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"lostreply/harness/check"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -18,7 +18,7 @@ import (
 // When ctx ends, no further scenario begins. A scenario that is inconclusive because it was interrupted is
 // not reported.
 func RunScenarios(
-	ctx context.Context, shared *run.Shared, scenarios []*scenario.Scenario, parallel int,
+	ctx context.Context, shared *prepare.Shared, scenarios []*scenario.Scenario, parallel int,
 	onProgress func(*scenario.Scenario, *report.Result), onResult func(report.Result),
 ) int {
 	slots := make(chan struct{}, max(parallel, 1))

@@ -1,6 +1,8 @@
 package main
 
-import "lostreply/harness/try"
+import (
+	"lostreply/harness/try/tell"
+)
 
 // joinCommand makes one verdict from the shards of a try.
 type joinCommand struct {
@@ -9,9 +11,9 @@ type joinCommand struct {
 }
 
 func (c *joinCommand) Run() error {
-	result, err := try.Join(c.Folder)
+	result, err := tell.Join(c.Folder)
 	if err != nil {
 		return err
 	}
-	return conclusion{asJSON: c.JSON, folder: try.DefaultFolder, interrupted: result.Tried < result.Planned}.print(result)
+	return conclusion{asJSON: c.JSON, folder: tell.DefaultFolder, interrupted: result.Tried < result.Planned}.print(result)
 }

@@ -15,9 +15,11 @@ import (
 	"golang.org/x/term"
 
 	"lostreply/harness/judge"
-	"lostreply/harness/run"
+	"lostreply/harness/prepare"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/tell"
 )
 
 // judgeCommand judges the last try again, and takes the answers to its questions.
@@ -28,7 +30,7 @@ type judgeCommand struct {
 }
 
 func (c *judgeCommand) Run(ctx context.Context) error {
-	roles, err := try.ParseRoles(c.Role)
+	roles, err := project.ParseRoles(c.Role)
 	if err != nil {
 		return err
 	}
@@ -44,7 +46,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 		for _, name := range slices.Sorted(maps.Keys(roles)) {
 			fmt.Fprintf(os.Stderr, "saved in %s: %s has the role %s\n", filepath.Join(c.Out, scenario.SystemFile), name, roles[name])
 		}
-		result, err := withNarrator(ctx, &last.Options, c.JSON, false, func(shared *run.Shared) (try.Report, error) {
+		result, err := withNarrator(ctx, &last.Options, c.JSON, false, func(shared *prepare.Shared) (tell.Report, error) {
 			return last.Judge(ctx, shared)
 		})
 		if err != nil {
@@ -64,7 +66,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 }
 
 // ask asks about each subject of each question, until the input ends. It returns the answers.
-func ask(ctx context.Context, questions []try.Question, input *bufio.Scanner, out io.Writer) judge.Roles {
+func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, out io.Writer) judge.Roles {
 	roles := judge.Roles{}
 	for _, q := range questions {
 		fmt.Fprintln(out, questionText(q))

@@ -9,14 +9,14 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/propose"
-	"lostreply/harness/try"
+	"lostreply/harness/try/tell"
 )
 
 func TestAsk(t *testing.T) {
 	answers := propose.Answers(judge.Difference{})
-	questions := []try.Question{
-		{Subjects: []try.Subject{{Name: "a.x", Answers: answers}, {Name: "a.y", Answers: answers}}},
-		{Subjects: []try.Subject{{Name: "b", Answers: answers}}},
+	questions := []tell.Question{
+		{Subjects: []tell.Subject{{Name: "a.x", Answers: answers}, {Name: "a.y", Answers: answers}}},
+		{Subjects: []tell.Subject{{Name: "b", Answers: answers}}},
 	}
 	for typed, want := range map[string]judge.Roles{
 		"1\n2\n1\n":      {"a.x": judge.Result, "a.y": judge.Ignore, "b": judge.Result},

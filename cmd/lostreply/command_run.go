@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
@@ -47,7 +47,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 		summary = summary.Plus(report.Count(r))
 		progress.above(func() { reporters.addResult(r) })
 	}}
-	started := clock.Now()
+	started := realtime.Now()
 	c.saveResults = c.Out != ""
 	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
 	runs.flush()
@@ -55,7 +55,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 		err = nil
 	}
 	notRun := (len(chosen.scenarios) - reported) / c.Repeat
-	end := report.End{Notes: c.notes(chosen, notRun, summary), NotRun: notRun, Took: clock.Since(started)}
+	end := report.End{Notes: c.notes(chosen, notRun, summary), NotRun: notRun, Took: realtime.Since(started)}
 	summary.NotRun = notRun
 	if err != nil {
 		end.Error = err.Error()

@@ -15,12 +15,14 @@ import (
 	"strings"
 
 	"lostreply/harness/input"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
 	"lostreply/harness/try"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/tell"
 )
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
@@ -50,7 +52,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := try.RemoveShard(c.Out, shard, shards); err != nil {
+	if err := tell.RemoveShard(c.Out, shard, shards); err != nil {
 		return err
 	}
 	if c.MaxFaults < 0 {
@@ -72,7 +74,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 			if _, err := input.ReadFile(file); err != nil {
 				return usageError{fmt.Errorf("--answer '%s=%s': %w", call, body, err)}
 			}
-		} else if try.LooksLikeJSON(body) && !json.Valid([]byte(filled.Replace(body))) {
+		} else if project.LooksLikeJSON(body) && !json.Valid([]byte(filled.Replace(body))) {
 			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes. "+
 				"To send it as it is, give it as @FILE", call, body)}
 		}
@@ -88,7 +90,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	if shards > 0 {
 		options.Subject = fmt.Sprint(c.sameForAllShards(ctx), recalled.selected)
 	}
-	result, err := withNarrator(ctx, &options, c.JSON, c.Fresh, func(shared *run.Shared) (try.Report, error) {
+	result, err := withNarrator(ctx, &options, c.JSON, c.Fresh, func(shared *prepare.Shared) (tell.Report, error) {
 		return try.Run(ctx, shared, options)
 	})
 	if err != nil {
@@ -109,8 +111,8 @@ type recalled struct {
 // wins. A --job with a name is added to the others, and only that one is tried. That also holds if the commands are
 // given again.
 func (c *tryCommand) recall() (r recalled, err error) {
-	if r.system, err = try.Earlier(c.Out); r.system == nil && err == nil {
-		r.system, err = try.Earlier(try.DefaultFolder)
+	if r.system, err = project.Earlier(c.Out); r.system == nil && err == nil {
+		r.system, err = project.Earlier(tell.DefaultFolder)
 	}
 	if r.system == nil || err != nil {
 		if len(c.Commands)+len(c.Compose) > 0 { // the file is replaced
@@ -119,8 +121,8 @@ func (c *tryCommand) recall() (r recalled, err error) {
 		return recalled{}, err
 	}
 	last := r.system.Try
-	given, err := try.ParseJobs(c.Job)
-	if slices.Equal(c.Commands, last.Commands) && slices.Equal(c.Compose, last.Compose) && try.AreNamed(given) && try.AreNamed(last.Jobs) {
+	given, err := project.ParseJobs(c.Job)
+	if slices.Equal(c.Commands, last.Commands) && slices.Equal(c.Compose, last.Compose) && project.AreNamed(given) && project.AreNamed(last.Jobs) {
 		c.Commands, c.Compose = nil, nil
 	}
 	if len(c.Compose) > 0 || slices.ContainsFunc(c.Commands, func(argument string) bool { return strings.ContainsAny(argument, " ./") }) {
@@ -167,22 +169,22 @@ func (c *tryCommand) recall() (r recalled, err error) {
 // withNarrator opens what the runs of a try share, lets the options report to the user, and calls do. With fresh, the
 // setup runs even if the cache has its result.
 func withNarrator(
-	ctx context.Context, options *try.Options, asJSON, fresh bool, do func(*run.Shared) (try.Report, error),
-) (_ try.Report, err error) {
+	ctx context.Context, options *try.Options, asJSON, fresh bool, do func(*prepare.Shared) (tell.Report, error),
+) (_ tell.Report, err error) {
 	narrator := newNarrator(asJSON)
 	hush := narrator.keepTalking(ctx)
 	defer hush()
-	settings := run.Options{Effects: true, Variant: options.Variant, Log: narrator.log, Advice: seeDoctor()}
+	settings := prepare.Options{Effects: true, Variant: options.Variant, Log: narrator.log, Advice: seeDoctor()}
 	if options.Setup != "" {
-		settings.SetupCache = map[bool]run.SetupCache{false: run.UseSetupCache, true: run.RefreshSetupCache}[fresh]
+		settings.SetupCache = map[bool]prepare.SetupCache{false: prepare.UseSetupCache, true: prepare.RefreshSetupCache}[fresh]
 	}
-	shared, err := run.Open(settings)
+	shared, err := prepare.Open(settings)
 	if err != nil {
-		return try.Report{}, err
+		return tell.Report{}, err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	if err := shared.RequireSandbox(ctx); err != nil {
-		return try.Report{}, fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
+		return tell.Report{}, fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
 			err, seeDoctor())
 	}
 	options.Rerun = report.Rerun{Command: commandName()}
@@ -208,7 +210,7 @@ type conclusion struct {
 }
 
 // print prints the result, and returns its exit status.
-func (c conclusion) print(result try.Report) error {
+func (c conclusion) print(result tell.Report) error {
 	if !c.asJSON {
 		for _, each := range result.Findings {
 			fmt.Println(findingText(each))
@@ -232,7 +234,7 @@ func (c conclusion) print(result try.Report) error {
 }
 
 // findingText is all that a finding says, after an empty line.
-func findingText(f try.Finding) string {
+func findingText(f tell.Finding) string {
 	text := strings.Join(append([]string{"\n" + f.Headline + "   " + f.Title()}, f.Story...), "\n   ")
 	lines := f.Ends()
 	if f.Why != "" {
@@ -248,12 +250,12 @@ func findingText(f try.Finding) string {
 }
 
 // questionText is the headline of a question and its story, after an empty line.
-func questionText(q try.Question) string {
+func questionText(q tell.Question) string {
 	return strings.Join(append([]string{"\nUNSURE   " + q.Summary}, q.Story...), "\n   ")
 }
 
 // printQuestions prints each question with the commands that answer it.
-func (c conclusion) printQuestions(questions []try.Question) {
+func (c conclusion) printQuestions(questions []tell.Question) {
 	for _, q := range questions {
 		if c.hasAsked {
 			fmt.Println("\nUNSURE   " + q.Summary)
@@ -265,7 +267,7 @@ func (c conclusion) printQuestions(questions []try.Question) {
 		}
 		when, flags := q.Options()
 		for i := range when {
-			fmt.Printf("   %-*s   %s %s\n", max(len(when[0]), len(when[1]))+1, when[i]+":", try.JudgeCommand(commandName(), c.folder), flags[i])
+			fmt.Printf("   %-*s   %s %s\n", max(len(when[0]), len(when[1]))+1, when[i]+":", tell.JudgeCommand(commandName(), c.folder), flags[i])
 		}
 	}
 }
@@ -284,7 +286,7 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 			}
 			o.Ignore = append(o.Ignore, place)
 		}
-		if o.Jobs, err = try.ParseJobs(c.Job); err != nil {
+		if o.Jobs, err = project.ParseJobs(c.Job); err != nil {
 			return o, err
 		}
 		o.Given = &scenario.Try{
@@ -315,15 +317,15 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 
 // printSummary prints the verdict, and what it rests on. Findings come last, the worst first, since they are what to do
 // next.
-func printSummary(r try.Report, variant string, interrupted bool) {
+func printSummary(r tell.Report, variant string, interrupted bool) {
 	fmt.Println()
 	switch {
 	case len(r.Findings) > 0:
 	case interrupted:
 		fmt.Printf("INTERRUPTED: nothing was found with %d of %d faults\n", r.Judged, r.Planned)
 	case len(r.Questions) > 0:
-		fmt.Printf("NO VERDICT YET: nothing else was found with %s. Answer %s, see above.\nPictures: %s\n", try.Faults(r.Judged),
-			try.Questions(len(r.Questions)), r.Picture)
+		fmt.Printf("NO VERDICT YET: nothing else was found with %s. Answer %s, see above.\nPictures: %s\n", tell.Faults(r.Judged),
+			tell.Questions(len(r.Questions)), r.Picture)
 	case r.Judged == 0:
 		fmt.Println("NO VERDICT: no fault was judged")
 	case len(r.Inconclusive)+len(r.Mistakes) > 0:
@@ -331,7 +333,7 @@ func printSummary(r try.Report, variant string, interrupted bool) {
 	case r.BeyondLimit > 0:
 		fmt.Printf("NOTHING FOUND with %d of %d faults (--max-faults 0 tries all)\n", r.Judged, r.Tried+r.BeyondLimit)
 	default:
-		fmt.Println("NOTHING FOUND with " + try.Faults(r.Judged))
+		fmt.Println("NOTHING FOUND with " + tell.Faults(r.Judged))
 	}
 	printList := func(heading string, items ...string) {
 		for _, each := range items {
@@ -369,7 +371,7 @@ func printSummary(r try.Report, variant string, interrupted bool) {
 		fmt.Printf("%s %s.   Run it again: %s %s%s\n", each.Headline, when, commandName(), each.File, variant)
 	}
 	if len(r.Questions) > 0 {
-		fmt.Printf("And %s, see above.\n", try.Questions(len(r.Questions)))
+		fmt.Printf("And %s, see above.\n", tell.Questions(len(r.Questions)))
 	}
 	fmt.Println("Pictures: " + r.Picture)
 }
@@ -397,14 +399,14 @@ func printInconclusive(faults []string) {
 // programs returns the programs to try. An argument can be a command, a script in package.json, or a Procfile
 // (https://devcenter.heroku.com/articles/procfile). A Procfile's release command is the setup, unless --setup is given.
 // --compose adds services of a Compose file.
-func (c *tryCommand) programs() ([]try.Program, error) {
+func (c *tryCommand) programs() ([]project.Program, error) {
 	if err := input.Check("package.json"); err != nil {
 		return nil, err
 	}
-	var all []try.Program
+	var all []project.Program
 	for _, arg := range c.Commands {
 		if filepath.Base(arg) != "Procfile" {
-			all = append(all, try.Program{Name: programName(arg), Command: expandNPMScript(arg)})
+			all = append(all, project.Program{Name: programName(arg), Command: expandNPMScript(arg)})
 			continue
 		}
 		processes, err := readProcfile(arg)
@@ -421,7 +423,7 @@ func (c *tryCommand) programs() ([]try.Program, error) {
 	}
 	for _, arg := range c.Compose {
 		_, service, _ := strings.Cut(arg, ":")
-		all = append(all, try.Program{Name: identifier(service), Compose: arg})
+		all = append(all, project.Program{Name: identifier(service), Compose: arg})
 	}
 	if len(all) == 0 {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
@@ -502,15 +504,15 @@ func commandHint() string {
 
 var procfileLine = regexp.MustCompile(`^([A-Za-z0-9_-]+):\s*(.+?)\s*$`)
 
-func readProcfile(file string) ([]try.Program, error) {
+func readProcfile(file string) ([]project.Program, error) {
 	text, err := input.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	var programs []try.Program
+	var programs []project.Program
 	for line := range strings.Lines(string(text)) {
 		if match := procfileLine.FindStringSubmatch(line); match != nil {
-			programs = append(programs, try.Program{Name: identifier(match[1]), Command: match[2]})
+			programs = append(programs, project.Program{Name: identifier(match[1]), Command: match[2]})
 		}
 	}
 	return programs, nil

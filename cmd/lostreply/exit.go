@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
-	"lostreply/harness/try"
+	"lostreply/harness/try/project"
 )
 
 // The exit statuses. docs/COMMANDS.md explains them.
@@ -43,7 +43,7 @@ func reportError(err error) int {
 	}
 	printError(err)
 	switch {
-	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)), errors.As(err, new(try.NeedsInput)),
+	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)), errors.As(err, new(project.NeedsInput)),
 		errors.Is(err, scenario.ErrNothingSelected), errors.Is(err, input.ErrIrregular):
 		return exitUsage
 	case errors.Is(err, context.Canceled):

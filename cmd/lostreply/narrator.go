@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // narrator prints what try finds out, and shows that it is still at work: with a live line on a terminal, and otherwise
@@ -28,7 +28,7 @@ type narrator struct {
 const maxSilence = 15 * time.Second
 
 func newNarrator(asJSON bool) *narrator {
-	n := &narrator{out: os.Stdout, errOut: os.Stderr, now: clock.Now, stage: "starting"}
+	n := &narrator{out: os.Stdout, errOut: os.Stderr, now: realtime.Now, stage: "starting"}
 	if n.started, n.lastLine = n.now(), n.now(); asJSON {
 		n.out = os.Stderr
 	}
@@ -42,7 +42,7 @@ func (n *narrator) keepTalking(ctx context.Context) (hush func()) {
 	ticking.Go(func() {
 		for ctx.Err() == nil {
 			n.tick(progress.width() > 0)
-			second, cancel := clock.WithDeadline(ctx, time.Second)
+			second, cancel := realtime.WithDeadline(ctx, time.Second)
 			<-second.Done()
 			cancel()
 		}

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/term"
 
 	"lostreply/harness"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store/all"
@@ -39,7 +39,7 @@ func (f *runFlags) runScenarios(
 	ctx context.Context, chosen selected, onResult func(report.Result),
 ) (reported int, err error) {
 	parallel := parallelOrDefault(f.Parallel)
-	shared, err := run.Open(run.Options{
+	shared, err := prepare.Open(prepare.Options{
 		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults, Effects: f.saveResults,
 		Log: logToStderr, Advice: seeDoctor(),
 	})
@@ -63,7 +63,7 @@ func (f *runFlags) runScenarios(
 }
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.
-func waitForInterrupt(ctx context.Context, shared *run.Shared) {
+func waitForInterrupt(ctx context.Context, shared *prepare.Shared) {
 	kept := shared.KeptDatabases()
 	switch {
 	case len(kept) == 0:

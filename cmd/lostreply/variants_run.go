@@ -11,8 +11,8 @@ import (
 
 	"lostreply/harness"
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
-	"lostreply/harness/run"
+	"lostreply/harness/prepare"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/variant/mutation"
 )
@@ -40,7 +40,7 @@ type batch struct {
 // run runs all batches on the same servers. It starts them in this order: the clean runs (without a variant), each
 // variant, and the negative controls without their bug.
 func (r *variantsRun) run(ctx context.Context, parallel int) (err error) {
-	shared, err := run.Open(run.Options{HideFacts: true, Log: logToStderr, Advice: seeDoctor()})
+	shared, err := prepare.Open(prepare.Options{HideFacts: true, Log: logToStderr, Advice: seeDoctor()})
 	if err != nil {
 		return err
 	}
@@ -107,16 +107,16 @@ func (r *variantsRun) addVariant(v mutation.Variant, b *batch) error {
 }
 
 // startBatches builds as many batches at once as there are cores, and runs each batch when it is built.
-func startBatches(ctx context.Context, shared *run.Shared, batches []*batch, parallel int) {
+func startBatches(ctx context.Context, shared *prepare.Shared, batches []*batch, parallel int) {
 	building := make(chan struct{}, runtime.NumCPU())
 	slots := make(chan struct{}, parallel)
 	for _, b := range batches {
 		building <- struct{}{}
-		started := clock.Now()
+		started := realtime.Now()
 		go func() {
 			defer close(b.done)
 			b.buildErr = shared.Build(ctx, scenariosOf(b.runs))
-			b.buildTime = clock.Since(started)
+			b.buildTime = realtime.Since(started)
 			<-building
 			if b.buildErr == nil {
 				b.run(ctx, shared, slots)
@@ -125,7 +125,7 @@ func startBatches(ctx context.Context, shared *run.Shared, batches []*batch, par
 	}
 }
 
-func (b *batch) run(ctx context.Context, shared *run.Shared, slots chan struct{}) {
+func (b *batch) run(ctx context.Context, shared *prepare.Shared, slots chan struct{}) {
 	var running sync.WaitGroup
 	for i := range b.runs {
 		slots <- struct{}{}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // maxBytes is the most that the cache may hold after the last run has ended.
@@ -77,7 +77,7 @@ func PrivateFolder(path string, mode os.FileMode) error {
 
 // Touch marks an entry as used now. It returns false if the entry does not exist.
 func Touch(entry string) bool {
-	now := clock.Now()
+	now := realtime.Now()
 	return os.Chtimes(entry, now, now) == nil
 }
 
@@ -138,7 +138,7 @@ func size(path string) (total int64, err error) {
 // with this process.
 func Lock(ctx context.Context, path string) (unlock func(), err error) {
 	lock := flock.New(path)
-	err = clock.Until(ctx, func(context.Context) (bool, error) { return lock.TryLock() })
+	err = realtime.Until(ctx, func(context.Context) (bool, error) { return lock.TryLock() })
 	if err != nil {
 		return nil, fmt.Errorf("lock %s: %w", path, err)
 	}

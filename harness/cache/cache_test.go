@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // fill puts three entries into a cache, the oldest first. Two of them fit into the limit.
@@ -27,7 +27,7 @@ func fill(t *testing.T, folder string) {
 		if err := os.Truncate(file, maxBytes/2-1); err != nil { // a sparse file takes no space
 			t.Fatal(err)
 		}
-		when := clock.Now().Add(time.Duration(i-10) * time.Hour)
+		when := realtime.Now().Add(time.Duration(i-10) * time.Hour)
 		if err := os.Chtimes(path, when, when); err != nil {
 			t.Fatal(err)
 		}

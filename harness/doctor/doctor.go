@@ -13,8 +13,8 @@ import (
 
 	"lostreply/harness"
 	"lostreply/harness/check"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -36,7 +36,7 @@ type Part struct {
 func Examine(ctx context.Context, log func(string), found func(Part)) (err error) {
 	var mutex sync.Mutex
 	var layerGaps []string
-	shared, err := run.Open(run.Options{Effects: true, Log: func(line string) {
+	shared, err := prepare.Open(prepare.Options{Effects: true, Log: func(line string) {
 		mutex.Lock()
 		defer mutex.Unlock()
 		if warning, ok := strings.CutPrefix(line, "warning: "); ok {
@@ -88,7 +88,7 @@ expect: [check: {worker: shell, ended: {exit: 0}}]}`
 
 // start runs a program, beside a store of a kind unless that is empty. It says what went wrong, and whether that is only
 // a server that is not installed.
-func start(ctx context.Context, shared *run.Shared, kind string) (gap string, isMissing bool) {
+func start(ctx context.Context, shared *prepare.Shared, kind string) (gap string, isMissing bool) {
 	folder, err := os.MkdirTemp("", "lostreply-doctor-")
 	if err != nil {
 		return err.Error(), false

@@ -5,7 +5,7 @@
 // Two kinds of callers meet at the Gate:
 //
 //   - Protocols: the code in a proxy or a fake that reads a worker's connection. They report events, and inject faults.
-//   - Steps of a scenario, through package run. They wait for held events, and choose faults.
+//   - Steps of a scenario, through package fixture. They wait for held events, and choose faults.
 //
 // A held event goes through these calls:
 //

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 )
 
 // arrive sends an event of a worker to the gate, and returns when the scheduler holds it.
@@ -21,7 +21,7 @@ func arrive(t *testing.T, g *fault.Gate, s *fault.Scheduler, worker string, phas
 		}, phase)
 		decision.ReportApplied()
 	}()
-	err := clock.Until(t.Context(), func(context.Context) (bool, error) {
+	err := realtime.Until(t.Context(), func(context.Context) (bool, error) {
 		return !reflect.DeepEqual(s.Statuses(), before), nil
 	})
 	if err != nil {

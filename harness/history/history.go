@@ -207,7 +207,7 @@ func (h History) Final(hide func(string) string) History {
 		op.Writes = mapped(op.Writes, text)
 		for _, m := range []*Message{&op.Request, &op.Reply} {
 			content, _ := m.Content()
-			m.Text, m.Raw, m.Detail = text(content), nil, text(m.Detail)
+			m.Text, m.Raw, m.Values, m.Detail = text(content), nil, "", text(m.Detail)
 		}
 		if op.Call != nil {
 			call := *op.Call

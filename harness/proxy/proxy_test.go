@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/proxy"
+	"lostreply/harness/realtime"
 	"lostreply/harness/store/redis"
 )
 
@@ -93,7 +93,7 @@ type world struct {
 // connect connects a worker to a server, with breakpoints such as "get#1 reply".
 func connect(t *testing.T, breakpoints ...string) *world {
 	t.Helper()
-	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
+	ctx, cancel := realtime.WithDeadline(t.Context(), time.Minute)
 	t.Cleanup(cancel)
 	w := &world{T: t, ctx: ctx, breakpoints: map[string]*fault.Breakpoint{}}
 	armed := fault.NewBreakpointSet()
@@ -136,7 +136,7 @@ func (w *world) says(commands ...string) {
 // hears checks what the worker gets next. "end" stands for the end of its connection.
 func (w *world) hears(want ...string) {
 	w.Helper()
-	_ = w.worker.SetReadDeadline(clock.Now().Add(time.Minute))
+	_ = w.worker.SetReadDeadline(realtime.Now().Add(time.Minute))
 	for _, each := range want {
 		got, err := w.replies.ReadString('\n')
 		if errors.Is(err, io.EOF) {

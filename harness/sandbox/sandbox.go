@@ -8,6 +8,10 @@
 //   - Time (clock.go, package virtual): the programs of a run share a virtual clock.
 //
 // It guards against a program's accidents, as a container does. It is no defence against an attack on the kernel.
+//
+// Beside the limits in docs/LIMITS.md: a file that is mounted by itself shares its locks with the machine. An ordinary user
+// can't put an overlay on a folder with a mount in it, so its files are copied: one above 32 MB is read-only instead, and
+// a folder that the user can't list seems nearly empty. The kernel's keyrings are the machine's.
 package sandbox
 
 import (

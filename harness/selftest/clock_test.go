@@ -12,8 +12,8 @@ import (
 
 	"lostreply/harness"
 	"lostreply/harness/check"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/store/postgres/postgrestest"
@@ -22,7 +22,7 @@ import (
 
 // rounds runs scenarios of the system in testdata/rounds.
 type rounds struct {
-	shared *run.Shared
+	shared *prepare.Shared
 	system *scenario.System
 }
 
@@ -32,7 +32,7 @@ func openRounds(t testing.TB) rounds {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shared, err := run.Open(run.Options{})
+	shared, err := prepare.Open(prepare.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

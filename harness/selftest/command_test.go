@@ -15,7 +15,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/testinput"
 )
 
@@ -51,7 +51,7 @@ func command(ctx context.Context, arguments ...string) *exec.Cmd {
 // call runs lostreply until it exits.
 func call(t *testing.T, arguments ...string) outcome {
 	t.Helper()
-	ctx, cancel := clock.WithDeadline(t.Context(), patience)
+	ctx, cancel := realtime.WithDeadline(t.Context(), patience)
 	defer cancel()
 	cmd := command(ctx, arguments...)
 	var stdout, stderr bytes.Buffer

@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"testing"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // waiting is a lostreply process whose last scenario waits for a worker that never exits.
@@ -99,9 +99,9 @@ steps:
 // until polls a condition.
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	ctx, cancel := clock.WithDeadline(t.Context(), patience)
+	ctx, cancel := realtime.WithDeadline(t.Context(), patience)
 	defer cancel()
-	err := clock.Until(ctx, func(context.Context) (bool, error) { return condition(), nil })
+	err := realtime.Until(ctx, func(context.Context) (bool, error) { return condition(), nil })
 	if err != nil {
 		t.Fatalf("wait until %s: %v", what, err)
 	}

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"lostreply/harness"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -18,14 +18,14 @@ import (
 const secret = "sk_live-51H8xAbCdEfGh"
 
 // private opens the shared fixture and loads an archive's only scenario. Workers inherit this test's environment.
-func private(t *testing.T, archive, file string) (*run.Shared, *scenario.Scenario) {
+func private(t *testing.T, archive, file string) (*prepare.Shared, *scenario.Scenario) {
 	t.Helper()
 	t.Setenv("STRIPE_SECRET_KEY", secret)
 	suite, err := scenario.Load(step.All(), filepath.Join(unpack(t, archive), file))
 	if err != nil {
 		t.Fatal(err)
 	}
-	in, err := run.Open(run.Options{
+	in, err := prepare.Open(prepare.Options{
 		SaveResults: true, Log: func(line string) { t.Log(line) },
 	})
 	if err != nil {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -41,6 +41,6 @@ func (s *Advance) Plan(p *scenario.Plan) {
 func (*Advance) hasOwnDeadline() bool { return true }
 
 // Do lets the time pass.
-func (s *Advance) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	return nil, fx.Advance(ctx, s.By, s.Pause)
 }

@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/timeline"
 )
 
 // Await waits until a comparison holds. If it never does, the scenario is inconclusive, and shows the last value.
@@ -35,7 +36,7 @@ func (s *Await) Plan(p *scenario.Plan) {
 func (s *Await) extraTime() time.Duration { return s.Within }
 
 // Do compares repeatedly until the comparison holds.
-func (s *Await) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Await) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	// Check.Within is set only so that the check reads the current state, not a snapshot: see Check.fresh.
 	step := &Check{At: s.At, Within: fx.Scenario().StepTimeout(), Subject: s.Subject, Comparison: s.Comparison}
 	var lines []check.Line
@@ -55,7 +56,7 @@ func (s *Await) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error)
 	if err == nil {
 		return nil, nil
 	}
-	neverCame := errors.Is(err, run.ErrNeverCame) || errors.Is(err, errAllEnded) || errors.Is(err, errSubjectEnded)
+	neverCame := errors.Is(err, timeline.ErrNeverCame) || errors.Is(err, errAllEnded) || errors.Is(err, errSubjectEnded)
 	if !neverCame && ctx.Err() == nil {
 		return nil, err
 	}
@@ -65,7 +66,7 @@ func (s *Await) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error)
 		hints = append(hints, check.Explain(line)...)
 	}
 	hints = append(hints, linesOfRunning(fx)...)
-	return nil, run.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Hints: hints}
+	return nil, fixture.Inconclusive{Reason: fmt.Sprintf("await: %v", err), Hints: hints}
 }
 
 // These errors end a wait before its deadline, because nothing can change the result any more.
@@ -76,12 +77,12 @@ var (
 
 // nothingCanChange returns an error if waiting is useless. Either the workers in `subjects` have ended, or all workers
 // have ended and the databases' clock is frozen.
-func nothingCanChange(fx *run.Fixture, subjects scenario.Names) error {
+func nothingCanChange(fx *fixture.Fixture, subjects scenario.Names) error {
 	if haveEnded(fx, subjects) {
 		return errSubjectEnded
 	}
 	all := fx.Workers()
-	runs := slices.ContainsFunc(all, func(w *run.Worker) bool { return !w.HasEnded() })
+	runs := slices.ContainsFunc(all, func(w *fixture.Worker) bool { return !w.HasEnded() })
 	if len(all) == 0 || runs || !fx.Scenario().ClockOf().IsFrozen() {
 		return nil
 	}
@@ -89,7 +90,7 @@ func nothingCanChange(fx *run.Fixture, subjects scenario.Names) error {
 }
 
 // haveEnded returns true if all these workers have ended, so that their output is final. Without names, it is false.
-func haveEnded(fx *run.Fixture, names scenario.Names) bool {
+func haveEnded(fx *fixture.Fixture, names scenario.Names) bool {
 	for _, name := range names {
 		if worker, err := fx.Worker(name.Value); err != nil || !worker.HasEnded() {
 			return false
@@ -99,7 +100,7 @@ func haveEnded(fx *run.Fixture, names scenario.Names) bool {
 }
 
 // linesOfRunning returns the last lines of the workers that still run.
-func linesOfRunning(fx *run.Fixture) []string {
+func linesOfRunning(fx *fixture.Fixture) []string {
 	var lines []string
 	for _, worker := range fx.Workers() {
 		if !worker.HasEnded() {

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 )
 
 // Blackhole keeps the connection of an event open, but sends nothing more on it.
@@ -17,6 +17,6 @@ func (*Blackhole) Doc() string {
 }
 
 // Do blackholes the connection.
-func (s *Blackhole) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Blackhole) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	return s.cut(ctx, fx, fault.Connection.Blackhole)
 }

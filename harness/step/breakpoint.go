@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -98,13 +98,13 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 }
 
 // Do waits until the event is held. Its entry names the event, so a reader sees where the fault came.
-func (s *Breakpoint) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Breakpoint) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	held, err := fx.Faults.AwaitBreakpoint(ctx, s.breakpoint)
 	if err != nil {
 		return nil, err
 	}
 	if held.AwaitsSync || held.ErrorCode != s.Fails {
-		return nil, run.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
+		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
 			s.breakpoint.Address, s.describeMismatch(held))}
 	}
 	return []report.Entry{{

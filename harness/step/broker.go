@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
@@ -45,14 +45,14 @@ func (s *Broker) StoryText() string {
 func (s *Broker) Plan(p *scenario.Plan) { s.target = p.Broker(s.At, s.Name) }
 
 // Do changes the queues.
-func (s *Broker) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Broker) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	change := store.Broker.Redeliver
 	if s.Action == Reorder {
 		change = store.Broker.Reorder
 	}
 	changed, err := change(fx.Stores.Get(yaml.Text{Value: s.target.Name}).(store.Broker), ctx)
 	if err == nil && !changed {
-		err = run.Inconclusive{Reason: s.target.Name + " can't " + s.Action + ", " + NoSuchMessages}
+		err = fixture.Inconclusive{Reason: s.target.Name + " can't " + s.Action + ", " + NoSuchMessages}
 	}
 	return nil, err
 }

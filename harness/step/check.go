@@ -14,14 +14,15 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/check"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
+	"lostreply/harness/timeline"
 )
 
 // Check compares a value with an expectation. It gives one `ok` or `FAIL` line, or one for each named column.
@@ -66,7 +67,7 @@ func (s *Check) Plan(p *scenario.Plan) {
 }
 
 // Do compares once, or repeatedly until the comparison holds or Within has passed.
-func (s *Check) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Check) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	compare := evaluate
 	if s.Within > 0 {
 		compare = evaluateWithRetry
@@ -92,7 +93,7 @@ func (s *Check) fresh() bool { return s.Within > 0 }
 
 // evaluateWithRetry evaluates until the check passes or its time runs out. If the time runs out during a read, the
 // previous result counts.
-func evaluateWithRetry(ctx context.Context, fx *run.Fixture, step *Check) (latest []check.Line, err error) {
+func evaluateWithRetry(ctx context.Context, fx *fixture.Fixture, step *Check) (latest []check.Line, err error) {
 	gaveUp := fx.Time.Poll(ctx, step.Within, func(ctx context.Context) (bool, error) {
 		// Look for ended workers before evaluate. Otherwise a worker could act and end between the two, unseen.
 		lastAttempt := haveEnded(fx, step.Worker)
@@ -103,8 +104,8 @@ func evaluateWithRetry(ctx context.Context, fx *run.Fixture, step *Check) (lates
 		latest, err = lines, evalErr
 		return lastAttempt || err != nil || allPass(latest), nil
 	})
-	if gaveUp != nil && !errors.Is(gaveUp, run.ErrNeverCame) { // its time has not passed
-		return nil, run.Inconclusive{Reason: fmt.Sprintf("check: %v", gaveUp)}
+	if gaveUp != nil && !errors.Is(gaveUp, timeline.ErrNeverCame) { // its time has not passed
+		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("check: %v", gaveUp)}
 	}
 	return latest, err
 }
@@ -113,7 +114,7 @@ func allPass(lines []check.Line) bool {
 	return !slices.ContainsFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
 }
 
-func lastLinesOf(fx *run.Fixture, names scenario.Names) []string {
+func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
 	var lines []string
 	for _, name := range names {
 		if worker, err := fx.Worker(name.Value); err == nil {
@@ -124,7 +125,7 @@ func lastLinesOf(fx *run.Fixture, names scenario.Names) []string {
 }
 
 // evaluate reads the subject once, and compares it.
-func evaluate(ctx context.Context, fx *run.Fixture, step *Check) ([]check.Line, error) {
+func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 	if len(step.Worker) > 0 {
 		return evaluateWorkers(fx, step)
 	}
@@ -174,7 +175,7 @@ func subjectName(subject *scenario.Subject) string {
 }
 
 // readSubject reads a fact, a journal or a file as a table.
-func readSubject(ctx context.Context, fx *run.Fixture, subject *scenario.Subject, fresh bool) (check.Table, error) {
+func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Subject, fresh bool) (check.Table, error) {
 	switch {
 	case subject.Fact.Value != "":
 		return fx.Fact(ctx, subject.Fact.Value, fresh)
@@ -208,14 +209,14 @@ func wantedEffects(subject *scenario.Subject) judge.Expectation {
 
 // readEffects returns a row for each record that is wanted, with a column for each field. The records are those that
 // `try` compares, so that the scenarios that it saves fail as it did.
-func readEffects(ctx context.Context, fx *run.Fixture, wanted judge.Expectation) (check.Table, error) {
+func readEffects(ctx context.Context, fx *fixture.Fixture, wanted judge.Expectation) (check.Table, error) {
 	place, _, _ := strings.Cut(wanted.Group, ".")
 	h := fx.History()
 	inStore, err := fx.Stores.Effects(ctx, place)
 	h.Effects = slices.Concat(h.Effects, inStore)
 	records := judge.Records(h)
 	if err != nil && !slices.ContainsFunc(records, func(r *judge.Record) bool { return r.Group == wanted.Group }) {
-		return check.Table{}, run.Inconclusive{Reason: fmt.Sprintf("the effects in %s are not known: %v", wanted.Group, err)}
+		return check.Table{}, fixture.Inconclusive{Reason: fmt.Sprintf("the effects in %s are not known: %v", wanted.Group, err)}
 	}
 	if !slices.ContainsFunc(records, func(r *judge.Record) bool { return r.Group == wanted.Group }) {
 		if err := requireTable(ctx, fx, wanted.Group); err != nil {
@@ -242,7 +243,7 @@ func readEffects(ctx context.Context, fx *run.Fixture, wanted judge.Expectation)
 
 // requireTable returns an error if a group is in a database that has no such table. A count of 0 would pass for any
 // misspelt name.
-func requireTable(ctx context.Context, fx *run.Fixture, group string) error {
+func requireTable(ctx context.Context, fx *fixture.Fixture, group string) error {
 	place, name, _ := strings.Cut(group, ".")
 	if _, isService := fx.System().Services.Get(place); isService {
 		return nil
@@ -261,12 +262,12 @@ func requireTable(ctx context.Context, fx *run.Fixture, group string) error {
 	}) {
 		return nil
 	}
-	return run.Inconclusive{Reason: place + ": " + yaml.Unknown("table", name, tables)}
+	return fixture.Inconclusive{Reason: place + ": " + yaml.Unknown("table", name, tables)}
 }
 
 // comparisonOf converts a comparison of a scenario file. Plan has already checked its form. It fails if the value of an
 // earlier check is missing.
-func comparisonOf(fx *run.Fixture, field string, comparison *scenario.Comparison) (check.Comparison, error) {
+func comparisonOf(fx *fixture.Fixture, field string, comparison *scenario.Comparison) (check.Comparison, error) {
 	switch {
 	case comparison.Rows != nil:
 		rows, _ := comparison.Rows.Data.([]yaml.Value)
@@ -334,7 +335,7 @@ const maxRows = 5
 
 // allFacts reads all facts, to help explain a failed check. It reads them from the same place as the check: the
 // snapshot, or the database as it is now (fresh). If a fact can't be read, its line says why.
-func allFacts(ctx context.Context, fx *run.Fixture, fresh bool) []string {
+func allFacts(ctx context.Context, fx *fixture.Fixture, fresh bool) []string {
 	var lines, empty []string
 	for _, entry := range fx.System().Facts.Entries {
 		table, err := fx.Stores.Fact(ctx, entry.Name, fresh)
@@ -369,7 +370,7 @@ func allFacts(ctx context.Context, fx *run.Fixture, fresh bool) []string {
 
 // defaultReplies lists the last reply of each fake if system.yaml sets no answer for that call. The check may have
 // failed because the worker needs more than the default.
-func defaultReplies(fx *run.Fixture) []string {
+func defaultReplies(fx *fixture.Fixture) []string {
 	var lines []string
 	for _, service := range fx.System().Services.Entries {
 		journal := fx.History().Calls(service.Name)
@@ -449,7 +450,7 @@ func expectsNothing(comparison *scenario.Comparison) bool {
 }
 
 // evaluateWorkers checks how workers ended, how many events they had, or what they printed.
-func evaluateWorkers(fx *run.Fixture, step *Check) ([]check.Line, error) {
+func evaluateWorkers(fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 	workers, err := workersNamed(fx, step.Worker)
 	if err != nil {
 		return nil, err
@@ -487,7 +488,7 @@ func evaluateWorkers(fx *run.Fixture, step *Check) ([]check.Line, error) {
 }
 
 // countEvents compares the number of a worker's events of one name. Each is counted at its request.
-func countEvents(worker *run.Worker, step *Check) check.Line {
+func countEvents(worker *fixture.Worker, step *Check) check.Line {
 	event, requests := step.Event.Value, int64(0)
 	for _, e := range worker.History().Events() {
 		if e.Phase == history.Request && e.Has(event) {
@@ -504,7 +505,7 @@ func wantedEnding(ended *scenario.Ended) check.Ending {
 	return check.Ending{Signal: ended.Signal}
 }
 
-func linesOf(workers []*run.Worker) []process.Line {
+func linesOf(workers []*fixture.Worker) []process.Line {
 	var lines []process.Line
 	for _, worker := range workers {
 		lines = append(lines, worker.Lines()...)
@@ -513,7 +514,7 @@ func linesOf(workers []*run.Worker) []process.Line {
 }
 
 // checkPrinted checks that a worker has printed a text.
-func checkPrinted(worker *run.Worker, text string) check.Line {
+func checkPrinted(worker *fixture.Worker, text string) check.Line {
 	printed := worker.Lines()
 	line := check.CompareOutput(worker.Name, text, texts(printed))
 	if line.Verdict == check.Pass {

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -27,7 +27,7 @@ func (s *Continue) Plan(p *scenario.Plan) {
 }
 
 // Do sends SIGCONT.
-func (s *Continue) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Continue) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := fx.Worker(s.Worker.Value)
 	if err != nil {
 		return nil, err

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
@@ -79,7 +79,7 @@ func (s *Database) Plan(p *scenario.Plan) {
 }
 
 // Do crashes, restarts or replaces the server.
-func (s *Database) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Database) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	target := fx.Stores.Get(s.Name)
 	switch s.Action {
 	case "crash":

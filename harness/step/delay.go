@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -33,7 +33,7 @@ func (s *Delay) Plan(p *scenario.Plan) {
 }
 
 // Do lets the time pass, and then releases or drops the request.
-func (s *Delay) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Delay) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := fx.Worker(s.Worker.Value)
 	if err == nil {
 		err = fx.Pass(ctx, s.By)

@@ -8,9 +8,9 @@ import (
 	"strconv"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -75,7 +75,7 @@ func (s *Fail) isCall(system *scenario.System) bool {
 }
 
 // Do replies with the error.
-func (s *Fail) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Fail) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	return s.apply(ctx, fx, func(held fault.Target) {
 		if s.Status != 0 {
 			held.Fail(strconv.Itoa(int(s.Status)))

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -38,7 +38,7 @@ type Fault struct {
 }
 
 // apply applies the fault to the held event, and returns when that is done.
-func (f *Fault) apply(ctx context.Context, fx *run.Fixture, do func(fault.Target)) ([]report.Entry, error) {
+func (f *Fault) apply(ctx context.Context, fx *fixture.Fixture, do func(fault.Target)) ([]report.Entry, error) {
 	return nil, fx.Faults.Apply(ctx, f.breakpoint, fault.Action{Name: f.kind, Do: do, Times: f.Times})
 }
 
@@ -73,7 +73,7 @@ func (c *Cut) Plan(p *scenario.Plan) {
 }
 
 // cut applies the fault to the connection, and returns when that is done.
-func (c *Cut) cut(ctx context.Context, fx *run.Fixture, do func(fault.Connection)) ([]report.Entry, error) {
+func (c *Cut) cut(ctx context.Context, fx *fixture.Fixture, do func(fault.Connection)) ([]report.Entry, error) {
 	if c.unused {
 		return nil, fx.Faults.Cut(ctx, c.Worker.Value, c.Event.Value, c.kind, do)
 	}
@@ -97,7 +97,7 @@ type Early struct {
 
 // activeWorker returns the worker. Unless Early is set, a worker that has done nothing yet is an error: the step would
 // prove nothing.
-func (e Early) activeWorker(fx *run.Fixture, name yaml.Text) (*run.Worker, error) {
+func (e Early) activeWorker(fx *fixture.Fixture, name yaml.Text) (*fixture.Worker, error) {
 	worker, err := fx.Worker(name.Value)
 	if err == nil && !e.Early {
 		err = worker.RequireActivity()
@@ -105,8 +105,8 @@ func (e Early) activeWorker(fx *run.Fixture, name yaml.Text) (*run.Worker, error
 	return worker, err
 }
 
-func workersNamed(fx *run.Fixture, names scenario.Names) ([]*run.Worker, error) {
-	workers := make([]*run.Worker, len(names))
+func workersNamed(fx *fixture.Fixture, names scenario.Names) ([]*fixture.Worker, error) {
+	workers := make([]*fixture.Worker, len(names))
 	for i, name := range names {
 		var err error
 		if workers[i], err = fx.Worker(name.Value); err != nil {
@@ -121,7 +121,7 @@ func workersNamed(fx *run.Fixture, names scenario.Names) ([]*run.Worker, error) 
 var skippedFault string
 
 // skipFault releases the events that the fault would have hit.
-func skipFault(ctx context.Context, fx *run.Fixture, action scenario.Action) error {
+func skipFault(ctx context.Context, fx *fixture.Fixture, action scenario.Action) error {
 	switch step := action.(type) {
 	case *Kill, *Stop:
 		worker, err := fx.Worker(step.(WithWorker).TargetWorker())

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -27,7 +27,7 @@ func (s *Kill) Plan(p *scenario.Plan) {
 }
 
 // Do kills the worker.
-func (s *Kill) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Kill) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err

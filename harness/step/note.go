@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -29,7 +29,7 @@ func (*Note) Doc() string {
 func (s *Note) Plan(p *scenario.Plan) { p.ValidateFact(s.Fact) }
 
 // Do reads the fact and prints its rows.
-func (s *Note) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Note) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	table, err := fx.Fact(ctx, s.Fact.Value, false)
 	if err != nil {
 		return nil, err

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -64,8 +64,8 @@ func (s *Outage) Plan(p *scenario.Plan) {
 }
 
 // Do begins the outage.
-func (s *Outage) Do(_ context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	fx.Outages.Begin(run.Outage{At: s.At, Of: s.Of.Value, Length: s.For, Down: !s.ReadOnly, Refuse: s.refuse})
+func (s *Outage) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	fx.Outages.Begin(fixture.Outage{At: s.At, Of: s.Of.Value, Length: s.For, Down: !s.ReadOnly, Refuse: s.refuse})
 	return nil, nil
 }
 

@@ -6,9 +6,9 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -30,7 +30,7 @@ func (s *Postpone) Plan(p *scenario.Plan) {
 }
 
 // Do replies to the client.
-func (s *Postpone) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Postpone) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	refused := make(chan error, 1)
 	err := fx.Faults.Apply(ctx, s.breakpoint, fault.Action{Name: history.PostponedFault, Do: func(held fault.Target) {
 		if !fakes.Postpone(held) {
@@ -39,7 +39,7 @@ func (s *Postpone) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, err
 		}
 	}})
 	if len(refused) > 0 {
-		err = run.Inconclusive{Reason: (<-refused).Error()}
+		err = fixture.Inconclusive{Reason: (<-refused).Error()}
 	}
 	return nil, err
 }

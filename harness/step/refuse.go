@@ -3,9 +3,9 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -91,8 +91,8 @@ func needsDatabase(p *scenario.Plan, event, database string) bool {
 }
 
 // Do begins to refuse connections.
-func (s *Refuse) Do(_ context.Context, fx *run.Fixture) ([]report.Entry, error) {
-	fx.Refuse(run.Refusal{
+func (s *Refuse) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	fx.Refuse(fixture.Refusal{
 		At: s.At, Worker: s.Worker.Value, Database: fx.System().DatabaseOf(s.Database),
 		UntilWorker: s.endingWorker().Value, UntilEvent: s.Until.Event.Value,
 	})

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -25,6 +25,6 @@ func (s *Release) Plan(p *scenario.Plan) {
 }
 
 // Do releases the event.
-func (s *Release) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Release) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	return nil, fx.Faults.Apply(ctx, s.breakpoint, fault.Release())
 }

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -34,10 +34,10 @@ func planClient(p *scenario.Plan, name yaml.Text) {
 }
 
 // Do sends the copy.
-func (s *Resend) Do(_ context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Resend) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := fx.Worker(s.Worker.Value)
 	if err != nil {
 		return nil, err
 	}
-	return nil, run.Resend(worker)
+	return nil, fixture.Resend(worker)
 }

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -34,7 +34,7 @@ func (s *Run) Plan(p *scenario.Plan) {
 }
 
 // Do runs the program, once for each worker.
-func (s *Run) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	started, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, false)
 	if err != nil {
 		return nil, err

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -129,12 +129,12 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 
 // Do lets workers go on in the given order. Then it waits for the end of the workers that no later schedule step
 // names.
-func (s *Schedule) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Schedule) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	for i, entry := range s.Order {
-		goal := run.Goal{Before: entry.Before.Value, After: entry.After.Value}
+		goal := fixture.Goal{Before: entry.Before.Value, After: entry.After.Value}
 		for _, worker := range entry.Worker {
 			err := fx.Schedule.Proceed(ctx, worker.Value, goal)
-			if inconclusive, ok := errors.AsType[run.Inconclusive](err); ok {
+			if inconclusive, ok := errors.AsType[fixture.Inconclusive](err); ok {
 				inconclusive.Reason = fmt.Sprintf("entry %d of the order: %s", i+1, inconclusive.Reason)
 				return nil, inconclusive
 			}
@@ -151,11 +151,11 @@ func (s *Schedule) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, err
 
 // awaitExits waits for the end of each worker whose last schedule step this is. Workers under finish may end with any
 // status.
-func (s *Schedule) awaitExits(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Schedule) awaitExits(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	var entries []report.Entry
 	for _, name := range s.mustEnd {
 		if !fx.Schedule.HasEnded(name) {
-			return entries, run.Inconclusive{
+			return entries, fixture.Inconclusive{
 				Reason: fmt.Sprintf("the order never lets worker %s finish", name),
 				Hints:  fx.Schedule.WorkerStates(),
 			}

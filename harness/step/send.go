@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -189,7 +189,7 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 }
 
 // Do sends the request, and checks its reply unless the request has a name.
-func (s *Send) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := fx.Worker(s.To.Value)
 	if err != nil {
 		return nil, err
@@ -205,9 +205,9 @@ func (s *Send) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) 
 			if err != nil {
 				return nil, err
 			}
-			return nil, run.SendEarly(ctx, client, worker, request)
+			return nil, fixture.SendEarly(ctx, client, worker, request)
 		}
-		sent, err := run.Send(ctx, worker, request)
+		sent, err := fixture.Send(ctx, worker, request)
 		if err != nil {
 			return entries, err
 		}
@@ -262,7 +262,7 @@ func (s *Send) request(now time.Time) (*http.Request, error) {
 }
 
 // checkReply waits for the reply, and checks its status and body.
-func (s *Send) checkReply(ctx context.Context, sent *run.SentRequest) ([]report.Entry, error) {
+func (s *Send) checkReply(ctx context.Context, sent *fixture.SentRequest) ([]report.Entry, error) {
 	remedy := "release it or inject a fault first"
 	if s.As.Value == "" {
 		remedy = useAsHint

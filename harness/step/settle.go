@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -129,12 +129,12 @@ const (
 type settling struct {
 	*Supervised
 	once bool // see Settle
-	fx   *run.Fixture
+	fx   *fixture.Fixture
 	seen map[string]bool // the labels of the changes that came after a pause
 }
 
 // Do lets the time pass.
-func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	state := settling{&s.Supervised, s.Once, fx, map[string]bool{}}
 	if err := state.stretch(ctx, FirstStretch); err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (s *Settle) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 }
 
 // needsTime reports whether the workers get more time than the usual day. That needs a virtual clock.
-func (s *Settle) needsTime(ctx context.Context, fx *run.Fixture) bool {
+func (s *Settle) needsTime(ctx context.Context, fx *fixture.Fixture) bool {
 	if !s.Thorough || fx.Time.IsReal() {
 		return false
 	}
@@ -258,7 +258,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		return false, err
 	}
 	var known map[string]int
-	if restarts && slices.ContainsFunc(s.fx.Workers(), func(w *run.Worker) bool { return w.Describe(false).Succeeded() }) {
+	if restarts && slices.ContainsFunc(s.fx.Workers(), func(w *fixture.Worker) bool { return w.Describe(false).Succeeded() }) {
 		_, known = s.effects(ctx, nil)
 	}
 	if restarts {
@@ -302,7 +302,7 @@ func (s settling) stretch(ctx context.Context, quiet time.Duration) error {
 			return err
 		}
 		restarted, err := s.restart(ctx, func(w history.Worker) bool {
-			return !w.Succeeded() && !slices.ContainsFunc(s.fx.Workers(), func(other *run.Worker) bool {
+			return !w.Succeeded() && !slices.ContainsFunc(s.fx.Workers(), func(other *fixture.Worker) bool {
 				earlier := other.Describe(false)
 				return other.Name == w.Worker && other.Incarnation == w.Incarnation-1 &&
 					(earlier.Crashed() || !earlier.Succeeded() && !w.Crashed())

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 )
 
 // Sever closes the connection of an event. If the event is held at its request, the other side never gets it. If it is
@@ -16,6 +16,6 @@ type Sever struct{ Cut }
 func (*Sever) Doc() string { return "Close the connection of an event, without a reply." }
 
 // Do closes the connection.
-func (s *Sever) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Sever) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	return s.cut(ctx, fx, fault.Connection.Sever)
 }

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -33,7 +33,7 @@ func (s *Signal) Plan(p *scenario.Plan) {
 }
 
 // Do sends the signal.
-func (s *Signal) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Signal) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err

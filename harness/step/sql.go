@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store"
@@ -35,20 +35,20 @@ func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
 
 // Do runs the statements. The scenario is inconclusive if the server refuses one, if the time runs out, or if the last
 // INSERT, UPDATE or DELETE does not change as many rows as expected.
-func (s *SQL) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	var change *store.Change
 	var err error
 	fx.Time.During(ctx, func(during context.Context) {
 		change, err = fx.Stores.Get(s.Database).(store.Sessions).Exec(during, s.Session, s.Run)
 		if err != nil && during.Err() != nil {
-			err = run.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(during))}
+			err = fixture.Inconclusive{Reason: fmt.Sprintf("sql did not end: %v", context.Cause(during))}
 		}
 	})
 	var reason string
 	switch rejected, isRejected := errors.AsType[store.Rejected](err); {
 	case isRejected:
 		reason = "sql: " + rejected.Error()
-	case errors.As(err, new(run.Inconclusive)):
+	case errors.As(err, new(fixture.Inconclusive)):
 		return nil, err
 	case err != nil:
 		return nil, fmt.Errorf("sql: %w", err)
@@ -61,5 +61,5 @@ func (s *SQL) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
 	default:
 		return nil, nil
 	}
-	return nil, run.Inconclusive{Reason: reason}
+	return nil, fixture.Inconclusive{Reason: reason}
 }

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -25,7 +25,7 @@ func (*Start) Doc() string { return "Start a program and go on while it runs." }
 func (s *Start) Plan(p *scenario.Plan) { p.MarkStarted(s.At, s.Program, s.As, s.Args, true) }
 
 // Do starts the workers.
-func (s *Start) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Start) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	_, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, s.Early)
 	return nil, err
 }

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -24,9 +24,9 @@ type Step interface {
 	// Plan reports the step's mistakes before anything runs. It also tells the plan what the step needs.
 	Plan(p *scenario.Plan)
 	// Do runs the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not
-	// an error. If the step proves nothing, the error is run.Inconclusive. Any other error is a problem of
+	// an error. If the step proves nothing, the error is fixture.Inconclusive. Any other error is a problem of
 	// lostreply. The context ends with the step's deadline.
-	Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error)
+	Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error)
 }
 
 // The story of a run uses these methods of the steps that have them.
@@ -90,7 +90,7 @@ type withExtraTime interface{ extraTime() time.Duration }
 type withOwnDeadline interface{ hasOwnDeadline() bool }
 
 // Do runs one step of a scenario within its deadline. See Step for the errors.
-func Do(ctx context.Context, fx *run.Fixture, step scenario.Step) ([]report.Entry, error) {
+func Do(ctx context.Context, fx *fixture.Fixture, step scenario.Step) ([]report.Entry, error) {
 	limit := fx.Scenario().StepTimeout()
 	if action, ok := step.Action.(withExtraTime); ok {
 		limit += action.extraTime()

@@ -3,8 +3,8 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -34,7 +34,7 @@ func (s *Stop) Plan(p *scenario.Plan) {
 }
 
 // Do stops the worker.
-func (s *Stop) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Stop) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -44,7 +44,7 @@ const (
 )
 
 // Do lets the time pass.
-func (s *Takeover) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	state, before := settling{&s.Supervised, false, fx, map[string]bool{}}, fx.Recorded()
 	hasJob := func() bool {
 		return fx.History().Any(func(op *history.Operation) bool {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"lostreply/harness/fault"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 )
 
@@ -46,7 +46,7 @@ func (s *Terminate) Plan(p *scenario.Plan) {
 }
 
 // Do sends SIGTERM, and releases the held event.
-func (s *Terminate) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Terminate) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err

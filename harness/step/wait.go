@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/fixture"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -83,7 +83,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 }
 
 // Do waits for the workers one after the other, or for all of them to come to rest.
-func (s *Wait) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	if s.send != nil {
 		return s.send.checkReply(ctx, fx.SentRequest(s.Reply.Value))
 	}
@@ -112,13 +112,13 @@ func (s *Wait) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) 
 }
 
 // rest waits until all the workers have nothing more to do. A worker that ends with an error meanwhile is a failure.
-func (s *Wait) rest(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	workers, err := workersNamed(fx, s.Worker)
 	if err != nil {
 		return nil, err
 	}
 	if len(workers) == 0 {
-		workers = slices.DeleteFunc(fx.Workers(), (*run.Worker).HasEnded)
+		workers = slices.DeleteFunc(fx.Workers(), (*fixture.Worker).HasEnded)
 	}
 	err = fx.AwaitRest(ctx, workers, s.Quiet)
 	var entries []report.Entry
@@ -133,15 +133,15 @@ func (s *Wait) rest(ctx context.Context, fx *run.Fixture) ([]report.Entry, error
 	return entries, err
 }
 
-func awaitLine(ctx context.Context, worker *run.Worker, text string) error {
+func awaitLine(ctx context.Context, worker *fixture.Worker, text string) error {
 	if err := worker.AwaitLine(ctx, text); err != nil {
-		return run.Inconclusive{Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err)}
+		return fixture.Inconclusive{Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err)}
 	}
 	return nil
 }
 
 // checkExit waits for a worker's end, and returns an entry if the exit status is not the expected one.
-func checkExit(ctx context.Context, worker *run.Worker, exit int, at yaml.Position) ([]report.Entry, error) {
+func checkExit(ctx context.Context, worker *fixture.Worker, exit int, at yaml.Position) ([]report.Entry, error) {
 	worker.Expected = check.Ending{Exit: exit}.String()
 	if err := awaitExit(ctx, worker); err != nil {
 		return nil, err
@@ -154,7 +154,7 @@ func checkExit(ctx context.Context, worker *run.Worker, exit int, at yaml.Positi
 }
 
 // awaitExit waits until a worker ends, with any status.
-func awaitExit(ctx context.Context, worker *run.Worker) error {
+func awaitExit(ctx context.Context, worker *fixture.Worker) error {
 	if err := worker.AwaitExit(ctx); err != nil {
 		reason := fmt.Sprintf("worker %s did not end: %v", worker.Name, err)
 		if left := worker.Leftovers(); len(left) > 0 {
@@ -164,14 +164,14 @@ func awaitExit(ctx context.Context, worker *run.Worker) error {
 		if worker.OnlyRequestsRemain() {
 			reason += "; its processes did, but its requests have not finished"
 		}
-		return run.Inconclusive{Reason: reason, Hints: worker.LastActivity()}
+		return fixture.Inconclusive{Reason: reason, Hints: worker.LastActivity()}
 	}
 	return nil
 }
 
 // compareEnding compares how a worker ended with what is wanted. A wrapper such as npm can end by a signal while the
 // program that it started goes on, so the line then explains that.
-func compareEnding(worker *run.Worker, wanted check.Ending) check.Line {
+func compareEnding(worker *fixture.Worker, wanted check.Ending) check.Line {
 	line := check.CompareEnding(worker.Name, wanted, ending(worker))
 	if line.Verdict == check.Pass || !worker.HasEnded() {
 		return line
@@ -184,7 +184,7 @@ func compareEnding(worker *run.Worker, wanted check.Ending) check.Line {
 }
 
 // ending returns how a worker ended, or nil while it runs.
-func ending(worker *run.Worker) *check.Ending {
+func ending(worker *fixture.Worker) *check.Ending {
 	if !worker.HasEnded() {
 		return nil
 	}

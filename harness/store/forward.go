@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"sync/atomic"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/proxy"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -38,7 +38,7 @@ type forwarder struct {
 	*proxy.Listener
 	client      Client
 	to          Upstream
-	work        *clock.Work
+	work        *realtime.Work
 	connections atomic.Int64
 }
 

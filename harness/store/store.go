@@ -17,9 +17,9 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
@@ -105,7 +105,7 @@ type Spec struct {
 	// Time is the run's, for a store that lostreply fakes.
 	Time Time
 	// Work counts what lostreply does for the run. A connection that a Listener opens must count: see network.Track.
-	Work *clock.Work
+	Work *realtime.Work
 	// Files has the run's files, among them that of an Embedded store.
 	Files *sandbox.Sandbox
 	// Marker lets the keeper find the store's processes: see process.Marker.

@@ -12,13 +12,16 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/propose"
 	"lostreply/harness/report/story"
-	"lostreply/harness/run"
+	"lostreply/harness/route"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
 )
 
 // idle is what the workers do without a job: at their first start, and after a restart.
@@ -27,18 +30,14 @@ type idle struct {
 	listening      []string            // the programs that listen on a port
 	ports          []string            // where they listen
 	addresses      map[string][]uint16 // by program, those ports that it has at each start; only if there are several programs
-	guesses        []job               // jobs for the tables that they poll, the most likely first
-	unseen         []job               // jobs for the tables that they may poll unseen: see findPolled
+	guesses        []plan.Job          // jobs for the tables that they poll, the most likely first
+	unseen         []plan.Job          // jobs for the tables that they may poll unseen: see findPolled
 	hasJava        bool
 	ignored        int // how many addresses they call in vain
 }
 
 // exits reports whether all workers end by themselves, as cron jobs do.
-func (i idle) exits() bool {
-	return !slices.ContainsFunc(i.start.Workers, func(w history.Worker) bool {
-		return w.Incarnation == 1 && !w.Succeeded()
-	})
-}
+func (i idle) exits() bool { return plan.AllExit(i.start) }
 
 // unusedServers returns the programs that listen, and that get no request in a run.
 func (i idle) unusedServers(h history.History) []string {
@@ -56,16 +55,13 @@ func (i idle) requestAdvice() string {
 		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'", strings.Join(i.ports, " and "), i.ports[0])
 }
 
-// learner is a trial during its experiments without a fault.
-type learner struct{ *trial }
-
 // learn makes the experiments without a fault. It stops if they can't be trusted.
-func (t learner) learn(ctx context.Context) error {
-	t.system.hasLearnt = false
+func (t *trial) learn(ctx context.Context) error {
+	t.system.HasLearnt = false
 	without, err := t.runIdle(ctx)
 	if len(without.addresses) > 0 && t.Scenario == nil {
 		t.arrange(without.listening)
-		wasStranger, changeErr := t.system.addAddresses(without.addresses)
+		wasStranger, changeErr := t.system.AddAddresses(without.addresses)
 		if changeErr != nil {
 			return changeErr
 		}
@@ -73,7 +69,7 @@ func (t learner) learn(ctx context.Context) error {
 			without, err = t.runIdle(ctx)
 		}
 	}
-	if errors.As(err, new(NeedsInput)) && t.system.addRedis() { // a program may fail because it has no REDIS_URL
+	if errors.As(err, new(project.NeedsInput)) && t.system.AddRedis() { // a program may fail because it has no REDIS_URL
 		without, err = t.runIdle(ctx)
 	}
 	if err == nil && t.Scenario != nil {
@@ -85,8 +81,8 @@ func (t learner) learn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if t.job.requests = t.job.command != "" && len(without.listening) > 0; t.job.requests {
-		err = t.system.addServers(without.listening, t.job.name)
+	if t.Job.Requests = t.Job.Command != "" && len(without.listening) > 0; t.Job.Requests {
+		err = t.system.AddServers(without.listening, t.Job.Name)
 	} else if len(without.listening) > 0 && t.Scenario == nil && len(t.Programs) == 1 {
 		t.NotTested = append(t.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
 			strings.Join(without.ports, " and "), without.ports[0]))
@@ -107,14 +103,15 @@ func (t learner) learn(ctx context.Context) error {
 	}
 	e := judge.Experiments{
 		Start: without.start, Restart: without.restart, Plain: clean.History, Added: clean.added,
-		Job: t.job.textIn(clean.History), Noun: t.job.noun, Senders: t.job.senders, Seeded: !t.job.isAdded(),
+		Job: t.Job.TextIn(clean.History), Noun: t.Job.Noun, Senders: t.Job.Senders, Seeded: !t.Job.IsAdded(),
 	}
-	if t.job.isMarked() {
-		e.Marks = t.job.marks()
+	if t.Job.IsMarked() {
+		e.Marks = t.Job.Marks()
 	}
-	t.study(e)
+	t.Study(e)
+	t.NotTested = append(t.NotTested, t.Unreached...)
 	t.NotTested = append(t.NotTested, t.unseen(clean)...)
-	t.say("it %s", describeWork(t.points))
+	t.say("it %s", describeWork(t.Points))
 	t.setLimits(t.meter.deadline())
 	if err := t.runAgain(ctx, &e); err != nil {
 		return err
@@ -123,26 +120,11 @@ func (t learner) learn(ctx context.Context) error {
 	return t.distrust(without)
 }
 
-// heartbeatsOf returns the shapes of the requests that get no fault.
-func (t *trial) heartbeatsOf(without idle) map[string]bool {
-	if !t.job.isAdded() && without.exits() { // a start is the job, with all that it does
-		return nil
-	}
-	return judge.Heartbeats(without.restart)
-}
-
-// study finds the points of the baseline.
-func (t *trial) study(e judge.Experiments) {
-	without := idle{start: e.Start, restart: e.Restart}
-	t.heartbeats = t.heartbeatsOf(without)
-	t.findPoints(e.Plain, without)
-}
-
 // adopt gives the experiments to the judge.
 func (t *trial) adopt(ctx context.Context, e judge.Experiments) {
-	e.Known = t.system.knowledge(e.Plain)
-	t.baseline, t.system.hasLearnt = judge.Learn(e, t.lab(ctx)), true
-	t.job.takesOneAtATime = t.takesOneAtATime()
+	e.Known = t.system.Knowledge(e.Plain)
+	t.Baseline, t.system.HasLearnt = judge.Learn(e, t.lab(ctx)), true
+	t.Job.TakesOneAtATime = t.TakesOneAtATime()
 }
 
 const (
@@ -152,10 +134,10 @@ const (
 )
 
 // runIdle runs the workers without a job, twice over.
-func (t learner) runIdle(ctx context.Context) (without idle, err error) {
+func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 	t.Stage("running without a job")
 	var middle cut
-	listeners := probe(func(_ context.Context, fx *run.Fixture) error {
+	listeners := probe(func(_ context.Context, fx *fixture.Fixture) error {
 		without.listening, without.ports, without.addresses = nil, nil, map[string][]uint16{}
 		without.hasJava = len(fx.JavaProcesses()) > 0
 		for _, worker := range fx.Workers() {
@@ -171,7 +153,7 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 		}
 		return nil
 	})
-	sameAgain := probe(func(_ context.Context, fx *run.Fixture) error { // the kernel may have chosen a port
+	sameAgain := probe(func(_ context.Context, fx *fixture.Fixture) error { // the kernel may have chosen a port
 		for name, ports := range without.addresses {
 			if worker, err := fx.Worker(name); err == nil && !worker.HasEnded() {
 				without.addresses[name] = slices.DeleteFunc(ports, func(port uint16) bool { return !slices.Contains(worker.Ports(), port) })
@@ -179,8 +161,8 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 		}
 		return nil
 	})
-	guess := probe(func(ctx context.Context, fx *run.Fixture) (err error) {
-		if h := fx.History(); !t.job.isAdded() && t.Scenario == nil {
+	guess := probe(func(ctx context.Context, fx *fixture.Fixture) (err error) {
+		if h := fx.History(); !t.Job.IsAdded() && t.Scenario == nil {
 			h.Start, h.RealTime, h.Effects = fx.Time.Start, t.date.IsZero(), slices.Concat(h.Effects, fx.Stores.AllEffects(ctx))
 			_, restart := middle.split(h.WithKnownReads())
 			without.guesses, err = t.guessJobs(ctx, fx, pollsOf(restart), maxGuesses)
@@ -188,46 +170,46 @@ func (t learner) runIdle(ctx context.Context) (without idle, err error) {
 			if err = cmp.Or(err, tablesErr); err == nil {
 				without.unseen, err = t.guessJobs(ctx, fx, tables, len(tables))
 			}
-		} else if t.job.sql[0] != "" {
-			t.job.database = t.job.findDatabase(ctx, fx)
+		} else if t.Job.SQL[0] != "" {
+			t.Job.Database = findDatabase(ctx, t.Job, fx)
 		}
 		return err
 	})
-	r, err := t.runValue(ctx, func(s *script) {
-		if s.open(); t.Scenario != nil { // any of its programs may add a job each time, so only the last is run again
-			s.job.workers = s.job.workers[len(s.job.workers)-1:]
+	r, err := t.runValue(ctx, func(s *plan.Script) {
+		if s.Open(); t.Scenario != nil { // any of its programs may add a job each time, so only the last is run again
+			s.Job.Workers = s.Job.Workers[len(s.Job.Workers)-1:]
 		}
-		s.rest()
-		s.steps = append(s.steps, listeners.step())
-		s.settle()
-		s.steps = append(s.steps, middle.probe())
-		for _, worker := range t.job.workers {
-			s.add("start", worker)
+		s.Rest()
+		s.Steps = append(s.Steps, listeners.step())
+		s.Settle()
+		s.Steps = append(s.Steps, middle.probe())
+		for _, worker := range t.Job.Workers {
+			s.Add("start", worker)
 		}
 		if len(t.Programs) > 1 {
-			s.rest()
-			s.steps = append(s.steps, sameAgain.step())
+			s.Rest()
+			s.Steps = append(s.Steps, sameAgain.step())
 		}
 	}, func(s *scenario.Scenario) { s.DiscoveryOnly, s.Steps = true, append(s.Steps, guess.step()) })
 	if err != nil {
 		return idle{}, err
 	}
 	without.start, without.restart = middle.split(r.History)
-	without.ignored = len(t.system.loaded().Ignore)
+	without.ignored = len(t.system.Loaded().Ignore)
 	return without, t.checkRun(r)
 }
 
 // archiveClasses makes the run in which Java saves its classes. If that has no result, later runs are only slower.
-func (t learner) archiveClasses(ctx context.Context) error {
+func (t *trial) archiveClasses(ctx context.Context) error {
 	t.Stage("letting Java save its classes")
-	_, err := t.runValue(ctx, func(s *script) {
-		s.steps = append(s.steps, probe(func(_ context.Context, fx *run.Fixture) error {
+	_, err := t.runValue(ctx, func(s *plan.Script) {
+		s.Steps = append(s.Steps, probe(func(_ context.Context, fx *fixture.Fixture) error {
 			fx.WritesClassArchives = true
 			return nil
 		}).step())
-		s.startWorkers()
-		s.rest()
-		s.steps = append(s.steps, probe(func(ctx context.Context, fx *run.Fixture) error {
+		s.StartWorkers()
+		s.Rest()
+		s.Steps = append(s.Steps, probe(func(ctx context.Context, fx *fixture.Fixture) error {
 			return cmp.Or(fx.EndJava(ctx), errors.New("the run has done its work")) // which spares it the day
 		}).step())
 	}, nil)
@@ -235,17 +217,17 @@ func (t learner) archiveClasses(ctx context.Context) error {
 }
 
 // guessJobs makes up jobs for the tables that the workers poll.
-func (t learner) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll, limit int) (guesses []job, err error) {
+func (t *trial) guessJobs(ctx context.Context, fx *fixture.Fixture, polls []poll, limit int) (guesses []plan.Job, err error) {
 	for _, each := range polls {
 		sampler, ok := fx.Stores.Get(text(each.store)).(store.Sampler)
-		guess := t.job
-		guess.database = each.store
-		guess.guessed, guess.noun = strings.TrimPrefix(each.object, "public."), rowNoun(each.object)
-		for i := 0; ok && i < len(guess.sql) && err == nil; i++ {
-			guess.sql[i], err = sampler.Sample(ctx, each.object, i+1)
+		guess := t.Job
+		guess.Database = each.store
+		guess.Guessed, guess.Noun = strings.TrimPrefix(each.object, "public."), rowNoun(each.object)
+		for i := 0; ok && i < len(guess.SQL) && err == nil; i++ {
+			guess.SQL[i], err = sampler.Sample(ctx, each.object, i+1)
 		}
 		// A cron job reads many tables. Only one in which it finds nothing can be that of its jobs.
-		if guess.isAdded() && len(guesses) < limit && (each.empty || each.count > maxCronReads) {
+		if guess.IsAdded() && len(guesses) < limit && (each.empty || each.count > maxCronReads) {
 			guesses = append(guesses, guess)
 		}
 	}
@@ -253,30 +235,30 @@ func (t learner) guessJobs(ctx context.Context, fx *run.Fixture, polls []poll, l
 }
 
 // findSenders finds the programs of the user's scenario that add a job each time they run. They are not under test.
-func (t learner) findSenders(ctx context.Context, without idle) (idle, error) {
+func (t *trial) findSenders(ctx context.Context, without idle) (idle, error) {
 	var senders []string
 	for _, worker := range without.restart.Workers {
 		changes := without.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
-			return isChange(op) && (op.Access == history.Changes || len(op.Writes) > 0 || op.Kind == history.PeerCall)
+			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0 || op.Kind == history.PeerCall)
 		})
 		if worker.Crashed() || worker.Succeeded() && changes {
 			senders = append(senders, worker.Program)
 		}
 	}
-	if rest := t.job.withoutSenders(senders); len(senders) > 0 && len(rest.workers) > 0 {
-		t.job = rest
+	if rest := t.Job.WithoutSenders(senders); len(senders) > 0 && len(rest.Workers) > 0 {
+		t.Job = rest
 		return t.runIdle(ctx)
 	}
 	return without, nil
 }
 
 // findJob settles what the job is, and returns a run with it.
-func (t learner) findJob(ctx context.Context, without *idle) (*observation, error) {
-	if t.job.isAdded() {
+func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error) {
+	if t.Job.IsAdded() {
 		return t.runClean(ctx, *without)
 	}
 	exits := without.exits()
-	hasWork := len(changesOf(without.start, judge.Heartbeats(without.restart))) > 0
+	hasWork := len(plan.ChangesOf(without.start, judge.Heartbeats(without.restart))) > 0
 	var problem, noRow error
 	if len(without.unseen) > 0 {
 		polled, err := t.findPolled(ctx, without.unseen)
@@ -289,32 +271,32 @@ func (t learner) findJob(ctx context.Context, without *idle) (*observation, erro
 	}
 	for _, guess := range without.guesses {
 		if exits && hasWork {
-			t.NotTested = append(t.NotTested, "new rows in table "+guess.guessed+" (--job 'insert …' adds one)")
+			t.NotTested = append(t.NotTested, "new rows in table "+guess.Guessed+" (--job 'insert …' adds one)")
 			break
 		}
-		if flag := libraryJob(guess.guessed); flag != "" {
-			return nil, needsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s",
-				guess.guessed, flag)
+		if flag := libraryJob(guess.Guessed); flag != "" {
+			return nil, project.NeedsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s",
+				guess.Guessed, flag)
 		}
-		given := t.job
-		t.job = guess
-		t.say("your worker looks for work in table %s, so lostreply adds a row", guess.guessed)
+		given := t.Job
+		t.Job = guess
+		t.say("your worker looks for work in table %s, so lostreply adds a row", guess.Guessed)
 		clean, err := t.runClean(ctx, *without)
 		if !errors.As(err, new(ignoredJob)) {
 			return clean, err
 		}
-		t.job, problem = given, cmp.Or(problem, err)
+		t.Job, problem = given, cmp.Or(problem, err)
 	}
 	if exits {
 		if err := leavesJobs(*without); err != nil {
 			return nil, err
 		}
-		t.job.noun = map[bool]string{true: "run", false: "job"}[t.Scenario == nil]
+		t.Job.Noun = map[bool]string{true: "run", false: "job"}[t.Scenario == nil]
 		calls := slices.ContainsFunc(judge.Records(without.restart), (*judge.Record).IsCall)
-		if t.job.once = calls || !hasWork; t.job.once { // what it does at each start is the job, and no background
+		if t.Job.Once = calls || !hasWork; t.Job.Once { // what it does at each start is the job, and no background
 			*without = idle{ignored: without.ignored}
 		}
-	} else if !hasWork || problem != nil && !without.start.Any(isServiceChange) {
+	} else if !hasWork || problem != nil && !without.start.Any(plan.IsServiceChange) {
 		return nil, cmp.Or(problem, t.askForJob(*without))
 	}
 	clean, err := t.runClean(ctx, *without)
@@ -336,7 +318,7 @@ func leavesJobs(without idle) error {
 		other := func(e history.Effect) bool { return isUpdate(e) && e.Object == later.Object }
 		if isUpdate(later) && !slices.ContainsFunc(without.start.Effects, same) &&
 			slices.ContainsFunc(without.start.Effects, other) {
-			return needsInputf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
+			return project.NeedsInputf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
 				"Give a --setup that adds no jobs: lostreply then adds one", later.Object)
 		}
 	}
@@ -344,15 +326,15 @@ func leavesJobs(without idle) error {
 }
 
 // askForJob says what kind of job the workers seem to wait for.
-func (t learner) askForJob(without idle) error {
+func (t *trial) askForJob(without idle) error {
 	requests := without.requestAdvice()
 	for _, op := range without.restart.Operations {
 		switch {
 		case op.Kind == history.ServiceCall && op.Access == history.Reads && len(op.Names) > 0:
-			return needsInputf("your worker looks for work with %s at %s, but the fake has none. "+
+			return project.NeedsInputf("your worker looks for work with %s at %s, but the fake has none. "+
 				"Give an answer with some work:\n  --answer '%[1]s={\"…\": […]}'%[3]s", op.Label(), op.Server, requests)
 		case op.Kind == history.Query && !op.Transactional:
-			return needsInputf("your worker looks for work in %s. Give a command that adds a job:  --job 'COMMAND'%s",
+			return project.NeedsInputf("your worker looks for work in %s. Give a command that adds a job:  --job 'COMMAND'%s",
 				op.Server, requests)
 		}
 	}
@@ -360,14 +342,14 @@ func (t learner) askForJob(without idle) error {
 		return askForRow(without.unseen)
 	}
 	if requests != "" {
-		return needsInputf("your worker does nothing without a job.%s", requests)
+		return project.NeedsInputf("your worker does nothing without a job.%s", requests)
 	}
-	return needsInputf("lostreply saw no query that looks for work. Say how to add a job:\n" +
+	return project.NeedsInputf("lostreply saw no query that looks for work. Say how to add a job:\n" +
 		"  --job \"insert into …\"    or a command:  --job 'curl -X POST http://worker/orders -d …'")
 }
 
 // ignoredJob is the error for a job that no worker takes, or that can't be added.
-type ignoredJob struct{ NeedsInput }
+type ignoredJob struct{ project.NeedsInput }
 
 func (i ignoredJob) Unwrap() error { return i.NeedsInput }
 
@@ -375,54 +357,54 @@ func (i ignoredJob) Unwrap() error { return i.NeedsInput }
 var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)`)
 
 // runClean runs the job without a fault.
-func (t learner) runClean(ctx context.Context, without idle) (*observation, error) {
+func (t *trial) runClean(ctx context.Context, without idle) (*observation, error) {
 	t.Stage("running the job without a fault")
 	var added cut
-	r, err := t.runValue(ctx, func(s *script) {
-		s.afterJob = []scenario.Step{added.probe()}
-		s.open(1)
+	r, err := t.runValue(ctx, func(s *plan.Script) {
+		s.AfterJob = []scenario.Step{added.probe()}
+		s.Open(1)
 	}, nil)
 	if err != nil {
 		return nil, err
 	}
-	if t.hasFailedJob(r.History) && !t.job.requests { // it may be a test, which waits for the workers
-		t.job.requests = true
-		t.arrange(t.job.servers)
-		if err := t.system.addServers(nil, t.job.name); err != nil {
+	if t.hasFailedJob(r.History) && !t.Job.Requests { // it may be a test, which waits for the workers
+		t.Job.Requests = true
+		t.arrange(t.Job.Servers)
+		if err := t.system.AddServers(nil, t.Job.Name); err != nil {
 			return nil, err
 		}
 		return t.runClean(ctx, without)
 	}
 	r.added = added.transactions
-	if why := r.problem(); t.job.guessed != "" && len(r.History.Workers) == 0 {
-		return nil, ignoredJob{NeedsInput{fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
+	if why := r.problem(); t.Job.Guessed != "" && len(r.History.Workers) == 0 {
+		return nil, ignoredJob{project.NeedsInput{Reason: fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
 			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
-			why, t.job.guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.job.sql[0], " values (…)$2")))}}
+			why, t.Job.Guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.Job.SQL[0], " values (…)$2")))}}
 	}
 	if err := t.checkRun(r); err != nil {
 		return nil, err
 	}
 	everyone := func(history.Worker) bool { return true }
-	if ignored := t.system.loaded().Ignore; len(ignored) > without.ignored {
-		if place := ignored[without.ignored]; place.IsLocal() && t.job.command != "" && len(without.ports) == 0 {
-			return nil, needsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
+	if ignored := t.system.Loaded().Ignore; len(ignored) > without.ignored {
+		if place := ignored[without.ignored]; place.IsLocal() && t.Job.Command != "" && len(without.ports) == 0 {
+			return nil, project.NeedsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
 				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
 				place, t.printed(r.History, everyone))
 		}
-		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.job.command, fmt.Sprint(":", place.Port)) {
-			return nil, needsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
+		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.Job.Command, fmt.Sprint(":", place.Port)) {
+			return nil, project.NeedsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
 				place, strings.Join(without.ports, " and "))
 		}
-		return nil, needsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
+		return nil, project.NeedsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
 			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], t.printed(r.History, everyone))
 	}
 	mailOps := func(h history.History) int {
 		return len(h.Where(func(op *history.Operation) bool { return op.To == scenario.MailName }).Operations)
 	}
 	if mailOps(r.History) > mailOps(without.restart) && !r.History.Any(func(op *history.Operation) bool {
-		return op.To == scenario.MailName && isServiceChange(op)
+		return op.To == scenario.MailName && plan.IsServiceChange(op)
 	}) {
-		return nil, needsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
+		return nil, project.NeedsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
 			"takes any password. If the job lacks an address, give one with --job",
 			t.printed(r.History, everyone))
 	}
@@ -430,29 +412,21 @@ func (t learner) runClean(ctx context.Context, without idle) (*observation, erro
 		if err := t.checkRequests(r, without); err != nil {
 			return nil, err
 		}
-		return nil, ignoredJob{NeedsInput{fmt.Errorf("your worker ignored the job. Add one that it handles: "+
+		return nil, ignoredJob{project.NeedsInput{Reason: fmt.Errorf("your worker ignored the job. Add one that it handles: "+
 			"--job \"insert into …\"%s%s", without.requestAdvice(), t.printed(r.History, everyone))}}
 	}
 	return r, nil
 }
 
 // tookJob reports whether the workers have changed something more often than they do without the job.
-func (t learner) tookJob(h history.History, without idle) bool {
+func (t *trial) tookJob(h history.History, without idle) bool {
 	heartbeats, anyway := judge.Heartbeats(without.restart), map[string]int{}
-	for _, each := range changesOf(without.start, heartbeats) {
-		anyway[each.shape]++
+	for _, each := range plan.ChangesOf(without.start, heartbeats) {
+		anyway[each.Shape]++
 	}
-	return slices.ContainsFunc(changesOf(t.withoutSenders(h), heartbeats), func(each change) bool {
-		anyway[each.shape]--
-		return anyway[each.shape] < 0 || !t.job.isAdded()
-	})
-}
-
-func (t *trial) withoutSenders(h history.History) history.History {
-	return h.Where(func(op *history.Operation) bool {
-		return !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-			return w.WorkerID == op.WorkerID && slices.Contains(t.job.senders, w.Program)
-		})
+	return slices.ContainsFunc(plan.ChangesOf(t.WithoutSenders(h), heartbeats), func(each plan.Change) bool {
+		anyway[each.Shape]--
+		return anyway[each.Shape] < 0 || !t.Job.IsAdded()
 	})
 }
 
@@ -460,10 +434,10 @@ func (t *trial) withoutSenders(h history.History) history.History {
 var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) exist|no such table`)
 
 // checkRun rejects a run without a fault that did not finish, or in which a worker failed.
-func (t learner) checkRun(r *observation) error {
-	t.system.publish(r.History)
+func (t *trial) checkRun(r *observation) error {
+	t.system.Publish(r.History)
 	if why := r.problem(); why != "" {
-		return needsInputf("%s", why)
+		return project.NeedsInputf("%s", why)
 	}
 	for _, worker := range r.History.Workers {
 		if worker.Incarnation > 1 || !worker.Crashed() || t.isJob(worker) { // checkRequests knows more about the job
@@ -473,17 +447,17 @@ func (t learner) checkRun(r *observation) error {
 		if t.Setup == "" && noTable.MatchString(strings.Join(worker.Output, "\n")) {
 			advice = "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
 		}
-		return needsInputf("%s ended with an error (%s), although there was no fault.%s%s", worker.Worker, worker.Ending,
+		return project.NeedsInputf("%s ended with an error (%s), although there was no fault.%s%s", worker.Worker, worker.Ending,
 			t.printed(r.History, func(w history.Worker) bool { return w.WorkerID == worker.WorkerID }), advice)
 	}
 	return nil
 }
 
 // jobAdvice names the flags that replace what lostreply has made up for a job: the last reply, and the row.
-func (t learner) jobAdvice(h history.History) (advice string) {
+func (t *trial) jobAdvice(h history.History) (advice string) {
 	advice = t.answerAdvice(h)
-	if t.job.guessed != "" {
-		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job %s", inDoubleQuotes(t.job.sql[0]))
+	if t.Job.Guessed != "" {
+		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job %s", inDoubleQuotes(t.Job.SQL[0]))
 	}
 	return advice
 }
@@ -495,11 +469,11 @@ const otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Seco
 const skippedIDs = 37
 
 // runAgain adds the further runs without a fault: at another date, with other ids, and with two jobs.
-func (t learner) runAgain(ctx context.Context, e *judge.Experiments) error {
+func (t *trial) runAgain(ctx context.Context, e *judge.Experiments) error {
 	t.Stage("running the job again, and two jobs")
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
-		again, err := t.runValue(ctx, func(s *script) { s.open(1) }, func(s *scenario.Scenario) {
+		again, err := t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, func(s *scenario.Scenario) {
 			if !t.date.IsZero() {
 				s.Clock.Start = s.Clock.Start.Add(otherDate)
 			}
@@ -509,71 +483,71 @@ func (t learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 		}
 		e.Later = again.History
 		if t.hasFailedJob(again.History) { // it may have a date in it
-			return needsInputf("the job fails at a date that is over a year later.%s", t.printed(again.History, t.isJob))
+			return project.NeedsInputf("the job fails at a date that is over a year later.%s", t.printed(again.History, t.isJob))
 		}
 		return t.checkRun(again)
 	})
 	group.Go(func() error {
-		skip := probe(func(ctx context.Context, fx *run.Fixture) error { return run.SkipIDs(ctx, fx, skippedIDs) })
-		renumbered, err := t.runValue(ctx, func(s *script) {
-			s.beforeJob = []scenario.Step{skip.step()}
-			s.open(1)
+		skip := probe(func(ctx context.Context, fx *fixture.Fixture) error { return fixture.SkipIDs(ctx, fx, skippedIDs) })
+		renumbered, err := t.runValue(ctx, func(s *plan.Script) {
+			s.BeforeJob = []scenario.Step{skip.step()}
+			s.Open(1)
 		}, nil)
 		if err == nil { // it may have failed, if the job names an id
 			e.Renumbered = renumbered.History
 		}
 		return err
 	})
-	why := "put " + jobNumber + " into --job"
-	if !t.job.isAdded() {
+	why := "put " + plan.JobNumber + " into --job"
+	if !t.Job.IsAdded() {
 		why = "there is no --job"
 	}
-	if t.job.isAdded() || t.job.once {
+	if t.Job.IsAdded() || t.Job.Once {
 		group.Go(func() error {
-			two, err := t.runValue(ctx, (*script).openTwo, nil)
-			if err == nil && !t.job.requests && t.hasFailedJob(two.History) {
+			two, err := t.runValue(ctx, (*plan.Script).OpenTwo, nil)
+			if err == nil && !t.Job.Requests && t.hasFailedJob(two.History) {
 				why = "the command of the second fails"
 			} else if err == nil && two.problem() == "" {
 				e.Two = two.History
-			} else if err == nil && t.job.isMarked() {
+			} else if err == nil && t.Job.IsMarked() {
 				why, _, _ = strings.Cut(two.problem(), "\n")
 			}
 			return err
 		})
 	}
 	err := group.Wait()
-	if len(e.Two.Workers) == 0 || !t.job.isMarked() {
+	if len(e.Two.Workers) == 0 || !t.Job.IsMarked() {
 		t.NotTested = append(t.NotTested, "whether two jobs get an effect each ("+why+")")
 	}
 	return err
 }
 
 // distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
-func (t learner) distrust(without idle) error {
-	clean := t.clean()
+func (t *trial) distrust(without idle) error {
+	clean := t.Clean()
 	anyway := without.start
-	if !t.job.isAdded() {
+	if !t.Job.IsAdded() {
 		anyway = without.restart
 	}
 	if how := propose.Failed(clean, anyway); how != "" {
-		return needsInputf("your worker %s, although there was no fault.%s%s", how,
-			t.printed(clean, func(w history.Worker) bool { return !slices.Contains(t.job.senders, w.Program) }),
+		return project.NeedsInputf("your worker %s, although there was no fault.%s%s", how,
+			t.printed(clean, func(w history.Worker) bool { return !slices.Contains(t.Job.Senders, w.Program) }),
 			cmp.Or(t.jobAdvice(clean), "\nGive a job that succeeds with --job"))
 	}
-	if len(t.baseline.Compared()) == 0 && len(t.baseline.Known.Declared) > 0 {
-		return needsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
-			"or give another job", t.system.loaded().File)
+	if len(t.Baseline.Compared()) == 0 && len(t.Baseline.Known.Declared) > 0 {
+		return project.NeedsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
+			"or give another job", t.system.Loaded().File)
 	}
-	if len(t.baseline.Compared()) == 0 {
-		return needsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
+	if len(t.Baseline.Compared()) == 0 {
+		return project.NeedsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
 			"Give a job that changes something with --job")
 	}
-	for _, group := range t.baseline.Uneven() {
+	for _, group := range t.Baseline.Uneven() {
 		t.Inconclusive = append(t.Inconclusive, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
 	}
 	for _, place := range sortedKeys(clean.Incomplete) {
-		unseen := slices.ContainsFunc(t.points, func(p point) bool {
-			return p.To == place && !p.routine && slices.ContainsFunc(p.Writes, func(table string) bool {
+		unseen := slices.ContainsFunc(t.Points, func(p plan.Point) bool {
+			return p.To == place && !p.Routine && slices.ContainsFunc(p.Writes, func(table string) bool {
 				return !slices.ContainsFunc(clean.Effects, func(e history.Effect) bool {
 					return strings.HasSuffix(table, e.Object)
 				})
@@ -585,9 +559,9 @@ func (t learner) distrust(without idle) error {
 			t.NotTested = append(t.NotTested, "some changes in "+place+" ("+clean.Incomplete[place]+")")
 		}
 	}
-	for i, place := range t.system.loaded().Ignore { // first those of --ignore, then those of the run without a job
-		call := run.RefusedConnection{Host: place.Host, Port: place.Port}
-		if t.job.isAdded() && i >= len(t.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
+	for i, place := range t.system.Loaded().Ignore { // first those of --ignore, then those of the run without a job
+		call := route.RefusedConnection{Host: place.Host, Port: place.Port}
+		if t.Job.IsAdded() && i >= len(t.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
 			t.Notes = append(t.Notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
 		} else {
 			t.NotTested = append(t.NotTested, place.String())
@@ -599,23 +573,8 @@ func (t learner) distrust(without idle) error {
 	return nil
 }
 
-// takesOneAtATime reports whether a worker that finds two jobs makes its first change once for each. It then leaves the
-// second job to another worker.
-func (t *trial) takesOneAtATime() bool {
-	at := slices.IndexFunc(t.points, func(p point) bool { return !p.routine })
-	if at < 0 || !t.ranTwoJobs() || t.job.requests {
-		return false
-	}
-	count := func(h history.History) int {
-		return len(h.Where(func(op *history.Operation) bool {
-			return !op.Reply.Idle && judge.ShapeOf(op) == judge.ShapeOf(t.points[at].Operation)
-		}).Operations)
-	}
-	return count(t.baseline.Two) > count(t.clean())
-}
-
 // describeWork says what the workers do with a job: each thing once, in order.
-func describeWork(points []point) string {
+func describeWork(points []plan.Point) string {
 	var parts, tables []string
 	described := map[string]bool{}
 	flush := func() {
@@ -626,7 +585,7 @@ func describeWork(points []point) string {
 	for _, p := range points {
 		part := story.QueryText(p.Operation)
 		switch {
-		case p.place == atRead:
+		case p.Place == plan.AtRead:
 			continue
 		case p.Transactional:
 			for _, table := range p.Writes {
@@ -647,4 +606,16 @@ func describeWork(points []point) string {
 	}
 	flush()
 	return cmp.Or(strings.Join(parts, ", then "), "saves its work")
+}
+
+// arrange says how the workers start, once it is known which of them are servers and whether the job is their client.
+func (t *trial) arrange(servers []string) {
+	if t.Job.Servers = servers; t.Scenario != nil {
+		return
+	}
+	t.Job.Workers = plan.ServersFirst(t.Job.Workers, servers)
+	for _, worker := range t.Job.Workers {
+		// For the sake of another job, it may be ready only when it listens. By then it may have begun this one.
+		worker.Early = t.Jobs.Len() > 1 && !t.Job.Requests
+	}
 }

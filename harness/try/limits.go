@@ -9,12 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"lostreply/harness/run"
+	"lostreply/harness/timeline"
 )
 
 // limits keep runs from taking forever, and from crowding each other out.
 type limits struct {
-	// Deadline bounds each step: see run.Timeline.WithDeadline.
+	// Deadline bounds each step: see timeline.Timeline.WithDeadline.
 	Deadline time.Duration
 	// Parallel is how many runs are made at once.
 	Parallel int
@@ -31,14 +31,14 @@ const (
 // meter has the most that the programs have needed in the experiments, and lets runs take turns.
 type meter struct {
 	mutex sync.Mutex
-	needs run.Needs
+	needs timeline.Needs
 	turns chan struct{} // has an element for each run that is under way
 }
 
-func (m *meter) note(needs run.Needs) {
+func (m *meter) note(needs timeline.Needs) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	m.needs = run.Needs{Wait: max(m.needs.Wait, needs.Wait), Memory: max(m.needs.Memory, needs.Memory)}
+	m.needs = timeline.Needs{Wait: max(m.needs.Wait, needs.Wait), Memory: max(m.needs.Memory, needs.Memory)}
 }
 
 // deadline is round, so that the saved tests stay the same from one try to the next.
@@ -67,7 +67,7 @@ func (t *trial) setLimits(deadline time.Duration) {
 }
 
 // parallelFor returns how many runs fit on a machine with some cores, and some bytes of free memory.
-func parallelFor(needs run.Needs, cores int, free int64) int {
+func parallelFor(needs timeline.Needs, cores int, free int64) int {
 	const forStores = 256 << 20
 	if needs.Wait < 10*time.Second {
 		cores++ // a short run also waits, as for its database

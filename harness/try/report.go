@@ -9,56 +9,47 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/tell"
 )
 
-// reporter turns outcomes into a Report.
-type reporter struct {
-	*trial
-	folder     *folder
-	cells      []report.TrialFault // of the faults that were tried
-	cleanStory []story.Line        // see drawRun
-	accepted   []string            // the names under `accept` that a run has shown
-	harmed     map[string]bool     // the tables, keys and calls that a finding names
-	harmless   *outcome            // the first fault that showed nothing
-}
-
 // add counts a run, and notes what it has shown beside a finding.
-func (r *reporter) add(o *outcome) {
-	isFault := o.name != noFault.name
+func (t *trial) add(o *tell.Outcome) {
+	isFault := o.FaultName != plan.NoFault.FaultName
 	if isFault {
-		r.Tried++
-		r.noteCell(o)
+		t.Tried++
+		t.teller.NoteCell(o)
 	}
 	if o.Doubt != "" {
-		what := r.job.prefix(", ") + strings.Replace(o.planned.String(), ": ", ", ", 1) // the command splits at the first colon
-		r.Inconclusive = append(r.Inconclusive, what+": "+o.Doubt)
+		what := t.Job.Prefix(", ") + strings.Replace(o.Planned.String(), ": ", ", ", 1) // the command splits at the first colon
+		t.Inconclusive = append(t.Inconclusive, what+": "+o.Doubt)
 		return
 	}
-	if o.isJudged {
-		run := r.runOf(o.planned, &observation{lasted: o.lasted})
-		r.saved.index.Judged = append(r.saved.index.Judged, savedVerdict{o.key, strings.TrimSpace(o.planned.key()), run})
+	if o.IsJudged {
+		run := o.Run
+		run.History = history.History{}
+		t.saved.index.Judged = append(t.saved.index.Judged, savedVerdict{o.Key, strings.TrimSpace(o.Planned.Key()), run})
 	}
-	if len(o.harms) > 0 {
-		r.saved.index.Failed = append(r.saved.index.Failed, o.planned.key())
+	if len(o.Harms) > 0 {
+		t.saved.index.Failed = append(t.saved.index.Failed, o.Planned.Key())
 	}
 	if len(o.Findings) == 0 { // beside a finding, they may only follow from it
-		r.ask(o)
+		t.teller.Ask(o)
 	}
-	if isFault && o.NotTested != "" && len(o.harms) == 0 {
-		r.Impossible++
+	if isFault && o.NotTested != "" && len(o.Harms) == 0 {
+		t.Impossible++
 	} else if isFault {
-		r.Judged++
+		t.Judged++
 	}
-	for _, name := range o.accepted {
-		r.folder.remove(name)
+	for _, name := range o.Accepted {
+		t.system.Folder.Remove(name)
 	}
-	r.NotTested, r.Notes, r.accepted = append(r.NotTested, o.NotTested), append(r.Notes, o.Notes...), append(r.accepted, o.accepted...)
-	if r.harmless == nil && isFault && o.NotTested == "" && len(o.Findings)+len(o.Questions) == 0 {
-		r.harmless = o
+	t.NotTested, t.Notes, t.accepted = append(t.NotTested, o.NotTested), append(t.Notes, o.Notes...), append(t.accepted, o.Accepted...)
+	if t.harmless == nil && isFault && o.NotTested == "" && len(o.Findings)+len(o.Questions) == 0 {
+		t.harmless = o
 	}
 }
 
@@ -69,40 +60,40 @@ func (r *reporter) add(o *outcome) {
 //   - A second job follows. If all jobs have the same key, that is lost, or refused until the key expires.
 //
 // A key that contains the hour needs no guard: see startOfRuns.
-func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
-	guards = guards && d.Kind == judge.Twice && o.phase != "" && o.name != race
-	phase, expected := string(o.phase), r.baseline.Expectations(r.runOf(o.planned, o.observation), d)
-	call, isCall := r.system.loaded().Call(d.Subject)
-	bothPhases := guards && o.name == killed && o.phase == history.Reply &&
-		!(isCall && call.Key == nil && isReadyMade(serviceOf(d.Subject)) && o.event == d.Subject) // twice or never
+func (t *trial) test(o *tell.Outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
+	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.FaultName != plan.Race
+	phase, expected := string(o.Phase), t.Baseline.Expectations(o.Run, d)
+	call, isCall := t.system.Loaded().Call(d.Subject)
+	bothPhases := guards && o.FaultName == plan.Killed && o.Phase == history.Reply &&
+		!(isCall && call.Key == nil && plan.IsReadyMade(plan.ServiceOf(d.Subject)) && o.Event == d.Subject) // twice or never
 	if bothPhases {
 		phase = "${matrix.phase}"
 	}
 	checks := checksOf(expected)
 	if d.Kind == judge.WontStart || d.Shape == judge.Hangs {
-		checks = append([]scenario.Step{endingCheck(r.clean(), d.Subject)}, checks...)
+		checks = append([]scenario.Step{endingCheck(t.Clean(), d.Subject)}, checks...)
 	} else if len(checks) == 0 {
-		checks = []scenario.Step{endingCheck(r.clean(), nameOf(r.job.workers[0]))}
+		checks = []scenario.Step{endingCheck(t.Clean(), plan.NameOf(t.Job.Workers[0]))}
 	}
 	if d.Shape == judge.Refused {
-		checks = []scenario.Step{outcomesCheck(r.clean())}
+		checks = []scenario.Step{outcomesCheck(t.Clean())}
 	}
 	if d.Shape == judge.Rival {
 		checks = errorChecks(o.History)
 	}
 	var second []judge.Expectation
-	if guards && r.ranTwoJobs() && r.job.isMarked() {
-		second = r.baseline.SecondJob(expected)
+	if guards && t.RanTwoJobs() && t.Job.IsMarked() {
+		second = t.Baseline.SecondJob(expected)
 	}
-	s := r.scenarioOf(func(s *script) {
-		if s.thorough = isUnfinished(d); o.name == slow && d.Kind != 0 {
-			call, release := o.heldFor()
-			s.slowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
+	s := t.scenarioOf(func(s *plan.Script) {
+		if s.Thorough = tell.IsUnfinished(d); o.FaultName == plan.Slow && d.Kind != 0 {
+			call, release := o.HeldFor()
+			s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
 		}
-		if o.write(s, phase); len(second) > 0 {
-			s.settle()
-			s.addAll(checks)
-			s.open(r.job.follower())
+		if o.Write(s, phase); len(second) > 0 {
+			s.Settle()
+			s.AddAll(checks)
+			s.Open(t.Job.Follower())
 			checks = checksOf(second)
 			if isCall && call.Key != nil {
 				checks = append(checks, journalCheck(d.Subject, "conflicts", 0))
@@ -113,57 +104,103 @@ func (r *reporter) test(o *outcome, d judge.Difference, name string, guards bool
 		s.Matrix.Set("phase", []yaml.Value{{Data: string(history.Reply)}, {Data: string(history.Request)}})
 	}
 	promise := map[judge.Kind]string{judge.Twice: "1 JOB is done once", judge.WontStart: "the worker starts again"}[d.Kind]
-	s.Title = strings.Replace(cmp.Or(promise, "1 JOB is done in the end"), "JOB", r.job.noun, 1) +
-		", although the " + map[bool]string{true: "sender", false: "worker"}[o.place == atSender] + " " + o.words
-	s.ID, s.SystemName, s.Expect = text(name), text(r.system.loaded().Name.Value), checks
+	s.Title = strings.Replace(cmp.Or(promise, "1 JOB is done in the end"), "JOB", t.Job.Noun, 1) +
+		", although the " + map[bool]string{true: "sender", false: "worker"}[o.Place == plan.AtSender] + " " + o.Words
+	s.ID, s.SystemName, s.Expect = text(name), text(t.system.Loaded().Name.Value), checks
 	return s
 }
 
-// compareFindings puts the worst first.
-func compareFindings(a, b Finding) int {
-	return cmp.Or(judge.Compare(a.difference, b.difference), a.rank-b.rank)
-}
-
 // finish makes the findings and the questions of the runs.
-func (r *reporter) finish(ctx context.Context, outcomes []*outcome) error {
-	found, err := r.confirmAll(ctx, outcomes)
+func (t *trial) finish(ctx context.Context, outcomes []*tell.Outcome) error {
+	found, err := t.confirmAll(ctx, outcomes)
 	for _, each := range found {
-		err = cmp.Or(err, r.announce(each))
+		err = cmp.Or(err, t.teller.Announce(each, func(name, comment string) (string, error) {
+			o := each.Runs[0]
+			return t.system.Folder.Save(name, comment, func(name string) string { return t.system.Print(t.test(o, tell.Leading(o.Harms), name, true)) })
+		}))
 	}
 	if err != nil {
 		return err
 	}
-	slices.SortStableFunc(r.Findings, compareFindings)
+	slices.SortStableFunc(t.Findings, tell.CompareFindings)
 	for _, o := range outcomes {
-		r.add(o)
+		t.add(o)
 	}
-	for _, op := range r.clean().Operations {
-		if op.Call != nil && r.system.makesUp(op) {
-			r.MadeUp = append(r.MadeUp, r.system.label(op)+" at "+op.Server)
+	for _, op := range t.Clean().Operations {
+		if op.Call != nil && t.system.MakesUp(op) {
+			t.MadeUp = append(t.MadeUp, t.system.Label(op)+" at "+op.Server)
 		}
 	}
-	r.Findings, r.Compared, r.SetAside = append([]Finding{}, r.Findings...), r.baseline.Compared(), r.baseline.SetAside()
-	if r.harmless != nil && r.folder.hasNone(r.job.prefix("-")) {
-		_, err = r.folder.save(nameFrom(r.job.prefix("-")+r.job.noun, "-"),
+	t.Findings, t.Compared, t.SetAside = append([]tell.Finding{}, t.Findings...), t.Baseline.Compared(), t.Baseline.SetAside()
+	if t.harmless != nil && t.system.Folder.HasNone(t.Job.Prefix("-")) {
+		_, err = t.system.Folder.Save(plan.NameFrom(t.Job.Prefix("-")+t.Job.Noun, "-"),
 			"# `try` found no problem here. Keep this test to catch one later.\n",
-			func(name string) string { return r.system.print(r.test(r.harmless, judge.Difference{}, name, false)) })
+			func(name string) string { return t.system.Print(t.test(t.harmless, judge.Difference{}, name, false)) })
 	}
 	return err
 }
 
-func (r *Report) lists() []*[]string {
-	return []*[]string{&r.Compared, &r.SetAside, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Mistakes}
+// checksOf returns a check for each expectation.
+func checksOf(all []judge.Expectation) (checks []scenario.Step) {
+	for _, each := range all {
+		check := &step.Check{}
+		if each.Replays {
+			checks = append(checks, journalCheck(each.Group, "acceptances", each.Count))
+			continue
+		}
+		check.Expired = each.Expired
+		check.Effects, check.Count = text(each.Group), &scenario.Count{Amount: scenario.Amount{Min: int64(each.Count)}}
+		if !each.OrMore {
+			check.Count.Max = &check.Count.Min
+		}
+		for _, name := range sortedKeys(each.With) {
+			check.With.Set(name, each.With[name])
+		}
+		checks = append(checks, scenario.Step{Kind: "check", Action: check})
+	}
+	return checks
 }
 
-// tidy removes secrets and repeats from the lists.
-func (r *Report) tidy(conceal func(string) string) {
-	for _, list := range r.lists() {
-		var unique []string
-		for _, each := range *list {
-			if each = conceal(each); each != "" && !slices.Contains(unique, each) {
-				unique = append(unique, each)
-			}
-		}
-		*list = unique
+// journalCheck checks one of the counts of a call's journal.
+func journalCheck(call, counted string, count int) scenario.Step {
+	check := &step.Check{}
+	check.Journal, check.Count = text(call), &scenario.Count{ByName: &yaml.Map[scenario.Amount]{}}
+	check.Count.ByName.Set(counted, scenario.Amount{Min: int64(count), Max: new(int64(count))})
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// endingCheck checks that a worker's last start ends as in the baseline.
+func endingCheck(clean history.History, worker string) scenario.Step {
+	check := &step.Check{Title: worker + " runs until the test ends it"}
+	check.Worker, check.Ended = scenario.Names{text(worker)}, &scenario.Ended{Signal: "KILL"}
+	if slices.ContainsFunc(clean.Workers, func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() }) {
+		check.Title, check.Ended = "", &scenario.Ended{Exit: new(0)}
 	}
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// outcomesCheck checks that the job's requests end as in the baseline.
+func outcomesCheck(clean history.History) scenario.Step {
+	var outcomes []yaml.Value
+	for _, each := range clean.Sendings(func(id history.WorkerID) bool { return id.Worker == plan.JobProgram }) {
+		outcomes = append(outcomes, yaml.Value{Data: each.Outcome()})
+	}
+	check := &step.Check{}
+	check.Requests, check.Field, check.Column = text(plan.JobProgram), "outcome", &outcomes
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// errorChecks checks that no request of a run's clients gets a 5xx.
+func errorChecks(h history.History) (checks []scenario.Step) {
+	for _, client := range []string{plan.JobProgram, plan.SecondOf(plan.JobProgram)} {
+		var errors []yaml.Value
+		for range h.Sendings(func(id history.WorkerID) bool { return id.Worker == client }) {
+			errors = append(errors, yaml.Value{Data: int64(0)})
+		}
+		check := &step.Check{}
+		if check.Requests, check.Field, check.Column = text(client), "errors", &errors; len(errors) > 0 {
+			checks = append(checks, scenario.Step{Kind: "check", Action: check})
+		}
+	}
+	return checks
 }

@@ -10,26 +10,30 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/harness/scenario/yaml"
+
 	"lostreply/harness"
 	"lostreply/harness/check"
+	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
+	"lostreply/harness/route"
 	"lostreply/harness/scenario"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
 )
 
 // observation is what happened in one run. Its secrets are not concealed.
 type observation struct {
 	report.Result
-	complete     bool          // all steps ran
-	timedOut     bool          // a worker has stopped waiting for a reply that never came
-	lasted       time.Duration // see judge.Run
-	savedProblem string        // see problem; it is set if the run comes from the cache
-	refused      []run.RefusedConnection
+	complete     bool   // all steps ran
+	timedOut     bool   // a worker has stopped waiting for a reply that never came
+	savedProblem string // see problem; it is set if the run comes from the cache
+	refused      []route.RefusedConnection
 	// These are known only for runs without a fault.
-	added     map[string]int  // see judge.Experiments.Added
-	hasTables bool            // see hasTables
-	files     []run.StoreFile // the embedded databases that the system lacks
+	added     map[string]int      // see judge.Experiments.Added
+	hasTables bool                // see hasTables
+	files     []fixture.StoreFile // the embedded databases that the system lacks
 }
 
 // observed returns the observation of a run that has ended well.
@@ -38,7 +42,7 @@ func observed(h history.History) *observation {
 }
 
 // probe is a step with which try looks into a run. It is in no file, and in no history.
-type probe func(ctx context.Context, fx *run.Fixture) error
+type probe func(ctx context.Context, fx *fixture.Fixture) error
 
 const probeKind = "probe"
 
@@ -47,7 +51,7 @@ func (p probe) step() scenario.Step { return scenario.Step{Kind: probeKind, Acti
 func (*probe) Doc() string         { return "" }
 func (*probe) Plan(*scenario.Plan) {}
 
-func (p *probe) Do(ctx context.Context, fx *run.Fixture) ([]report.Entry, error) {
+func (p *probe) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	return nil, (*p)(ctx, fx)
 }
 
@@ -61,7 +65,7 @@ func (t *trial) run(
 ) (*observation, error) {
 	hasRepeated := false
 	for range maxNewCalls {
-		system := t.system.loaded()
+		system := t.system.Loaded()
 		s, err := build(system)
 		if err != nil {
 			return nil, fmt.Errorf("a generated scenario is invalid, which is a bug in lostreply: %w", err)
@@ -70,21 +74,21 @@ func (t *trial) run(
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		if err := t.system.addCalls(r, t.say); err != nil {
+		if err := t.system.AddCalls(r.History, r.refused, r.hasTables, t.say); err != nil {
 			return nil, err
 		}
-		inDoubt, err := t.system.addFiles(r)
-		if err != nil || t.system.loaded() == system && (!inDoubt || hasRepeated) {
+		inDoubt, err := t.system.AddFiles(r.files)
+		if err != nil || t.system.Loaded() == system && (!inDoubt || hasRepeated) {
 			return r, err
 		}
 		hasRepeated = hasRepeated || inDoubt
 	}
-	return nil, needsInputf("your worker makes more than %d different calls, which is too many for `try`", maxNewCalls)
+	return nil, project.NeedsInputf("your worker makes more than %d different calls, which is too many for `try`", maxNewCalls)
 }
 
 // runValue is run for a scenario that is in no file. The function change may be nil.
 func (t *trial) runValue(
-	ctx context.Context, write func(*script), change func(*scenario.Scenario),
+	ctx context.Context, write func(*plan.Script), change func(*scenario.Scenario),
 ) (*observation, error) {
 	return t.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
 		s := t.scenarioOf(write)
@@ -104,37 +108,38 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 	defer t.meter.awaitTurn()()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	var fixture *run.Fixture
-	watch := probe(func(during context.Context, fx *run.Fixture) error {
-		fixture, r.hasTables = fx, t.Scenario == nil && !t.system.hasLearnt && hasTables(during, fx)
+	var running *fixture.Fixture
+	watch := probe(func(during context.Context, fx *fixture.Fixture) error {
+		running, r.hasTables = fx, t.Scenario == nil && !t.system.HasLearnt && hasTables(during, fx)
 		unknown, release := fx.UntilUnknownCall(ctx)
 		context.AfterFunc(unknown, func() { stop(errUnknownCall); release() })
 		return nil
 	})
 	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
-	atStep, end := t.waits.begin(t.Setup != "", func(what string) { t.WaitsFor(t.system.conceal(what)) })
+	atStep, end := t.waits.begin(t.Setup != "", func(what string) { t.WaitsFor(t.system.Conceal(what)) })
 	defer end()
 	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
-		if atStep(next); fixture != nil && !t.system.hasLearnt {
-			t.meter.note(fixture.Time.Needs())
+		atStep(next)
+		if running != nil && !t.system.HasLearnt {
+			t.meter.note(running.Time.Needs())
 		}
 	},
-		End: func(_ context.Context, fx *run.Fixture) (err error) {
+		End: func(_ context.Context, fx *fixture.Fixture) (err error) {
 			const longerThanTimeouts = 12 * time.Hour // and shorter than the time until the run kills its workers
 			r.complete = true
-			if !t.system.hasLearnt {
+			if !t.system.HasLearnt {
 				t.meter.note(fx.Time.Needs())
 			}
-			r.timedOut = slices.ContainsFunc(run.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
-			if !t.system.hasLearnt {
+			r.timedOut = slices.ContainsFunc(fixture.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
+			if !t.system.HasLearnt {
 				r.files, err = fx.Files.UnknownStores()
 			}
 			return err
 		}})
 	r.History = r.History.WithKnownReads()
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
-	if fixture != nil {
-		r.refused = fixture.RefusedConnections()
+	if running != nil {
+		r.refused = running.RefusedConnections()
 	} else if call, found := t.shared.StoreWantedBySetup(s.System); found {
 		r.refused = append(r.refused, call)
 	}
@@ -165,7 +170,7 @@ func (r *observation) problem() string {
 	return ""
 }
 
-// failsACheck reports whether a check of the scenario has failed.
+// FailsACheck reports whether a check of the scenario has failed.
 func (r *observation) failsACheck() bool {
 	return slices.ContainsFunc(r.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
 }
@@ -178,7 +183,7 @@ type cut struct {
 
 // probe returns the step that sets the moment.
 func (c *cut) probe() scenario.Step {
-	return probe(func(ctx context.Context, fx *run.Fixture) error {
+	return probe(func(ctx context.Context, fx *fixture.Fixture) error {
 		*c = cut{events: fx.Recorded(), transactions: map[string]int{}}
 		for _, e := range slices.Concat(fx.History().Effects, fx.Stores.AllEffects(ctx)) {
 			c.transactions[e.Place] = e.Transaction
@@ -205,3 +210,29 @@ func (c *cut) split(h history.History) (before, after history.History) {
 }
 
 func sortedKeys[M ~map[string]V, V any](m M) []string { return slices.Sorted(maps.Keys(m)) }
+
+// patience is how much virtual time may pass while a breakpoint waits. Longer waits of the baseline are pauses before
+// it.
+const patience = 5 * time.Minute
+
+// scenarioOf returns a scenario with the steps that write adds, and a day for the workers to finish.
+func (t *trial) scenarioOf(write func(*plan.Script)) *scenario.Scenario {
+	s := &plan.Script{Job: t.Job}
+	if t.system.Loaded().Databases.Len() < 2 {
+		s.Job.Database = ""
+	}
+	write(s)
+	s.Settle()
+	result := &scenario.Scenario{
+		ID: text("tried"), Title: "what is left", Deadline: t.limits.Deadline, Patience: patience, Steps: s.Steps,
+	}
+	if t.Scenario != nil {
+		result.Clock, result.Services = t.Scenario.ClockOf(), t.Scenario.Services
+	}
+	if result.Clock.Start.IsZero() {
+		result.Clock.Start = t.date
+	}
+	return result
+}
+
+func text(value string) yaml.Text { return yaml.Text{Value: value} }

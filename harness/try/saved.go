@@ -2,7 +2,6 @@ package try
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,10 +19,13 @@ import (
 	"lostreply/harness/cache"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/run"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
+	"lostreply/harness/timeline"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/tell"
 )
 
 // saved is one job of the last try of a folder, with each of its runs. It lies in the private cache, since histories have secrets.
@@ -43,10 +45,10 @@ type savedIndex struct {
 	Job          savedJob
 	Date         time.Time
 	Deadline     time.Duration
-	Needs        run.Needs
+	Needs        timeline.Needs
 	FailedBefore []string // see trial
 	Failed       []string // the keys of the faults that have done harm
-	Report       Report
+	Report       tell.Report
 	Experiments  judge.Experiments
 	Sent         [2]map[int]*history.Sent // of Plain and Later, by operation: a history's own JSON leaves these out
 	Experimented []string                 // the keys of the experiments that the judge has asked for
@@ -80,10 +82,8 @@ const (
 // savedAt returns the place for the nth job, from 0, of a try that writes into a folder.
 func savedAt(folder string, nth int) (*saved, error) {
 	path, err := filepath.Abs(folder)
-	return &saved{path: filepath.Join(cache.Folder(), "tries", checksum(path), fmt.Sprint(nth))}, err
+	return &saved{path: filepath.Join(cache.Folder(), "tries", project.Checksum(path), fmt.Sprint(nth))}, err
 }
-
-func checksum(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }
 
 // removeSaved removes the last try of a folder. So no verdict can come from the runs of two.
 func removeSaved(folder string) error {
@@ -121,12 +121,12 @@ func (s *saved) read(name string, into any) error {
 
 func (s *saved) recall(key string) (*observation, error) {
 	var r savedRun
-	err := s.read(checksum(key), &r)
+	err := s.read(project.Checksum(key), &r)
 	return &observation{Result: r.Result, complete: r.Complete, timedOut: r.TimedOut, savedProblem: r.Problem}, err
 }
 
 func (s *saved) has(key string) bool {
-	_, err := os.Stat(filepath.Join(s.path, checksum(key)))
+	_, err := os.Stat(filepath.Join(s.path, project.Checksum(key)))
 	return err == nil
 }
 
@@ -136,13 +136,13 @@ func (s *saved) remember(key string, makeRun func() (*observation, error)) (*obs
 		return s.recall(key)
 	}
 	r, err := makeRun()
-	if errors.As(err, new(NeedsInput)) { // a worker calls something that can have no fake
+	if errors.As(err, new(project.NeedsInput)) { // a worker calls something that can have no fake
 		r, err = &observation{savedProblem: err.Error()}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	err = s.write(checksum(key), savedRun{r.Result, r.complete, r.timedOut, r.problem()})
+	err = s.write(project.Checksum(key), savedRun{r.Result, r.complete, r.timedOut, r.problem()})
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.err == nil {
@@ -166,11 +166,11 @@ func sentOf(h history.History) map[int]*history.Sent {
 
 // noteLessons keeps what the experiments have taught.
 func (s *saved) noteLessons(t *trial) (err error) {
-	j, e := t.job, t.baseline.Experiments
-	s.index.Options, s.index.Date, s.index.Report, s.index.Experiments = t.Options, t.date, t.Report, e
+	j, e := t.Job, t.Baseline.Experiments
+	s.index.Options, s.index.Date, s.index.Report, s.index.Experiments = t.Options, t.date, *t.Report, e
 	s.index.Report.NotTested, s.index.Report.Notes = slices.Clone(t.NotTested), slices.Clone(t.Notes)
 	s.index.Deadline, s.index.Needs, s.index.FailedBefore = t.limits.Deadline, t.meter.needs, t.failedBefore
-	s.index.Job = savedJob{j.name, j.noun, j.database, j.guessed, j.sql[:], j.senders, j.servers, j.requests, j.once}
+	s.index.Job = savedJob{j.Name, j.Noun, j.Database, j.Guessed, j.SQL[:], j.Senders, j.Servers, j.Requests, j.Once}
 	for _, each := range t.Jobs.Entries {
 		s.index.Jobs = append(s.index.Jobs, append([]string{each.Name}, each.Value...))
 	}
@@ -200,15 +200,15 @@ type Last struct {
 // LastIn returns the last try that has written into a folder. Its error is NeedsInput if there is none.
 func LastIn(folder string) (*Last, error) {
 	last := &Last{}
-	for i := 0; i < len(last.Options.jobNames()); i++ {
+	for i := 0; i < len(last.Options.JobNames()); i++ {
 		s, err := savedAt(folder, i)
 		if err == nil {
 			err = s.read(indexFile, &s.index)
 		}
 		if _, statErr := os.Stat(filepath.Join(folder, scenario.SystemFile)); errors.Is(err, fs.ErrNotExist) || statErr != nil {
-			return nil, needsInputf("this machine has no finished try for %s: run `try` first, or name its folder with --out", folder)
+			return nil, project.NeedsInputf("this machine has no finished try for %s: run `try` first, or name its folder with --out", folder)
 		} else if err != nil {
-			return nil, needsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
+			return nil, project.NeedsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
 		}
 		cache.Touch(filepath.Dir(s.path))
 		for i, h := range []history.History{s.index.Experiments.Plain, s.index.Experiments.Later} {
@@ -282,9 +282,9 @@ func (l *Last) Declare(roles judge.Roles) error {
 		return err
 	}
 	if len(unused) > 0 {
-		return needsInputf("--role %s: %s", unused[0], matchesNothing)
+		return project.NeedsInputf("--role %s: %s", unused[0], matchesNothing)
 	}
-	return saveRoles(filepath.Join(l.Options.Folder, scenario.SystemFile), roles)
+	return project.SaveRoles(filepath.Join(l.Options.Folder, scenario.SystemFile), roles)
 }
 
 const matchesNothing = "no run has a call, a table, a key or a column of this name. Write it as a question does, such as " +
@@ -314,37 +314,37 @@ func (l *Last) unused(roles judge.Roles) ([]string, error) {
 
 // Judge judges the try again, with the roles that system.yaml has now. It makes only the runs that are not saved, such
 // as the one that confirms a new finding.
-func (l *Last) Judge(ctx context.Context, shared *run.Shared) (Report, error) {
+func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, error) {
 	options := l.Options
 	if file := l.saved[0].index.ScenarioFile; file != "" {
 		suite, err := scenario.Load(step.All(), file)
 		if err != nil {
-			return Report{}, err
+			return tell.Report{}, err
 		}
 		options.Scenario = suite.Scenarios[0]
 	}
-	trials, folder, err := open(shared, options, true)
+	trials, _, err := open(shared, options, true)
 	if err != nil {
-		return Report{}, err
+		return tell.Report{}, err
 	}
 	for i, t := range trials {
 		index := l.saved[i].index
-		t.Report, t.date, t.saved = index.Report, index.Date, l.saved[i]
-		for _, list := range t.lists() {
+		*t.Report, t.date, t.saved = index.Report, index.Date, l.saved[i]
+		for _, list := range t.Lists() {
 			*list = slices.Clone(*list)
 		}
 		t.failedBefore, t.meter.needs = index.FailedBefore, index.Needs
 		t.setLimits(index.Deadline)
 		j := index.Job
 		if t.Scenario != nil {
-			t.job = t.job.withoutSenders(j.Senders)
+			t.Job = t.Job.WithoutSenders(j.Senders)
 		}
-		t.job.noun, t.job.database, t.job.guessed, t.job.requests, t.job.once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
-		copy(t.job.sql[:], j.SQL)
+		t.Job.Noun, t.Job.Database, t.Job.Guessed, t.Job.Requests, t.Job.Once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
+		copy(t.Job.SQL[:], j.SQL)
 		t.arrange(j.Servers)
-		t.system.publish(index.Experiments.Plain)
-		t.study(index.Experiments)
+		t.system.Publish(index.Experiments.Plain)
+		t.Study(index.Experiments)
 		t.adopt(ctx, index.Experiments)
 	}
-	return tryAndReport(ctx, trials, folder)
+	return tryAndReport(ctx, trials)
 }

@@ -2,20 +2,14 @@
 // finding it writes a scenario, which fails until the worker is fixed. Package judge gives the verdicts; this one makes
 // the runs that it needs.
 //
-// Start reading at Run. Its stages are in these files:
+// Start reading at Run. Package plan says which faults there are, package project keeps system.yaml, and package tell
+// writes the result. The rest is in these files:
 //
-//   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. lab.go runs those
-//     that the judge asks for. job.go says how the workers get a job
-//   - faults.go lists the faults, and fault_steps.go has their steps; points.go, requests.go and peers.go find where they
-//     apply, and budget.go says which come first
-//   - script.go turns an experiment or a fault into a scenario; run.go runs it, limits.go says how many at once and for
-//     how long, and waits.go says what it waits for
-//   - system.go describes the programs, and adds a fake for each service that they call. roles.go adds what is known
-//   - inject.go tries the faults. cause.go says which mistake a run shows, and findings.go makes one finding of each
-//   - tell.go chooses its story, and advice.go its Why and Fix. report.go and files.go save its test
-//   - questions.go collects what only the user can decide, and saved.go keeps the runs to judge them again
-//   - page.go draws all of it, and join.go splits the faults into shards and joins their results
-//   - named.go has what a try with several jobs needs beside that
+//   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. polls.go and
+//     databases.go guess a job. lab.go runs the experiments that the judge asks for
+//   - inject.go tries the faults, findings.go repeats those that did harm, and report.go saves their tests
+//   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
+//   - saved.go keeps the runs, to judge them again
 package try
 
 import (
@@ -23,43 +17,21 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
-	"lostreply/harness/clock"
-	"lostreply/harness/history"
-	"lostreply/harness/judge"
-	"lostreply/harness/report"
-	"lostreply/harness/run"
-	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/prepare"
+	"lostreply/harness/realtime"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/tell"
 )
 
 // Options say what to try, and how.
 type Options struct {
-	// Programs are the workers, in the order in which they are started.
-	Programs []Program
-	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs,
-	// Setup, Jobs, Answers, OpenAPI and Ignore are then empty.
-	Scenario *scenario.Scenario `json:"-"`
-	// Variant is the variant of its system that the runs have; empty for none.
-	Variant string
-	// Setup is the command that makes the tables, such as 'npm run migrate'. It is empty if the worker makes them.
-	Setup string
-	// Jobs has, by its name, the SQL and the commands that together give the worker a job: see ParseJobs. In them, ${n} is
-	// the number of the job. Without any, Run finds out by itself. Selected names those that are tried; empty for all.
-	Jobs     yaml.Map[scenario.Strings] `json:"-"`
-	Selected []string
-	// Given is saved in system.yaml, for a try without arguments. Earlier is that file, if this is such a try.
-	Given   *scenario.Try    `json:"-"`
-	Earlier *scenario.System `json:"-"`
-	// Answers are the fakes' reply bodies, by method and path: "POST /v1/x". @FILE stands for a file's content.
-	Answers map[string]string
-	// OpenAPI are the descriptions of services, each as FILE or HOST=FILE.
-	OpenAPI []string
-	// Ignore are addresses that the job may call in vain.
-	Ignore scenario.Places
-	// ExactlyOnce makes every repeated call a finding, unless a ready-made service is known to ignore it.
-	ExactlyOnce bool
+	project.Spec
+	tell.Output
 	// MaxFaults limits the number of faults; 0 means no limit.
 	MaxFaults int
 	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
@@ -68,15 +40,6 @@ type Options struct {
 	Parallel int
 	// ListFaults makes Run name each fault before it tries them.
 	ListFaults bool
-	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
-	Shard, Shards int
-	// Subject is any text that is the same for the shards of one try, such as the command line and the version of the
-	// project. Only its checksum is saved.
-	Subject string
-	// Folder is the folder for the scenarios and the report.
-	Folder string
-	// Rerun is the command that runs a scenario again, for the report.
-	Rerun report.Rerun `json:"-"`
 	// Say is called with each thing that Run has found out about the worker, from any goroutine.
 	Say func(text string) `json:"-"`
 	// Suspect is called, from any goroutine, with the harm of each run that may lead to a new finding.
@@ -88,94 +51,22 @@ type Options struct {
 	WaitsFor func(what string)       `json:"-"`
 }
 
-// Program is a command with a name.
-type Program struct {
-	Name, Command string
-	// Compose is FILE:SERVICE, if the command and its variables come from a Compose file.
-	Compose string
-}
-
-// Finding is one mistake, with all the harm that it does.
-type Finding struct {
-	Job      string   `json:"job,omitempty"` // the name of its job; empty if that has none
-	Name     string   `json:"name"`          // stripe-pay-twice; `accept` in system.yaml takes it
-	Headline string   `json:"headline"`      // CHARGED TWICE
-	Summary  string   `json:"summary"`       // 1 order, 2 charges
-	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
-	// Books says how a table and a service disagree about an amount; empty if they don't.
-	Books string `json:"books,omitempty"`
-	// Also has the further harm that the mistake does, in this run or in others, the worst first.
-	Also []string `json:"also,omitempty"`
-	// Repeats says why its test may not fail each time; empty if it has repeated.
-	Repeats string `json:"repeats,omitempty"`
-	Why     string `json:"why,omitempty"` // empty if no rule applies
-	Fix     string `json:"fix,omitempty"`
-	Faults  int    `json:"faults"` // how many faults end like this; 0 if it needs none
-	File    string `json:"file"`   // the scenario that shows it
-
-	cause      cause
-	subjects   []string // all that it harms
-	difference judge.Difference
-	rank       int // of the run that tells it: see outcome.order
-	drawn      report.TrialFinding
-}
-
-// Report is the result of Run.
-type Report struct {
-	// Tried is how many of the Planned faults were tried: fewer after an interruption. Judged is how many of those had
-	// a verdict.
-	Tried   int `json:"tried"`
-	Planned int `json:"planned"`
-	Judged  int `json:"judged"`
-	// Impossible is how many of the tried faults could not happen to these programs. NotTested says why.
-	Impossible int `json:"impossible,omitempty"`
-	// BeyondLimit is how many more faults there are than MaxFaults allows.
-	BeyondLimit int `json:"beyond_limit,omitempty"`
-	// Findings has the worst first.
-	Findings []Finding `json:"findings"`
-	// Questions are the differences of which only the user can say whether they do harm.
-	Questions []Question `json:"questions,omitempty"`
-	// Mistakes are flags and roles that had no effect.
-	Mistakes []string `json:"mistakes,omitempty"`
-	// Picture is the file of the page that shows the verdict, the findings and all faults.
-	Picture string `json:"picture"`
-	// Compared are the calls, tables and keys by which runs were compared. SetAside is what else differs between runs.
-	Compared []string `json:"compared"`
-	SetAside []string `json:"set_aside,omitempty"`
-	// MadeUp are the calls whose replies lostreply has made up.
-	MadeUp []string `json:"made_up,omitempty"`
-	// Notes are differences that do no harm, and findings that the user has accepted.
-	Notes []string `json:"notes,omitempty"`
-	// NotTested is what was left out, such as an address for which there is no fake.
-	NotTested []string `json:"not_tested,omitempty"`
-	// Inconclusive lists what has proved nothing, each as "WHAT: REASON".
-	Inconclusive []string `json:"inconclusive,omitempty"`
-}
-
-// NeedsInput is the error of Run when it can't find something out by itself. Its text says what the caller must add.
-type NeedsInput struct{ error }
-
-func needsInputf(format string, arguments ...any) error {
-	return NeedsInput{fmt.Errorf(format, arguments...)}
-}
-
 // trial is what is known about the programs and one of their jobs.
 type trial struct {
 	Options
-	Report // so far
-	shared *run.Shared
-	system *system
+	*plan.Plan
+	*tell.Report // so far
+
+	teller *tell.Teller
+	shared *prepare.Shared
+	system *project.System
 	date   time.Time // at which runs start; zero if the clock is real
-	job    job
 
 	saved    *saved
 	isRepeat bool // it judges a saved try again
 
-	baseline   *judge.Baseline
-	heartbeats map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
-	cleanSteps []history.Step
-	requests   []*request
-	points     []point
+	accepted []string      // the names under `accept` that a run has shown
+	harmless *tell.Outcome // the first fault that showed nothing
 
 	waits waits
 	meter meter
@@ -190,67 +81,71 @@ type trial struct {
 const startOfRuns = 23*time.Hour + 50*time.Minute
 
 // Run tries a worker with each job. Its error is NeedsInput if the caller must supply more options.
-func Run(ctx context.Context, shared *run.Shared, options Options) (result Report, err error) {
+func Run(ctx context.Context, shared *prepare.Shared, options Options) (result tell.Report, err error) {
 	if err := options.checkKinds(); err != nil {
-		return Report{}, err
+		return tell.Report{}, err
 	}
 	failedBefore := failedIn(options.Folder)
 	if err := removeSaved(options.Folder); err != nil {
-		return Report{}, fmt.Errorf("make room for the histories: %w", err)
+		return tell.Report{}, fmt.Errorf("make room for the histories: %w", err)
 	}
 	trials, folder, err := open(shared, options, false)
 	defer func() {
 		if err != nil && folder != nil {
-			folder.restore()
+			folder.Restore()
 		}
 	}()
 	if err != nil {
-		return Report{}, err
+		return tell.Report{}, err
 	}
 	// All jobs are learnt first. So a mistake in the last shows soon, and each test is written for the whole system.
 	for i, t := range trials {
 		if shared.WhyRealClock(ctx) == "" {
-			t.date = clock.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
+			t.date = realtime.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
 		}
 		if t.saved, err = savedAt(t.Folder, i); err == nil {
 			err = os.MkdirAll(t.saved.path, 0o700)
 		}
-		t.failedBefore = failedBefore[t.job.name]
+		t.failedBefore = failedBefore[t.Job.Name]
 		if err == nil {
-			err = learner{t}.learn(ctx)
+			err = t.learn(ctx)
 		}
 		if err == nil {
 			err = t.saved.noteLessons(t)
 		}
 		if err != nil {
-			return Report{}, t.ofJob(err)
+			return tell.Report{}, t.ofJob(err)
 		}
 	}
-	removed, err := folder.removeStale(trials[0].system.loaded())
+	removed, err := folder.RemoveStale(trials[0].system.Loaded())
 	if err != nil {
-		return Report{}, err
+		return tell.Report{}, err
 	}
 	for _, file := range removed {
 		options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
 	}
-	return tryAndReport(ctx, trials, folder)
+	return tryAndReport(ctx, trials)
 }
 
 // open makes a trial for each job. All have the same system. It returns the folder even with an error, if it has opened
 // that.
-func open(shared *run.Shared, o Options, isRepeat bool) (trials []*trial, _ *folder, _ error) {
-	folder, err := openFolder(o.Folder, o.Scenario, o.Shards > 0, isRepeat)
+func open(shared *prepare.Shared, o Options, isRepeat bool) (trials []*trial, _ *project.Folder, _ error) {
+	folder, err := project.OpenFolder(o.Folder, o.Scenario, o.Shards > 0, isRepeat)
 	if err != nil {
-		return nil, nil, NeedsInput{err}
+		return nil, nil, project.NeedsInput{Reason: err}
 	}
-	system, err := newSystem(o, folder, isRepeat)
+	if len(o.OpenAPI) > 0 && !isRepeat {
+		o.Stage("reading " + strings.Join(o.OpenAPI, " and "))
+	}
+	system, err := project.NewSystem(o.Spec, folder, isRepeat)
 	if err != nil {
-		return nil, folder, NeedsInput{err}
+		return nil, folder, project.NeedsInput{Reason: err}
 	}
-	for _, name := range o.jobNames() {
-		t := &trial{Options: o, shared: shared, system: system, isRepeat: isRepeat}
-		if t.job, err = newJob(o, name); err != nil {
-			return nil, folder, NeedsInput{err}
+	for _, name := range o.JobNames() {
+		t := &trial{Options: o, Plan: &plan.Plan{Loaded: system.Loaded}, Report: &tell.Report{}, shared: shared, system: system, isRepeat: isRepeat}
+		t.teller = &tell.Teller{Plan: t.Plan, Report: t.Report, System: system}
+		if t.Job, err = o.JobNamed(name); err != nil {
+			return nil, folder, project.NeedsInput{Reason: err}
 		}
 		t.setLimits(firstDeadline)
 		trials = append(trials, t)
@@ -259,35 +154,73 @@ func open(shared *run.Shared, o Options, isRepeat bool) (trials []*trial, _ *fol
 }
 
 // tryAndReport tries the faults of each job, and saves their runs for Last.Judge.
-func tryAndReport(ctx context.Context, trials []*trial, folder *folder) (Report, error) {
-	var all []*reporter
+func tryAndReport(ctx context.Context, trials []*trial) (tell.Report, error) {
 	for _, t := range trials {
-		r := &reporter{trial: t, folder: folder, harmed: map[string]bool{}}
 		t.saved.index.Judged, t.saved.index.Failed = nil, nil
-		outcomes, err := r.tryAll(ctx, t.plan())
+		outcomes, err := t.tryAll(ctx, t.chooseFaults())
 		if err == nil {
-			err = r.finish(ctx, outcomes)
+			err = t.finish(ctx, outcomes)
 		}
 		if err != nil {
-			return Report{}, t.ofJob(err)
+			return tell.Report{}, t.ofJob(err)
 		}
-		all = append(all, r)
 	}
-	err := checkUse(all)
-	var parts []part
-	for _, r := range all {
-		parts, err = append(parts, r.part()), errors.Join(err, r.saved.close(r.baseline.Known))
+	err := checkUse(trials)
+	var parts []tell.Part
+	for _, r := range trials {
+		parts, err = append(parts, r.teller.Part(r.Output)), errors.Join(err, r.saved.close(r.Baseline.Known))
 	}
-	result, writeErr := trials[0].publish(parts)
+	result, writeErr := trials[0].Publish(parts)
 	return result, errors.Join(err, writeErr)
 }
 
 func (t *trial) say(format string, arguments ...any) {
-	t.Say(t.job.prefix(": ") + t.system.conceal(fmt.Sprintf(format, arguments...)))
+	t.Say(t.Job.Prefix(": ") + t.system.Conceal(fmt.Sprintf(format, arguments...)))
 }
 
-// clean returns the baseline: the first run with one job and no fault.
-func (t *trial) clean() history.History { return t.baseline.Plain }
+// checkUse notes each --answer that no run has used, and each role that matches nothing. Both are likely misspelt, and
+// the verdict may then rest on something else than the user thinks. Any job may use them, so the first gets the notes.
+func checkUse(all []*trial) error {
+	first := all[0]
+	isDone := first.Shards == 0 && len(all) >= first.Jobs.Len() && first.HasAllJobs() &&
+		!slices.ContainsFunc(all, func(r *trial) bool { return r.Tried < r.Planned })
+	isWhole := isDone && len(first.Only)+len(first.Skip) == 0 &&
+		!slices.ContainsFunc(all, func(r *trial) bool { return r.BeyondLimit > 0 })
+	last, mistakes := &Last{}, &first.saved.index.Report.Mistakes
+	for _, r := range all {
+		last.saved = append(last.saved, r.saved)
+	}
+	for _, name := range sortedKeys(first.Answers) {
+		if !first.isRepeat && isDone && !first.system.HasUsed(name) {
+			*mistakes = append(*mistakes, "--answer '"+name+"': no run has made this call. Write its method and its path "+
+				"without the host; * stands for any text")
+		}
+	}
+	first.Mistakes = slices.Clone(*mistakes)
+	unused, err := last.unused(first.Baseline.Known.Declared)
+	for _, name := range unused {
+		if isWhole {
+			first.Mistakes = append(first.Mistakes, "the role of "+name+" in "+first.system.Folder.SystemFile()+": "+matchesNothing)
+		} else if first.HasAllJobs() { // a fault that was left out may lead to it
+			first.Notes = append(first.Notes, "the role of "+name+" matches nothing in the faults that were tried")
+		}
+	}
+	for _, name := range first.system.Loaded().Accept.Names() {
+		if isDone && !slices.ContainsFunc(all, func(r *trial) bool { return r.BeyondLimit > 0 || slices.Contains(r.accepted, name) }) {
+			first.Notes = append(first.Notes, "you accept "+name+", but nothing of that name was found: it is fixed, or misspelt")
+		}
+	}
+	return err
+}
 
-// ranTwoJobs reports whether there is a run with two jobs and no fault.
-func (t *trial) ranTwoJobs() bool { return len(t.baseline.Two.Workers) > 0 }
+// ofJob says which job an error is about.
+func (t *trial) ofJob(err error) error {
+	if !errors.As(err, new(project.NeedsInput)) {
+		return err
+	}
+	text := t.system.Conceal(err.Error() + t.system.LastAdvice)
+	if t.Job.Prefix("") != "" {
+		text = fmt.Sprintf("job %s: %s", t.Job.Name, strings.ReplaceAll(text, "--job '", "--job '"+t.Job.Prefix(": ")))
+	}
+	return project.NeedsInput{Reason: errors.New(text)}
+}

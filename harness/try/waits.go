@@ -6,6 +6,7 @@ import (
 
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
 )
 
 // waits has what each run waits for, the oldest run first. That one is the most likely to hold the others up.
@@ -42,7 +43,7 @@ func (w *waits) begin(hasSetup bool, tell func(what string)) (atStep func(scenar
 func awaited(s scenario.Step) string {
 	switch action := s.Action.(type) {
 	case *step.Start:
-		return nameOf(action) + " to start"
+		return plan.NameOf(action) + " to start"
 	case *step.Run:
 		return action.Program.Value + " to end"
 	case *step.Breakpoint:

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // nameServer gives each name an address of its own. So the address of a connection shows which name the program
@@ -59,7 +59,7 @@ func (n *nameServer) nameOf(address netip.Addr) string {
 
 // serve replies to the DNS queries that arrive at a socket, until the socket is closed. The function returns the work of
 // the run that uses the socket now.
-func (n *nameServer) serve(conn *net.UDPConn, current func() *clock.Work) {
+func (n *nameServer) serve(conn *net.UDPConn, current func() *realtime.Work) {
 	query, oob := make([]byte, 4096), make([]byte, 128) // oob has the address to which the query was sent
 	raw, _ := conn.SyscallConn()                        // it fails only for a nil connection
 	_ = raw.Read(func(fd uintptr) bool {

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // InterceptListen affects the programs that this thread starts afterwards: each of their listen(2) calls waits for
@@ -95,7 +95,7 @@ func serveListens(requests *os.File, watcher Watcher) {
 }
 
 // nextListen waits for the next request, and begins a task for it.
-func nextListen(raw syscall.RawConn, work *clock.Work) (request listenRequest, err error) {
+func nextListen(raw syscall.RawConn, work *realtime.Work) (request listenRequest, err error) {
 	readErr := raw.Read(func(fd uintptr) bool {
 		for {
 			fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // Network is the network of one incarnation of a worker.
@@ -75,7 +75,7 @@ func (s *Shared) Dial(ctx context.Context, address string) (net.Conn, error) {
 type acceptor struct {
 	socket *os.File // in non-blocking mode
 	handle func(net.Conn)
-	work   atomic.Pointer[clock.Work] // of the run that uses the socket now
+	work   atomic.Pointer[realtime.Work] // of the run that uses the socket now
 
 	mutex  sync.Mutex // locked from an accept until handle has returned
 	closed bool

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/spawner"
 )
 
@@ -151,7 +151,7 @@ type Watcher struct {
 	// OnConnect is called for each connection, before that is served.
 	OnConnect func()
 	// Work counts what lostreply does for the programs. It may be nil.
-	Work *clock.Work
+	Work *realtime.Work
 }
 
 // Network makes a private network. For redirectedPorts, see RedirectPorts. A connection to an address that Serve
@@ -171,7 +171,7 @@ func (m *Maker) Network(redirectedPorts []uint16, watcher Watcher, handlers ...H
 		if ns.owner.Load() != p {
 			return 0
 		}
-		return clock.Readable()
+		return realtime.Readable()
 	}
 	watcher.Work.Watch(ns.acceptor.socket, readable)
 	watcher.Work.Watch(ns.dnsSocket.(*net.UDPConn), readable)
@@ -227,7 +227,7 @@ func (p *Private) WatchListens(requests *os.File) {
 		return
 	}
 	context.AfterFunc(p.ctx, func() { _ = requests.Close() })
-	p.watcher.Work.Watch(requests, clock.Readable)
+	p.watcher.Work.Watch(requests, realtime.Readable)
 	go serveListens(requests, p.watcher)
 }
 

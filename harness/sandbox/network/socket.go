@@ -11,10 +11,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
-// Socket is a connection that counts as work of a run (see clock.Work) unless lostreply waits for its next bytes. So its
+// Socket is a connection that counts as work of a run (see realtime.Work) unless lostreply waits for its next bytes. So its
 // reader must handle all that it has read before it reads again. A reader that does anything else must say so, with
 // Away or Pin. If it forgets Away, the clock stands still and the step says so: it never moves by mistake.
 //
@@ -22,7 +22,7 @@ import (
 type Socket struct {
 	net.Conn
 	raw  syscall.RawConn
-	work *clock.Work
+	work *realtime.Work
 
 	mutex            sync.Mutex
 	reading, writing bool // blocked in Read or in Write
@@ -32,7 +32,7 @@ type Socket struct {
 }
 
 // Track returns a connection that counts as work. It must be a socket, without layers such as TLS.
-func Track(conn net.Conn, work *clock.Work) net.Conn {
+func Track(conn net.Conn, work *realtime.Work) net.Conn {
 	socket, ok := conn.(syscall.Conn)
 	if !ok || work == nil {
 		return conn

@@ -23,7 +23,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // These errors are wrapped in a message that names the worker.
@@ -155,7 +155,7 @@ func (g *Group) signal(members []int, signal unix.Signal) {
 // Leftovers returns the command lines of the members that are alive after the leader has ended, sorted by pid. There
 // are none while the leader runs. Each call looks at all processes.
 func (g *Group) Leftovers() []string {
-	if !isClosed(g.leaderEnded) || isClosed(g.ended) {
+	if !realtime.IsClosed(g.leaderEnded) || realtime.IsClosed(g.ended) {
 		return nil
 	}
 	pids, _ := g.members()
@@ -168,7 +168,7 @@ func (g *Group) IsEnding() bool {
 		return false
 	}
 	pids, _ := g.members()
-	return len(pids) == 0 || isClosed(g.ended)
+	return len(pids) == 0 || realtime.IsClosed(g.ended)
 }
 
 // describe lists members in an error message.
@@ -177,15 +177,6 @@ func describe(pids []int) string {
 		return strings.Join(lines, " | ")
 	}
 	return "no process, but its output has not been read to the end"
-}
-
-func isClosed(done <-chan struct{}) bool {
-	select {
-	case <-done:
-		return true
-	default:
-		return false
-	}
 }
 
 // BecomeSubreaper makes this process the parent of its descendants' orphans, so that it can reap them. In many
@@ -253,7 +244,7 @@ func (g *Group) endLeader(info siginfo) {
 
 // awaitMembers waits until no member is left but the leader's zombie.
 func (g *Group) awaitMembers() {
-	_ = clock.Until(context.Background(), func(context.Context) (bool, error) {
+	_ = realtime.Until(context.Background(), func(context.Context) (bool, error) {
 		pids, err := g.members()
 		return len(pids) == 0, err // without a list of processes, there is nothing to wait for
 	})

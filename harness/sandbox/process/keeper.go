@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // keeperVariable is an environment variable. A process that has it is a keeper, and its value is the name of the run.
@@ -118,14 +118,14 @@ func KeeperMain() {
 			directories = slices.DeleteFunc(directories, func(watched string) bool { return watched == directory })
 		}
 	}
-	ctx, cancel := clock.WithDeadline(context.Background(), cleanupTimeout)
+	ctx, cancel := realtime.WithDeadline(context.Background(), cleanupTimeout)
 	defer cancel()
 	if err := killRun(ctx, run); err != nil {
 		fmt.Printf("processes are left: %v\n", err)
 	}
 	for _, directory := range directories {
 		// Try again while a dying program still writes files into it.
-		err := clock.Until(ctx, func(context.Context) (bool, error) { return removeAll(directory) == nil, nil })
+		err := realtime.Until(ctx, func(context.Context) (bool, error) { return removeAll(directory) == nil, nil })
 		if err != nil {
 			fmt.Printf("remove %s by hand: %v\n", directory, err)
 		}
@@ -148,7 +148,7 @@ func removeAll(directory string) error {
 func killRun(ctx context.Context, run string) error {
 	var killed []int
 	emptyScans := 0
-	return clock.Until(ctx, func(context.Context) (bool, error) {
+	return realtime.Until(ctx, func(context.Context) (bool, error) {
 		pids, err := All()
 		emptyScans++
 		for _, pid := range pids {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
 )
 
@@ -35,7 +35,7 @@ func playHarness(directory string) {
 				Marker: process.Marker(filepath.Base(directory), "w", number)})
 		}
 		for count := 0; count < 2 && err == nil; { // print pids as they arrive
-			err = worker.WaitLine(context.Background(), clock.Until, func(process.Line) bool { return len(worker.Lines()) > count })
+			err = worker.WaitLine(context.Background(), realtime.Until, func(process.Line) bool { return len(worker.Lines()) > count })
 			fmt.Println(worker.Lines()[count].Text)
 			count++
 		}
@@ -56,7 +56,7 @@ func TestWorkersDieWithLostreply(t *testing.T) {
 		}
 		known := killHarness(t, directory, count)
 		var left []int
-		err := clock.Until(limit(t), func(context.Context) (bool, error) {
+		err := realtime.Until(limit(t), func(context.Context) (bool, error) {
 			left = marked(t, filepath.Base(directory))
 			for _, pid := range known {
 				if state := stateOf(pid); state != "" && state != "Z" {

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 const (
@@ -48,7 +48,7 @@ func (l Line) String() string { return string(l.Stream) + ": " + l.Text }
 // output has the lines that a worker has written: see Group.Lines.
 type output struct {
 	sources []*source
-	work    *clock.Work
+	work    *realtime.Work
 	drained chan struct{} // closed when both streams have been read to EOF
 
 	mutex   sync.Mutex // guards the fields below
@@ -69,11 +69,11 @@ type source struct {
 }
 
 // drain begins to read streams to their ends.
-func drain(sources []*source, work *clock.Work) *output {
+func drain(sources []*source, work *realtime.Work) *output {
 	o := &output{sources: sources, work: work, drained: make(chan struct{})}
 	var readers sync.WaitGroup
 	for _, src := range sources {
-		work.Watch(src.file, clock.Readable) // a worker blocks if the pipe is full
+		work.Watch(src.file, realtime.Readable) // a worker blocks if the pipe is full
 		readers.Go(func() { o.read(src) })
 	}
 	go func() {
@@ -190,9 +190,9 @@ func (g *Group) LastLines(count int) []Line {
 
 // WaitLine waits until the worker has written a line that matches. It returns ErrEnded if the worker ends without such
 // a line, and the error of until if that gives up first.
-func (g *Group) WaitLine(ctx context.Context, until clock.Waiter, match func(Line) bool) error {
+func (g *Group) WaitLine(ctx context.Context, until realtime.Waiter, match func(Line) bool) error {
 	err := until(ctx, func(context.Context) (bool, error) {
-		hasEnded := isClosed(g.ended) // before Lines, which then has the last ones, too
+		hasEnded := realtime.IsClosed(g.ended) // before Lines, which then has the last ones, too
 		if slices.ContainsFunc(g.Lines(), match) {
 			return true, nil
 		}
@@ -205,7 +205,7 @@ func (g *Group) WaitLine(ctx context.Context, until clock.Waiter, match func(Lin
 		return nil
 	}
 	state := "; it is still running"
-	if isClosed(g.leaderEnded) {
+	if realtime.IsClosed(g.leaderEnded) {
 		state = fmt.Sprintf(" (%s)", g.Ending())
 	}
 	return fmt.Errorf("wait for a line of %s: %w%s%s", g.spec.Name, err, state, g.outputTail())

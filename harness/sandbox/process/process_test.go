@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
 )
 
@@ -56,7 +56,7 @@ var incarnations atomic.Int64
 // limit is for waits that must succeed.
 func limit(t *testing.T) context.Context {
 	t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), 60*time.Second)
+	ctx, cancel := realtime.WithDeadline(context.Background(), 60*time.Second)
 	t.Cleanup(cancel)
 	return ctx
 }
@@ -107,7 +107,7 @@ func waitEnded(t *testing.T, g *process.Group) process.Ending {
 // waitLine waits for a line that begins with prefix, and returns the rest of it.
 func waitLine(t *testing.T, g *process.Group, prefix string) (rest string) {
 	t.Helper()
-	err := g.WaitLine(limit(t), clock.Until, func(line process.Line) (found bool) {
+	err := g.WaitLine(limit(t), realtime.Until, func(line process.Line) (found bool) {
 		rest, found = strings.CutPrefix(line.Text, prefix)
 		return found
 	})

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // Signal sends a signal to the whole worker, or only to its leader if the worker runs in a container. The name
@@ -62,7 +62,7 @@ func (g *Group) hasOrphans() bool {
 // it has then handled all signals.
 func (g *Group) AwaitSleep(ctx context.Context) error {
 	var running []int
-	err := clock.Until(ctx, func(context.Context) (bool, error) {
+	err := realtime.Until(ctx, func(context.Context) (bool, error) {
 		pids, err := g.members()
 		scan := func() (sleeps int) {
 			running = slices.DeleteFunc(slices.Clone(pids), func(pid int) bool {
@@ -91,7 +91,7 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 // In a container, the signal may end only an intermediate process, such as the shell between npm and node. npm, the
 // leader, exits about half a second later, and the kernel then kills node. Whether node has finished its job by then
 // would depend on timing. So in this case, AwaitSignal also waits for the leader's end.
-func (g *Group) AwaitSignal(ctx context.Context, until clock.Waiter) error {
+func (g *Group) AwaitSignal(ctx context.Context, until realtime.Waiter) error {
 	if err := g.AwaitSleep(ctx); err != nil || !g.hasOrphans() {
 		return err
 	}
@@ -121,8 +121,8 @@ func (g *Group) KillIfAlive(ctx context.Context) error {
 	defer g.controlMutex.Unlock()
 	var remaining []int
 	first := true
-	err := clock.Until(ctx, func(context.Context) (ended bool, err error) {
-		if isClosed(g.ended) {
+	err := realtime.Until(ctx, func(context.Context) (ended bool, err error) {
+		if realtime.IsClosed(g.ended) {
 			return true, nil
 		}
 		remaining, err = g.members()
@@ -147,7 +147,7 @@ func (g *Group) KillIfAlive(ctx context.Context) error {
 func (g *Group) LeaderHasEnded() bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if g.reaped || isClosed(g.leaderEnded) {
+	if g.reaped || realtime.IsClosed(g.leaderEnded) {
 		return true
 	}
 	info, err := waitid(unix.P_PID, g.leader, unix.WNOHANG|unix.WNOWAIT)
@@ -165,7 +165,7 @@ func (g *Group) Stop(ctx context.Context) error {
 	g.controlMutex.Lock()
 	defer g.controlMutex.Unlock()
 	var running []int
-	err := clock.Until(ctx, func(context.Context) (bool, error) {
+	err := realtime.Until(ctx, func(context.Context) (bool, error) {
 		if g.LeaderHasEnded() {
 			return true, nil
 		}
@@ -228,7 +228,7 @@ func (g *Group) Continue(ctx context.Context) error {
 	}
 	if err == nil {
 		g.signal(stopped, unix.SIGCONT)
-		err = clock.Until(ctx, func(context.Context) (bool, error) {
+		err = realtime.Until(ctx, func(context.Context) (bool, error) {
 			// A member is checked only until it has continued once: it may stop itself again.
 			stopped = slices.DeleteFunc(stopped, func(pid int) bool { return !g.isStopping(pid) })
 			return len(stopped) == 0, nil

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
 )
 
@@ -76,7 +76,7 @@ func TestKillAfterLeaderExitKillsAndReportsLeftovers(t *testing.T) {
 		t.Fatal("ended while a member lives")
 	default:
 	}
-	err := clock.Until(limit(t), func(context.Context) (bool, error) { // until the child's execve, it is a shell
+	err := realtime.Until(limit(t), func(context.Context) (bool, error) { // until the child's execve, it is a shell
 		return slices.Equal(g.Leftovers(), []string{"sleep 1001"}), nil
 	})
 	if err != nil {
@@ -95,7 +95,7 @@ func TestKillAfterLeaderExitKillsAndReportsLeftovers(t *testing.T) {
 func TestOrphansAreReapedWhileTheLeaderLives(t *testing.T) {
 	g := shell(t, `sh -c 'sleep 0.01 & echo "orphan $!"' ; sleep 1000`)
 	orphan := pidOf(t, g, "orphan ")
-	err := clock.Until(limit(t), func(context.Context) (bool, error) { return stateOf(orphan) == "", nil })
+	err := realtime.Until(limit(t), func(context.Context) (bool, error) { return stateOf(orphan) == "", nil })
 	if err != nil {
 		t.Errorf("orphan %d: %v, state %s", orphan, err, stateOf(orphan))
 	}

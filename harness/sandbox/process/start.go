@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // markerVariable is the environment variable that marks a worker's processes, so that they are found after they
@@ -45,7 +45,7 @@ type Spec struct {
 	// Owns reports whether a process outside of the group is a member. Default: it has the marker.
 	Owns func(pid int) bool
 	// Work counts the reading of its output. It may be nil.
-	Work *clock.Work
+	Work *realtime.Work
 }
 
 // Host is a place where programs run, such as a sandbox.

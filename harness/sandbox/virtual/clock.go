@@ -7,6 +7,14 @@
 //   - The tracer finds out when all threads are blocked, and wakes them at their deadlines (idle.go).
 //
 // The kernel never sees a deadline. So time stands still until somebody calls [Clock.Move].
+//
+// It has these gaps, beside those in docs/LIMITS.md:
+//
+//   - It can't follow recvmmsg, or a lock with priority inheritance, if they have a timeout: see [Clock.Lost].
+//   - The timers of TCP stay real. That matters under TCP_CORK, or if a server lets more connections wait than it has asked for.
+//   - A timerfd fires only while the process that set it keeps that descriptor.
+//   - A signal that is ignored can end a read with SO_RCVTIMEO by EINTR.
+//   - While nothing is sent, a server's timers may be late: see timer.latest.
 package virtual
 
 import (
@@ -24,7 +32,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // Role says what a program is to the clock. Its children have the same role.
@@ -224,8 +232,8 @@ func (c *Clock) send(request command, fds ...int) <-chan answer {
 
 // Reset begins a new run: it sets the date, and Elapsed counts from here. The programs' monotonic clock goes on. The
 // result counts lostreply's own work for the run, in a way that the tracer can see. Close it at the end.
-func (c *Clock) Reset(date time.Time) (*clock.Work, error) {
-	work, err := clock.NewWork(&c.page.changes)
+func (c *Clock) Reset(date time.Time) (*realtime.Work, error) {
+	work, err := realtime.NewWork(&c.page.changes)
 	if err != nil {
 		return nil, err
 	}
@@ -283,7 +291,7 @@ type Move struct {
 	Exact bool
 	// News says that something has happened which the programs may react to. Traffic says that they have sent anything.
 	News, Traffic bool
-	// NoWork and Stamp are what clock.Work.Idle has just said. While there still is no work and no process ends, the
+	// NoWork and Stamp are what realtime.Work.Idle has just said. While there still is no work and no process ends, the
 	// tracer repeats a Wake by itself, which is much quicker. It also ends a few waits of some microseconds. With those,
 	// a runtime only lets other threads go first. Once the stamp has changed, the answer means only "ask again".
 	NoWork bool

@@ -100,7 +100,7 @@ func (tr *tracer) wakeNext(l *look) {
 	}
 }
 
-// hasWork reports whether lostreply may have had work since it began a move: see clock.Work.Events.
+// hasWork reports whether lostreply may have had work since it began a move: see realtime.Work.Events.
 func (tr *tracer) hasWork(l *look) (found bool) {
 	var events [32]unix.EpollEvent
 	for count := uintptr(len(events)); count == uintptr(len(events)); found = found || count != 0 {

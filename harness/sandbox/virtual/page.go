@@ -23,7 +23,7 @@ type page struct {
 	monotonic atomic.Int64
 	tick      int64         // each reading adds this
 	epoch     atomic.Int64  // the date, counted from 1970, at which monotonic was 0
-	changes   atomic.Uint64 // of the clock.Work: see Reset
+	changes   atomic.Uint64 // of the realtime.Work: see Reset
 	busy      atomic.Int64  // the last thread that the tracer found at work during the current move, or 0
 }
 

@@ -28,7 +28,7 @@ type tracer struct {
 	processes  map[int]*process
 	threads    map[int]*thread
 	starters   map[int]Role // the threads that have called Join, and have not started their program yet
-	workEvents int          // see clock.Work.Events
+	workEvents int          // see realtime.Work.Events
 	timersSet  uint64       // see timer.order
 	lost       map[string]bool
 

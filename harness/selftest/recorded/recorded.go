@@ -15,6 +15,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/try"
+	"lostreply/harness/try/project"
 )
 
 // Case is a case of the benchmark: see ../testdata/bench/README.md.
@@ -83,7 +84,7 @@ func Read(file string) (all try.Histories, err error) {
 		return all, err
 	}
 	err = json.Unmarshal(text, &all)
-	all.Experiments.Known.Given = try.KnownRoles()
+	all.Experiments.Known.Given = project.KnownRoles()
 	return all, err
 }
 

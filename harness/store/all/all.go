@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/proxy"
+	"lostreply/harness/scenario"
 	"lostreply/harness/store"
 	"lostreply/harness/store/mysql"
 	"lostreply/harness/store/postgres"
@@ -24,6 +25,14 @@ var Kinds = []*store.Kind{
 	redis.Kind,
 	sqlite.Kind,
 	sqs.Kind,
+}
+
+// KindOf returns the implementation of a store in system.yaml.
+func KindOf(definition scenario.Store) *store.Kind { return Named(definition.Kind.Name) }
+
+// Named returns the kind with a name, which must be that of one.
+func Named(name string) *store.Kind {
+	return Kinds[slices.IndexFunc(Kinds, func(kind *store.Kind) bool { return kind.Name == name })]
 }
 
 // ProtocolOf returns the protocol for a connection to another program of the system that does not speak HTTP.

@@ -13,7 +13,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"lostreply/harness/check"
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network"
 )
 
@@ -26,7 +26,7 @@ type client struct {
 // administrator is the account as which lostreply and all workers log in.
 const administrator = "root"
 
-func (s *server) connect(ctx context.Context, work *clock.Work) (*client, error) {
+func (s *server) connect(ctx context.Context, work *realtime.Work) (*client, error) {
 	c, config := &client{}, mysql.NewConfig()
 	config.User, config.Net, config.Addr, config.Logger = administrator, "unix", s.socket(), &mysql.NopLogger{}
 	config.ClientFoundRows = true // an UPDATE counts the rows that it matches, as in standard SQL

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/store"
 )
 
@@ -127,7 +127,7 @@ var errChanged = errors.New("the server differs from its template")
 
 // reset undoes what a run has done. After an error, the server must not be used again.
 func (s *slot) reset(ctx context.Context) error {
-	ctx, cancel := clock.WithDeadline(ctx, patience)
+	ctx, cancel := realtime.WithDeadline(ctx, patience)
 	defer cancel()
 	c, err := s.connect(ctx, nil)
 	if err != nil {
@@ -185,7 +185,7 @@ func (s state) restoreTables(ctx context.Context, c *client) error {
 
 // endSessions ends the sessions that meet a condition, and waits until the server has freed their locks.
 func (c *client) endSessions(ctx context.Context, condition string) error {
-	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	return realtime.Until(ctx, func(ctx context.Context) (bool, error) {
 		rows, err := c.texts(ctx, "select id from information_schema.processlist where "+condition)
 		for _, row := range rows {
 			_, _ = c.exec(ctx, "kill "+row[0]) // it may have ended meanwhile

@@ -14,8 +14,8 @@ import (
 
 	driver "github.com/go-sql-driver/mysql"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/store"
 	"lostreply/harness/store/mysql"
 	"lostreply/harness/store/storetest"
@@ -180,9 +180,9 @@ func locksHaveHolders(b *bench) {
 	done := make(chan error)
 	go func() { _, err := waiting.Exec("update jobs set state = 'b' where id = 1"); done <- err }()
 	sessions := append(holder.Activity().Sessions, waiter.Activity().Sessions...)
-	ctx, cancel := clock.WithDeadline(b.Context(), 30*time.Second)
+	ctx, cancel := realtime.WithDeadline(b.Context(), 30*time.Second)
 	defer cancel()
-	b.Must(clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	b.Must(realtime.Until(ctx, func(ctx context.Context) (bool, error) {
 		blockers, err := b.Store.(store.Locks).Blockers(ctx, sessions)
 		return reflect.DeepEqual(blockers, map[uint32][]uint32{sessions[1]: {sessions[0]}}), err
 	}))

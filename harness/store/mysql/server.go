@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"lostreply/harness/cache"
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
 )
 
@@ -80,7 +80,7 @@ func (s *server) failure() error {
 
 // awaitEnd waits until the server's program has ended without an error.
 func (s *server) awaitEnd(ctx context.Context) error {
-	ctx, cancel := clock.WithDeadline(ctx, patience)
+	ctx, cancel := realtime.WithDeadline(ctx, patience)
 	defer cancel()
 	select {
 	case <-ctx.Done():
@@ -143,9 +143,9 @@ func (s *server) start(ctx context.Context) error {
 	if err := s.run(ctx, program, append(options, serverOptions...)...); err != nil {
 		return err
 	}
-	ctx, cancel := clock.WithDeadline(ctx, patience)
+	ctx, cancel := realtime.WithDeadline(ctx, patience)
 	defer cancel()
-	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	return realtime.Until(ctx, func(ctx context.Context) (bool, error) {
 		if !s.isUp() {
 			<-s.group.Load().Ended()
 			return false, s.failure()

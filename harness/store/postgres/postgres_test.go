@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/store"
 	"lostreply/harness/store/postgres"
 	"lostreply/harness/store/storetest"
@@ -220,9 +220,9 @@ func TestSessionsDifferBetweenDatabases(t *testing.T) {
 	b.Must(err)
 	waiting := conns[1].PgConn().Exec(t.Context(), lock)
 	var blockers map[uint32][]uint32
-	ctx, cancel := clock.WithDeadline(t.Context(), time.Minute)
+	ctx, cancel := realtime.WithDeadline(t.Context(), time.Minute)
 	defer cancel()
-	b.Must(clock.Until(ctx, func(ctx context.Context) (_ bool, err error) {
+	b.Must(realtime.Until(ctx, func(ctx context.Context) (_ bool, err error) {
 		blockers, err = stores["second"].(store.Locks).Blockers(ctx, worker.Activity().Sessions)
 		return len(blockers) > 0, err
 	}))

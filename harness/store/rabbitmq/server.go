@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/process"
 )
@@ -105,9 +105,9 @@ func (s *server) start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("start RabbitMQ: %w", err)
 	}
-	ctx, cancel := clock.WithDeadline(ctx, patience)
+	ctx, cancel := realtime.WithDeadline(ctx, patience)
 	defer cancel()
-	err = clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	err = realtime.Until(ctx, func(ctx context.Context) (bool, error) {
 		if s.group.LeaderHasEnded() {
 			return false, errors.New("it has ended")
 		}

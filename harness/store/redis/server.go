@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
 )
 
@@ -90,9 +90,9 @@ func (s *Server) launch(ctx context.Context) error {
 		return err
 	}
 	s.group = group
-	ctx, cancel := clock.WithDeadline(ctx, startTimeout)
+	ctx, cancel := realtime.WithDeadline(ctx, startTimeout)
 	defer cancel()
-	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	return realtime.Until(ctx, func(ctx context.Context) (bool, error) {
 		if group.LeaderHasEnded() {
 			return false, fmt.Errorf("%s ended (%s): %v", s.program, group.Ending(), group.LastLines(10))
 		}

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/store"
 )
 
@@ -45,7 +45,7 @@ func (d *Database) lookNow(byWorker bool) {
 
 // catchUp looks until the files hold still.
 func (d *Database) catchUp(ctx context.Context) error {
-	if err := clock.Until(ctx, d.look); err != nil {
+	if err := realtime.Until(ctx, d.look); err != nil {
 		return fmt.Errorf("read %s: %w", d.path, err)
 	}
 	return nil

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"lostreply/harness/cache"
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/sandbox/network/trust"
@@ -117,10 +117,10 @@ func (b *Bench) Start(slot int, plan Plan) (stores map[string]store.Store, end f
 
 type realTime struct{}
 
-func (realTime) Now() time.Time { return clock.Now() }
+func (realTime) Now() time.Time { return realtime.Now() }
 
 func (realTime) After(length time.Duration, ring func()) (stop func() bool) {
-	timer, cancel := clock.WithDeadline(context.Background(), length)
+	timer, cancel := realtime.WithDeadline(context.Background(), length)
 	stopRinging := context.AfterFunc(timer, ring)
 	return func() bool {
 		defer cancel()
@@ -129,7 +129,7 @@ func (realTime) After(length time.Duration, ring func()) (stop func() bool) {
 }
 
 func (realTime) Sleep(length time.Duration, abort <-chan struct{}) {
-	timer, cancel := clock.WithDeadline(context.Background(), length)
+	timer, cancel := realtime.WithDeadline(context.Background(), length)
 	defer cancel()
 	select {
 	case <-timer.Done():
@@ -188,7 +188,7 @@ func (p peekedConn) Read(data []byte) (int, error) { return p.reader.Read(data) 
 // If they are incomplete, the last line says why.
 func (b *Bench) Effects(of store.Store, after int) string {
 	b.Helper()
-	ctx, cancel := clock.WithDeadline(b.Context(), time.Minute)
+	ctx, cancel := realtime.WithDeadline(b.Context(), time.Minute)
 	defer cancel()
 	effects, gap := of.Effects(ctx, after)
 	var lines []string

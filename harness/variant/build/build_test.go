@@ -14,7 +14,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/variant/build"
 )
@@ -190,10 +190,10 @@ func TestCancelEndsTheToolchain(t *testing.T) {
 		_, err := builder.Build(ctx, build.Program{Root: checkout(t), Package: courier}, nil, func() {})
 		result <- err
 	}()
-	patience, stop := clock.WithDeadline(t.Context(), 20*time.Second)
+	patience, stop := realtime.WithDeadline(t.Context(), 20*time.Second)
 	defer stop()
 	child := 0
-	err := clock.Until(patience, func(context.Context) (bool, error) {
+	err := realtime.Until(patience, func(context.Context) (bool, error) {
 		pid, err := os.ReadFile(started)
 		if err == nil {
 			child, err = strconv.Atoi(strings.TrimSpace(string(pid)))
@@ -204,7 +204,7 @@ func TestCancelEndsTheToolchain(t *testing.T) {
 	if err := errors.Join(err, <-result); !errors.Is(err, cause) {
 		t.Errorf("the build ends with %v, want its context's cause", err)
 	}
-	err = clock.Until(patience, func(context.Context) (bool, error) {
+	err = realtime.Until(patience, func(context.Context) (bool, error) {
 		status, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(child), "stat"))
 		return err != nil || strings.Contains(string(status), ") Z "), nil
 	})

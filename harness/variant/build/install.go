@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"lostreply/harness/cache"
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // Installer installs npm packages. Any number of Installers may share a CacheDir, even in several processes:
@@ -59,7 +59,7 @@ func (i *Installer) Install(ctx context.Context, packages map[string]string) (st
 
 // installInto installs the packages into a temporary folder, and then renames it.
 func (i *Installer) installInto(ctx context.Context, scratch, folder string, packages map[string]string) (err error) {
-	started := clock.Now()
+	started := realtime.Now()
 	tempDir, err := os.MkdirTemp(scratch, "npm-")
 	if err != nil {
 		return fmt.Errorf("install packages: %w", err)
@@ -84,7 +84,7 @@ func (i *Installer) installInto(ctx context.Context, scratch, folder string, pac
 		return fmt.Errorf("install packages: %w", err)
 	}
 	if i.Log != nil {
-		i.Log(fmt.Sprintf("installed %s in %s", packageList(packages), clock.Since(started).Round(time.Millisecond)))
+		i.Log(fmt.Sprintf("installed %s in %s", packageList(packages), realtime.Since(started).Round(time.Millisecond)))
 	}
 	return nil
 }
@@ -113,7 +113,7 @@ func npmInstall(ctx context.Context, folder string, packages map[string]string) 
 		return Unmet{Reason: fmt.Sprintf("no npm in PATH to install %s: install Node.js with npm",
 			packageList(packages))}
 	}
-	ctx, cancel := clock.WithDeadline(ctx, installTimeout)
+	ctx, cancel := realtime.WithDeadline(ctx, installTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, npm, "install", "--no-audit", "--no-fund", "--ignore-scripts", "--loglevel=error")
 	command.Dir = folder

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // maintenanceDB is the database to connect to for CREATE DATABASE and DROP DATABASE.
@@ -64,7 +64,7 @@ func (s *Server) execute(ctx context.Context, statements ...string) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	ctx, cancel := clock.WithDeadline(context.WithoutCancel(ctx), executeTimeout)
+	ctx, cancel := realtime.WithDeadline(context.WithoutCancel(ctx), executeTimeout)
 	defer cancel()
 	return s.administer(ctx, func(conn *pgx.Conn) error {
 		for _, statement := range statements {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/sandbox/virtual"
 )
@@ -110,7 +110,7 @@ func startIn(ctx context.Context, base string, binaries Binaries, clock *virtual
 
 // launch starts the postmaster, PostgreSQL's main process, and waits until it accepts connections.
 func (s *Server) launch(ctx context.Context) error {
-	ctx, cancel := clock.WithDeadline(ctx, startTimeout)
+	ctx, cancel := realtime.WithDeadline(ctx, startTimeout)
 	defer cancel()
 	for _, path := range []string{s.dir.data(), s.dir.sockets()} {
 		if err := errors.Join(os.Chmod(path, 0o700), s.runAs.chown(path)); err != nil {
@@ -120,7 +120,7 @@ func (s *Server) launch(ctx context.Context) error {
 	if err := removeReusedPid(s.dir.data()); err != nil {
 		return err
 	}
-	return clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	return realtime.Until(ctx, func(ctx context.Context) (bool, error) {
 		// If lostreply dies, SIGQUIT ends the postmaster at once, with all its backends.
 		postmaster, err := s.spawn(syscall.SIGQUIT, "postgres",
 			"-D", s.dir.data(), "-c", "unix_socket_directories="+s.dir.sockets(),
@@ -142,7 +142,7 @@ func (s *Server) launch(ctx context.Context) error {
 // awaitReady waits until the server accepts a connection, or has exited.
 func (s *Server) awaitReady(ctx context.Context, postmaster *child) error {
 	lastErr := errors.New("it is not ready yet")
-	err := clock.Until(ctx, func(ctx context.Context) (bool, error) {
+	err := realtime.Until(ctx, func(ctx context.Context) (bool, error) {
 		if postmaster.hasExited() {
 			return false, fmt.Errorf("postgres exited (%w); %s", postmaster.err, postmaster.lastLines())
 		}
@@ -152,7 +152,7 @@ func (s *Server) awaitReady(ctx context.Context, postmaster *child) error {
 		lastErr = s.administer(ctx, func(*pgx.Conn) error { return nil })
 		return lastErr == nil, nil
 	})
-	if errors.Is(err, clock.ErrDeadline) {
+	if errors.Is(err, realtime.ErrDeadline) {
 		return fmt.Errorf("postgres accepts no connection: %w (%w); %s", err, lastErr, postmaster.lastLines())
 	}
 	return err

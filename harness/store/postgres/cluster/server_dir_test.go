@@ -14,7 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // serveVariable makes a child test process start a server in the given directory, print its pid and URL, and run until
@@ -55,7 +55,7 @@ func shortDir(t *testing.T) string {
 
 func mustEnd(t *testing.T, pids ...int) {
 	t.Helper()
-	ctx, cancel := clock.WithDeadline(t.Context(), 20*time.Second)
+	ctx, cancel := realtime.WithDeadline(t.Context(), 20*time.Second)
 	defer cancel()
 	if err := awaitGone(ctx, pids); err != nil {
 		t.Errorf("of %v some survived: %v", pids, err)

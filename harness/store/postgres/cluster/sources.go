@@ -19,7 +19,7 @@ import (
 
 	embeddedpostgres "github.com/fergusstrange/embedded-postgres"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // defaultMajor is the major version of PostgreSQL for a system that names none.
@@ -72,7 +72,7 @@ func librarySource(options Options) source {
 		fix:  "let this machine reach its Maven repository; HTTPS_PROXY is supported",
 		find: func(ctx context.Context, dir string) (string, error) {
 			options.Log("postgres: downloading PostgreSQL " + options.release())
-			ctx, cancel := clock.WithDeadline(ctx, fetchTimeout)
+			ctx, cancel := realtime.WithDeadline(ctx, fetchTimeout)
 			defer cancel()
 			ended := make(chan error, 1)
 			go func() { ended <- libraryFetch(dir, options) }()
@@ -177,7 +177,7 @@ func condaCreate(ctx context.Context, release, dir, final string) error {
 	if err != nil {
 		return errors.New("neither micromamba nor mamba is installed")
 	}
-	ctx, cancel := clock.WithDeadline(ctx, fetchTimeout)
+	ctx, cancel := realtime.WithDeadline(ctx, fetchTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, client, "create", "--yes", "--quiet", "--override-channels",
 		"--channel", "conda-forge", "--prefix", dir, "--relocate-prefix", final, "postgresql="+release)

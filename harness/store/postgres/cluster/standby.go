@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 )
 
 // Standby is a server that follows a primary by streaming replication, until Detach or Promote. Only one
@@ -117,9 +117,9 @@ func (s *Standby) Promote(ctx context.Context) error {
 
 // waitUntil waits until a query returns true on the standby.
 func (s *Standby) waitUntil(ctx context.Context, condition string, arguments ...any) error {
-	ctx, cancel := clock.WithDeadline(ctx, stopTimeout)
+	ctx, cancel := realtime.WithDeadline(ctx, stopTimeout)
 	defer cancel()
-	err := clock.Until(ctx, func(ctx context.Context) (done bool, err error) {
+	err := realtime.Until(ctx, func(ctx context.Context) (done bool, err error) {
 		err = s.queryValue(ctx, condition, &done, arguments...)
 		return done, err
 	})

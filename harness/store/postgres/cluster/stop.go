@@ -9,7 +9,7 @@ import (
 	"slices"
 	"syscall"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
 )
 
@@ -32,7 +32,7 @@ func (s *Server) Stop(ctx context.Context) error {
 // Crash kills the postmaster and every backend with SIGKILL, and returns when all of them are gone. Committed
 // data is there again after Restart.
 func (s *Server) Crash(ctx context.Context) error {
-	ctx, cancel := clock.WithDeadline(ctx, stopTimeout)
+	ctx, cancel := realtime.WithDeadline(ctx, stopTimeout)
 	defer cancel()
 	if err := s.crash(ctx); err != nil {
 		return fmt.Errorf("crash PostgreSQL: %w", err)
@@ -50,7 +50,7 @@ func (s *Server) crash(ctx context.Context) error {
 		if err := running.signal(syscall.SIGSTOP); err != nil {
 			return fmt.Errorf("stop process %d: %w", postmaster, err)
 		}
-		err := clock.Until(ctx, func(context.Context) (bool, error) {
+		err := realtime.Until(ctx, func(context.Context) (bool, error) {
 			_, stopped := running.host.Stopped(postmaster)
 			return stopped, nil
 		})
@@ -83,7 +83,7 @@ func (s *Server) signalAndWait(ctx context.Context, signal syscall.Signal) (bool
 	if err := postmaster.signal(signal); err != nil && !errors.Is(err, syscall.ESRCH) {
 		return false, fmt.Errorf("send %s to process %d: %w", signal, postmaster.pid, err)
 	}
-	waitCtx, cancel := clock.WithDeadline(ctx, stopTimeout)
+	waitCtx, cancel := realtime.WithDeadline(ctx, stopTimeout)
 	defer cancel()
 	select {
 	case <-postmaster.exited:
@@ -140,7 +140,7 @@ func runsIn(pid int, dataDir string) bool {
 // pid must first pause the postmaster with SIGSTOP, so that it starts no more backends.
 func killServer(ctx context.Context, dataDir string, postmaster int) ([]int, error) {
 	var killed []int
-	err := clock.Until(ctx, func(context.Context) (bool, error) {
+	err := realtime.Until(ctx, func(context.Context) (bool, error) {
 		pids, err := serverProcesses(dataDir, postmaster)
 		if err != nil {
 			return false, err
@@ -162,7 +162,7 @@ func killServer(ctx context.Context, dataDir string, postmaster int) ([]int, err
 // awaitGone waits until killed processes are gone, and reaps those that are children of this process (see startIn). A
 // zombie that is another process's child counts as gone.
 func awaitGone(ctx context.Context, pids []int) error {
-	return clock.Until(ctx, func(context.Context) (bool, error) {
+	return realtime.Until(ctx, func(context.Context) (bool, error) {
 		pids = slices.DeleteFunc(pids, func(pid int) bool {
 			reaped, _ := syscall.Wait4(pid, nil, syscall.WNOHANG, nil)
 			info, found := process.Inspect(pid)

@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network"
 	"lostreply/harness/store/postgres/postgrestest"
 	"lostreply/harness/store/postgres/wire"
@@ -57,7 +57,7 @@ type bench struct {
 // open creates a bench. Cleanup closes the listener as if the worker had died.
 func open(t testing.TB, policy fault.Policy, change ...func(*wire.Config)) *bench {
 	t.Helper()
-	ctx, cancel := clock.WithDeadline(context.Background(), patience)
+	ctx, cancel := realtime.WithDeadline(context.Background(), patience)
 	t.Cleanup(cancel)
 	if policy == nil {
 		policy = breakpoints{}
@@ -146,7 +146,7 @@ func (b *bench) value(t testing.TB, sql string, arguments ...any) (number int) {
 // until polls until a query returns true, bypassing the proxy.
 func (b *bench) until(t testing.TB, sql string, arguments ...any) {
 	t.Helper()
-	err := clock.Until(b.ctx, func(ctx context.Context) (held bool, err error) {
+	err := realtime.Until(b.ctx, func(ctx context.Context) (held bool, err error) {
 		err = b.harness.QueryRow(ctx, sql, arguments...).Scan(&held)
 		return held, err
 	})

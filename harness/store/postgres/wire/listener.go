@@ -24,8 +24,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"lostreply/harness/clock"
 	"lostreply/harness/fault"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/store"
 )
@@ -233,8 +233,8 @@ func (l *Listener) Close(ctx context.Context) error {
 		l.serving.Wait()
 		close(done)
 	}()
-	err := clock.Until(ctx, func(ctx context.Context) (bool, error) { return false, l.terminateOrphans(ctx, open) })
-	if isClosed(done) {
+	err := realtime.Until(ctx, func(ctx context.Context) (bool, error) { return false, l.terminateOrphans(ctx, open) })
+	if realtime.IsClosed(done) {
 		return nil
 	}
 	remaining := l.Backends()
@@ -273,14 +273,5 @@ func (l *Listener) terminateOrphans(ctx context.Context, open []*connection) err
 
 // isOrphaned reports whether the backend still runs although the worker has gone.
 func (c *connection) isOrphaned() bool {
-	return !isClosed(c.serverDone) && (isClosed(c.clientDone) || c.blackholed.Load())
-}
-
-func isClosed(channel <-chan struct{}) bool {
-	select {
-	case <-channel:
-		return true
-	default:
-		return false
-	}
+	return !realtime.IsClosed(c.serverDone) && (realtime.IsClosed(c.clientDone) || c.blackholed.Load())
 }

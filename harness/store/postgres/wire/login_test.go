@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"lostreply/harness/clock"
+	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/store/postgres/wire"
 )
@@ -138,7 +138,7 @@ func TestCloseDoesNotWaitForALogin(t *testing.T) {
 	if _, err := io.ReadFull(stranger, make([]byte, 9)); err != nil { // the request for a password
 		t.Fatal(err)
 	}
-	ctx, cancel := clock.WithDeadline(b.ctx, time.Second)
+	ctx, cancel := realtime.WithDeadline(b.ctx, time.Second)
 	defer cancel()
 	if err := b.Close(ctx); err != nil {
 		t.Error(err)

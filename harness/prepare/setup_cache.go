@@ -1,0 +1,189 @@
+package prepare
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"lostreply/harness/cache"
+	"lostreply/harness/realtime"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
+	"lostreply/harness/store/all"
+	"lostreply/harness/timeline"
+)
+
+// SetupCache says whether the results of setup programs are kept between commands.
+type SetupCache int
+
+// The uses of the cache.
+const (
+	NoSetupCache      SetupCache = iota
+	UseSetupCache                // take a result if nothing has changed since it was saved
+	RefreshSetupCache            // run the setup programs, and save their result
+)
+
+// worthSaving is how long a setup must take, in real time, to be saved. A quicker one is not worth the disk.
+const worthSaving = 3 * time.Second
+
+// savedSetup is an entry of the cache: all stores and files of a system after its setup programs, at one date.
+//
+//	setup.json    this value
+//	stores/NAME   see store.Saver
+//	files/NAME/N  the layers that the setup programs of this store have written
+type savedSetup struct {
+	// Began is the real time before the setup. Ended is the date that the programs saw at its end.
+	Began, Ended time.Time
+
+	folder  string
+	isSaved bool // the folder has a result that is still valid
+	isTaken bool // that result is used, and the programs have not run
+}
+
+// setupEntry returns the entry of a scenario, or nil if its setup is not cached. The first call looks into the cache,
+// and takes the files from there. Call it only while Shared.setup is held.
+func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*savedSetup, error) {
+	stores := storesWithSetup(s)
+	if shared.options.SetupCache == NoSetupCache || len(stores) == 0 || shared.WhyRealClock(ctx) != "" ||
+		slices.ContainsFunc(stores, func(each scenario.Store) bool {
+			_, saves := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
+			return !saves
+		}) {
+		return nil, nil
+	}
+	folder := filepath.Join(shared.cache, "setup", shared.setupName(s))
+	if known, found := shared.savedSetups.Load(folder); found {
+		return known.(*savedSetup), nil
+	}
+	entry := &savedSetup{folder: folder}
+	text, err := os.ReadFile(filepath.Join(folder, "setup.json"))
+	if err != nil || shared.options.SetupCache == RefreshSetupCache || json.Unmarshal(text, entry) != nil ||
+		projectChanged(s.System, entry.Began) {
+		entry.Began = realtime.Now()
+		shared.savedSetups.Store(folder, entry)
+		return entry, nil
+	}
+	for _, each := range stores {
+		layers, err := shared.sandboxes.Import(filepath.Join(folder, "files", each.Name))
+		if err != nil {
+			return nil, fmt.Errorf("take the setup's files from the cache (--fresh runs it again): %w", err)
+		}
+		shared.setupFiles.Store(shared.setupKey(s, each.Name), layers)
+	}
+	entry.isSaved, entry.isTaken = cache.Touch(folder), true
+	shared.savedSetups.Store(folder, entry)
+	shared.clocks.NoteSetupEnd(s.ClockOf().Start, entry.Ended)
+	shared.options.Log("the setup's result comes from the cache, as your files have not changed (--fresh runs it again)")
+	return entry, nil
+}
+
+// savedStore returns store.Spec.Saved.
+func (shared *Shared) savedStore(s *scenario.Scenario, definition scenario.Store) string {
+	if shared.options.SetupCache == NoSetupCache || len(definition.Setup) == 0 {
+		return ""
+	}
+	entry, found := shared.savedSetups.Load(filepath.Join(shared.cache, "setup", shared.setupName(s)))
+	if !found || !entry.(*savedSetup).isTaken {
+		return ""
+	}
+	return filepath.Join(entry.(*savedSetup).folder, "stores", definition.Name)
+}
+
+func storesWithSetup(s *scenario.Scenario) []scenario.Store {
+	return slices.DeleteFunc(s.System.Stores(), func(each scenario.Store) bool { return len(each.Setup) == 0 })
+}
+
+// setupName is a hash of all that a setup depends on, apart from the project's files.
+func (shared *Shared) setupName(s *scenario.Scenario) string {
+	hash := sha256.New()
+	file, _ := filepath.Abs(s.System.File)
+	fmt.Fprintln(hash, file, shared.VariantOf(s), s.ClockOf().Start.UTC(), s.System.Postgres)
+	if info, err := os.Stat("/proc/self/exe"); err == nil {
+		fmt.Fprintln(hash, info.Size(), info.ModTime().UTC())
+	}
+	for _, each := range storesWithSetup(s) {
+		fmt.Fprintln(hash, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values())
+		for _, name := range each.Setup {
+			program, _ := s.System.Programs.Get(name.Value)
+			fmt.Fprintln(hash, yaml.Print(yaml.Encode(program)))
+		}
+	}
+	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
+		if name, _, _ := strings.Cut(variable, "="); name != "_" && name != "OLDPWD" && name != "SHLVL" { // a shell's own
+			fmt.Fprintln(hash, variable)
+		}
+	}
+	return fmt.Sprintf("%x", hash.Sum(nil)[:12])
+}
+
+// projectChanged reports whether a file was changed, added or removed since a time: in the folder of a program, or in
+// the Git repository around it. The system's own folder is left out, as try writes there.
+func projectChanged(system *scenario.System, since time.Time) bool {
+	own, _ := filepath.Abs(filepath.Dir(system.File))
+	var projects []string
+	for _, program := range system.Programs.Entries {
+		folder, _ := filepath.Abs(system.Path(program.Value.Folder.Value))
+		for above := folder; above != "/"; above = filepath.Dir(above) {
+			if _, err := os.Lstat(filepath.Join(above, ".git")); err == nil {
+				folder = above
+				break
+			}
+		}
+		projects = append(projects, folder)
+	}
+	return slices.ContainsFunc(slices.Compact(projects), func(project string) bool {
+		// The slash makes it follow a link.
+		return filepath.WalkDir(project+"/", func(path string, entry fs.DirEntry, err error) error {
+			if errors.Is(err, fs.ErrPermission) || err == nil && entry.IsDir() && (path == own || entry.Name() == ".git") {
+				return fs.SkipDir
+			}
+			var info fs.FileInfo
+			if err == nil {
+				info, err = entry.Info()
+			}
+			// Unlike the time of modification, that of the last change can't be set, as tar and rsync do.
+			if err == nil && time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix()).After(since) {
+				err = fs.ErrExist
+			}
+			return err
+		}) != nil
+	})
+}
+
+// saveSetup fills an entry after the setup programs have run. If that fails, the next command just runs them again.
+func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry *savedSetup, t *timeline.Timeline) {
+	if entry == nil || entry.isSaved {
+		return
+	}
+	if entry.isSaved, entry.Ended = true, t.Now(); realtime.Since(entry.Began) < worthSaving {
+		_ = os.Remove(filepath.Join(entry.folder, "setup.json")) // an older result must not come back
+		return
+	}
+	partial := entry.folder + "-" + shared.runID
+	err := os.MkdirAll(filepath.Join(partial, "stores"), 0o700)
+	for _, each := range storesWithSetup(s) {
+		saver := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
+		err = errors.Join(err, saver.Save(ctx, shared.storeSpec(s, each, t), filepath.Join(partial, "stores", each.Name)),
+			shared.sandboxes.Export(shared.filesOfSetup(shared.setupKey(s, each.Name)),
+				filepath.Join(partial, "files", each.Name)))
+	}
+	if text, _ := json.Marshal(entry); err == nil {
+		err = errors.Join(os.WriteFile(filepath.Join(partial, "setup.json"), text, 0o600), os.RemoveAll(entry.folder))
+	}
+	if err == nil {
+		err = os.Rename(partial, entry.folder)
+	}
+	if err = errors.Join(err, os.RemoveAll(partial)); err != nil && ctx.Err() == nil {
+		shared.options.Log(fmt.Sprintf("the setup's result is not kept for the next time: %v", err))
+	}
+}

@@ -1,0 +1,102 @@
+package timeline
+
+import (
+	"cmp"
+	"math"
+	"regexp"
+	"strconv"
+	"sync"
+	"time"
+
+	"lostreply/harness/history"
+)
+
+// News finds the new effects among the replies of a run.
+type News struct {
+	mutex  sync.Mutex
+	unread []history.Event
+
+	Start       time.Time       // of the run
+	same, alike map[string]bool // the writes so far: see classify
+	seen        NewsSoFar
+}
+
+// NewsSoFar says when the last writes came that were no repeats.
+type NewsSoFar struct {
+	NewAt, AlikeAt time.Duration
+	Latest         string // the operation at NewAt
+}
+
+// Note takes an event. The gate calls it under its lock, so the work is left to read.
+func (n *News) Note(e history.Event) {
+	if e.Phase == history.Reply && !e.Idle && e.MayChange() {
+		n.mutex.Lock()
+		defer n.mutex.Unlock()
+		n.unread = append(n.unread, e)
+	}
+}
+
+// Read returns the news so far. Only the goroutine that waits may call it.
+func (n *News) Read() NewsSoFar {
+	n.mutex.Lock()
+	unread := n.unread
+	n.unread = nil
+	n.mutex.Unlock()
+	for _, e := range unread {
+		n.classify(e)
+	}
+	return n.seen
+}
+
+var (
+	// timePattern matches a timestamp in SQL or JSON, or a number that may be a Unix time in s, ms, µs or ns.
+	timePattern = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.]*|\b\d{9,10}(\d{3}){0,3}(\.\d+)?\b`)
+	// idPattern matches a number, or a word with a digit in it, such as an id.
+	idPattern = regexp.MustCompile(`[\w-]*\d[\w-]*`)
+)
+
+func (n *News) classify(e history.Event) {
+	if n.same == nil {
+		n.same, n.alike = map[string]bool{}, map[string]bool{}
+	}
+	same := withoutTimes(e, n.Start)
+	alike := idPattern.ReplaceAllString(same, "")
+	_, hasText := e.Request.Content()
+	if e.Request.Values != "" && e.Reply.Values != "" {
+		same, hasText = same+removeTimes(e.Request.Values+"\n"+e.Reply.Values, n.Start.Add(e.Reply.Time)), true
+	}
+	switch {
+	case e.Kind == history.Exit || !n.alike[alike]:
+		n.seen.NewAt, n.seen.Latest = e.Reply.Time, e.Operation.String()
+	case !n.same[same] || e.Kind == history.ServiceCall || !hasText && !e.Opaque:
+		// A call may be a retry, or have its effect again. And without its text, a query may differ unseen.
+		n.seen.AlikeAt = e.Reply.Time
+	}
+	n.same[same], n.alike[alike] = true, true
+}
+
+// withoutTimes returns an operation's request and reply, without the times in them.
+func withoutTimes(e history.Event, start time.Time) string {
+	return removeTimes(e.Label()+"\n"+textOf(&e.Request)+"\n"+textOf(&e.Reply), start.Add(e.Reply.Time))
+}
+
+// removeTimes takes a number for a time only if it is near the date of the text. Otherwise it may be an id.
+func removeTimes(text string, written time.Time) string {
+	const near = 7 * 24 * time.Hour
+	date := float64(written.Unix())
+	return timePattern.ReplaceAllStringFunc(text, func(found string) string {
+		number, notNumber := strconv.ParseFloat(found, 64)
+		for number > 10*date {
+			number /= 1000
+		}
+		if notNumber != nil || math.Abs(number-date) < near.Seconds() {
+			return ""
+		}
+		return found
+	})
+}
+
+func textOf(m *history.Message) string {
+	text, _ := m.Content()
+	return cmp.Or(text, m.Detail)
+}

@@ -1,0 +1,78 @@
+package timeline
+
+import (
+	"sync"
+	"time"
+
+	"lostreply/harness/history"
+)
+
+// Throttle slows down a worker that polls without a pause. It would never be blocked, so its time would never pass.
+// If all its latest queries were repeats, each further poll takes a little longer than the one before.
+type Throttle struct {
+	Start   time.Time // of the run
+	mutex   sync.Mutex
+	workers map[history.WorkerID]*burst
+}
+
+// burst is a series of queries of one worker, without a pause between them.
+type burst struct {
+	at      time.Duration // of the last reply
+	polls   int
+	texts   map[string]bool // of the queries after the first freeQueries polls, with their replies
+	repeats int             // how many of the last queries were repeats
+	poll    history.Command // the last of them that found nothing
+	delay   time.Duration   // for that
+}
+
+const (
+	freeQueries   = 100
+	maxTexts      = 1000 // a burst with more is no loop of polls
+	minDelay      = time.Millisecond
+	maxDelay      = time.Second
+	growthDivisor = 10
+)
+
+// Note takes a reply. A query that found nothing is a poll. If countsReads is true, so is one that only read. Otherwise
+// that may be one of many, which end by themselves.
+func (th *Throttle) Note(e history.Event, countsReads bool) {
+	th.mutex.Lock()
+	defer th.mutex.Unlock()
+	if th.workers == nil {
+		th.workers = map[history.WorkerID]*burst{}
+	}
+	b := th.workers[e.WorkerID]
+	if b == nil || e.Time > b.at+b.delay+minDelay || len(b.texts) > maxTexts {
+		b = &burst{}
+		th.workers[e.WorkerID] = b
+	}
+	isPoll := e.Idle || countsReads && e.Access >= history.Locks && e.Access != history.Begins
+	if b.at = e.Time; b.polls <= freeQueries {
+		if isPoll {
+			b.polls++
+		}
+		return
+	}
+	if b.texts == nil {
+		b.texts = map[string]bool{}
+	}
+	text := withoutTimes(e, th.Start)
+	_, hasText := e.Request.Content()
+	if !b.texts[text] || !e.Idle && e.MayChange() && (!hasText || e.Kind != history.Query) { // it may be at work
+		b.texts[text], b.repeats, b.delay = true, 0, 0
+		return
+	}
+	if b.repeats++; b.repeats > freeQueries && isPoll && (b.delay == 0 || b.poll == e.Command) {
+		b.poll, b.delay = e.Command, min(max(b.delay+b.delay/growthDivisor, minDelay), maxDelay)
+	}
+}
+
+// DelayOf returns how long a request must wait.
+func (th *Throttle) DelayOf(op *history.Operation) time.Duration {
+	th.mutex.Lock()
+	defer th.mutex.Unlock()
+	if b := th.workers[op.WorkerID]; b != nil && b.poll == op.Command {
+		return b.delay
+	}
+	return 0
+}

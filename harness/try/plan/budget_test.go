@@ -1,0 +1,39 @@
+package plan
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestEachRequestHasItsTurnAndWindowsComeFirst(t *testing.T) {
+	t.Parallel()
+	login, capture, refund := &JobRequest{}, &JobRequest{}, &JobRequest{}
+	at := func(name string, r *JobRequest, turn, dullness int) Planned {
+		p := Planned{Fault: Fault{FaultName: name}, Point: Point{JobRequest: r, dullness: dullness}, turn: turn}
+		if name == "window" {
+			p.window, p.isBeforeCall = isBeforeCall, true
+		}
+		return p
+	}
+	var got []string
+	for _, p := range inTurn([]Planned{
+		at("refund 2", refund, 1, 0), at("refund 1", refund, 0, 0), at("window", refund, 2, 0), at("capture 1", capture, 3, 0),
+		at("login 1", login, 0, dull), at("login 2", login, 1, dull), at("upkeep", nil, 2, dull),
+	}) {
+		got = append(got, p.FaultName)
+	}
+	if want := []string{"window", "capture 1", "login 1", "refund 1", "refund 2", "upkeep", "login 2"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestFailedFaultsComeFirst(t *testing.T) {
+	var all []Planned
+	for _, name := range []string{"a", "b", "c"} {
+		all = append(all, Planned{Fault: Fault{FaultName: name, at: atJob}})
+	}
+	count := FailedFirst(all, []string{all[2].Key(), "a fault that is gone"})
+	if order := all[0].FaultName + all[1].FaultName + all[2].FaultName; count != 1 || order != "cab" {
+		t.Errorf("%d faults were moved, and the order is %s; want 1 and cab", count, order)
+	}
+}

@@ -1,0 +1,393 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/store"
+)
+
+// Fault is one way to disturb a worker: where it applies, its steps, and its words.
+type Fault struct {
+	FaultName string // of its kind, for --only and --skip
+	at        place
+	// only narrows the places. It is nil if the fault applies at all of them.
+	only func(pl *Plan, p Point) bool
+	// Phase is Request before the other side has done anything, and Reply when it is done but the worker has no reply.
+	Phase history.Phase
+	// steps adds the steps that follow the breakpoint. Without a phase, it adds all steps.
+	steps func(s *Script, p Point)
+	// NeedsClock is true if minutes must pass for the workers too.
+	NeedsClock bool
+	// Test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.Run.
+	Test judge.Test
+	told bool
+	// window selects the points at which it is tried before all other faults: see inTurn. It may be nil.
+	window func(p Point) bool
+	// prefers selects the points that it begins with, if it has no window. It may be nil.
+	prefers func(p Point) bool
+	// Words say what happens to the worker, and shows names the usual bug.
+	Words, shows string
+}
+
+// The kinds of faults that the verdict or the advice depends on.
+const (
+	Killed       = "killed"
+	LostReply    = "lost-reply"
+	CutOff       = "cut-off"
+	SecondWorker = "second-worker"
+	LateCommit   = "late-commit"
+	ErrorAfter   = "error-after"
+	Silence      = "silence"
+	RateLimit    = "rate-limit"
+	Unavailable  = "unavailable"
+	LostThenDown = "lost-then-down"
+	Batch        = "batch"
+	Slow         = "slow"
+	slowCallee   = "slow-callee"
+	Missed       = "missed"
+	SlowConnect  = "slow-connect"
+	Deployment   = "deployment"
+	Deadlock     = "deadlock"
+	LockTimeout  = "lock-timeout"
+	readOnly     = "read-only"
+	storeDown    = "store-down"
+	Frozen       = "frozen"
+	Race         = "race"
+	SenderKilled = "sender-killed"
+
+	KilledAfterReply = "killed-after-reply"
+	SenderSlow       = "sender-slow"
+	Repeated         = "repeated"
+	DoubleClick      = "double-click"
+	Overlap          = "overlap"
+	Reordered        = "reordered"
+	EarlyWebhook     = "early-webhook"
+	Redelivered      = "redelivered"
+	OutOfOrder       = "out-of-order"
+)
+
+// Faults are all that are tried, first those that most often find a bug where they apply. To add one, add it here, and its steps to fault_steps.go.
+var Faults = []Fault{
+	{FaultName: Killed, at: atCall | AtBatch | atPeer, Phase: history.Reply, steps: kill(downtime), window: isBeforeCommit,
+		Words: "is killed before the reply arrives", shows: "calls again without a key"},
+	{FaultName: Repeated, at: atRequest, only: isRepeatable, Phase: history.Reply, steps: resend,
+		Words: "gets the request again", shows: "handles a webhook twice"},
+	{FaultName: Redelivered, at: AtWrite, only: isAcknowledgement, Phase: history.Reply, steps: redeliver,
+		Words: "gets a message again after it has acknowledged it", shows: "takes each message for a new one"},
+	{FaultName: Batch, at: AtBatch, Phase: history.Request, steps: refuse,
+		Words: "gets an error near the end of a batch", shows: "the batch starts over"},
+	{FaultName: Reordered, at: atRequest, only: hasLaterEvent, Phase: history.Request, steps: postpone,
+		Test: judge.AnyOrder, Words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
+	{FaultName: Missed, at: atRequest, only: isSentOnce, Phase: history.Request, steps: sever,
+		Test: judge.Missed, Words: "can't be reached for a webhook", shows: "relies on a sender that tries only once"},
+	{FaultName: OutOfOrder, at: atQueue, steps: reverseMessages,
+		Test: judge.AnyOrder, Words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
+	{FaultName: SenderSlow, at: AtSender, only: commitsAfterPush, steps: holdSender,
+		Words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
+	{FaultName: SenderKilled, at: AtSender, only: leavesHalf, steps: killSender,
+		Test: judge.KilledSender, Words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
+	{FaultName: EarlyWebhook, at: atCall, only: precedesWebhook, Phase: history.Reply, steps: SendNext,
+		Test: judge.AnyOrder, Words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
+	{FaultName: SlowConnect, at: atCall, only: exitsByItself, Phase: history.Request, steps: delay,
+		Words: "needs 3 s to connect", shows: "exits without waiting"},
+	{FaultName: Killed, at: atStartUp, steps: killStartUp,
+		Test: judge.NoJob, Words: "is killed while it starts", shows: "a migration that can't be repeated"},
+	{FaultName: LockTimeout, at: inTransaction, only: mayTimeOut, Phase: history.Request, steps: failWithLockTimeout,
+		told: true, Words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
+	{FaultName: Redelivered, at: AtWrite | inTransaction, only: checksMessage, Phase: history.Request, steps: outliveDelivery,
+		NeedsClock: true, Words: "is slow here, until a second worker has the same message",
+		shows: "looks whether it is done, without a lock"},
+	{FaultName: LostReply, at: atCall | atPeer, Phase: history.Reply, steps: sever,
+		Words: "never gets the reply", shows: "retries with a new key"},
+	{FaultName: LostReply, at: AtWrite, Phase: history.Reply, steps: sever,
+		Words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
+	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: isBeforeCall,
+		Words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
+	{FaultName: Killed, at: AtWrite, only: followsUnheldWrite, Phase: history.Request, steps: kill(0),
+		Words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
+	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: mayOverlap, Phase: history.Request, steps: SendNext,
+		Test: judge.Overlap, Words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
+	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRace, prefers: isCommit, Phase: history.Request,
+		steps: raceSecondJob,
+		Test:  judge.Race, Words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+	{FaultName: Race, at: AtWrite, only: mayRaceAfterTaking, Phase: history.Reply, steps: raceSecondJob,
+		Test: judge.Race, Words: "has just taken its job when another one comes", shows: "works on more than it has taken"},
+	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayBeClickedTwice, Phase: history.Request,
+		steps: resend, Words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
+	{FaultName: SecondWorker, at: atCall | atPeer, only: allowsSecond, Phase: history.Request, steps: overtake,
+		Words: "is slow here, and a second worker starts", shows: "both take the job"},
+	{FaultName: RateLimit, at: atCall, only: speaksHTTP, Phase: history.Request, steps: fail(http.StatusTooManyRequests),
+		told: true, Words: "gets 429 with Retry-After", shows: "gives up at once"},
+	{FaultName: KilledAfterReply, at: AtWrite, only: mayFollowReply, Phase: history.Request, steps: kill(0), window: isAfterSuccess,
+		Words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
+	{FaultName: Killed, at: atCall | atPeer, only: differsFromKillBefore, Phase: history.Request, steps: kill(0),
+		Words: "is killed before this arrives", shows: "a queue in memory"},
+	{FaultName: Silence, at: atCall | atPeer | AtRead, Phase: history.Reply, steps: blackhole, NeedsClock: true,
+		Words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
+	{FaultName: Deadlock, at: AtWrite | inTransaction, only: mayDeadlock, Phase: history.Request, steps: failWithDeadlock,
+		told: true, Words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
+	{FaultName: ErrorAfter, at: atCall | atPeer, only: speaksHTTP, Phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
+		Words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
+	{FaultName: slowCallee, at: atCall | AtWrite, only: isCalled, Phase: history.Request, steps: outliveCaller, NeedsClock: true,
+		Words: "is so slow here that its caller stops waiting", shows: "the repeat overtakes the first call"},
+	{FaultName: ErrorAfter, at: atCall, only: keepsErrors, Phase: history.Reply, steps: fail(http.StatusInternalServerError),
+		Test: judge.KeptError, Words: "gets 500, although the call is done, and again for the same key",
+		shows: "marks it failed, or takes a new key"},
+	{FaultName: Frozen, at: atCall | AtWrite, only: mayFreeze, Phase: history.Reply, steps: freeze, NeedsClock: true,
+		Words: "is frozen here until its lease has expired", shows: "goes on with a job that is no longer its own"},
+	{FaultName: Slow, at: atCall | atPeer | AtRead, only: followsClaim, Phase: history.Reply, steps: outliveLease, NeedsClock: true,
+		Words: "waits so long for the reply that its lease expires", shows: "both workers do the job"},
+	{FaultName: LostThenDown, at: atCall, Phase: history.Reply, steps: severInOutage, NeedsClock: true,
+		Words: "never gets the reply, and the service is down for minutes", shows: "marks it failed, although it happened"},
+	{FaultName: Unavailable, at: atCall | atPeer | AtRead, only: takesErrors, Phase: history.Request, steps: refuse,
+		Words: "gets 503, or 451 for a mail", shows: "ignores the error"},
+	{FaultName: SecondWorker, at: AtWrite | atRoutine | inTransaction, only: allowsSecond, Phase: history.Request,
+		steps: overtake, Words: "is slow here, and a second worker starts", shows: "a claim that both can win"},
+	{FaultName: Deployment, at: atCall, only: keepsRunning, Phase: history.Request, steps: terminate, NeedsClock: true,
+		Words: "gets SIGTERM, and SIGKILL 30 s later", shows: "each deployment loses or repeats a job"},
+	{FaultName: storeDown, at: AtWrite, Phase: history.Request, steps: severInOutage, NeedsClock: true,
+		Words: "finds the store down for minutes", shows: "drops the job, or never connects again"},
+	{FaultName: readOnly, at: AtWrite | inTransaction, only: mayBeReadOnly, Phase: history.Request, steps: failReadOnly,
+		NeedsClock: true, Words: "finds the store read-only for minutes", shows: "calls at each attempt, and saves none"},
+	{FaultName: CutOff, at: atCall | atPeer, Phase: history.Request, steps: sever,
+		Words: "loses its connection before this arrives", shows: "never repeats the call"},
+	{FaultName: CutOff, at: AtWrite, Phase: history.Request, steps: sever,
+		Words: "loses its connection before this is saved", shows: "takes it for saved"},
+	{FaultName: LateCommit, at: atJob, steps: commitLate,
+		Test: judge.Race, Words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
+}
+
+// NoFault is the run with two jobs, which may have a finding by itself.
+var NoFault = Planned{Fault: Fault{
+	at: atJob, Test: judge.TwoJobs, Words: "gets two jobs", steps: func(s *Script, _ Point) { s.OpenTwo() },
+}}
+
+// OneJob is the baseline. It takes the place of NoFault if there is no second job that differs.
+var OneJob = Planned{Fault: Fault{
+	at: atJob, Test: judge.Alone, Words: "gets one job", steps: func(s *Script, _ Point) { s.Open(1) },
+}}
+
+func (f Fault) beginsAt(p Point) bool {
+	return f.window != nil && f.window(p) || f.prefers != nil && f.prefers(p)
+}
+
+// Kinds returns the names of the kinds of faults, the most harmful first.
+func Kinds() (names []string) {
+	for _, f := range Faults {
+		if !slices.Contains(names, f.FaultName) {
+			names = append(names, f.FaultName)
+		}
+	}
+	return names
+}
+
+// Table returns all faults as a table in Markdown.
+func Table() string {
+	table := "| kind | at | the program … | the usual bug |\n|---|---|---|---|\n"
+	for _, f := range Faults {
+		table += fmt.Sprintf("| `%s` | %s | %s | %s |\n", f.FaultName, f.at, f.Words, f.shows)
+	}
+	return table
+}
+
+// Where faults apply.
+
+func speaksHTTP(_ *Plan, p Point) bool { return p.To != scenario.MailName && !p.Opaque }
+
+// takesErrors leaves out gRPC between the user's programs. There, a connection that breaks gives the error UNAVAILABLE.
+func takesErrors(_ *Plan, p Point) bool { return !p.Opaque }
+
+func keepsErrors(pl *Plan, p Point) bool {
+	call, _ := pl.Loaded().Call(p.Event)
+	return p.Call != nil && p.Call.Key != "" && call.Key != nil && call.Key.KeepsErrors
+}
+
+func isCalled(_ *Plan, p Point) bool { return p.isCalled() }
+
+// allowsSecond leaves out the writes of a request, which a second server never gets. Where each run is a job, a second
+// worker is compared with two runs.
+func allowsSecond(pl *Plan, p Point) bool {
+	return (!pl.Job.Once || pl.RanTwoJobs()) && (!p.InRequest || p.IsCall())
+}
+
+// differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
+func differsFromKillBefore(pl *Plan, p Point) bool {
+	return !p.afterChange || p.JobRequest != nil ||
+		slices.ContainsFunc(pl.Clean().Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
+}
+
+// followsUnheldWrite selects a write after one at whose reply no kill can come.
+func followsUnheldWrite(pl *Plan, p Point) bool { return p.AfterObserved && !mayFollowReply(pl, p) }
+
+// checksMessage selects a write that follows the receipt of a message, and then a read.
+func checksMessage(pl *Plan, p Point) bool {
+	return p.received && p.afterRead && p.Handling == "" && isClaim(pl, p)
+}
+
+func isClaim(pl *Plan, p Point) bool {
+	return p.Sequel != "" && !p.InRequest && !p.isCalled() && !pl.Job.Once
+}
+
+// mayFreeze selects the claims, or the calls after one that can't be held.
+func mayFreeze(pl *Plan, p Point) bool {
+	return p.Place == AtWrite && isClaim(pl, p) || p.Place == atCall && p.AfterObserved && followsClaim(pl, p)
+}
+
+func followsClaim(pl *Plan, p Point) bool { return p.Claimed && isClaim(pl, p) }
+
+func exitsByItself(pl *Plan, p Point) bool {
+	return slices.ContainsFunc(pl.Clean().Workers, func(w history.Worker) bool {
+		return w.WorkerID == p.WorkerID && w.Succeeded()
+	})
+}
+
+func keepsRunning(pl *Plan, p Point) bool { return !exitsByItself(pl, p) }
+
+func isLastWrite(_ *Plan, p Point) bool { return p.lastWrite && p.store != nil }
+
+func mayBeReadOnly(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.store.ReadOnly != "" }
+
+func isAcknowledgement(_ *Plan, p Point) bool { return p.Handling == history.Acknowledges }
+
+func mayDeadlock(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.store.Deadlock != "" }
+
+func mayTimeOut(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.store.LockTimeout != "" }
+
+// mayBeStale reports whether the worker may go on with something that a rival has made untrue: it has just read, or is
+// about to commit. Any statement of a transaction may read, and none sees what another has not committed.
+func (p Point) mayBeStale() bool { return p.afterRead || isCommit(p) }
+
+func isCommit(p Point) bool { return p.Has(history.CommitName) }
+
+// hasRival does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
+func (pl *Plan) hasRival() bool {
+	return pl.Job.IsAdded() && (pl.hasTwoJobs() || pl.RanTwoJobs() && pl.Job.IsMarked())
+}
+
+func mayRace(pl *Plan, p Point) bool { return p.mayBeStale() && pl.hasRival() }
+
+func mayRaceAfterTaking(pl *Plan, p Point) bool { return p.takesJob && pl.hasRival() }
+
+func commitsAfterPush(_ *Plan, p Point) bool { return p.straddles }
+
+// leavesHalf leaves out a kill that rolls back the job's rows, unless a call may be made without them.
+func leavesHalf(pl *Plan, p Point) bool { return !p.straddles || pl.Clean().Any(IsServiceChange) }
+
+// hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
+func (pl *Plan) hasTwoJobs() bool {
+	count := func(h history.History) int { // each job has its own messages, even if it is the same again
+		return len(slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.MessageEffect }))
+	}
+	return pl.RanTwoJobs() && count(pl.Baseline.Two) > count(pl.Clean())
+}
+
+// jobPoint returns the point atJob, if two jobs can be added in transactions, and leave more than one. Its nth is the
+// COMMIT with which the --job command adds the job: its last one.
+func (pl *Plan) jobPoint() (p Point, ok bool) {
+	p = Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(pl.Job.Workers[0])}}, Place: atJob}
+	p.Origin = p.Worker
+	for _, op := range pl.Clean().Operations {
+		if op.Worker == JobProgram && op.Has(history.CommitName) && IsChange(op) {
+			p.nth++
+		}
+	}
+	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database)) // a file has one writer at a time
+	inTransactions := pl.Job.Command == "" && pl.Job.SQL[0] != "" && !target.Kind.Embedded ||
+		p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
+	return p, inTransactions && pl.RanTwoJobs() && len(judge.Records(pl.Baseline.Two)) > len(judge.Records(pl.Clean()))
+}
+
+// Planned is a fault at one point.
+type Planned struct {
+	Fault
+	Point
+	turn int // how many faults of its entry in the list come before it
+	Rank int // how many faults of any kind do, also in other shards
+	// HasTwin is true for a call whose method and path another service gets too.
+	hasTwin bool
+}
+
+// Write adds the fault's steps to a script, with its breakpoint at a phase.
+func (p Planned) Write(s *Script, phase string) {
+	if s.twoAtOnce = p.FaultName == Race && s.Job.TakesOneAtATime; p.Phase != "" {
+		s.HoldAt(p.Point, phase)
+	}
+	p.steps(s, p.Point)
+}
+
+// String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
+func (p Planned) String() string { return p.Where() + ": " + p.Words }
+
+// Key is the same for a fault in each try.
+func (p Planned) Key() string { return fmt.Sprintln(p.FaultName, p.Where(), p.Words) }
+
+// Where returns a text such as "worker, at POST /charges".
+func (p Planned) Where() string {
+	where := p.Event
+	switch {
+	case p.at == atJob || p.at == atQueue:
+		return "the worker"
+	case p.Place == atRequest:
+		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
+	case p.Kind == history.PeerCall:
+		where = LabelOf(p.Operation) + " of " + p.To
+	case p.Kind == history.ServiceCall && p.hasTwin:
+		where = p.Label() + " of " + p.To
+	case p.Kind == history.ServiceCall:
+		where = p.Label()
+	}
+	if p.nth > 1 {
+		where += fmt.Sprintf(" (occurrence %d)", p.nth)
+	}
+	return fmt.Sprintf("%s, at %s", p.Worker, where)
+}
+
+// Applicable returns each fault at each point where it applies, in the order of inTurn. The kinds begin at different
+// points, so the first faults differ as much as they can.
+func (pl *Plan) Applicable() (all []Planned) {
+	points := slices.Concat(pl.Points, pl.requestPoints(), pl.senderPoints(), pl.queuePoints())
+	// A sender that queues its job before the commit has the fault SenderSlow instead.
+	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles }) {
+		points = append(points, p)
+	}
+	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Compare(a.dullness, b.dullness) })
+	turns := map[place]int{}
+	for _, f := range Faults {
+		own := slices.DeleteFunc(slices.Clone(points), func(p Point) bool {
+			return f.at&p.Place == 0 || p.Observed || f.only != nil && !f.only(pl, p)
+		})
+		if len(own) == 0 {
+			continue
+		}
+		best := len(slices.DeleteFunc(slices.Clone(own), func(p Point) bool { return p.dullness > own[0].dullness }))
+		first := turns[own[0].Place] % best
+		if at := slices.IndexFunc(own[:best], f.beginsAt); at >= 0 {
+			first = at
+		}
+		turns[own[0].Place]++
+		for i, p := range slices.Concat(own[first:best], own[:first], own[best:]) {
+			all = append(all, Planned{Fault: f, Point: p, turn: i, hasTwin: slices.ContainsFunc(points, func(other Point) bool {
+				return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
+			})})
+		}
+	}
+	return inTurn(all)
+}
+
+// Twins is the run with two jobs that have equal amounts. Like NoFault, it may have a finding by itself.
+var Twins = Planned{Fault: Fault{
+	at: atJob, Test: judge.Twins, Words: "gets two jobs with equal amounts",
+	steps: func(s *Script, _ Point) { s.Open(1, store.Twin) },
+}}
+
+// IsRival reports whether a fault lets a second worker or request do the same work at the same time.
+func (f Fault) IsRival() bool {
+	return slices.Contains([]string{SecondWorker, Frozen, Slow, slowCallee, DoubleClick, Overlap, Race}, f.FaultName) ||
+		f.FaultName == Redelivered && f.Phase == history.Request
+}

@@ -1,0 +1,202 @@
+package plan
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
+	"lostreply/harness/store"
+)
+
+// Job says which workers there are, and how they get something to do.
+type Job struct {
+	Name string // see ParseJobs
+	Noun string // what messages call it: order, letter, job, run
+
+	SQL      [store.Twin]string // the statements that add the first job, the second, and for a guess the twin of the first
+	Database string             // where they run
+	Command  string             // see ProgramOfJob
+	Requests bool               // that program is a client or a test of the workers, so they must start first
+	Guessed  string             // the table for which lostreply has made up the statements
+	// steps are those of the user's scenario. They replace all of the above, and start the workers too.
+	steps []scenario.Step
+
+	Workers []*step.Start // each starts one worker that is under test, and that is started again if it ends
+	Servers []string      // programs that listen on a port
+	Senders []string      // programs that add the job
+	Once    bool          // each run of the workers is a job of its own
+
+	TakesOneAtATime bool // see trial.TakesOneAtATime
+}
+
+// JobProgram is the worker that runs the command of a job, and SetupProgram the program that runs --setup.
+const (
+	JobProgram   = "job"
+	SetupProgram = "setup"
+)
+
+// JobNumber stands for the number of the job in --job.
+const JobNumber = "${n}"
+
+// jobSQL matches a --job that is SQL, and no command.
+var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|replace|select|update|with|call|copy|do|notify)\s`)
+
+// NewJob returns the job with a name for some programs. Its parts are the SQL and the commands of --job.
+func NewJob(name string, parts, programs []string) Job {
+	j := Job{Name: name, Noun: "job", Database: MainDatabase}
+	var statements, commands []string
+	for _, each := range parts {
+		if jobSQL.MatchString(each) {
+			statements = append(statements, strings.TrimRight(strings.TrimSpace(each), ";"))
+		} else {
+			commands, j.Senders = append(commands, each), []string{ProgramOfJob(name)}
+		}
+	}
+	for i := range j.SQL[:2] {
+		j.SQL[i] = strings.ReplaceAll(strings.Join(statements, "; "), JobNumber, strconv.Itoa(i+1))
+	}
+	j.Command = strings.Join(commands, "; ")
+	for _, each := range programs {
+		j.Workers = append(j.Workers, &step.Start{Program: text(each)})
+	}
+	return j
+}
+
+// JobOf takes the steps of a scenario as the job. Checks are left out. No step waits for something particular, because
+// a fault may keep that from happening: each waits for rest instead.
+func JobOf(s *scenario.Scenario) (Job, error) {
+	j, w, names := Job{Noun: "job", Database: MainDatabase}, &Script{}, map[string]int{}
+	for _, each := range s.Steps {
+		switch each.Kind {
+		case "check", "note":
+		case "sql", "advance":
+			w.Add(each.Kind, each.Action)
+		case "send":
+			send := *each.Action.(*step.Send)
+			send.As, send.Replies = yaml.Text{}, nil
+			w.Add(each.Kind, &send)
+		case "wait", "await":
+			w.Rest()
+		case "start", "run":
+			start := step.StartOf(each.Action)
+			for _, name := range start.As.Or(start.Program).Values() {
+				if names[name]++; names[name] > 1 { // a breakpoint must know how often its worker was started
+					name = fmt.Sprintf("%s-run-%d", name, names[name])
+				}
+				worker := &step.Start{Program: start.Program, As: scenario.Names{text(name)}, Args: start.Args}
+				if each.Kind == "run" { // its next run does what is left
+					j.Workers = slices.DeleteFunc(j.Workers, func(other *step.Start) bool { return sameCommand(other, worker) })
+				}
+				j.Workers = append(j.Workers, worker)
+				w.Add("start", worker)
+			}
+			if each.Kind == "run" {
+				w.Rest()
+			}
+		default:
+			return Job{}, fmt.Errorf("%s: try takes a scenario without faults, and adds them itself: leave %s out",
+				each.At, each.Kind)
+		}
+	}
+	if j.steps = w.Steps; len(j.Workers) == 0 {
+		return Job{}, fmt.Errorf("%s starts no worker", s.File)
+	}
+	return j, nil
+}
+
+func sameCommand(a, b *step.Start) bool {
+	return a.Program.Value == b.Program.Value && yaml.Print(yaml.Encode(a.Args)) == yaml.Print(yaml.Encode(b.Args))
+}
+
+// NameOf returns the name of the worker that a step starts.
+func NameOf(start *step.Start) string { return start.As.Or(start.Program)[0].Value }
+
+func text(value string) yaml.Text { return yaml.Text{Value: value} }
+
+// IsAdded reports whether a run can be made with and without the job. Otherwise the workers have their work anyway.
+func (j Job) IsAdded() bool { return j.SQL[0] != "" || j.Command != "" }
+
+// IsMarked reports whether a second job is another one, and not the same again.
+func (j Job) IsMarked() bool {
+	return j.Guessed != "" || j.SQL[0] != j.SQL[1] || strings.Contains(j.Command, JobNumber)
+}
+
+// Marks returns the words that only the first job has.
+func (j Job) Marks() []string {
+	wordsOf := func(n int) []string {
+		return judge.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, JobNumber, strconv.Itoa(n)))
+	}
+	return slices.DeleteFunc(wordsOf(1), func(word string) bool {
+		return len(word) < 2 || slices.Contains(wordsOf(2), word) // a single character may be anywhere by chance
+	})
+}
+
+// TextIn returns all that the job says in a run: its SQL, its command and its requests.
+func (j Job) TextIn(h history.History) string {
+	texts := []string{j.SQL[0], strings.ReplaceAll(j.Command, JobNumber, "1")}
+	for _, each := range h.Steps {
+		if each.Kind == "sql" || each.Kind == "send" {
+			texts = append(texts, each.Text)
+		}
+	}
+	for _, op := range h.Operations {
+		if op.Sent != nil {
+			texts = append(texts, op.Object, op.Sent.Body)
+		}
+	}
+	return strings.Join(texts, " ")
+}
+
+// WithoutSenders returns the job with these programs as senders, and no longer as workers.
+func (j Job) WithoutSenders(programs []string) Job {
+	j.Senders = programs
+	j.Workers = slices.DeleteFunc(slices.Clone(j.Workers), func(worker *step.Start) bool {
+		return slices.Contains(programs, worker.Program.Value)
+	})
+	return j
+}
+
+// CompareBools puts false first.
+func CompareBools(a, b bool) int {
+	return slices.Index([]bool{false, true}, a) - slices.Index([]bool{false, true}, b)
+}
+
+// Unnamed is the name of a job that has none.
+const Unnamed = "job"
+
+// ProgramOfJob is the program in system.yaml that runs the command of a job.
+func ProgramOfJob(name string) string {
+	if name == Unnamed {
+		return JobProgram
+	}
+	return JobProgram + "_" + name
+}
+
+// Prefix begins what is said about a job with a name, and the names of its findings.
+func (j Job) Prefix(separator string) string {
+	if j.Name == Unnamed || j.Name == "" {
+		return ""
+	}
+	return j.Name + separator
+}
+
+// MainDatabase is the first database. It begins as a guess, which gives way to another kind if nobody uses it.
+const MainDatabase = "main"
+
+// HasTwin reports whether there is a job with the amounts of the first one, beside the second job.
+func (j Job) HasTwin() bool { return j.SQL[store.Twin-1] != "" }
+
+// Follower returns the number of the job that is most easily taken for the first one.
+func (j Job) Follower() int {
+	if j.HasTwin() {
+		return store.Twin
+	}
+	return 2
+}

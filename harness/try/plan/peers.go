@@ -1,0 +1,100 @@
+package plan
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/step"
+)
+
+// This file is about calls from one of the user's programs to another.
+
+// peerCallsOf returns the calls to other programs that belong to the job. One that the workers also make without a job,
+// such as a poll, belongs to it only if the callee changes something for it.
+func peerCallsOf(workers history.History, without judge.Experiments, work []Change) (calls []Change) {
+	polls := map[string]bool{}
+	for _, op := range slices.Concat(without.Start.Operations, without.Restart.Operations) {
+		polls[judge.ShapeOf(op)] = true
+	}
+	for _, op := range workers.Operations {
+		if op.IsRouted() && op.Replied() && len(op.Names) > 0 && (!polls[judge.ShapeOf(op)] ||
+			slices.ContainsFunc(work, func(each Change) bool { return IsServing(each.Operation, op) })) {
+			calls = append(calls, Change{Operation: op})
+		}
+	}
+	return calls
+}
+
+// IsServing reports whether a program begins an operation while it has a call.
+func IsServing(op, call *history.Operation) bool {
+	return call.To == op.Worker && op.Request.Sequence > call.Request.Sequence && op.Request.Sequence < call.Reply.Sequence
+}
+
+// originOf returns the first in the chain of calls that has led to an operation, or else the operation itself.
+func originOf(op *history.Operation, points []Point) *history.Operation {
+	for _, p := range slices.Backward(points) {
+		if p.Kind == history.PeerCall && IsServing(op, p.Operation) {
+			return originOf(p.Operation, points)
+		}
+	}
+	return op
+}
+
+// routeEventOf is eventOf for a call to another program. It names the route, so polls of other routes don't count.
+func routeEventOf(h history.History, op *history.Operation) (name string, nth int) {
+	parts := strings.Split(PathPattern(op.Object), "/")
+	for i, part := range parts {
+		if op.Opaque { // the path of a gRPC method has no ids, whatever it looks like
+			parts[i] = strings.Split(op.Object, "/")[i]
+		} else if strings.ContainsAny(part, `{ *?[\`) {
+			parts[i] = "*"
+		}
+	}
+	name = scenario.EventAt(op.To, op.Verb+" "+strings.Join(parts, "/"))
+	for _, other := range h.Of(op.WorkerID).Operations {
+		if other.Kind == history.PeerCall && other.ID <= op.ID {
+			nth += len(scenario.RouteEvents([]string{name}, other.To, other.Command))
+		}
+	}
+	return name, nth
+}
+
+func placeOfPeerCall(op *history.Operation) place {
+	if op.Verb == http.MethodGet || op.Verb == http.MethodHead {
+		return AtRead
+	}
+	return atPeer
+}
+
+// ServersFirst returns the workers in the order in which they must start, so that each finds those that it calls.
+func ServersFirst(workers []*step.Start, servers []string) []*step.Start {
+	return slices.SortedStableFunc(slices.Values(workers), func(a, b *step.Start) int {
+		return CompareBools(!slices.Contains(servers, a.Program.Value), !slices.Contains(servers, b.Program.Value))
+	})
+}
+
+// RepeatedPeerCall returns a call to another program that the run has more often than the baseline, and that has led to a
+// change more than once; nil if there is none.
+func (pl *Plan) RepeatedPeerCall(h history.History) *history.Operation {
+	seen, changes := map[string]int{}, ChangesOf(h, pl.Heartbeats)
+	for _, op := range pl.WithoutSenders(h).Operations {
+		if !op.IsRouted() || !slices.ContainsFunc(changes, func(each Change) bool {
+			return IsServing(each.Operation, op) || !op.Replied() && each.Worker == op.To && each.ID > op.ID
+		}) {
+			continue
+		}
+		call := fmt.Sprint(op.To, op.Command)
+		usual := pl.Clean().Where(func(other *history.Operation) bool {
+			return other.IsRouted() && other.To == op.To && other.Command == op.Command
+		})
+		if seen[call]++; seen[call] > max(1, len(usual.Operations)) {
+			return op
+		}
+	}
+	return nil
+}

@@ -1,0 +1,447 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/step"
+)
+
+// place is a kind of point.
+type place int
+
+// The kinds of points.
+const (
+	atCall        place = 1 << iota // a call that changes something at a service
+	AtBatch                         // one of the last two of several such calls that are alike
+	atPeer                          // a call to another of the user's programs that may change something
+	AtRead                          // a call that only reads, and that the job causes
+	AtWrite                         // a write or a COMMIT that lasts
+	atRoutine                       // a write that lasts, and that the workers make without the job too
+	atStartUp                       // such a write before a server is ready
+	inTransaction                   // a write that a crash would roll back
+	atRequest                       // a request of the job to a worker
+	AtSender                        // a lasting change of the program that adds the job, after its first
+	atJob                           // no event, but the way in which jobs arrive
+	atQueue                         // no event, but the messages that the job has left in a broker
+)
+
+// String names the places for the docs.
+func (p place) String() string {
+	var names []string
+	for i, name := range []string{
+		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
+		"the job", "the job",
+	} {
+		if p&(1<<i) != 0 {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(slices.Compact(names), ", ")
+}
+
+// Point is where a fault can hurt: an operation of the baseline, and how a scenario gets there.
+type Point struct {
+	*history.Operation
+	Place place
+	Event string // as a scenario names it: "stripe.pay", "commit" or "update orders"
+	nth   int    // of the worker's events with this name, from 1
+
+	before  int             // how many of the job's steps come before the breakpoint
+	pauses  []time.Duration // the time that must pass then, in one piece for each timer
+	Routine bool            // the workers do it without the job too
+	// dullness is higher for a point that is less likely to show something new.
+	dullness int
+
+	store         *scenario.StoreKind // nil for a call
+	afterRead     bool                // since its last change, the worker has read something for the job
+	afterChange   bool                // its last change lasts, and is a point too
+	AfterObserved bool                // its last change is history.Operation.Observed
+	Claimed       bool                // it has saved something for the job before
+	received      bool                // it has got the job from a broker
+	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
+	straddles     bool                // it commits a transaction during which another change was made
+	takesJob      bool                // it takes the job from a queue, or is the first lasting change of a worker that has found one
+	// These mark the windows in which work exists only in memory: see inTurn.
+	isBeforeCall, isBeforeCommit, isAfterSuccess bool
+	// Origin is the worker that has set it off. That is another one if the worker serves its call: see isCalled.
+	Origin string
+	// Sequel is the event that shows that a worker has done the job from here on. It is empty if nothing is left to do.
+	Sequel string
+
+	JobRequest                               *JobRequest // that has led to it; nil if none has
+	InRequest, firstOfRequest, lastOfRequest bool        // InRequest: the client still waits for the reply
+}
+
+// isCalled reports whether another of the user's programs waits for it.
+func (p Point) isCalled() bool { return p.Origin != p.Worker }
+
+// IsCall reports whether it may change something at a service, or at another program.
+func (p Point) IsCall() bool { return p.Place&(atCall|AtBatch|atPeer) != 0 }
+
+// dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
+const dull = 100
+
+// IsChange reports whether an operation may have changed something.
+func IsChange(op *history.Operation) bool {
+	return op.Kind != history.Exit && op.Replied() && !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
+}
+
+// IsServiceChange reports whether an operation is a call that may have changed something at a service.
+func IsServiceChange(op *history.Operation) bool {
+	return op.Kind == history.ServiceCall && IsChange(op)
+}
+
+// Change is an operation that may have changed something. For a COMMIT, the shape is that of its whole transaction.
+type Change struct {
+	*history.Operation
+	Shape string
+}
+
+// ChangesOf returns the calls and writes of a run, without the heartbeats and their COMMITs.
+func ChangesOf(h history.History, heartbeats map[string]bool) (changes []Change) {
+	type transaction struct {
+		shape string
+		beats bool // it has a heartbeat
+	}
+	open := map[uint32]transaction{} // by session
+	for _, e := range h.Replies() {
+		earlier, shape := open[e.Session], judge.ShapeOf(e.Operation)
+		if !e.InTransaction {
+			delete(open, e.Session)
+		}
+		switch {
+		case !IsChange(e.Operation) || e.Kind == history.PeerCall || e.RollsBack:
+			continue
+		case e.Has(history.CommitName) && (earlier.shape != "" || !earlier.beats && !heartbeats[shape]):
+			changes = append(changes, Change{e.Operation, earlier.shape + shape})
+		case e.Has(history.CommitName):
+		case heartbeats[shape]:
+			earlier.beats = true
+		default:
+			changes, earlier.shape = append(changes, Change{e.Operation, shape}), earlier.shape+shape
+		}
+		if e.InTransaction {
+			open[e.Session] = earlier
+		}
+	}
+	return changes
+}
+
+// maxPointsPerShape limits the points for a call or a write that is repeated: more would show nothing new.
+const maxPointsPerShape = 2
+
+// routineOf returns, by shape, how much more often a change comes without the job than with it.
+func (pl *Plan) routineOf(changes []Change, without judge.Experiments) map[string]int {
+	anyway, routine := without.Restart, map[string]int{}
+	if pl.Job.IsAdded() {
+		anyway = without.Start
+	}
+	for _, each := range ChangesOf(anyway, pl.Heartbeats) {
+		routine[each.Shape]++
+	}
+	for _, each := range changes {
+		if _, comesAnyway := routine[each.Shape]; comesAnyway && pl.Job.IsAdded() {
+			routine[each.Shape]--
+		}
+	}
+	return routine
+}
+
+// readsOf returns the requests that only read, and that the workers do not make without the job.
+func readsOf(clean history.History, without judge.Experiments) []*history.Operation {
+	polls := map[string]bool{}
+	for _, op := range without.Restart.Operations {
+		polls[judge.ShapeOf(op)] = true
+	}
+	return clean.Where(func(op *history.Operation) bool {
+		return (op.Access == history.Reads || op.Access == history.Locks) && op.Replied() && !polls[judge.ShapeOf(op)]
+	}).Operations
+}
+
+// findPoints finds the requests and the points of the baseline, in order.
+func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
+	workers := pl.WithoutSenders(clean)
+	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
+	routine := pl.routineOf(changes, without)
+	changes = append(changes, peerCallsOf(workers, without, slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
+		excess, comesAnyway := routine[each.Shape]
+		return comesAnyway && excess >= 0
+	}))...)
+	for _, op := range reads {
+		if op.Kind == history.ServiceCall && len(op.Names) > 0 {
+			changes = append(changes, Change{Operation: op})
+		}
+	}
+	slices.SortStableFunc(changes, func(a, b Change) int { return a.Reply.Sequence - b.Reply.Sequence })
+	pl.Requests, pl.cleanSteps = RequestsOf(clean), clean.Steps
+	var all []Point
+	var shapes []string
+	var pauses []time.Duration
+	last := time.Duration(0)
+	for _, each := range changes {
+		excess, comesAnyway := routine[each.Shape]
+		isRoutine := comesAnyway && excess >= 0
+		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
+			continue
+		}
+		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
+			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
+		}
+		last = each.Request.Time
+		p := pl.pointAt(clean, each.Operation)
+		if p.pauses, p.Routine = pauses, isRoutine; p.Kind != history.Query {
+			each.Shape = p.Event
+		} else if isRoutine && p.Place == AtWrite {
+			p.Place = atRoutine
+		}
+		all, shapes = append(all, p), append(shapes, each.Shape)
+	}
+	relate(all, reads, pl.Requests)
+	for i := range all { // the reads of a store whose writes are only observed may be anywhere
+		all[i].afterRead = all[i].afterRead || slices.ContainsFunc(all, func(p Point) bool { return p.Observed })
+	}
+	pl.Points = pl.choose(all, shapes)
+}
+
+func (pl *Plan) pointAt(clean history.History, op *history.Operation) Point {
+	p := Point{Operation: op, Place: AtWrite, Origin: op.Worker}
+	switch p.Event, p.nth = eventOf(clean, op, len(pl.Loaded().Stores()) > 1); {
+	case op.Kind == history.PeerCall:
+		p.Place = placeOfPeerCall(op)
+	case op.Kind == history.ServiceCall && op.MayChange():
+		p.Place = atCall
+	case op.Kind == history.ServiceCall:
+		p.Place = AtRead
+	case op.Reply.InTransaction:
+		p.Place = inTransaction
+	}
+	if store, found := pl.Loaded().StoreOf(text(op.To)); found && op.Kind == history.Query {
+		p.store = store.Kind
+	}
+	return p
+}
+
+// relate fills in what each point has to do with the others of its worker, with reads, and with requests.
+func relate(points []Point, reads []*history.Operation, requests []*JobRequest) {
+	for i := range points {
+		p := &points[i]
+		if p.Routine {
+			continue
+		}
+		own := func(others []Point) []Point {
+			return slices.DeleteFunc(slices.Clone(others), func(o Point) bool {
+				return o.WorkerID != p.WorkerID || o.Routine || o.Place == AtRead
+			})
+		}
+		earlier, later, since := own(points[:i]), own(points[i+1:]), 0
+		if len(earlier) > 0 {
+			previous := earlier[len(earlier)-1]
+			since, p.AfterObserved = previous.Reply.Sequence, previous.Observed
+			p.afterChange = previous.Place != inTransaction && !previous.Observed && !previous.OneWay
+		}
+		p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite || o.Place == atPeer })
+		p.received = slices.ContainsFunc(earlier, func(o Point) bool { return o.Handling == history.Receives })
+		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
+			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since && read.Reply.Sequence < p.Request.Sequence
+		})
+		next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
+		p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) &&
+			(p.Place == AtWrite || next >= 0 && later[next].Has(history.CommitName))
+		lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.Place == inTransaction })
+		p.isBeforeCall = len(lasting) > 0 && (lasting[0].IsCall() || lasting[0].To != p.To)
+		p.isBeforeCommit = len(lasting) > 0 && lasting[0].Place == AtWrite
+		switch call := slices.IndexFunc(later, Point.IsCall); {
+		case p.IsCall():
+			p.Sequel = p.Event
+		case call >= 0:
+			p.Sequel = later[call].Event
+		case len(later) > 0 && !later[len(later)-1].Observed:
+			p.Sequel = later[len(later)-1].Event
+		}
+		origin := originOf(p.Operation, points)
+		p.Origin = origin.Worker
+		if p.JobRequest, p.InRequest = CauseOf(origin, requests); p.JobRequest != nil && p.Place != AtRead {
+			p.firstOfRequest, p.JobRequest.changes = !p.JobRequest.changes, true
+			p.JobRequest.calls = p.JobRequest.calls || p.IsCall() || p.Handling == history.Publishes
+		}
+		p.isAfterSuccess = p.JobRequest != nil && !p.InRequest && p.Place == AtWrite &&
+			!slices.ContainsFunc(points[:i], func(o Point) bool { return o.JobRequest == p.JobRequest && o.isAfterSuccess })
+		p.takesJob = p.Place == AtWrite && !p.InRequest && !p.isCalled() &&
+			(p.Blocking || p.Handling == history.Receives || !p.Claimed && p.Sequel != "")
+	}
+	markRepeatable(requests)
+	seen := map[*JobRequest]bool{}
+	for i, p := range slices.Backward(points) {
+		if p.Place == AtWrite {
+			points[i].lastOfRequest, seen[p.JobRequest] = !seen[p.JobRequest], true
+		}
+	}
+}
+
+// choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first and
+// the last two.
+func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
+	total, seen := map[string]int{}, map[string]int{}
+	for i, p := range all {
+		total[p.Worker+shapes[i]]++
+	}
+	for i, p := range all {
+		shape, why := p.Worker+shapes[i], p.reach(pl)
+		if why == beforeReady(p.Worker) && pl.Job.Requests && p.Routine && p.Kind == history.Query {
+			if why = ""; p.Place != atRoutine {
+				continue
+			}
+			p.Place = atStartUp
+		}
+		if seen[shape]++; why != "" && seen[shape] == 1 && !p.Observed {
+			pl.Unreached = append(pl.Unreached, "faults "+why)
+		}
+		wanted := seen[shape] <= maxPointsPerShape
+		if p.dullness = seen[shape] - 1; p.Place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {
+			p.Place, p.dullness, wanted = AtBatch, 1, seen[shape] >= total[shape]-1
+		}
+		mayOnlyRead := p.Kind == history.Query && p.Access == history.Unknown && len(p.Writes) == 0 &&
+			!p.Has(history.CommitName) // or make tables
+		switch {
+		case mayOnlyRead || p.Routine || p.JobRequest != nil && !p.JobRequest.repeatable && !p.JobRequest.calls:
+			p.dullness += dull
+		case p.Place == AtRead:
+			p.dullness += maxPointsPerShape
+		}
+		if wanted && why == "" {
+			points = append(points, p)
+		}
+	}
+	return points
+}
+
+// senderPoints returns the lasting changes of the --job command, apart from its first: a fault before that leaves no
+// job at all.
+func (pl *Plan) senderPoints() (points []Point) {
+	if pl.Job.Command == "" || pl.Job.Requests {
+		return nil
+	}
+	var lasting int           // the reply to the last change that lasts
+	begun := map[uint32]int{} // by session, the first write of its transaction
+	seen := map[string]bool{}
+	for _, each := range pl.senderChanges() {
+		p := pl.pointAt(pl.Clean(), each.Operation)
+		if p.Place == inTransaction {
+			begun[p.Session] = cmp.Or(begun[p.Session], p.Reply.Sequence)
+			continue
+		}
+		p.Place, p.straddles = AtSender, begun[p.Session] > 0 && begun[p.Session] < lasting
+		if lasting > 0 && !seen[each.Shape] {
+			points, seen[each.Shape] = append(points, p), true
+		}
+		if delete(begun, p.Session); p.Access == history.Changes || len(p.Writes) > 0 || p.Has(history.CommitName) ||
+			!p.Transactional {
+			lasting = p.Reply.Sequence
+		}
+	}
+	return points
+}
+
+// queuePoints returns a point for each broker in which the --job command leaves different messages in one queue, and
+// from which the workers take them.
+func (pl *Plan) queuePoints() (points []Point) {
+	first, workers := map[string]string{}, pl.WithoutSenders(pl.Clean())
+	for _, e := range pl.Clean().Effects {
+		if e.Kind != history.MessageEffect || e.Before == nil || pl.Job.Requests {
+			continue
+		}
+		queue, content := e.Place+" "+e.Object, fmt.Sprint(e.Before)
+		first[queue] = cmp.Or(first[queue], content)
+		at := slices.IndexFunc(workers.Operations, func(op *history.Operation) bool {
+			return op.To == e.Place && op.Object == e.Object && op.Handling == history.Receives
+		})
+		if first[queue] != content && at >= 0 && !slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place }) &&
+			pl.Clean().Any(func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }) {
+			points = append(points, Point{Operation: workers.Operations[at], Place: atQueue, Origin: workers.Operations[at].Worker})
+		}
+	}
+	return points
+}
+
+// senderChanges returns the changes of the --job command, without those that only its first run makes, such as a
+// migration.
+func (pl *Plan) senderChanges() []Change {
+	of := func(h history.History, worker string) []Change {
+		return ChangesOf(h.Of(history.WorkerID{Worker: worker, Incarnation: 1}), nil)
+	}
+	var again []Change
+	if pl.RanTwoJobs() {
+		again = of(pl.Baseline.Two, SecondOf(JobProgram))
+	}
+	return slices.DeleteFunc(of(pl.Clean(), JobProgram), func(first Change) bool {
+		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, func(other Change) bool {
+			return other.Label() == first.Label()
+		})
+	})
+}
+
+// eventOf returns the name and the number by which a breakpoint finds an operation. A bare verb, such as set, could mean
+// something else at another store. So with several, it names its store.
+func eventOf(h history.History, op *history.Operation, hasSeveralStores bool) (name string, nth int) {
+	if op.Kind == history.PeerCall {
+		return routeEventOf(h, op)
+	}
+	if len(op.Names) > 0 {
+		return op.Names[0], op.At(history.Reply).Nth(op.Names[0])
+	}
+	commands := op.Commands()
+	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
+	namesStore := hasSeveralStores && main.Object == ""
+	for _, other := range h.Of(op.WorkerID).Operations {
+		if other.Replied() && other.Reply.Sequence <= op.Reply.Sequence && !other.Reply.Idle &&
+			slices.Contains(other.Commands(), main) && (!namesStore || other.To == op.To) {
+			nth++
+		}
+	}
+	if namesStore {
+		return scenario.EventAt(op.To, main.Label()), nth
+	}
+	return main.Label(), nth
+}
+
+// reach finds the place among the job's steps for the point's breakpoint: before the step that waits while it comes. If
+// there is none, reach says where the point is.
+func (p *Point) reach(pl *Plan) (why string) {
+	opening := &Script{Job: pl.Job}
+	opening.Open(1)
+	opening.dropLastRest()
+	steps, system := opening.Steps, pl.Loaded()
+	if p.Incarnation > 1 {
+		return "in later runs of " + p.Worker
+	}
+	comes := p.Request.Sequence
+	if p.Blocking || p.Handling == history.Receives { // it has waited for the job
+		comes = p.Reply.Sequence
+	}
+	p.before = len(slices.DeleteFunc(slices.Clone(pl.cleanSteps), func(s history.Step) bool { return s.After >= comes })) - 1
+	if p.before < len(steps) {
+		p.pauses = nil
+		if start := step.StartOf(steps[p.before].Action); start != nil && NameOf(start) == p.Worker {
+			if program, _ := system.Programs.Get(start.Program.Value); program.Ready != nil && !start.Early {
+				return beforeReady(p.Worker)
+			}
+		}
+		if steps[p.before].Kind == "send" {
+			return "while a send step waits for its reply (run a program such as curl instead)"
+		}
+	}
+	for p.before < len(steps) && (steps[p.before].Kind == "start" || steps[p.before].Kind == "sql") {
+		p.before++
+	}
+	p.before = min(p.before, len(steps))
+	return ""
+}
+
+func beforeReady(worker string) string { return "before " + worker + " is ready" }

@@ -1,0 +1,153 @@
+package plan
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+)
+
+// MaxResends is how often the job's request is sent again after no reply or a 5xx.
+const MaxResends = 3
+
+// JobRequest is a request that the job sends to a worker in the baseline.
+type JobRequest struct {
+	*history.Operation
+	reaches bool // a worker uses a store or a service while it is handled
+	changes bool // it leads to a change, perhaps after its reply
+	calls   bool // one of these is a call or a message
+	// repeatable is false for logins and preparations, which a client does not repeat after a success.
+	repeatable bool
+	Next       *JobRequest // the next one that reaches a store or a service
+}
+
+// RequestsOf returns the job's requests. Which of them change something is not known yet: see markRepeatable.
+func RequestsOf(clean history.History) (requests []*JobRequest) {
+	for _, op := range clean.Operations {
+		if op.Sending != len(requests)+1 || len(op.Names) == 0 {
+			continue
+		}
+		r := &JobRequest{Operation: op}
+		r.reaches = clean.Any(func(other *history.Operation) bool {
+			return r.spans(other) && (other.Kind == history.Query || other.Kind == history.ServiceCall)
+		})
+		for _, earlier := range requests {
+			if earlier.Next == nil && r.reaches {
+				earlier.Next = r
+			}
+		}
+		requests = append(requests, r)
+	}
+	return requests
+}
+
+// spans reports whether an operation begins between the request and its reply.
+func (r *JobRequest) spans(op *history.Operation) bool {
+	return op.Request.Sequence > r.Request.Sequence && op.Request.Sequence < r.Reply.Sequence
+}
+
+// CauseOf returns the request that has led to an operation: the one that its worker is handling, or else the last one
+// that is no GET. It returns nil if there is none.
+func CauseOf(op *history.Operation, requests []*JobRequest) (cause *JobRequest, inRequest bool) {
+	for _, r := range requests {
+		switch {
+		case r.spans(op) && r.To == op.Worker:
+			return r, true
+		case r.Request.Sequence < op.Request.Sequence && (cause == nil || r.Verb != http.MethodGet):
+			cause = r
+		}
+	}
+	return cause, false
+}
+
+// markRepeatable marks the requests with a key or an event's id, and the last one that changes something.
+func markRepeatable(requests []*JobRequest) {
+	foundLast := false
+	for _, r := range slices.Backward(requests) {
+		r.repeatable = (r.reaches || r.changes) && (r.Sent.HasKey || r.Sent.IsEvent || r.changes && !foundLast)
+		foundLast = foundLast || r.changes
+	}
+}
+
+func (pl *Plan) requestPoints() (points []Point) {
+	seen := map[string]int{}
+	for _, r := range pl.Requests {
+		p := pl.RequestPoint(r)
+		p.dullness = seen[LabelOf(r.Operation)]
+		seen[LabelOf(r.Operation)]++
+		if p.dullness < maxPointsPerShape || r.Sent.IsEvent { // each event may be of another type
+			points = append(points, p)
+		}
+	}
+	return points
+}
+
+// RequestPoint returns the point at which a request of the job arrives.
+func (pl *Plan) RequestPoint(r *JobRequest) Point {
+	p := Point{Operation: r.Operation, Place: atRequest, JobRequest: r, Event: r.Names[0], Origin: r.Worker}
+	p.nth = r.At(history.Request).Nth(p.Event)
+	p.reach(pl) // the job starts last, so it always can
+	return p
+}
+
+func isRepeatable(_ *Plan, p Point) bool { return p.JobRequest.repeatable }
+
+// mayBeClickedTwice selects the points at which a rival can be missed, and the calls.
+func mayBeClickedTwice(_ *Plan, p Point) bool {
+	return p.InRequest && p.JobRequest.repeatable && (p.mayBeStale() || p.firstOfRequest || p.IsCall())
+}
+
+// mayFollowReply selects the last write for a request. If that races with the reply, the baseline may not show it.
+func mayFollowReply(_ *Plan, p Point) bool {
+	return p.JobRequest != nil && (p.lastOfRequest || !p.InRequest)
+}
+
+// isSentOnce selects a webhook that one of the user's programs sends. curl stands for a sender that tries again.
+func isSentOnce(_ *Plan, p Point) bool {
+	return p.Sent.IsEvent && p.JobRequest.changes && !strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
+}
+
+// hasLaterEvent selects a webhook that another one to the same route follows.
+func hasLaterEvent(_ *Plan, p Point) bool {
+	r := p.JobRequest
+	return r.Next != nil && r.Sent.IsEvent && r.Next.Sent.IsEvent && r.Label() == r.Next.Label() &&
+		r.Sent.Body != r.Next.Sent.Body && r.changes
+}
+
+// precedesWebhook selects a call whose service may send the next request, as soon as it has done the work. That must be
+// its last call: the webhook may be about any of them.
+func precedesWebhook(pl *Plan, p Point) bool {
+	return p.InRequest && !p.JobRequest.Sent.IsEvent && p.JobRequest.Next != nil && p.JobRequest.Next.Sent.IsEvent &&
+		!pl.Clean().Any(func(op *history.Operation) bool {
+			return op.ID > p.ID && op.To == p.To && IsServiceChange(op) && op.ID < p.JobRequest.Next.ID
+		})
+}
+
+// mayOverlap selects the points at which a rival can be missed, if the next request does not depend on the run.
+func mayOverlap(pl *Plan, p Point) bool {
+	if !p.InRequest || !p.mayBeStale() || p.JobRequest.Next == nil {
+		return false
+	}
+	next := p.JobRequest.Next
+	return next.Sent.IsEvent || pl.Baseline.Later.Any(func(other *history.Operation) bool {
+		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
+		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
+			sameHeader("Cookie") && sameHeader("Authorization")
+	})
+}
+
+// WasOwnRequest reports whether the request that a run has sent early was one that the job then made itself.
+func (pl *Plan) WasOwnRequest(h history.History) bool {
+	return !h.Any(func(op *history.Operation) bool { return op.Sending > len(pl.Requests) })
+}
+
+// RouteOf returns a part of a finding's name if the job uses several routes, such as "post-webhook".
+func (pl *Plan) RouteOf(p Point) string {
+	if p.JobRequest == nil || !slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool {
+		return r.reaches && LabelOf(r.Operation) != LabelOf(p.JobRequest.Operation)
+	}) {
+		return ""
+	}
+	return NameFrom(PathPattern(p.JobRequest.Object), "-") + "-"
+}

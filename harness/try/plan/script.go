@@ -1,0 +1,212 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
+)
+
+// Script collects the steps of a scenario.
+type Script struct {
+	Job      Job
+	Steps    []scenario.Step
+	later    []scenario.Step // what is left of the job's steps after a fault
+	Thorough bool            // see step.Settle
+	Until    time.Duration   // the same
+	extra    scenario.Names  // workers beside the job's that are started again if they end
+
+	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no worker
+	// has started by then.
+	BeforeJob, AfterJob []scenario.Step
+
+	twoAtOnce bool          // the workers find two jobs when they start
+	SlowFor   time.Duration // see outliveLease
+}
+
+// Add adds a copy of a step. Planning changes a step, so scenarios can't share one.
+func (s *Script) Add(kind string, action scenario.Action) {
+	copied := reflect.New(reflect.TypeOf(action).Elem())
+	copied.Elem().Set(reflect.ValueOf(action).Elem())
+	s.Steps = append(s.Steps, scenario.Step{Kind: kind, Action: copied.Interface().(scenario.Action)})
+}
+
+// AddAll adds a copy of each step.
+func (s *Script) AddAll(steps []scenario.Step) {
+	for _, each := range steps {
+		s.Add(each.Kind, each.Action)
+	}
+}
+
+// Rest lets the workers do what they can do soon.
+func (s *Script) Rest() {
+	if len(s.Steps) == 0 || s.Steps[len(s.Steps)-1].Kind != "wait" {
+		s.Add("wait", &step.Wait{Rest: true, Quiet: step.FirstStretch})
+	}
+}
+
+func (s *Script) pause(length time.Duration) {
+	s.Add("advance", &step.Advance{By: length, Pause: true})
+}
+
+// StartWorkers starts each of the job's workers.
+func (s *Script) StartWorkers() {
+	for _, worker := range s.Job.Workers {
+		s.Add("start", worker)
+	}
+}
+
+// sender returns the step that starts the --job command for the nth job.
+func (s *Script) sender(n int) *step.Start {
+	start := &step.Start{Program: text(ProgramOfJob(s.Job.Name))}
+	if start.Program.Value != JobProgram {
+		start.As = scenario.Names{text(JobProgram)}
+	}
+	if n > 1 {
+		start.As = scenario.Names{text(fmt.Sprint(JobProgram, "-", n))}
+	}
+	if n > 1 && (Job{Command: s.Job.Command}).IsMarked() {
+		start.Args.Set("n", yaml.Value{Data: int64(n)})
+	}
+	return start
+}
+
+// Open adds the jobs with these numbers, and starts the workers.
+func (s *Script) Open(jobs ...int) {
+	if !s.Job.Requests {
+		s.Steps = append(s.Steps, s.BeforeJob...)
+	}
+	if s.Job.steps != nil {
+		s.AddAll(s.Job.steps)
+		return
+	}
+	for _, n := range jobs {
+		if s.addSQL(n); !s.Job.Requests {
+			s.addSender(n, "run")
+		}
+	}
+	if !s.Job.Requests && s.Job.IsAdded() {
+		s.Steps = append(s.Steps, s.AfterJob...)
+	}
+	s.StartWorkers()
+	if s.Job.Requests && len(jobs) > 0 { // a server may open further ports, or still write
+		s.Add("wait", &step.Wait{Rest: true, Quiet: moment})
+		s.Steps = append(s.Steps, s.BeforeJob...)
+	}
+	for i, n := range jobs {
+		if i > 0 && s.Job.Requests {
+			s.Rest()
+		}
+		if s.Job.Requests {
+			s.addSender(n, "start")
+		}
+	}
+}
+
+func (s *Script) addSQL(n int) {
+	if s.Job.SQL[n-1] != "" {
+		s.runSQL("", s.Job.SQL[n-1])
+	}
+}
+
+func (s *Script) runSQL(session, statements string) {
+	s.Add("sql", &step.SQL{Database: text(s.Job.Database), Session: session, Run: statements})
+}
+
+// addSender runs or starts the --job command, if there is one.
+func (s *Script) addSender(n int, kind string) {
+	switch start := s.sender(n); {
+	case s.Job.Command == "":
+	case kind == "run":
+		s.Add(kind, &step.Run{Program: start.Program, As: start.As, Args: start.Args})
+	default:
+		s.Add(kind, start)
+	}
+}
+
+// AddJob adds the nth job, and does not wait for its sender.
+func (s *Script) AddJob(n int) {
+	s.addSQL(n)
+	s.addSender(n, "start")
+}
+
+// OpenInTurn gives the workers two jobs as a race does, but lets them finish the first before the second.
+func (s *Script) OpenInTurn(first, second int) {
+	if s.Job.TakesOneAtATime {
+		s.Open(first, second)
+		return
+	}
+	s.Open(first)
+	s.Rest()
+	s.AddJob(second)
+}
+
+// OpenTwo gives the workers two jobs.
+func (s *Script) OpenTwo() {
+	if !s.Job.Once {
+		s.Open(1, 2)
+		return
+	}
+	s.Open(1)
+	s.Settle()
+	s.StartWorkers()
+}
+
+// HoldAt adds the steps of the job up to a point, and holds the worker there.
+func (s *Script) HoldAt(p Point, phase string) {
+	whole := &Script{Job: s.Job}
+	if whole.Open(1); s.twoAtOnce {
+		s.Open(1, 2)
+	} else {
+		s.Steps, s.later = slices.Clone(whole.Steps[:p.before]), whole.Steps[p.before:]
+	}
+	for _, length := range p.pauses {
+		s.Rest()
+		s.pause(length)
+	}
+	s.breakAt(p, phase)
+}
+
+func (s *Script) breakAt(p Point, phase string) {
+	breakpoint := &step.Breakpoint{Worker: scenario.Names{text(p.Worker)}, Event: text(p.Event), Phase: phase}
+	if p.nth > 1 || s.Job.Database != "" && p.Event == history.CommitName { // it may be in any of several databases
+		breakpoint.Nth = p.nth
+	}
+	s.Add("breakpoint", breakpoint)
+}
+
+// startOf returns the step that has started a worker.
+func (s *Script) startOf(worker string) step.Start {
+	at := slices.IndexFunc(s.Steps, func(each scenario.Step) bool {
+		return each.Kind == "start" && NameOf(each.Action.(*step.Start)) == worker
+	})
+	return *s.Steps[at].Action.(*step.Start)
+}
+
+// dropLastRest removes a wait before settle, which begins with one.
+func (s *Script) dropLastRest() {
+	if last := len(s.Steps) - 1; s.Steps[last].Kind == "wait" {
+		s.Steps = s.Steps[:last]
+	}
+}
+
+// Settle adds what is left of the job, and lets a day pass.
+func (s *Script) Settle() {
+	s.AddAll(s.later)
+	s.later = nil
+	s.dropLastRest()
+	settle := &step.Settle{Once: s.Job.Once, Thorough: s.Thorough, Until: s.Until}
+	for _, worker := range s.Job.Workers {
+		settle.Worker = append(settle.Worker, text(NameOf(worker)))
+	}
+	settle.Worker, s.extra = append(settle.Worker, s.extra...), nil
+	s.Add("settle", settle)
+}
+
+func sortedKeys[M ~map[string]V, V any](m M) []string { return slices.Sorted(maps.Keys(m)) }

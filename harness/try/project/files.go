@@ -1,0 +1,173 @@
+package project
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/input"
+	"lostreply/harness/scenario"
+	"lostreply/harness/step"
+)
+
+// Folder is where try writes. The user may have written files there, or changed files that try wrote. Those stay as
+// they are.
+type Folder struct {
+	path      string
+	oldSystem []byte          // the system.yaml of an earlier try; nil if there is none
+	shared    bool            // other shards may write there too
+	written   map[string]bool // the scenarios that this try has written
+}
+
+// generatedHeader is the first line of a system.yaml that try may replace.
+const generatedHeader = "# Written by `lostreply try`, which replaces this file unless you delete this line."
+
+// OpenFolder returns an error if the system.yaml in a folder belongs to the user, or if a file there is a FIFO. If the
+// job is a scenario of the user, the folder gets a link to its system.
+func OpenFolder(path string, job *scenario.Scenario, shared, keepsSystem bool) (*Folder, error) {
+	f := &Folder{path: path, shared: shared, written: map[string]bool{}}
+	entries, _ := os.ReadDir(path) // it may not exist yet
+	for _, entry := range entries {
+		if err := input.Check(filepath.Join(path, entry.Name())); err != nil {
+			return nil, err
+		}
+	}
+	if job != nil {
+		return f, f.link(job.System.File)
+	}
+	text, err := os.ReadFile(f.SystemFile())
+	if err == nil && !keepsSystem && !strings.HasPrefix(string(text), generatedHeader) {
+		return nil, fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file", path)
+	}
+	f.oldSystem = text
+	return f, os.MkdirAll(path, 0o755)
+}
+
+func (f *Folder) link(system string) error {
+	if have, err := os.Stat(f.SystemFile()); err == nil {
+		if want, err := os.Stat(system); err != nil || !os.SameFile(have, want) {
+			return fmt.Errorf("%s has another system.yaml: name another folder with --out", f.path)
+		}
+		f.written[f.SystemFile()] = true // so it is never removed
+		return nil
+	}
+	target, err := relativeTo(f.path, system)
+	if err == nil {
+		err = os.MkdirAll(f.path, 0o755)
+	}
+	if err != nil {
+		return err
+	}
+	return os.Symlink(target, f.SystemFile())
+}
+
+// relativeTo returns the path of a file as it is written in a folder.
+func relativeTo(folder, file string) (string, error) {
+	from, err := filepath.Abs(folder)
+	if err != nil {
+		return "", err
+	}
+	to, err := filepath.Abs(file)
+	if err != nil {
+		return "", err
+	}
+	return filepath.Rel(from, to)
+}
+
+// SystemFile returns the path of system.yaml.
+func (f *Folder) SystemFile() string { return filepath.Join(f.path, scenario.SystemFile) }
+
+// FileOf returns the path of the test with a name.
+func (f *Folder) FileOf(name string) string { return filepath.Join(f.path, name+".yaml") }
+
+// HasNone reports whether the folder has no scenario whose name begins with a prefix.
+func (f *Folder) HasNone(prefix string) bool {
+	files, _ := filepath.Glob(f.FileOf(prefix + "*")) // the pattern is valid
+	return !slices.ContainsFunc(files, func(file string) bool { return file != f.SystemFile() })
+}
+
+// signature matches the line with a checksum. It shows whether the user has changed a scenario.
+var signature = regexp.MustCompile(
+	"(?m)^# `lostreply try` may replace this file, unless you change it: ([0-9a-f]{8})\n")
+
+// signed returns the content of a scenario's file: `comment`, the signature, and then `text`.
+func signed(comment, text string) string {
+	return fmt.Sprintf("%s# `lostreply try` may replace this file, unless you change it: %08x\n%s", comment,
+		crc32.ChecksumIEEE([]byte(comment+text)), text)
+}
+
+// isOurs reports whether a scenario is as try wrote it.
+func isOurs(text []byte) bool {
+	found := signature.FindIndex(text)
+	return found != nil && signed(string(text[:found[0]]), string(text[found[1]:])) == string(text)
+}
+
+// faultSteps matches the steps that say where a scenario has its fault, and which that is.
+var faultSteps = regexp.MustCompile(`\n  - breakpoint: .*(\n  - wait: .*)?\n  - \w+`)
+
+// Save writes the scenario that print returns for a name, and returns its file. It replaces a scenario that an earlier
+// try wrote with the same fault. If the name is taken by any other, it gets a number.
+func (f *Folder) Save(base, comment string, print func(name string) string) (string, error) {
+	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
+		file, text := f.FileOf(name), signed(comment, print(name))
+		old, err := os.ReadFile(file)
+		replaces := !f.shared && !f.written[file] && isOurs(old) &&
+			faultSteps.FindString(string(old)) == faultSteps.FindString(text)
+		if err == nil && string(old) != text && !replaces {
+			continue
+		}
+		f.written[file] = true
+		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+			return file, fmt.Errorf("write the findings: %w", err)
+		}
+		return file, nil
+	}
+}
+
+// Remove removes a scenario, unless the user has changed it.
+func (f *Folder) Remove(name string) {
+	if text, _ := os.ReadFile(f.FileOf(name)); isOurs(text) {
+		_ = os.Remove(f.FileOf(name)) // if it stays, it goes on failing, which tells the user
+	}
+}
+
+// RemoveStale removes old scenarios that name something that the system no longer has, such as a program. They would
+// keep all scenarios in the folder from running.
+func (f *Folder) RemoveStale(system *scenario.System) (removed []string, err error) {
+	files, _ := filepath.Glob(f.FileOf("*"))
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil || !isOurs(text) {
+			continue
+		}
+		s, err := scenario.LoadText(step.All(), file, text, system)
+		if err == nil && s.SystemName.Value == system.Name.Value {
+			continue
+		}
+		if err := os.Remove(file); err != nil {
+			return removed, fmt.Errorf("remove a scenario of an earlier try: %w", err)
+		}
+		removed = append(removed, file)
+	}
+	return removed, nil
+}
+
+// Restore restores the folder after an error, unless scenarios were written.
+func (f *Folder) Restore() {
+	switch {
+	case len(f.written) > 0:
+	case f.oldSystem != nil:
+		_ = os.WriteFile(f.SystemFile(), f.oldSystem, 0o644) // if it fails, the next try writes the file again
+	default:
+		_ = os.Remove(f.SystemFile())
+		_ = os.Remove(f.path) // unless it holds something else
+	}
+}
+
+// Checksum returns a short hash of a text.
+func Checksum(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }

@@ -1,0 +1,152 @@
+package project
+
+import (
+	"bytes"
+	_ "embed" // known.yaml
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+
+	plainyaml "go.yaml.in/yaml/v3"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/propose"
+	"lostreply/harness/scenario"
+	"lostreply/harness/try/plan"
+)
+
+//go:embed known.yaml
+var knownFile []byte
+
+var known = sync.OnceValue(func() (data struct {
+	Undoing []string
+	Keys    map[string]string
+	Roles   judge.Roles
+},
+) {
+	if err := plainyaml.Unmarshal(knownFile, &data); err != nil {
+		panic(err) // it is a part of the program
+	}
+	return data
+})
+
+// KnownRoles returns the roles that come with ready-made services and libraries.
+func KnownRoles() judge.Roles { return known().Roles }
+
+// Knowledge returns what is known about the system's calls and stores without an experiment.
+func (s *System) Knowledge(baseline history.History) judge.Knowledge {
+	system := s.Loaded()
+	k := judge.Knowledge{Declared: judge.Roles{}, Given: known().Roles, Undoing: known().Undoing}
+	for _, each := range system.Roles.Entries {
+		k.Declared[each.Name] = judge.Role(each.Value.Value)
+	}
+	for _, name := range system.CallNames() {
+		call, _ := system.Call(name)
+		service, _ := system.Services.Get(plan.ServiceOf(name))
+		_, paths := call.Method()
+		if plan.IsReadyMade(plan.ServiceOf(name)) {
+			if call.Key == nil && !s.ExactlyOnce {
+				k.Keyless = append(k.Keyless, name)
+			}
+			continue
+		}
+		if slices.ContainsFunc(paths, propose.MayRead) && !s.ExactlyOnce {
+			k.MayRead = append(k.MayRead, name)
+		}
+		if s.Scenario == nil && service.OpenAPI.Value == "" && !slices.ContainsFunc(baseline.Calls(name), hasKnownKey) {
+			k.UnknownKeys = append(k.UnknownKeys, name)
+		}
+	}
+	for _, each := range system.Stores() {
+		if each.Kind.Broker && !s.ExactlyOnce {
+			k.Keyless = append(k.Keyless, each.Name)
+		}
+	}
+	return k
+}
+
+// hasKnownKey reports whether a call has its key where its service is known to look for one.
+func hasKnownKey(op *history.Operation) bool {
+	request, _ := op.Request.Content()
+	for host, name := range known().Keys {
+		if judge.Matches(host, op.Server) && strings.Contains(strings.ToLower(request), strings.ToLower(name)) {
+			return true
+		}
+	}
+	return false
+}
+
+// ParseRoles reads arguments such as accounts.credits=result.
+func ParseRoles(arguments []string) (judge.Roles, error) {
+	roles := judge.Roles{}
+	for _, each := range arguments {
+		at := strings.LastIndex(each, "=")
+		if at < 1 || !slices.Contains(scenario.RoleNames(), each[at+1:]) {
+			return nil, NeedsInputf("--role %s: expected NAME=ROLE, such as accounts.credits=result. The roles are %s", each,
+				strings.Join(scenario.RoleNames(), ", "))
+		}
+		roles[each[:at]] = judge.Role(each[at+1:])
+	}
+	return roles, nil
+}
+
+// SaveRoles adds roles to a system.yaml.
+func SaveRoles(file string, roles judge.Roles) error {
+	text, err := os.ReadFile(file)
+	if err == nil {
+		text, err = withRoles(text, roles)
+	}
+	if err == nil {
+		err = os.WriteFile(file, text, 0o644)
+	}
+	if err != nil {
+		return fmt.Errorf("save the roles in %s: %w", file, err)
+	}
+	return nil
+}
+
+// withRoles returns the text of a system.yaml with more roles. The file may be the user's, so all its other lines stay
+// as they are.
+func withRoles(text []byte, roles judge.Roles) ([]byte, error) {
+	var document plainyaml.Node
+	if err := plainyaml.Unmarshal(text, &document); err != nil || len(document.Content) == 0 {
+		return nil, fmt.Errorf("it is no YAML: %w", err)
+	}
+	scalar := func(value string) *plainyaml.Node {
+		return &plainyaml.Node{Kind: plainyaml.ScalarNode, Tag: "!!str", Value: value}
+	}
+	lines := strings.SplitAfter(strings.TrimSuffix(string(text), "\n")+"\n", "\n")
+	lines = lines[:len(lines)-1]
+	from, to, mapping := len(lines), len(lines), &plainyaml.Node{}
+	for top, i := document.Content[0].Content, 0; i < len(top); i += 2 {
+		if top[i].Value != "roles" {
+			continue
+		}
+		from, mapping = top[i].Line-1, top[i+1]
+		if i+2 < len(top) {
+			to = top[i+2].Line - 1
+		}
+		for strings.TrimSpace(lines[to-1]) == "" || strings.HasPrefix(lines[to-1], "#") { // these belong to what follows
+			to--
+		}
+	}
+	mapping = &plainyaml.Node{Kind: plainyaml.MappingNode, Content: mapping.Content}
+	for _, name := range sortedKeys(roles) {
+		at := 0
+		for at < len(mapping.Content) && mapping.Content[at].Value != name {
+			at += 2
+		}
+		if at == len(mapping.Content) {
+			mapping.Content = append(mapping.Content, scalar(name), scalar(""))
+		}
+		mapping.Content[at+1].Value = string(roles[name])
+	}
+	var block bytes.Buffer
+	encoder := plainyaml.NewEncoder(&block)
+	encoder.SetIndent(2)
+	err := encoder.Encode(&plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar("roles"), mapping}})
+	return []byte(strings.Join(lines[:from], "") + block.String() + strings.Join(lines[to:], "")), err
+}

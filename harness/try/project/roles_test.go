@@ -1,0 +1,24 @@
+package project
+
+import (
+	"testing"
+
+	"lostreply/harness/judge"
+)
+
+func TestWithRoles(t *testing.T) {
+	roles := judge.Roles{"a.n": judge.Ignore, "bull:#[x]": judge.Result}
+	const added = "  a.n: ignore\n  bull:#[x]: result\n"
+	for name, c := range map[string]struct{ before, after string }{
+		"the first roles": {"system:   shop # mine", "system:   shop # mine\nroles:\n" + added},
+		"in one line":     {"roles: {b: result}\nsystem: shop\n", "roles:\n  b: result\n" + added + "system: shop\n"},
+		"another answer, between comments": {
+			"# above\nroles:\n  a.n: result # why\n\n# below\nsystem: shop\n",
+			"# above\nroles:\n  a.n: ignore # why\n  bull:#[x]: result\n\n# below\nsystem: shop\n",
+		},
+	} {
+		if got, err := withRoles([]byte(c.before), roles); err != nil || string(got) != c.after {
+			t.Errorf("%s: got %q, %v\nwant %q", name, got, err, c.after)
+		}
+	}
+}

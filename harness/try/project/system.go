@@ -1,0 +1,323 @@
+// Package project keeps what a try knows about the user's project, in the files that it writes: system.yaml and the saved
+// tests. It adds a store or a fake whenever a run has called one that is missing. Start reading at [NewSystem].
+//
+//   - spec.go has what the user has given, and system.go describes the programs
+//   - services.go adds fakes, stores.go adds stores, and roles.go says what is known about both
+//   - files.go writes the tests, and never replaces a file of the user's
+package project
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	plainyaml "go.yaml.in/yaml/v3"
+
+	"lostreply/harness/history"
+	"lostreply/harness/sandbox/secret"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/try/plan"
+)
+
+// System is the system.yaml of a try. It grows when the workers call something new. Several runs use it at once.
+//
+// try works with real values. The secrets are removed from each text when it is written or printed.
+type System struct {
+	Spec
+	Folder *Folder
+
+	HasLearnt bool // the runs without a fault are over
+	isFixed   bool // the file is the user's, or that of an earlier try
+
+	mutex     sync.Mutex
+	described scenario.System  // what the file says; empty if it is the user's
+	text      string           // the file
+	current   *scenario.System // the file, loaded
+	secrets   *secret.Set
+
+	isMainUsed  bool            // see MainDatabase
+	filesSeen   []string        // see AddFiles
+	usedAnswers map[string]bool // the keys of Answers that a call has matched
+
+	LastAdvice string // ends the error of a try whose worker has called a package registry, or needs a sidecar
+}
+
+// NewSystem describes the programs. Their services are not known yet, so it has all that are ready made.
+func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
+	s := &System{Spec: o, Folder: f, isFixed: isRepeat || o.Scenario != nil, usedAnswers: map[string]bool{}}
+	if o.Scenario != nil {
+		s.current, s.secrets = o.Scenario.System, o.Scenario.Secrets()
+		return s, nil
+	}
+	variables := scenario.NewVariables()
+	if err := variables.AddFolder("."); err != nil {
+		return nil, err
+	}
+	public, err := os.Getwd()
+	workDir, relErr := relativeTo(f.path, ".")
+	if err = cmp.Or(err, relErr); err != nil {
+		return nil, fmt.Errorf("locate the worker's folder: %w", err)
+	}
+	s.described.Name = text(plan.NameFrom(filepath.Base(public), "-"))
+	programOf := func(command string) scenario.Program {
+		return scenario.Program{Command: commandList(command), Folder: text(workDir)}
+	}
+	var main scenario.Database
+	if o.Setup != "" {
+		main.Setup = []yaml.Text{text(plan.SetupProgram)}
+		s.described.Programs.Set(plan.SetupProgram, programOf(o.Setup))
+	}
+	for _, each := range o.Programs {
+		program := programOf(each.Command)
+		if public += " " + each.Name; each.Compose != "" {
+			if err := variables.AddCompose(each.Compose); err != nil {
+				return nil, fmt.Errorf("--compose %s: %w", each.Compose, err)
+			}
+			if program.Command, program.Compose = nil, text(each.Compose); !filepath.IsAbs(each.Compose) {
+				program.Compose.Value = filepath.Join(workDir, each.Compose)
+			}
+		}
+		s.described.Programs.Set(each.Name, program)
+	}
+	main.Server = scenario.ServerAt(variables.Lookup("DATABASE_URL"))
+	s.described.Databases.Set(plan.MainDatabase, main)
+	s.isMainUsed = main.Server != "" && !s.described.Stores()[0].Kind.Embedded
+	for _, name := range o.Jobs.Names() {
+		j, _ := o.JobNamed(name) // only a scenario can be invalid
+		program := programOf(strings.ReplaceAll(j.Command, plan.JobNumber, "${args.n}"))
+		if strings.Contains(j.Command, plan.JobNumber) {
+			program.Args.Set("n", scenario.Argument{Type: "integer", Default: &yaml.Value{Data: int64(1)}})
+		}
+		if j.Command != "" {
+			s.described.Programs.Set(plan.ProgramOfJob(name), program)
+		}
+	}
+	for _, name := range scenario.ReadyMadeNames() {
+		s.described.Services.Set(name, scenario.Service{})
+	}
+	var old struct {
+		System        string
+		Accept, Roles map[string]string
+	}
+	if err := plainyaml.Unmarshal(f.oldSystem, &old); err != nil {
+		return nil, fmt.Errorf("%s: %w", f.SystemFile(), err)
+	}
+	if o.Earlier != nil && f.oldSystem == nil { // it writes into another folder, as a shard does
+		s.described.Name, s.described.Accept, s.described.Roles = o.Earlier.Name, o.Earlier.Accept, o.Earlier.Roles
+	}
+	if old.System != "" { // the saved scenarios name it, whatever the project's folder is called here
+		s.described.Name = text(old.System)
+	}
+	for _, name := range sortedKeys(old.Accept) {
+		s.described.Accept.Set(name, old.Accept[name])
+	}
+	for _, name := range sortedKeys(old.Roles) {
+		s.described.Roles.Set(name, text(old.Roles[name]))
+	}
+	s.described.Try, s.described.Ignore, s.secrets = o.Given, slices.Clone(o.Ignore), variables.Secrets().Except(public)
+	if isRepeat {
+		s.current, err = scenario.LoadSystem(f.path)
+		return s, err
+	}
+	if o.Earlier != nil && o.Earlier.Folder == filepath.Clean(f.path) && !o.HasAllJobs() {
+		s.keep(o.Earlier)
+	}
+	for _, each := range o.OpenAPI {
+		if err := s.addDescribed(each); err != nil {
+			return nil, err
+		}
+	}
+	return s, s.change(func() error { return nil })
+}
+
+// keep keeps what an earlier try has found out. The tests of the jobs that are not tried now need that.
+func (s *System) keep(earlier *scenario.System) {
+	kept := *earlier
+	kept.Try, kept.Programs, kept.Ignore = s.described.Try, s.described.Programs, s.described.Ignore
+	for _, place := range earlier.Ignore {
+		if !kept.Ignore.Match(place.Host, place.Port) {
+			kept.Ignore = append(kept.Ignore, place)
+		}
+	}
+	for i, each := range kept.Programs.Entries {
+		old, _ := earlier.Programs.Get(each.Name)
+		program := &kept.Programs.Entries[i].Value
+		program.Ready, program.Host, program.Resends = old.Ready, old.Host, old.Resends
+	}
+	main, _ := s.described.Databases.Get(plan.MainDatabase)
+	for i, each := range kept.Databases.Entries {
+		if each.Name == plan.MainDatabase || each.Value.File == "" {
+			kept.Databases.Entries[i].Value.Setup = main.Setup
+		}
+	}
+	s.described, s.isMainUsed = kept, true
+}
+
+type serviceEntry = yaml.Entry[scenario.Service]
+
+// simpleCommand matches a command that needs no shell.
+var simpleCommand = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)
+
+// commandList returns the words of a command, or a shell and the whole command.
+func commandList(command string) (list []yaml.Text) {
+	words := []string{"sh", "-c", command}
+	if simpleCommand.MatchString(command) {
+		words = strings.Fields(command)
+	}
+	for _, word := range words {
+		list = append(list, text(word))
+	}
+	return list
+}
+
+// Loaded returns the system as it is known now. After each change, it returns a new pointer.
+func (s *System) Loaded() *scenario.System {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.current
+}
+
+// change calls edit. If that has changed the description, it writes system.yaml, and loads it as any other command
+// does.
+func (s *System) change(edit func() error) error {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.isFixed {
+		return nil
+	}
+	if err := edit(); err != nil {
+		return err
+	}
+	text := generatedHeader + "\n# It keeps what you write under `accept` and `roles`. Without a command, it repeats what is under `try`.\n" + withPlaceholders(s.described, s.secrets)
+	if text == s.text {
+		return nil
+	}
+	if err := os.WriteFile(s.Folder.SystemFile(), []byte(text), 0o644); err != nil {
+		return fmt.Errorf("write system.yaml: %w", err)
+	}
+	loaded, err := scenario.LoadSystem(s.Folder.path)
+	if err == nil {
+		s.text, s.current = text, loaded
+	}
+	return err
+}
+
+// Label is LabelOf for the user. A secret in the path must be hidden while it is still whole.
+func (s *System) Label(op *history.Operation) string {
+	return op.Verb + " " + plan.PathPattern(s.Conceal(op.Object))
+}
+
+// AddRedis adds Redis before any program has connected to it. It reports whether that is new.
+func (s *System) AddRedis() (added bool) {
+	err := s.change(func() error {
+		added = s.described.AddStore(scenario.RedisKind.Name)
+		return nil
+	})
+	return added && err == nil
+}
+
+// AddServers lets the --job command call these programs by their names, as a client that sends a request again.
+func (s *System) AddServers(programs []string, job string) error {
+	return s.change(func() error {
+		for _, name := range programs {
+			program, _ := s.described.Programs.Get(name)
+			if program.Ready = (&scenario.Ready{Listens: true}); len(program.Host) == 0 {
+				program.Host = scenario.Places{{Host: name}}
+			}
+			s.described.Programs.Set(name, program)
+		}
+		client, _ := s.described.Programs.Get(plan.ProgramOfJob(job))
+		client.Resends = new(plan.MaxResends)
+		s.described.Programs.Set(plan.ProgramOfJob(job), client)
+		return nil
+	})
+}
+
+// Publish makes the names of tables, columns and queues public, even if a variable has such a name as its value.
+func (s *System) Publish(h history.History) {
+	names := map[string]bool{}
+	for _, op := range h.Operations {
+		if op.Transactional || op.Handling != "" {
+			names[op.Object] = true
+		}
+	}
+	for _, e := range h.Effects {
+		if row, ok := e.After.(map[string]any); ok && e.Kind == history.RowEffect {
+			names[e.Object+" "+strings.Join(sortedKeys(row), " ")] = true
+		}
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.secrets = s.secrets.Except(strings.Join(sortedKeys(names), " "))
+}
+
+// Conceal replaces the secrets in a text by the names of their variables.
+func (s *System) Conceal(text string) string {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.secrets.Conceal(text)
+}
+
+// Print returns the file of a scenario.
+func (s *System) Print(value *scenario.Scenario) string {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return withPlaceholders(value, s.secrets)
+}
+
+// withPlaceholders returns a YAML file with placeholders instead of secrets. Loading it gives the same values.
+func withPlaceholders(value any, secrets *secret.Set) string {
+	node := yaml.Encode(value)
+	refer(node, secrets)
+	return yaml.Print(node)
+}
+
+// refer puts placeholders into a node. One for a number must have no quotes, which YAML allows only in block style.
+func refer(node *yaml.Node, secrets *secret.Set) (needsBlock bool) {
+	if text := secrets.Refer(node.Value); text != node.Value {
+		needsBlock = node.ShortTag() == "!!int"
+		node.Value, node.Tag, node.Style = text, "!!str", plainyaml.DoubleQuotedStyle
+	}
+	for _, inner := range node.Content {
+		needsBlock = refer(inner, secrets) || needsBlock
+	}
+	if needsBlock {
+		node.Style = 0
+	}
+	return needsBlock
+}
+
+// AddAddresses says in system.yaml where the programs listen. A call to one that is still starting then waits for it. The
+// result is true if a run has already made such a call, and has taken the program for a stranger.
+func (s *System) AddAddresses(ports map[string][]uint16) (wasStranger bool, _ error) {
+	err := s.change(func() error {
+		for _, name := range sortedKeys(ports) {
+			program, _ := s.described.Programs.Get(name)
+			program.Host = scenario.Places{{Host: name}}
+			for _, port := range ports[name] {
+				program.Host = append(program.Host, scenario.Place{Host: "localhost", Port: port})
+			}
+			s.described.Programs.Set(name, program)
+			isOwn := func(place scenario.Place) bool { return program.Host.Match(place.Host, place.Port) }
+			before := len(s.described.Ignore) + s.described.Services.Len()
+			s.described.Ignore = append(scenario.Places(nil), slices.DeleteFunc(s.described.Ignore, isOwn)...)
+			s.described.Services.Entries = slices.DeleteFunc(s.described.Services.Entries, func(e serviceEntry) bool {
+				return slices.ContainsFunc(e.Value.Host, isOwn)
+			})
+			wasStranger = wasStranger || len(s.described.Ignore)+s.described.Services.Len() < before
+		}
+		return nil
+	})
+	return wasStranger, err
+}
+
+func text(value string) yaml.Text { return yaml.Text{Value: value} }
+
+func sortedKeys[M ~map[string]V, V any](m M) []string { return slices.Sorted(maps.Keys(m)) }

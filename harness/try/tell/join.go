@@ -1,0 +1,218 @@
+package tell
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lostreply/harness/input"
+	"lostreply/harness/judge"
+	"lostreply/harness/report"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+)
+
+// Output says where the result of a try goes.
+type Output struct {
+	// Shard is the part of the faults that is tried, from 1 to Shards. Both are 0 to try all.
+	Shard, Shards int
+	// Subject is any text that is the same for the shards of one try, such as the command line and the version of the
+	// project. Only its checksum is saved.
+	Subject string
+	// Folder is the folder for the scenarios and the report.
+	Folder string
+	// Rerun is the command that runs a scenario again, for the report.
+	Rerun report.Rerun `json:"-"`
+}
+
+// InShard returns the faults of the shard. They are dealt in the order of their names, not in that of the list: a
+// worker with several connections does things in another order on each machine.
+func (o Output) InShard(all []plan.Planned) []plan.Planned {
+	if o.Shards == 0 {
+		return all
+	}
+	var keys []string
+	for _, p := range all {
+		keys = append(keys, p.Key())
+	}
+	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
+	return slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool {
+		return slices.Index(keys, p.Key())%o.Shards != o.Shard-1
+	})
+}
+
+// shard is what one shard leaves for Join.
+type shard struct {
+	Number, Of int
+	Subject    string // the checksum of Options.Subject
+	Parts      []Part
+}
+
+// Part is the result of one job in one shard. Its texts have no secrets.
+type Part struct {
+	Report  Report
+	Details []findingDetail     // one for each finding
+	Page    report.Trial        // with its faults, and the run of each question
+	All     []report.TrialFault // of all shards, as this one sees them
+}
+
+// findingDetail is what it takes to sort, join and draw a finding.
+type findingDetail struct {
+	Rank     judge.Difference // with only what judge.Compare needs
+	First    int              // the rank of its first fault
+	Cause    Cause
+	Subjects []string
+	Drawn    report.TrialFinding
+}
+
+func (p Part) isDamaged() bool {
+	return len(p.Details) != len(p.Report.Findings) || len(p.Page.Questions) != len(p.Report.Questions)
+}
+
+const shardFile = "shard-%v-of-%v.json"
+
+// RemoveShard removes the result that a shard has left in a folder. Call it first: if the shard then fails, Join must not
+// take the old result for the new one.
+func RemoveShard(folder string, number, of int) error {
+	err := os.Remove(filepath.Join(folder, fmt.Sprintf(shardFile, number, of)))
+	if errors.Is(err, fs.ErrNotExist) || of == 0 {
+		return nil
+	}
+	return err
+}
+
+func (o Output) saveShard(parts []Part) error {
+	text, err := json.Marshal(shard{o.Shard, o.Shards, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Subject))), parts})
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(o.Folder, fmt.Sprintf(shardFile, o.Shard, o.Shards)), text, 0o644)
+}
+
+// readShards returns the shards in a folder and below it, in order. Its error says which are missing.
+func readShards(folder string) (all []shard, err error) {
+	err = filepath.WalkDir(folder, func(path string, _ fs.DirEntry, err error) error {
+		if is, _ := filepath.Match(fmt.Sprintf(shardFile, "*", "*"), filepath.Base(path)); err != nil || !is {
+			return err
+		}
+		var each shard
+		text, err := input.ReadFile(path)
+		if err == nil && (json.Unmarshal(text, &each) != nil || len(each.Parts) == 0 || slices.ContainsFunc(each.Parts, Part.isDamaged)) {
+			err = fmt.Errorf("%s is damaged: run that shard again", path)
+		}
+		all = append(all, each)
+		return err
+	})
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, fmt.Errorf("%s has no result of a shard: collect there what `try --shard I/N --out DIR` writes", folder)
+	}
+	slices.SortFunc(all, func(a, b shard) int { return a.Number - b.Number })
+	var missing []string
+	for i, each := range all {
+		if each.Of != all[0].Of || i > 0 && each.Number == all[i-1].Number {
+			return nil, fmt.Errorf("%s has the shards of more than one try: delete the older ones", folder)
+		}
+		if each.Subject != all[0].Subject {
+			return nil, fmt.Errorf("shards %d and %d in %s differ in their flags, their commit or the version of lostreply: "+
+				"run the older one again", all[0].Number, each.Number, folder)
+		}
+	}
+	for number := 1; number <= all[0].Of; number++ {
+		if !slices.ContainsFunc(all, func(each shard) bool { return each.Number == number }) {
+			missing = append(missing, fmt.Sprintf("%d/%d", number, all[0].Of))
+		}
+	}
+	if len(missing) > 0 {
+		return nil, fmt.Errorf("%s lacks the result of --shard %s, so there is no verdict", folder, strings.Join(missing, " and "))
+	}
+	return all, nil
+}
+
+// Join makes one report from the results of all shards in a folder, and writes its page there. It runs nothing. Its
+// error is NeedsInput if a shard is missing.
+func Join(folder string) (Report, error) {
+	shards, err := readShards(folder)
+	if err != nil {
+		_ = os.Remove(filepath.Join(folder, pageFile)) // if there is one, it has an older verdict
+		return Report{}, project.NeedsInput{Reason: err}
+	}
+	var parts []Part
+	for _, each := range shards {
+		parts = append(parts, each.Parts...)
+	}
+	joined, page := merge(parts)
+	for _, each := range parts {
+		for _, cell := range each.All {
+			if addCell(&page, cell) {
+				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf(
+					"%s, %s: no shard has tried it, as their runs without a fault differ", strings.Replace(cell.Point, ": ", ", ", 1), cell.Words))
+			}
+		}
+	}
+	err = joined.writePage(folder, &page, "lostreply")
+	return joined, err
+}
+
+// merge makes one report and one page from the results of several jobs or shards. The page has no rows yet.
+func merge(parts []Part) (joined Report, page report.Trial) {
+	joined.Findings = []Finding{}
+	for _, each := range parts {
+		r := each.Report
+		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
+		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
+		for i, list := range joined.Lists() {
+			*list = append(*list, *r.Lists()[i]...)
+		}
+		for i, f := range r.Findings {
+			detail := each.Details[i]
+			f.difference, f.rank, f.cause, f.subjects, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Subjects, detail.Drawn
+			at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
+				return isShared(other.cause, f.cause, other.subjects, f.subjects)
+			})
+			if at < 0 {
+				joined.Findings = append(joined.Findings, f)
+				continue
+			}
+			known := &joined.Findings[at]
+			faults, other := f.Faults+known.Faults, f
+			if CompareFindings(f, *known) < 0 { // one run would have told this one
+				other, *known = *known, f
+			}
+			known.Faults, known.subjects = faults, slices.Concat(known.subjects, other.subjects)
+			for _, harm := range append([]string{strings.ToLower(other.Headline) + ": " + other.Summary}, other.Also...) {
+				if !slices.Contains(known.Also, harm) && harm != strings.ToLower(known.Headline)+": "+known.Summary {
+					known.Also = append(known.Also, harm)
+				}
+			}
+		}
+		for i, q := range r.Questions {
+			at := slices.IndexFunc(joined.Questions, func(other Question) bool { return other.Name == q.Name })
+			if at < 0 {
+				q.run = each.Page.Questions[i].Run
+				joined.Questions = append(joined.Questions, q)
+				continue
+			}
+			joined.Questions[at].Faults += q.Faults
+			for _, s := range q.Subjects {
+				joined.Questions[at].add(s)
+			}
+		}
+		page.Faults = append(page.Faults, each.Page.Faults...)
+	}
+	slices.SortStableFunc(joined.Findings, CompareFindings)
+	for _, f := range joined.Findings {
+		f.drawn.Also = f.Ends()
+		page.Findings = append(page.Findings, f.drawn)
+	}
+	joined.tidy(func(text string) string { return text })
+	return joined, page
+}

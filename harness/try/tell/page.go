@@ -1,0 +1,250 @@
+package tell
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lostreply/harness/check"
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/report"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+)
+
+// drawRun draws a run for the page. A finding gets its messages too.
+func (r *Teller) drawRun(o *Outcome, harms []judge.Difference, isFinding bool) report.TrialRun {
+	if r.cleanStory == nil {
+		r.cleanStory = r.forStory(&Outcome{Result: report.Result{History: r.Clean()}}, nil).Story()
+	}
+	var differences []string
+	for _, text := range append(listed(slices.Concat(o.Findings, o.Questions)), o.Notes...) {
+		differences = append(differences, r.System.Conceal(text))
+	}
+	if why := cmp.Or(o.Doubt, o.NotTested); why != "" {
+		differences = []string{"not known: " + r.System.Conceal(why)}
+	}
+	return report.DrawRun(r.forStory(o, harms), r.cleanStory, differences, isFinding)
+}
+
+// listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.
+func listed(all []judge.Difference) (texts []string) {
+	document := func(d judge.Difference) string {
+		if column, _, isPart := strings.Cut(d.Field, "."); isPart {
+			return d.Subject + " " + column
+		}
+		return ""
+	}
+	for i, d := range all {
+		isSame := func(other judge.Difference) bool { return document(d) != "" && document(other) == document(d) }
+		if slices.ContainsFunc(all[:i], isSame) || slices.Contains(texts, d.Text) {
+			continue
+		}
+		if more := len(all[i+1:]) - len(slices.DeleteFunc(slices.Clone(all[i+1:]), isSame)); more > 0 {
+			d.Text += fmt.Sprintf(" (and %d more in that document)", more)
+		}
+		texts = append(texts, d.Text)
+	}
+	return texts
+}
+
+// NoteCell keeps a fault that was tried for the page's grid.
+func (r *Teller) NoteCell(o *Outcome) {
+	cell := r.cellOf(o.Planned)
+	switch cell.Run = r.drawRun(o, nil, false); {
+	case o.Doubt != "":
+		cell.Outcome = report.Unproved
+	case len(o.Harms) > 0:
+		cell.Outcome = report.Failed
+	case o.NotTested != "":
+	case len(o.Questions) > 0 && len(o.Findings) == 0:
+		cell.Outcome = report.Unsure
+	case len(o.Findings)+len(o.Notes) > 0:
+		cell.Outcome = report.Noted
+	default:
+		cell.Outcome = report.Passed
+	}
+	r.cells = append(r.cells, cell)
+}
+
+func (r *Teller) cellOf(p plan.Planned) report.TrialFault {
+	return report.TrialFault{Point: r.Job.Prefix(": ") + r.System.Conceal(p.Where()), Kind: p.FaultName, Words: p.Words, Outcome: report.NotTried}
+}
+
+// Ends returns what else a reader should know about how the finding's runs end, each with its heading.
+func (f Finding) Ends() (lines [][2]string) {
+	if f.Books != "" {
+		lines = append(lines, [2]string{"End", f.Books})
+	}
+	for _, each := range f.Also {
+		lines = append(lines, [2]string{"Also", each})
+	}
+	if f.Repeats != "" {
+		lines = append(lines, [2]string{"Note", f.Repeats})
+	}
+	return lines
+}
+
+// Verdict returns the result in one sentence.
+func (r *Report) Verdict() string {
+	var headlines []string
+	for _, each := range r.Findings {
+		if !slices.Contains(headlines, each.Headline) {
+			headlines = append(headlines, each.Headline)
+		}
+	}
+	switch {
+	case len(r.Findings) == 1:
+		return fmt.Sprintf("With %s, there is one finding: %s.", Faults(r.Tried), headlines[0])
+	case len(r.Findings) > 1:
+		return fmt.Sprintf("With %s, there are %d findings: %s.", Faults(r.Tried), len(r.Findings),
+			strings.Join(headlines, ", "))
+	case len(r.Questions) > 0:
+		return fmt.Sprintf("With %s, there is no finding so far. The verdict depends on %s.", Faults(r.Tried), Questions(len(r.Questions)))
+	case r.Judged == 0:
+		return "There is no verdict, as no fault was judged."
+	case !r.isComplete():
+		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned)
+	case r.BeyondLimit > 0:
+		return fmt.Sprintf("Nothing was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
+	}
+	return "Nothing was found with " + Faults(r.Judged) + "."
+}
+
+func (r *Report) isComplete() bool {
+	return r.Judged+r.Impossible >= r.Planned && len(r.Inconclusive)+len(r.Questions)+len(r.Mistakes) == 0
+}
+
+// Faults returns a text such as "1 fault" or "20 faults".
+func Faults(count int) string {
+	if count == 1 {
+		return "1 fault"
+	}
+	return fmt.Sprint(count, " faults")
+}
+
+// Questions returns a text such as "1 question".
+func Questions(count int) string { return strings.Replace(Faults(count), "fault", "question", 1) }
+
+// JudgeCommand returns the command that judges the try in a folder again.
+func JudgeCommand(lostreply, folder string) string {
+	if filepath.Clean(folder) == DefaultFolder {
+		return lostreply + " judge"
+	}
+	return lostreply + " judge --out " + report.ShellWord(folder)
+}
+
+// DefaultFolder is the usual Options.Folder.
+const DefaultFolder = "lostreply-tests"
+
+// Part returns the result of the job.
+func (r *Teller) Part(o Output) Part {
+	for _, list := range []*[]string{&r.SetAside, &r.NotTested} {
+		for i, each := range *list {
+			if each != "" {
+				(*list)[i] = r.Job.Prefix(": ") + each
+			}
+		}
+	}
+	r.tidy(r.System.Conceal)
+	p := Part{Report: *r.Report, Page: report.Trial{Faults: r.cells}}
+	for _, f := range r.Findings {
+		f.drawn.Headline, f.drawn.Summary, f.drawn.Why, f.drawn.Fix = f.Headline, f.Title(), f.Why, f.Fix
+		f.drawn.Again = o.Rerun.CommandFor(report.Result{File: f.File, Scenario: f.Name})
+		rank := judge.Difference{Kind: f.difference.Kind, Shape: f.difference.Shape, Money: f.difference.Money}
+		if f.difference.Call != nil {
+			rank.Call = &history.Operation{}
+		}
+		detail := findingDetail{Rank: rank, First: f.rank, Cause: f.cause, Drawn: f.drawn}
+		for _, subject := range f.subjects {
+			detail.Subjects = append(detail.Subjects, project.Checksum(subject)) // it may have a secret
+		}
+		p.Details = append(p.Details, detail)
+	}
+	for _, q := range r.Questions {
+		p.Page.Questions = append(p.Page.Questions, report.TrialQuestion{Run: q.run})
+	}
+	for _, each := range inOrder(o.InShard(r.Applicable())) {
+		addCell(&p.Page, r.cellOf(each))
+	}
+	for _, each := range inOrder(r.Applicable()) {
+		p.All = append(p.All, r.cellOf(each))
+	}
+	return p
+}
+
+// Publish joins the results of the jobs and writes the page. For a shard, it also writes what Join needs.
+func (o Output) Publish(parts []Part) (Report, error) {
+	joined, page := merge(parts)
+	for _, each := range parts {
+		page.Points = append(page.Points, each.Page.Points...)
+	}
+	err := joined.writePage(o.Folder, &page, o.Rerun.Command)
+	if err == nil && o.Shards > 0 {
+		err = o.saveShard(parts)
+	}
+	return joined, err
+}
+
+// Title is the summary, with the name of the job if that has one.
+func (f Finding) Title() string {
+	if f.Job == "" {
+		return f.Summary
+	}
+	return f.Summary + " (job " + f.Job + ")"
+}
+
+// inOrder sorts faults by the job's steps.
+func inOrder(all []plan.Planned) []plan.Planned {
+	slices.SortStableFunc(all, func(a, b plan.Planned) int { return a.Request.Sequence - b.Request.Sequence })
+	return all
+}
+
+// addCell adds a fault and its row to the grid, unless they are there. It reports whether the fault is new.
+func addCell(page *report.Trial, cell report.TrialFault) (isNew bool) {
+	if !slices.Contains(page.Points, cell.Point) {
+		page.Points = append(page.Points, cell.Point)
+	}
+	if slices.ContainsFunc(page.Faults, func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words }) {
+		return false
+	}
+	page.Faults = append(page.Faults, cell)
+	return true
+}
+
+const pageFile = "report.html"
+
+// writePage adds the verdict to a page with findings and faults, and writes it into a folder.
+func (r *Report) writePage(folder string, page *report.Trial, lostreply string) error {
+	for _, q := range r.Questions {
+		drawn := report.TrialQuestion{Summary: q.Summary, Run: q.run}
+		when, flags := q.Options()
+		for i := range when {
+			drawn.Answers = append(drawn.Answers, [2]string{when[i], JudgeCommand(lostreply, folder) + " " + flags[i]})
+		}
+		page.Questions = append(page.Questions, drawn)
+	}
+	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), plan.Kinds()
+	page.Lists = []report.TrialList{
+		{Heading: "Mistakes", Items: r.Mistakes},
+		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
+		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
+		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Replies made up", Items: r.MadeUp},
+	}
+	if len(r.Findings) > 0 {
+		page.Class = check.Fail.String()
+	} else if r.Judged == 0 || !r.isComplete() {
+		page.Class = check.Inconclusive.String()
+	}
+	r.Picture = filepath.Join(folder, pageFile)
+	file, err := os.Create(r.Picture)
+	if err != nil {
+		return fmt.Errorf("write the page: %w", err)
+	}
+	return errors.Join(page.Write(file), file.Close())
+}
