@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -20,6 +21,7 @@ const harnessRole = "TEST_HARNESS"
 // playHarness starts a keeper and workers, prints the pids of their processes, and waits until it is killed.
 func playHarness(directory string) {
 	keeper, err := process.StartKeeper(filepath.Base(directory))
+	defer runtime.KeepAlive(keeper) // a garbage collection would close its pipe, and it would kill the workers
 	if err == nil {
 		err = keeper.WatchDirectory(directory)
 	}
@@ -36,7 +38,9 @@ func playHarness(directory string) {
 		}
 		for count := 0; count < 2 && err == nil; { // print pids as they arrive
 			err = worker.WaitLine(context.Background(), realtime.Until, func(process.Line) bool { return len(worker.Lines()) > count })
-			fmt.Println(worker.Lines()[count].Text)
+			if err == nil {
+				fmt.Println(worker.Lines()[count].Text)
+			}
 			count++
 		}
 	}
@@ -77,6 +81,7 @@ func killHarness(t *testing.T, directory string, count int) (known []int) {
 	t.Helper()
 	harness := exec.Command("/proc/self/exe")
 	harness.Env = append(os.Environ(), harnessRole+"="+directory)
+	harness.Stderr = os.Stderr // for a panic
 	output, err := harness.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
