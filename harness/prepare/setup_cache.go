@@ -165,7 +165,8 @@ func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry
 	if entry == nil || entry.isSaved {
 		return
 	}
-	if entry.isSaved, entry.Ended = true, t.Now(); realtime.Since(entry.Began) < worthSaving {
+	entry.isSaved, entry.Ended = true, t.Now()
+	if realtime.Since(entry.Began) < worthSaving {
 		_ = os.Remove(filepath.Join(entry.folder, "setup.json")) // an older result must not come back
 		return
 	}

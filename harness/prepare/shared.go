@@ -55,7 +55,8 @@ type Options struct {
 }
 
 func (o Options) warnOfMachine(line string) {
-	if o.Log(line); o.Advice != "" {
+	o.Log(line)
+	if o.Advice != "" {
 		o.Log(o.Advice)
 	}
 }

@@ -30,7 +30,8 @@ func (r *Router) Listen(
 		if err != nil {
 			return err
 		}
-		if r.Listeners[name] = listener; definition.Kind.Embedded {
+		r.Listeners[name] = listener
+		if definition.Kind.Embedded {
 			continue
 		}
 		serve := listener.Serve

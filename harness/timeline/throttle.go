@@ -47,7 +47,8 @@ func (th *Throttle) Note(e history.Event, countsReads bool) {
 		th.workers[e.WorkerID] = b
 	}
 	isPoll := e.Idle || countsReads && e.Access >= history.Locks && e.Access != history.Begins
-	if b.at = e.Time; b.polls <= freeQueries {
+	b.at = e.Time
+	if b.polls <= freeQueries {
 		if isPoll {
 			b.polls++
 		}
@@ -62,7 +63,8 @@ func (th *Throttle) Note(e history.Event, countsReads bool) {
 		b.texts[text], b.repeats, b.delay = true, 0, 0
 		return
 	}
-	if b.repeats++; b.repeats > freeQueries && isPoll && (b.delay == 0 || b.poll == e.Command) {
+	b.repeats++
+	if b.repeats > freeQueries && isPoll && (b.delay == 0 || b.poll == e.Command) {
 		b.poll, b.delay = e.Command, min(max(b.delay+b.delay/growthDivisor, minDelay), maxDelay)
 	}
 }

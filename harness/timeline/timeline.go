@@ -205,7 +205,8 @@ func (t *Timeline) Poll(
 		if done, err := condition(ctx); done || err != nil {
 			return Arrived, err
 		}
-		if next = now; idle != nil {
+		next = now
+		if idle != nil {
 			seen, _ = t.Work.Idle()
 			next = min(now+max((now-began)/pauseDivisor, time.Millisecond), began+limit)
 		}
@@ -327,7 +328,8 @@ func (t *Timeline) Drive(ctx context.Context, c Course) error {
 		switch {
 		case first == nil:
 		case first.at <= t.Elapsed() && (!idle.Due || first.ofStore):
-			if move.Wake = false; t.cancel(first) {
+			move.Wake = false
+			if t.cancel(first) {
 				first.ring()
 			}
 		case !c.pause:
@@ -366,7 +368,8 @@ func (t *Timeline) step(
 	for began := realtime.Now(); ; {
 		over, stop := realtime.Pause(ctx, realtime.Since(began))
 		idle, err = q.await(over)
-		if stop(); err == nil {
+		stop()
+		if err == nil {
 			until, err = c.Look(ctx, idle)
 		}
 		switch cause := context.Cause(ctx); {
@@ -415,7 +418,8 @@ func (q *question) await(over <-chan struct{}) (*virtual.Idle, error) {
 		if after, noWork := q.Work.Idle(); noWork && after == q.before && !ending {
 			return blocked, nil
 		}
-		if q.retries--; q.retries >= 0 {
+		q.retries--
+		if q.retries >= 0 {
 			q.ask(virtual.Move{})
 		}
 	}

@@ -81,7 +81,8 @@ func (t *trial) learn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if t.Job.Requests = t.Job.Command != "" && len(without.listening) > 0; t.Job.Requests {
+	t.Job.Requests = t.Job.Command != "" && len(without.listening) > 0
+	if t.Job.Requests {
 		err = t.system.AddServers(without.listening, t.Job.Name)
 	} else if len(without.listening) > 0 && t.Scenario == nil && len(t.Programs) == 1 {
 		t.NotTested = append(t.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
@@ -176,7 +177,8 @@ func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 		return err
 	})
 	r, err := t.runValue(ctx, func(s *plan.Script) {
-		if s.Open(); t.Scenario != nil { // any of its programs may add a job each time, so only the last is run again
+		s.Open()
+		if t.Scenario != nil { // any of its programs may add a job each time, so only the last is run again
 			s.Job.Workers = s.Job.Workers[len(s.Job.Workers)-1:]
 		}
 		s.Rest()
@@ -265,7 +267,8 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 		if err != nil {
 			return nil, err
 		}
-		if without.guesses = append(polled, without.guesses...); len(polled) == 0 {
+		without.guesses = append(polled, without.guesses...)
+		if len(polled) == 0 {
 			noRow = askForRow(without.unseen)
 		}
 	}
@@ -293,7 +296,8 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 		}
 		t.Job.Noun = map[bool]string{true: "run", false: "job"}[t.Scenario == nil]
 		calls := slices.ContainsFunc(judge.Records(without.restart), (*judge.Record).IsCall)
-		if t.Job.Once = calls || !hasWork; t.Job.Once { // what it does at each start is the job, and no background
+		t.Job.Once = calls || !hasWork
+		if t.Job.Once { // what it does at each start is the job, and no background
 			*without = idle{ignored: without.ignored}
 		}
 	} else if !hasWork || problem != nil && !without.start.Any(plan.IsServiceChange) {
@@ -610,7 +614,8 @@ func describeWork(points []plan.Point) string {
 
 // arrange says how the workers start, once it is known which of them are servers and whether the job is their client.
 func (t *trial) arrange(servers []string) {
-	if t.Job.Servers = servers; t.Scenario != nil {
+	t.Job.Servers = servers
+	if t.Scenario != nil {
 		return
 	}
 	t.Job.Workers = plan.ServersFirst(t.Job.Workers, servers)

@@ -86,11 +86,13 @@ func (t *trial) test(o *tell.Outcome, d judge.Difference, name string, guards bo
 		second = t.Baseline.SecondJob(expected)
 	}
 	s := t.scenarioOf(func(s *plan.Script) {
-		if s.Thorough = tell.IsUnfinished(d); o.FaultName == plan.Slow && d.Kind != 0 {
+		s.Thorough = tell.IsUnfinished(d)
+		if o.FaultName == plan.Slow && d.Kind != 0 {
 			call, release := o.HeldFor()
 			s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
 		}
-		if o.Write(s, phase); len(second) > 0 {
+		o.Write(s, phase)
+		if len(second) > 0 {
 			s.Settle()
 			s.AddAll(checks)
 			s.Open(t.Job.Follower())
@@ -198,7 +200,8 @@ func errorChecks(h history.History) (checks []scenario.Step) {
 			errors = append(errors, yaml.Value{Data: int64(0)})
 		}
 		check := &step.Check{}
-		if check.Requests, check.Field, check.Column = text(client), "errors", &errors; len(errors) > 0 {
+		check.Requests, check.Field, check.Column = text(client), "errors", &errors
+		if len(errors) > 0 {
 			checks = append(checks, scenario.Step{Kind: "check", Action: check})
 		}
 	}

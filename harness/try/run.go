@@ -92,7 +92,8 @@ func (t *trial) runValue(
 ) (*observation, error) {
 	return t.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
 		s := t.scenarioOf(write)
-		if s.System, s.File = system, system.File; change != nil {
+		s.System, s.File = system, system.File
+		if change != nil {
 			change(s)
 		}
 		s.Prepare()

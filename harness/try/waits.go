@@ -24,7 +24,8 @@ func (w *waits) begin(hasSetup bool, tell func(what string)) (atStep func(scenar
 	change := func(do func()) {
 		w.mutex.Lock()
 		defer w.mutex.Unlock()
-		if do(); len(w.runs) > 0 {
+		do()
+		if len(w.runs) > 0 {
 			tell(*w.runs[0])
 		}
 	}

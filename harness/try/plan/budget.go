@@ -20,7 +20,8 @@ func inTurn(all []Planned) []Planned {
 	for i := range all {
 		p := &all[i]
 		p.Rank = rounds[p.JobRequest]
-		if rounds[p.JobRequest]++; p.dullness >= dull && (p.JobRequest == nil || p.Rank > 0) {
+		rounds[p.JobRequest]++
+		if p.dullness >= dull && (p.JobRequest == nil || p.Rank > 0) {
 			p.Rank += len(all)
 		}
 	}

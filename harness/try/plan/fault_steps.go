@@ -53,7 +53,8 @@ func killStartUp(s *Script, p Point) {
 	for _, worker := range s.Job.Workers {
 		start := *worker
 		start.Early = NameOf(worker) == p.Worker
-		if s.Add("start", &start); start.Early {
+		s.Add("start", &start)
+		if start.Early {
 			s.breakAt(p, string(history.Reply))
 			s.Add("kill", &step.Kill{Target: target(p)})
 		}
@@ -109,7 +110,8 @@ func SecondOf(worker string) string { return worker + "-2" }
 func startSecond(s *Script, p Point) {
 	second := s.startOf(p.Origin)
 	second.As = scenario.Names{text(SecondOf(p.Origin))}
-	if s.Add("start", &second); s.Job.Once { // its run is a job too, which must be done in the end
+	s.Add("start", &second)
+	if s.Job.Once { // its run is a job too, which must be done in the end
 		s.extra = second.As
 	}
 }
@@ -191,7 +193,8 @@ func commitLate(s *Script, p Point) {
 		s.Rest()
 	}
 	s.StartWorkers()
-	if s.Rest(); s.Job.Command == "" {
+	s.Rest()
+	if s.Job.Command == "" {
 		s.runSQL(session, "commit")
 	} else {
 		s.Add("release", &step.Release{HeldEvent: step.HeldEvent{Target: step.Target{Worker: text(JobProgram)}}})

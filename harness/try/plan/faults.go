@@ -315,7 +315,8 @@ type Planned struct {
 
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
-	if s.twoAtOnce = p.FaultName == Race && s.Job.TakesOneAtATime; p.Phase != "" {
+	s.twoAtOnce = p.FaultName == Race && s.Job.TakesOneAtATime
+	if p.Phase != "" {
 		s.HoldAt(p.Point, phase)
 	}
 	p.steps(s, p.Point)

@@ -87,7 +87,8 @@ func JobOf(s *scenario.Scenario) (Job, error) {
 		case "start", "run":
 			start := step.StartOf(each.Action)
 			for _, name := range start.As.Or(start.Program).Values() {
-				if names[name]++; names[name] > 1 { // a breakpoint must know how often its worker was started
+				names[name]++
+				if names[name] > 1 { // a breakpoint must know how often its worker was started
 					name = fmt.Sprintf("%s-run-%d", name, names[name])
 				}
 				worker := &step.Start{Program: start.Program, As: scenario.Names{text(name)}, Args: start.Args}
@@ -105,7 +106,8 @@ func JobOf(s *scenario.Scenario) (Job, error) {
 				each.At, each.Kind)
 		}
 	}
-	if j.steps = w.Steps; len(j.Workers) == 0 {
+	j.steps = w.Steps
+	if len(j.Workers) == 0 {
 		return Job{}, fmt.Errorf("%s starts no worker", s.File)
 	}
 	return j, nil

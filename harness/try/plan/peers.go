@@ -92,7 +92,8 @@ func (pl *Plan) RepeatedPeerCall(h history.History) *history.Operation {
 		usual := pl.Clean().Where(func(other *history.Operation) bool {
 			return other.IsRouted() && other.To == op.To && other.Command == op.Command
 		})
-		if seen[call]++; seen[call] > max(1, len(usual.Operations)) {
+		seen[call]++
+		if seen[call] > max(1, len(usual.Operations)) {
 			return op
 		}
 	}

@@ -196,7 +196,8 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 		}
 		last = each.Request.Time
 		p := pl.pointAt(clean, each.Operation)
-		if p.pauses, p.Routine = pauses, isRoutine; p.Kind != history.Query {
+		p.pauses, p.Routine = pauses, isRoutine
+		if p.Kind != history.Query {
 			each.Shape = p.Event
 		} else if isRoutine && p.Place == AtWrite {
 			p.Place = atRoutine
@@ -212,7 +213,8 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 
 func (pl *Plan) pointAt(clean history.History, op *history.Operation) Point {
 	p := Point{Operation: op, Place: AtWrite, Origin: op.Worker}
-	switch p.Event, p.nth = eventOf(clean, op, len(pl.Loaded().Stores()) > 1); {
+	p.Event, p.nth = eventOf(clean, op, len(pl.Loaded().Stores()) > 1)
+	switch {
 	case op.Kind == history.PeerCall:
 		p.Place = placeOfPeerCall(op)
 	case op.Kind == history.ServiceCall && op.MayChange():
@@ -267,7 +269,8 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest) 
 		}
 		origin := originOf(p.Operation, points)
 		p.Origin = origin.Worker
-		if p.JobRequest, p.InRequest = CauseOf(origin, requests); p.JobRequest != nil && p.Place != AtRead {
+		p.JobRequest, p.InRequest = CauseOf(origin, requests)
+		if p.JobRequest != nil && p.Place != AtRead {
 			p.firstOfRequest, p.JobRequest.changes = !p.JobRequest.changes, true
 			p.JobRequest.calls = p.JobRequest.calls || p.IsCall() || p.Handling == history.Publishes
 		}
@@ -295,16 +298,19 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 	for i, p := range all {
 		shape, why := p.Worker+shapes[i], p.reach(pl)
 		if why == beforeReady(p.Worker) && pl.Job.Requests && p.Routine && p.Kind == history.Query {
-			if why = ""; p.Place != atRoutine {
+			why = ""
+			if p.Place != atRoutine {
 				continue
 			}
 			p.Place = atStartUp
 		}
-		if seen[shape]++; why != "" && seen[shape] == 1 && !p.Observed {
+		seen[shape]++
+		if why != "" && seen[shape] == 1 && !p.Observed {
 			pl.Unreached = append(pl.Unreached, "faults "+why)
 		}
 		wanted := seen[shape] <= maxPointsPerShape
-		if p.dullness = seen[shape] - 1; p.Place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {
+		p.dullness = seen[shape] - 1
+		if p.Place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {
 			p.Place, p.dullness, wanted = AtBatch, 1, seen[shape] >= total[shape]-1
 		}
 		mayOnlyRead := p.Kind == history.Query && p.Access == history.Unknown && len(p.Writes) == 0 &&
@@ -341,7 +347,8 @@ func (pl *Plan) senderPoints() (points []Point) {
 		if lasting > 0 && !seen[each.Shape] {
 			points, seen[each.Shape] = append(points, p), true
 		}
-		if delete(begun, p.Session); p.Access == history.Changes || len(p.Writes) > 0 || p.Has(history.CommitName) ||
+		delete(begun, p.Session)
+		if p.Access == history.Changes || len(p.Writes) > 0 || p.Has(history.CommitName) ||
 			!p.Transactional {
 			lasting = p.Reply.Sequence
 		}

@@ -87,7 +87,8 @@ func (s *Script) Open(jobs ...int) {
 		return
 	}
 	for _, n := range jobs {
-		if s.addSQL(n); !s.Job.Requests {
+		s.addSQL(n)
+		if !s.Job.Requests {
 			s.addSender(n, "run")
 		}
 	}
@@ -161,7 +162,8 @@ func (s *Script) OpenTwo() {
 // HoldAt adds the steps of the job up to a point, and holds the worker there.
 func (s *Script) HoldAt(p Point, phase string) {
 	whole := &Script{Job: s.Job}
-	if whole.Open(1); s.twoAtOnce {
+	whole.Open(1)
+	if s.twoAtOnce {
 		s.Open(1, 2)
 	} else {
 		s.Steps, s.later = slices.Clone(whole.Steps[:p.before]), whole.Steps[p.before:]

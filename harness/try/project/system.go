@@ -76,11 +76,13 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	}
 	for _, each := range o.Programs {
 		program := programOf(each.Command)
-		if public += " " + each.Name; each.Compose != "" {
+		public += " " + each.Name
+		if each.Compose != "" {
 			if err := variables.AddCompose(each.Compose); err != nil {
 				return nil, fmt.Errorf("--compose %s: %w", each.Compose, err)
 			}
-			if program.Command, program.Compose = nil, text(each.Compose); !filepath.IsAbs(each.Compose) {
+			program.Command, program.Compose = nil, text(each.Compose)
+			if !filepath.IsAbs(each.Compose) {
 				program.Compose.Value = filepath.Join(workDir, each.Compose)
 			}
 		}
@@ -228,7 +230,8 @@ func (s *System) AddServers(programs []string, job string) error {
 	return s.change(func() error {
 		for _, name := range programs {
 			program, _ := s.described.Programs.Get(name)
-			if program.Ready = (&scenario.Ready{Listens: true}); len(program.Host) == 0 {
+			program.Ready = (&scenario.Ready{Listens: true})
+			if len(program.Host) == 0 {
 				program.Host = scenario.Places{{Host: name}}
 			}
 			s.described.Programs.Set(name, program)

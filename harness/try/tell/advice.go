@@ -358,7 +358,8 @@ func (r *Teller) explain(o *Outcome, d judge.Difference) rule {
 		Outcome: o, Difference: d, honoursKeys: readyMade && call.Key != nil, unavoidable: readyMade && call.Key == nil,
 	}
 	service, caller, callee := "", "", ""
-	if e.repeatedCall = r.RepeatedPeerCall(o.History); e.repeatedCall != nil {
+	e.repeatedCall = r.RepeatedPeerCall(o.History)
+	if e.repeatedCall != nil {
 		caller, callee = e.repeatedCall.Worker, e.repeatedCall.To
 	}
 	if o.Operation != nil {
@@ -442,7 +443,8 @@ func (e signs) lostCall() bool { return e.Difference.Kind == judge.Lost && e.Dif
 func (e signs) sameKeys(given bool) bool {
 	keys := map[string]int{}
 	for _, op := range e.calls {
-		if keys[op.Call.Key]++; op.Call.Key != "" && keys[op.Call.Key] > 1 {
+		keys[op.Call.Key]++
+		if op.Call.Key != "" && keys[op.Call.Key] > 1 {
 			return given
 		}
 	}

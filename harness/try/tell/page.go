@@ -56,7 +56,8 @@ func listed(all []judge.Difference) (texts []string) {
 // NoteCell keeps a fault that was tried for the page's grid.
 func (r *Teller) NoteCell(o *Outcome) {
 	cell := r.cellOf(o.Planned)
-	switch cell.Run = r.drawRun(o, nil, false); {
+	cell.Run = r.drawRun(o, nil, false)
+	switch {
 	case o.Doubt != "":
 		cell.Outcome = report.Unproved
 	case len(o.Harms) > 0:

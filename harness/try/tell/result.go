@@ -100,7 +100,8 @@ func (r *Report) tidy(conceal func(string) string) {
 	for _, list := range r.Lists() {
 		var unique []string
 		for _, each := range *list {
-			if each = conceal(each); each != "" && !slices.Contains(unique, each) {
+			each = conceal(each)
+			if each != "" && !slices.Contains(unique, each) {
 				unique = append(unique, each)
 			}
 		}
