@@ -14,7 +14,7 @@ type Target interface {
 }
 
 // Connection has the faults that hit a whole connection. These also work without a breakpoint: a step can cut a
-// connection between two requests, such as one that waits in a pool. That bypasses the gate: see run.Faults.Cut.
+// connection between two requests, such as one that waits in a pool. That bypasses the gate: see fixture.Faults.Cut.
 type Connection interface {
 	// Blackhole keeps the connection open, but lets nothing more through.
 	Blackhole()

@@ -16,7 +16,7 @@ import (
 
 // Outage makes a service or a store refuse all workers for a while. A service replies 503. A store breaks each
 // connection that is used, and takes no new one; it keeps its data. The step does not wait. The outage also ends after
-// run.MaxRefusals refusals. An event that is held stays held.
+// fixture.MaxRefusals refusals. An event that is held stays held.
 type Outage struct {
 	At       yaml.Position `key:"-"`
 	Of       yaml.Text     `key:"of,required" doc:"A service, a database, redis, or a broker."`

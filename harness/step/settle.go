@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -22,10 +23,9 @@ import (
 // timer. Thorough is for that.
 type Settle struct {
 	Supervised
-	Once     bool `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
-	Thorough bool `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes with each of their timers, and after the day up to 32 days."`
-	// Until makes a thorough step go on until the run has lasted this long, whatever the checks say.
-	Until time.Duration `key:"-"`
+	Once     bool          `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
+	Thorough bool          `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes with each of their timers, and after the day up to 32 days."`
+	Until    time.Duration `key:"until" doc:"With thorough: go on until the run has lasted this long, whatever the checks say."`
 }
 
 // Supervised are the workers that a step starts again.
@@ -67,6 +67,9 @@ func (s *Supervised) plan(p *scenario.Plan, step scenario.Action) {
 // Plan marks all workers as ended.
 func (s *Settle) Plan(p *scenario.Plan) {
 	s.plan(p, s)
+	if s.Until > 0 && !s.Thorough {
+		p.Problemf(s.At, "until is for a thorough step: add thorough: true")
+	}
 	for _, name := range p.WorkerNames() {
 		if worker := p.Worker(name); len(worker.Held) > 0 || worker.Stopped || worker.Scheduled && worker.Alive {
 			p.Problemf(s.At, "worker %s can't go on: release, continue or kill it first", name)
@@ -128,14 +131,27 @@ const (
 // settling is one use of the step.
 type settling struct {
 	*Supervised
-	once bool // see Settle
-	fx   *fixture.Fixture
-	seen map[string]bool // the labels of the changes that came after a pause
+	once      bool // see Settle
+	unhurried bool // each pause is followed by a laterStretch
+	fx        *fixture.Fixture
+	seen      map[string]bool // the labels of the changes that came after a pause
+	read      map[string]bool // what the workers have read after the last pause: see readsAnew
+}
+
+// begin begins a use of the step. A glance is not enough in real time, where a pause makes no timer of a worker overdue.
+// Nor is it with an embedded store, where nobody sees that a worker has read its job.
+func (s *Supervised) begin(fx *fixture.Fixture) settling {
+	isEmbedded := func(each scenario.Store) bool { return each.Kind.Embedded }
+	return settling{
+		Supervised: s, fx: fx, seen: map[string]bool{}, read: map[string]bool{},
+		unhurried: fx.Time.IsReal() || slices.ContainsFunc(fx.System().Stores(), isEmbedded),
+	}
 }
 
 // Do lets the time pass.
 func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	state := settling{&s.Supervised, s.Once, fx, map[string]bool{}}
+	state := s.begin(fx)
+	state.once, state.unhurried = s.Once, state.unhurried || s.Thorough
 	if err := state.stretch(ctx, FirstStretch); err != nil {
 		return nil, err
 	}
@@ -220,12 +236,10 @@ func (s settling) passDay(ctx context.Context, spent time.Duration) error {
 func (s settling) pauseUntil(ctx context.Context, age time.Duration, withTicks bool) error {
 	clear(s.seen) // a worker may now get further with what it has tried before
 	news, err := s.pause(ctx, age-s.fx.Time.Elapsed(), true)
-	if err == nil {
-		err = s.stretch(ctx, laterStretch)
-	}
 	for i := 0; err == nil && news && i < maxExtraPauses; i++ {
 		news, err = s.pause(ctx, extraPause, true)
 	}
+	s.unhurried = false
 	for i := 0; err == nil && withTicks && i < ticks && len(s.fx.Running()) > 0; i++ {
 		_, err = s.pause(ctx, 40*time.Second, false)
 	}
@@ -267,7 +281,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 	if err == nil {
 		err = s.stretch(ctx, glance)
 	}
-	if err == nil && (len(s.fx.Workers()) > starts || s.fx.LatestNews() > began) {
+	if err == nil && (s.readsAnew(before) || s.unhurried || len(s.fx.Workers()) > starts || s.fx.LatestNews() > began) {
 		err = s.stretch(ctx, laterStretch)
 	}
 	for _, op := range s.fx.History().Operations {
@@ -281,6 +295,21 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		news = news || slices.ContainsFunc(judge.Records(since), (*judge.Record).Lasts)
 	}
 	return news, err
+}
+
+// readsAnew reports whether a worker has read something since an event that it did not read after the last pause. It may
+// have found a job, and wait a moment before it begins. The next pause must not fall into that moment.
+func (s settling) readsAnew(since int) (anew bool) {
+	earlier := maps.Clone(s.read)
+	clear(s.read)
+	for _, op := range s.fx.History().Operations {
+		if op.Reply.Sequence > since && !op.Reply.Idle && !op.MayChange() {
+			content, _ := op.Reply.Content()
+			read := op.Label() + op.Reply.Detail + content + op.Reply.Values
+			s.read[read], anew = true, anew || !earlier[read]
+		}
+	}
+	return anew
 }
 
 // effects returns the history with the effects after the known transactions, and the last transaction of each place.

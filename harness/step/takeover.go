@@ -45,7 +45,7 @@ const (
 
 // Do lets the time pass.
 func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	state, before := settling{&s.Supervised, false, fx, map[string]bool{}}, fx.Recorded()
+	state, before := s.begin(fx), fx.Recorded()
 	hasJob := func() bool {
 		return fx.History().Any(func(op *history.Operation) bool {
 			return op.Reply.Sequence > before && !op.Reply.Idle && op.Has(s.Until.Value) &&

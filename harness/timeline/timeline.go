@@ -40,7 +40,7 @@ type Timeline struct {
 
 	Usage func() process.Usage // of the programs
 
-	AwaitsTime atomic.Bool // see course.ForTime
+	AwaitsTime atomic.Bool // see Course.ForTime
 
 	mutex  sync.Mutex
 	alarms []*alarm // the earliest first
@@ -293,7 +293,7 @@ func (t *Timeline) Pass(ctx context.Context, length time.Duration, pause bool) e
 
 // Course says how to drive the clock.
 type Course struct {
-	// Look returns the time up to which the clock may move now, or arrived. Its argument is nil while the run is busy.
+	// Look returns the time up to which the clock may move now, or Arrived. Its argument is nil while the run is busy.
 	Look         func(context.Context, *virtual.Idle) (time.Duration, error)
 	exact, pause bool // see virtual.Move
 	// ForTime is true if the wait is for a time, and not for an event. The Deadline then limits the real time
@@ -301,7 +301,7 @@ type Course struct {
 	ForTime bool
 }
 
-// Arrived is what course.look returns at the end of a wait.
+// Arrived is what Course.Look returns at the end of a wait.
 const Arrived time.Duration = -1
 
 // Drive moves the clock from one deadline to the next, each time the run is idle, until it has arrived.

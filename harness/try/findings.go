@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
@@ -68,10 +69,7 @@ func (t *trial) confirm(ctx context.Context, s *tell.Suspicion) error {
 		if err != nil {
 			return err
 		}
-		second := t.judge(o.Planned, key, again, 0)
-		if tell.IsUnfinished(d) && !second.Shows(d) && len(second.Findings)+len(second.Questions) > 0 {
-			second = t.judge(o.Planned, key, again, endOf(again.History).Truncate(time.Hour)) // what differs may only come with the time
-		}
+		second := t.judgeRepeat(o, d, key, again)
 		if err := ctx.Err(); err != nil { // the judge may have lacked an experiment
 			return err
 		}
@@ -84,9 +82,8 @@ func (t *trial) confirm(ctx context.Context, s *tell.Suspicion) error {
 		if knowsBetter && !o.HadMoreTime && second.Doubt == "" {
 			*o = *second
 			o.HadMoreTime = true
-			if changes := plan.ChangesOf(o.History, t.Heartbeats); len(o.Findings) == 0 && len(changes) > 0 &&
-				changes[len(changes)-1].Reply.Time > longestSettle {
-				o.Notes = append(o.Notes, fmt.Sprintf("after some faults, work on the %s ends only a day or more later", t.Job.Noun))
+			if tell.IsUnfinished(d) && len(o.Findings) == 0 {
+				o.Notes = append(o.Notes, t.noteOnDelay(o.History))
 			}
 			return nil
 		}
@@ -103,6 +100,35 @@ func (t *trial) confirm(ctx context.Context, s *tell.Suspicion) error {
 		s.Shown, s.Tries = shown, tries
 	}
 	return nil
+}
+
+// judgeRepeat judges the repeat of a run with the harm d. If that has had more time than the baseline, what differs may
+// only come with the time, such as a weekly report. So it is then compared with a baseline that had the same time.
+func (t *trial) judgeRepeat(first *tell.Outcome, d judge.Difference, key string, again *observation) *tell.Outcome {
+	usual := t.judge(first.Planned, key, again, 0)
+	isAbout := func(o *tell.Outcome) bool {
+		return slices.ContainsFunc(slices.Concat(o.Findings, o.Questions), func(other judge.Difference) bool {
+			return other.Subject == d.Subject
+		})
+	}
+	if !tell.IsUnfinished(d) && !first.HadMoreTime || usual.Shows(d) || len(usual.Findings)+len(usual.Questions) == 0 {
+		return usual
+	}
+	aged := t.judge(first.Planned, key, again, endOf(again.History).Truncate(time.Hour))
+	if tell.IsUnfinished(d) && isAbout(usual) && !isAbout(aged) && aged.Doubt == "" {
+		// Time has only wiped out the traces, as a sweep does that deletes old jobs whether they are done or not.
+		return first
+	}
+	return aged
+}
+
+// noteOnDelay says why a run that has looked unfinished is no finding.
+func (t *trial) noteOnDelay(h history.History) string {
+	changes := plan.ChangesOf(h, t.Heartbeats)
+	if len(changes) > 0 && changes[len(changes)-1].Reply.Time > longestSettle {
+		return fmt.Sprintf("after some faults, work on the %s ends only a day or more later", t.Job.Noun)
+	}
+	return fmt.Sprintf("after some faults, the %s looked unfinished at first, but the worker has taken it up with more time", t.Job.Noun)
 }
 
 // longestSettle is more than the step settle takes, unless it is thorough.

@@ -87,6 +87,9 @@ func (t *trial) test(o *tell.Outcome, d judge.Difference, name string, guards bo
 	}
 	s := t.scenarioOf(func(s *plan.Script) {
 		s.Thorough = tell.IsUnfinished(d)
+		if !s.Thorough && o.HadMoreTime && o.FaultName != plan.Slow { // the harm has come only with that time
+			s.Thorough, s.Until = true, endOf(o.History).Truncate(time.Hour)
+		}
 		if o.FaultName == plan.Slow && d.Kind != 0 {
 			call, release := o.HeldFor()
 			s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)

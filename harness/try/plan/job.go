@@ -33,7 +33,7 @@ type Job struct {
 	Senders []string      // programs that add the job
 	Once    bool          // each run of the workers is a job of its own
 
-	TakesOneAtATime bool // see trial.TakesOneAtATime
+	TakesOneAtATime bool // see Plan.TakesOneAtATime
 }
 
 // JobProgram is the worker that runs the command of a job, and SetupProgram the program that runs --setup.

@@ -16,10 +16,11 @@ import (
 type signs struct {
 	*Outcome
 	judge.Difference
-	calls        []*history.Operation // the subject's calls that were accepted
-	honoursKeys  bool                 // its service is known to ignore a repeat with the same key
-	repeatedCall *history.Operation   // see RepeatedPeerCall
-	unavoidable  bool                 // it is known to have no keys
+	calls         []*history.Operation // the subject's calls that were accepted
+	honoursKeys   bool                 // its service is known to ignore a repeat with the same key
+	repeatedCall  *history.Operation   // see RepeatedPeerCall
+	keyHasExpired bool                 // between its first call and its last
+	unavoidable   bool                 // it is known to have no keys
 }
 
 // rule explains a finding. It can't change a verdict. In its texts, JOB stands for the job's noun, SERVICE for the
@@ -238,6 +239,11 @@ var rules = []rule{
 		fix:  "save each call as done before the next step",
 	},
 	{
+		fits: func(e signs) bool { return e.twice() && e.sameKeys(true) && e.keyHasExpired },
+		why:  "the call was repeated with the same key, but so late that SERVICE had forgotten it",
+		fix:  "repeat it within a day, or first ask SERVICE whether it has succeeded",
+	},
+	{
 		fits: func(e signs) bool { return e.twice() && len(e.calls) > 1 && e.sameKeys(false) && e.honoursKeys },
 		why:  "the call has no idempotency key, so SERVICE can't detect the repeat",
 		fix:  "send a key built from the JOB's id",
@@ -373,6 +379,9 @@ func (r *Teller) explain(o *Outcome, d judge.Difference) rule {
 		e.calls = slices.DeleteFunc(o.History.Calls(d.Subject), func(op *history.Operation) bool {
 			return !op.Call.Accepted && d.Shape != judge.Merged
 		})
+	}
+	if len(e.calls) > 1 && call.Key != nil && call.Key.Expires > 0 {
+		e.keyHasExpired = e.calls[len(e.calls)-1].Request.Time-e.calls[0].Request.Time >= call.Key.Expires
 	}
 	at := slices.IndexFunc(rules, func(each rule) bool { return each.fits(e) })
 	if at < 0 {

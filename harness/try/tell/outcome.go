@@ -23,7 +23,7 @@ type Outcome struct {
 	Run      judge.Run // as the judge has seen it
 	TimedOut bool      // a worker has stopped waiting for a reply that never came
 	Key      string    // under which the run is saved
-	// Harms are the findings that the user has not accepted, and accepted has the names of the others.
+	// Harms are the findings that the user has not accepted, and Accepted has the names of the others.
 	Harms    []judge.Difference
 	Cause    Cause
 	Accepted []string

@@ -38,7 +38,7 @@ type Finding struct {
 	cause      Cause
 	subjects   []string // all that it harms
 	difference judge.Difference
-	rank       int // of the run that tells it: see outcome.order
+	rank       int // of the run that tells it: see Outcome.order
 	drawn      report.TrialFinding
 }
 
