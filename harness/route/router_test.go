@@ -17,7 +17,6 @@ func TestEachRefusalHasItsRemedy(t *testing.T) {
 	}{
 		{RefusedConnection{Host: "bank.example", Port: 443, Distrust: "bad certificate"}, "SSL_CERT_FILE"},
 		{RefusedConnection{Host: "bnk.example", Port: 443, Near: "bank.example"}, "did you mean bnk.example?"},
-		{RefusedConnection{Host: "registry.npmjs.org", Port: 443}, "run `npm install` first"},
 		{RefusedConnection{Host: "cache", Port: 6379, Store: kindAt(6379)}, "redis: {}"},
 		{RefusedConnection{Host: "broker", Port: 4222}, "that is NATS"},
 		{RefusedConnection{Host: "api.stripe.com", Port: 443, Request: post}, "services: {stripe: {}}"},
@@ -27,6 +26,15 @@ func TestEachRefusalHasItsRemedy(t *testing.T) {
 	} {
 		if got := row.refused.Remedy(); !strings.Contains(got, row.want) {
 			t.Errorf("%s: the remedy is %q, which lacks %q", row.refused, got, row.want)
+		}
+	}
+}
+
+func TestADownloadNamesItsCommand(t *testing.T) {
+	for domain, command := range installCommands {
+		refused := RefusedConnection{Host: "packages." + domain, Port: 443}
+		if got := refused.Remedy(); !strings.Contains(got, "run `"+command+"` first") {
+			t.Errorf("%s: the remedy is %q, which lacks %s", refused, got, command)
 		}
 	}
 }
