@@ -234,6 +234,11 @@ func (r *reference) rows(t reflect.Type) (rows, groups []string) {
 			inner, more := r.rows(field.Type)
 			rows, groups = append(rows, inner...), append(groups, more...)
 		}
+		if inline, ok := reflect.Zero(field.Type).Interface().(yaml.Inline); ok {
+			for _, key := range inline.Keys() {
+				rows = append(rows, fmt.Sprintf("- `%s` (%s): %s", key.Name, r.words(field.Type.Elem()), key.Value))
+			}
+		}
 		if !tagged || tag == "-" {
 			continue
 		}
@@ -271,6 +276,9 @@ func (r *reference) value(t reflect.Type, tag reflect.StructTag) string {
 	}
 	if enum := tag.Get("enum"); enum != "" {
 		return "`" + strings.ReplaceAll(enum, ",", "`, `") + "`"
+	}
+	if enum, ok := reflect.Zero(t).Interface().(yaml.Enum); ok {
+		return quoted(enum.Valid())
 	}
 	return r.words(t)
 }

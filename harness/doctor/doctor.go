@@ -116,8 +116,12 @@ func scenarioIn(folder, kind string) (*scenario.Scenario, error) {
 	described.Programs.Set("shell", scenario.Program{
 		Command: []yaml.Text{{Value: "sh"}, {Value: "-c"}, {Value: ":"}}, Databases: &[]yaml.Text{},
 	})
-	if kind != "" {
-		described.AddStore(kind)
+	switch {
+	case kind == "":
+	case all.Named(kind).Key != "":
+		described.AddServer(all.Named(kind).Key)
+	default:
+		described.Databases.Set("main", all.Named(kind).NewDatabase())
 	}
 	if err := os.WriteFile(filepath.Join(folder, "system.yaml"), []byte(yaml.Print(yaml.Encode(described))), 0o600); err != nil {
 		return nil, err

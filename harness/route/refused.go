@@ -108,6 +108,8 @@ func (c RefusedConnection) Remedy() string {
 		return fmt.Sprintf("system.yaml has `host: %s`: did you mean %s?", c.Near, c.Host)
 	case c.Installs() != "":
 		return fmt.Sprintf("it wants to download a package: run `%s` first, and start what that installs", c.Installs())
+	case c.Store != nil && c.Store.Key != "":
+		return fmt.Sprintf("put `%s: {}` in system.yaml", c.Store.Key)
 	case c.Store != nil:
 		return c.Store.Advice(strings.TrimSuffix(c.yamlAddress()+"/"+c.Database, "/"))
 	case c.NeedsSidecar() != "" && method == "":

@@ -41,7 +41,7 @@ func TestADownloadNamesItsCommand(t *testing.T) {
 
 // A port of localhost leads to lostreply if a store or another program is there. A client also waits for one that is down.
 func TestRedirectedPorts(t *testing.T) {
-	system := &scenario.System{Redis: &scenario.Server{}}
+	system := &scenario.System{Servers: scenario.Servers{"redis": {}}}
 	system.Programs.Set("client", scenario.Program{Resends: new(3)})
 	at := func(program string, port uint16) *Router {
 		return &Router{Config: Config{System: system, Program: program}, listensAt: scenario.Places{{Host: "localhost", Port: port}}}

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -36,61 +37,75 @@ type StoreKind struct {
 	Broker bool
 	// Embedded is true if it is a file that programs open themselves: see System.FileOf.
 	Embedded bool
-	// Server is its value for Database.Server, and Schemes begin its URLs. Both are empty for the default.
-	Server  string
-	Schemes []string
+	// Superuser is true if it has Database.Superuser.
+	Superuser bool
+	// A kind has either Server, its value for Database.Server, or a Key of its own in system.yaml, which Doc describes. The
+	// Key is also the store's name. Schemes begin the URLs of a database that is not of the default kind.
+	Server, Key, Doc string
+	Schemes          []string
 }
 
-// The kinds of stores.
-var (
-	PostgresKind = &StoreKind{Name: "PostgreSQL", Noun: "the database", SQL: true, Standby: true,
-		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"}}
-	MySQLKind = &StoreKind{Name: "MySQL", Noun: "the database", SQL: true, Codes: true, Fields: PostgresKind.Fields,
-		ReadOnly: "25006", Deadlock: "40001", LockTimeout: "1205", Server: "mysql",
-		Schemes: []string{"mysql", "mariadb", "trilogy"}}
-	SQLiteKind = &StoreKind{Name: "SQLite", Noun: "the database", SQL: true, Embedded: true, Server: "sqlite",
-		Schemes: []string{"sqlite", "file:"}}
-	RedisKind = &StoreKind{Name: "Redis", Noun: "Redis", Codes: true, ReadOnly: "READONLY",
-		Fields: []string{"host", "port", "url"}}
-	RabbitMQKind = &StoreKind{Name: "RabbitMQ", Noun: "RabbitMQ", Broker: true,
-		Fields: []string{"host", "password", "port", "url", "user"}}
-	SQSKind = &StoreKind{Name: "SQS", Noun: "SQS", Codes: true, Broker: true, Fields: RedisKind.Fields}
-)
+// StoreKinds are all kinds of stores. Package store/all sets them when it is imported, as a driver of database/sql does.
+var StoreKinds []*StoreKind
 
-// otherDatabaseKinds are the kinds that a database can have instead of the default.
-var otherDatabaseKinds = []*StoreKind{MySQLKind, SQLiteKind}
+// DatabaseServer is a StoreKind.Server, or empty for the default.
+type DatabaseServer string
 
-func (d Database) kind() *StoreKind {
-	for _, kind := range otherDatabaseKinds {
-		if kind.Server == d.Server {
-			return kind
+const defaultServer = "postgres"
+
+// Valid returns the values that a file may have.
+func (DatabaseServer) Valid() (servers []string) {
+	for _, kind := range StoreKinds {
+		if kind.Server != "" {
+			servers = append(servers, kind.Server)
 		}
 	}
-	return PostgresKind
+	return servers
+}
+
+// kind is that of the default for an invalid server, which the decoder has reported.
+func (d Database) kind() *StoreKind {
+	index := func(server string) int {
+		return slices.IndexFunc(StoreKinds, func(kind *StoreKind) bool { return server != "" && kind.Server == server })
+	}
+	if i := index(string(d.Server)); i >= 0 {
+		return StoreKinds[i]
+	}
+	return StoreKinds[index(defaultServer)]
+}
+
+// NewDatabase returns a database of this kind.
+func (k *StoreKind) NewDatabase() Database {
+	if k.Server == defaultServer {
+		return Database{}
+	}
+	return Database{Server: DatabaseServer(k.Server)}
 }
 
 // ServerAt returns the Database.Server for a URL, such as mysql+pymysql://db/shop.
-func ServerAt(url string) string {
-	for _, kind := range otherDatabaseKinds {
+func ServerAt(url string) DatabaseServer {
+	for _, kind := range StoreKinds {
 		if slices.ContainsFunc(kind.Schemes, func(scheme string) bool { return strings.HasPrefix(url, scheme) }) {
-			return kind.Server
+			return DatabaseServer(kind.Server)
 		}
 	}
 	return ""
 }
 
-// redisName is the name of the system's Redis.
-const redisName = "redis"
+// RedisName is the name of the system's Redis.
+const RedisName = "redis"
 
-// ownKey is a kind of store that has a key of its own in system.yaml. The key is also the store's name.
-type ownKey struct {
-	name   string
-	kind   *StoreKind
-	server **Server
-}
+// Servers has the stores of which a system has at most one, by StoreKind.Key.
+type Servers map[string]*Server
 
-func (s *System) ownKeys() []ownKey {
-	return []ownKey{{redisName, RedisKind, &s.Redis}, {"rabbitmq", RabbitMQKind, &s.RabbitMQ}, {"sqs", SQSKind, &s.SQS}}
+// Keys returns these keys of system.yaml.
+func (Servers) Keys() (keys []yaml.Entry[string]) {
+	for _, kind := range StoreKinds {
+		if kind.Key != "" {
+			keys = append(keys, yaml.Entry[string]{Name: kind.Key, Value: kind.Doc + " {} is enough."})
+		}
+	}
+	return keys
 }
 
 // Stores are the stores of a system, its databases first.
@@ -102,42 +117,24 @@ func (s *System) Stores() Stores {
 	for _, database := range s.Databases.Entries {
 		stores = append(stores, Store{database.Name, database.Value.kind(), database.Value})
 	}
-	for _, key := range s.ownKeys() {
-		if server := *key.server; server != nil {
-			stores = append(stores, Store{key.name, key.kind, Database{At: server.At, Places: server.Places}})
+	for _, kind := range StoreKinds {
+		if server := s.Servers[kind.Key]; server != nil {
+			stores = append(stores, Store{kind.Key, kind, Database{At: server.At, Places: server.Places}})
 		}
 	}
 	return stores
 }
 
-// AddStore gives a system a store of a kind, by the kind's name. It returns false if the system has one already.
-func (s *System) AddStore(kind string) bool {
-	if s.Stores().Have(kind) {
+// AddServer gives a system the store with a StoreKind.Key. It returns false if the system has it already.
+func (s *System) AddServer(key string) bool {
+	if s.Servers[key] != nil {
 		return false
 	}
-	for _, key := range s.ownKeys() {
-		if key.kind.Name == kind {
-			*key.server = &Server{}
-		}
-	}
-	if IsDatabase(kind) {
-		s.Databases.Set("main", Database{Server: ServerOf(kind)})
-	}
+	servers := Servers{key: {}}
+	maps.Copy(servers, s.Servers) // a copy of the system may share that map
+	s.Servers = servers
 	return true
 }
-
-// ServerOf returns the Database.Server for a kind of database, by the kind's name.
-func ServerOf(kind string) string {
-	for _, each := range otherDatabaseKinds {
-		if each.Name == kind {
-			return each.Server
-		}
-	}
-	return ""
-}
-
-// IsDatabase reports whether a kind of store belongs among a system's databases, by the kind's name.
-func IsDatabase(kind string) bool { return kind == PostgresKind.Name || ServerOf(kind) != "" }
 
 // DefaultOf returns the name of the store that programs get if they don't say which of a kind they mean: the only one, or
 // else the only one without an address. It is empty if there is none.
@@ -226,7 +223,7 @@ func (all Stores) takeOnlySQL() bool {
 // QueryOf returns the store that a fact reads, and its query.
 func (s *System) QueryOf(fact Fact) (store string, query []string) {
 	if len(fact.Redis) > 0 {
-		return redisName, fact.Redis
+		return RedisName, fact.Redis
 	}
 	if fact.Queue != "" {
 		return s.Stores().broker(&problemList{}, fact.At, fact.Database).Name, []string{fact.Queue}

@@ -23,15 +23,13 @@ const NewestPostgres = 18
 
 // System is the content of a system.yaml: the programs, databases and services that are tested together.
 type System struct {
-	At        yaml.Position        `key:"-"`
-	Name      yaml.Text            `key:"system,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The system's name."`
-	Title     string               `key:"title" doc:"One line about the system."`
-	Postgres  int                  `key:"postgres" min:"14" max:"18" doc:"The version of PostgreSQL, 14 to 18. Default: 16."`
-	Clock     Clock                `key:"clock" doc:"How the clock of each scenario is set."`
-	Databases yaml.Map[Database]   `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
-	Redis     *Server              `key:"redis" doc:"An empty Redis server for each scenario. {} is enough."`
-	RabbitMQ  *Server              `key:"rabbitmq" doc:"An empty RabbitMQ for each scenario. {} is enough."`
-	SQS       *Server              `key:"sqs" doc:"A fake of Amazon SQS for each scenario. {} is enough."`
+	At        yaml.Position      `key:"-"`
+	Name      yaml.Text          `key:"system,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The system's name."`
+	Title     string             `key:"title" doc:"One line about the system."`
+	Postgres  int                `key:"postgres" min:"14" max:"18" doc:"The version of PostgreSQL, 14 to 18. Default: 16."`
+	Clock     Clock              `key:"clock" doc:"How the clock of each scenario is set."`
+	Databases yaml.Map[Database] `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
+	Servers   Servers
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Your own names for SQL statements."`
@@ -74,14 +72,14 @@ func RoleNames() []string { return []string{"result", "at-least-once", "ignore"}
 
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {
-	At        yaml.Position `key:"-"`
-	Server    string        `key:"server" enum:"postgres,mysql,sqlite" doc:"Its kind. For mysql, MariaDB must be installed. Default: postgres."`
-	File      string        `key:"file" doc:"For sqlite, the file that your programs open. Default: NAME.sqlite3."`
-	Schema    Names         `key:"schema" doc:"SQL files or dumps that make the tables, in order."`
-	Setup     []yaml.Text   `key:"setup" doc:"Programs that make the tables, such as migrations, in order."`
-	Ignore    []string      `key:"ignore" doc:"Statements that give no events, such as select 1."`
-	Places    Places        `key:"at" doc:"Its address. Of several databases of one kind, all but one need it."`
-	Superuser bool          `key:"superuser" doc:"Log in as a superuser, not as the database's owner."`
+	At        yaml.Position  `key:"-"`
+	Server    DatabaseServer `key:"server" doc:"Its kind. For mysql, MariaDB must be installed. Default: postgres."`
+	File      string         `key:"file" doc:"For sqlite, the file that your programs open. Default: NAME.sqlite3."`
+	Schema    Names          `key:"schema" doc:"SQL files or dumps that make the tables, in order."`
+	Setup     []yaml.Text    `key:"setup" doc:"Programs that make the tables, such as migrations, in order."`
+	Ignore    []string       `key:"ignore" doc:"Statements that give no events, such as select 1."`
+	Places    Places         `key:"at" doc:"Its address. Of several databases of one kind, all but one need it."`
+	Superuser bool           `key:"superuser" doc:"Log in as a superuser, not as the database's owner."`
 }
 
 // Program is a command of a system. A running program is called a worker.
@@ -231,12 +229,12 @@ func validateDatabase(s *System, problems *problemList, entry yaml.Entry[Databas
 	database := entry.Value
 	switch kind := database.kind(); {
 	case !kind.Embedded && database.File != "":
-		problems.addf(database.At, "%s has no file: add server: %s, or leave file out", kind.Name, SQLiteKind.Server)
+		problems.addf(database.At, "%s has no file: add server: sqlite, or leave file out", kind.Name)
 	case kind.Embedded && (database.Superuser || len(database.Places)+len(database.Ignore) > 0):
 		problems.addf(database.At, "%s has no connections: leave at, ignore and superuser out", kind.Name)
 	case kind.Embedded && len(database.Schema) > 0 && len(database.Setup) > 0:
 		problems.addf(database.At, "a schema replaces the file that a setup has made: give only one of them")
-	case database.Superuser && kind != PostgresKind:
+	case database.Superuser && !kind.Superuser:
 		problems.addf(database.At, "in %s, every login has all rights: leave superuser out", kind.Name)
 	}
 	for _, file := range database.Schema {
@@ -393,7 +391,7 @@ func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
 		if fact.Database.Value != "" {
 			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
 		}
-		if s.Redis == nil {
+		if s.Servers[RedisName] == nil {
 			problems.addf(fact.At, "fact %s is read from Redis, but the system has none: add redis: {} to it", entry.Name)
 		}
 		return

@@ -29,8 +29,7 @@ import (
 
 // Kind is a kind of store, such as PostgreSQL.
 type Kind struct {
-	// Name is the name of its scenario.StoreKind.
-	Name string
+	*scenario.StoreKind
 	// Magic begins the file of an Embedded store, and Companions end the names of the further files beside it. Such a kind
 	// needs no other field but NewDriver.
 	Magic      string
@@ -47,6 +46,7 @@ type Kind struct {
 	// the server speaks first, the address alone decides.
 	Requested func(ctx context.Context, conn net.Conn, authority *trust.Authority) (net.Conn, string, error)
 	// Advice says what system.yaml lacks if a worker calls such a server at this place, and finds no store there.
+	// A kind with a Key needs none.
 	Advice func(place string) string
 	// Environment returns the variables that every program gets. It may be nil. Only is the address of the default store
 	// of this kind, or nil. AuthorityFile is the run's certificate authority, or "" if programs trust that anyway.

@@ -204,7 +204,17 @@ func (c *Context) decodeStruct(node *yaml.Node, v reflect.Value) {
 			p.key.Value = f.key
 		}
 		given[f.key] = true
-		c.decode(p.value, v.FieldByIndex(f.index), f.rules)
+		target := v.FieldByIndex(f.index)
+		if !f.inMap {
+			c.decode(p.value, target, f.rules)
+			continue
+		}
+		if target.IsNil() {
+			target.Set(reflect.MakeMap(target.Type()))
+		}
+		entry := reflect.New(target.Type().Elem()).Elem()
+		c.decode(p.value, entry, f.rules)
+		target.SetMapIndex(reflect.ValueOf(f.key), entry)
 	}
 	for _, f := range l.fields {
 		if f.required && !given[f.key] {

@@ -67,7 +67,11 @@ func encode(v reflect.Value) *Node {
 	case reflect.Struct:
 		node := &Node{Kind: yaml.MappingNode}
 		for _, f := range layoutOf(v.Type()).fields {
-			if value := v.FieldByIndex(f.index); !value.IsZero() {
+			value := v.FieldByIndex(f.index)
+			if f.inMap {
+				value = value.MapIndex(reflect.ValueOf(f.key))
+			}
+			if value.IsValid() && !value.IsZero() {
 				node.Content = append(node.Content, textNode(f.key), encode(value))
 			}
 		}

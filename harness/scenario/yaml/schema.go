@@ -177,7 +177,11 @@ func (g *Generator) structSchema(t reflect.Type) map[string]any {
 	properties := map[string]any{}
 	required := []string{}
 	for _, f := range l.fields {
-		property := g.ofType(t.FieldByIndex(f.index).Type, f.rules)
+		valueType := t.FieldByIndex(f.index).Type
+		if f.inMap {
+			valueType = valueType.Elem()
+		}
+		property := g.ofType(valueType, f.rules)
 		if f.doc != "" {
 			property["description"] = f.doc
 		}

@@ -30,7 +30,14 @@ type field struct {
 	group      string // the value of the tag `one` or `most`
 	exactlyOne bool   // the group comes from the tag `one`, not from `most`
 	rules      rules
+	inMap      bool // the value is an entry of the map at index: see Inline
 }
+
+// Inline is a map whose entries are keys of the struct that has it. Keys returns the valid ones, with their descriptions.
+type Inline interface{ Keys() []Entry[string] }
+
+// Enum is a text with a list of valid values, as with the tag enum.
+type Enum interface{ Valid() []string }
 
 // layout describes what a struct accepts.
 type layout struct {
@@ -49,6 +56,10 @@ func layoutOf(t reflect.Type) layout {
 			l.positions = append(l.positions, f.Index)
 		case f.Anonymous && !tagged && f.Type.Kind() == reflect.Struct:
 			l.embed(layoutOf(f.Type), i)
+		case f.Type.Implements(reflect.TypeFor[Inline]()):
+			for _, key := range reflect.Zero(f.Type).Interface().(Inline).Keys() {
+				l.fields = append(l.fields, field{index: f.Index, key: key.Name, doc: key.Value, inMap: true, rules: rules{name: key.Name}})
+			}
 		case tagged && tag != "-":
 			l.fields = append(l.fields, fieldOf(f, tag))
 		}
@@ -75,6 +86,9 @@ func fieldOf(f reflect.StructField, tag string) field {
 	}
 	if enum, ok := f.Tag.Lookup("enum"); ok {
 		result.rules.enum = strings.Split(enum, ",")
+	}
+	if enum, ok := reflect.Zero(f.Type).Interface().(Enum); ok {
+		result.rules.enum = enum.Valid()
 	}
 	if pattern, ok := f.Tag.Lookup("pattern"); ok {
 		result.rules.pattern = regexp.MustCompile(pattern)

@@ -18,13 +18,20 @@ import (
 )
 
 // Kinds are all kinds of stores, in the order in which they are asked whether they recognise a connection.
-var Kinds = []*store.Kind{
-	mysql.Kind,
+var Kinds = register(
 	postgres.Kind,
-	rabbitmq.Kind,
-	redis.Kind,
+	mysql.Kind,
 	sqlite.Kind,
+	redis.Kind,
+	rabbitmq.Kind,
 	sqs.Kind,
+)
+
+func register(kinds ...*store.Kind) []*store.Kind {
+	for _, kind := range kinds {
+		scenario.StoreKinds = append(scenario.StoreKinds, kind.StoreKind)
+	}
+	return kinds
 }
 
 // KindOf returns the implementation of a store in system.yaml.

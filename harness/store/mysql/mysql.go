@@ -20,7 +20,10 @@ import (
 
 // Kind is MySQL.
 var Kind = &store.Kind{
-	Name:  scenario.MySQLKind.Name,
+	StoreKind: &scenario.StoreKind{
+		Name: "MySQL", Server: "mysql", Schemes: []string{"mysql", "mariadb", "trilogy"}, Noun: "the database", SQL: true, Codes: true,
+		ReadOnly: "25006", Deadlock: "40001", LockTimeout: "1205", Fields: []string{"host", "name", "password", "port", "url", "user"},
+	},
 	Ports: []uint16{3306},
 	Advice: func(place string) string {
 		return fmt.Sprintf("add `NAME: {server: mysql, at: %q}` to databases in system.yaml", place)

@@ -25,7 +25,10 @@ import (
 
 // Kind is PostgreSQL.
 var Kind = &store.Kind{
-	Name:      scenario.PostgresKind.Name,
+	StoreKind: &scenario.StoreKind{
+		Name: "PostgreSQL", Server: "postgres", Noun: "the database", SQL: true, Standby: true, Superuser: true,
+		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"},
+	},
 	Ports:     []uint16{5432, 6432, 6543}, // the last two are those of poolers
 	ALPN:      []string{"postgresql"},
 	Recognize: func(peek func(int) []byte) bool { return wire.IsStartup(peek(wire.StartupHeaderSize)) },

@@ -21,10 +21,12 @@ import (
 
 // Kind is RabbitMQ.
 var Kind = &store.Kind{
-	Name:      scenario.RabbitMQKind.Name,
+	StoreKind: &scenario.StoreKind{
+		Name: "RabbitMQ", Key: "rabbitmq", Doc: "An empty RabbitMQ for each scenario.", Noun: "RabbitMQ",
+		Broker: true, Fields: []string{"host", "password", "port", "url", "user"},
+	},
 	Ports:     []uint16{5672, 5671}, // without TLS, and with it
 	Recognize: func(peek func(int) []byte) bool { return string(peek(4)) == "AMQP" && string(peek(8)) == greeting },
-	Advice:    func(string) string { return "put `rabbitmq: {}` in system.yaml" },
 	Missing: func() error {
 		_, err := find()
 		return err

@@ -21,13 +21,15 @@ import (
 
 // Kind is Redis.
 var Kind = &store.Kind{
-	Name:  scenario.RedisKind.Name,
+	StoreKind: &scenario.StoreKind{
+		Name: "Redis", Key: scenario.RedisName, Doc: "An empty Redis server for each scenario.", Noun: "Redis",
+		Codes: true, ReadOnly: "READONLY", Fields: []string{"host", "port", "url"},
+	},
 	Ports: []uint16{6379, 6380}, // without TLS, and with it
 	Recognize: func(peek func(int) []byte) bool {
 		first := peek(2) // a command is an array of at least one word
 		return len(first) == 2 && first[0] == '*' && '1' <= first[1] && first[1] <= '9'
 	},
-	Advice: func(string) string { return "put `redis: {}` in system.yaml" },
 	Environment: func(only *url.URL, _ string) map[string]string {
 		if only == nil {
 			return nil

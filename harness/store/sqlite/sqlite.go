@@ -20,7 +20,9 @@ import (
 
 // Kind is SQLite.
 var Kind = &store.Kind{
-	Name:       scenario.SQLiteKind.Name,
+	StoreKind: &scenario.StoreKind{
+		Name: "SQLite", Server: "sqlite", Schemes: []string{"sqlite", "file:"}, Noun: "the database", SQL: true, Embedded: true,
+	},
 	Magic:      "SQLite format 3\x00", // https://www.sqlite.org/fileformat.html
 	Companions: []string{journal, wal, "-shm"},
 	NewDriver:  func(host store.Host) store.Driver { return &driver{host: host, setups: map[setupKey]error{}} },

@@ -19,10 +19,12 @@ import (
 
 // Kind is SQS.
 var Kind = &store.Kind{
-	Name:      scenario.SQSKind.Name,
+	StoreKind: &scenario.StoreKind{
+		Name: "SQS", Key: "sqs", Doc: "A fake of Amazon SQS for each scenario.", Noun: "SQS",
+		Codes: true, Broker: true, Fields: []string{"host", "port", "url"},
+	},
 	Ports:     []uint16{9324, 4566}, // those of ElasticMQ and LocalStack. Amazon's is that of any web server
 	Recognize: recognize,
-	Advice:    func(string) string { return "put `sqs: {}` in system.yaml" },
 	Environment: func(only *url.URL, authorityFile string) map[string]string {
 		if only == nil || authorityFile == "" {
 			return nil

@@ -48,6 +48,9 @@ func New(t *testing.T, kind *store.Kind, keys, schema string) *Bench {
 	if kind.Missing != nil && kind.Missing() != nil {
 		testinput.Skip(t, kind.Missing().Error())
 	}
+	if len(scenario.StoreKinds) == 0 { // the test of one kind does not import package all
+		scenario.StoreKinds = []*scenario.StoreKind{kind.StoreKind}
+	}
 	b, folder := &Bench{T: t, kind: kind}, t.TempDir()
 	b.Must(process.BecomeSubreaper())
 	b.Must(os.WriteFile(filepath.Join(folder, "schema.sql"), []byte(schema), 0o600))

@@ -14,10 +14,10 @@ import (
 // addStore adds a store of a kind that a run has called.
 func (s *System) addStore(call route.RefusedConnection) {
 	kind := call.Store.Name
-	database, place := scenario.Database{Server: scenario.ServerOf(kind)}, scenario.Place{Database: call.Database}
+	database, place := call.Store.NewDatabase(), scenario.Place{Database: call.Database}
 	switch {
-	case !scenario.IsDatabase(kind):
-		s.described.AddStore(kind)
+	case call.Store.Key != "":
+		s.described.AddServer(call.Store.Key)
 	case !s.described.Stores().Have(kind):
 		s.addDatabase(strings.ToLower(kind), database)
 	case call.Database != "" && !slices.ContainsFunc(s.described.Stores(), func(each scenario.Store) bool {
@@ -57,7 +57,7 @@ func (s *System) AddFiles(files []fixture.StoreFile) (inDoubt bool, _ error) {
 			case slices.ContainsFunc(s.described.Stores(), func(each scenario.Store) bool { return each.File == path }):
 			case file.BySetup || slices.Contains(s.filesSeen, path):
 				name, _, _ := strings.Cut(strings.TrimLeft(filepath.Base(path), "."), ".")
-				s.addDatabase(name, scenario.Database{Server: scenario.ServerOf(file.Kind.Name), File: path})
+				s.addDatabase(name, scenario.Database{Server: file.Kind.NewDatabase().Server, File: path})
 			default:
 				s.filesSeen, inDoubt = append(s.filesSeen, path), true
 			}

@@ -219,7 +219,7 @@ func (s *System) Label(op *history.Operation) string {
 // AddRedis adds Redis before any program has connected to it. It reports whether that is new.
 func (s *System) AddRedis() (added bool) {
 	err := s.change(func() error {
-		added = s.described.AddStore(scenario.RedisKind.Name)
+		added = s.described.AddServer(scenario.RedisName)
 		return nil
 	})
 	return added && err == nil
