@@ -9,6 +9,7 @@ require (
 	github.com/aymanbagabas/go-udiff v0.4.2 // differences, line by line
 	github.com/bufbuild/protocompile v0.14.1 // reads .proto files
 	github.com/compose-spec/compose-go/v2 v2.9.1 // reads Compose files. Later versions need a newer parser than actionlint
+	github.com/cyphar/filepath-securejoin v0.7.0 // keeps the paths of an image inside its folder
 	github.com/emersion/go-sasl v0.0.0-20241020182733-b788ff22d5a6 // logins at the fake mail server
 	github.com/emersion/go-smtp v0.26.0 // the fake mail server
 	github.com/fatih/color v1.19.0 // colours on a terminal
@@ -18,6 +19,7 @@ require (
 	github.com/gofrs/flock v0.13.2 // file locks that end with their process
 	github.com/gomodule/redigo v1.9.3 // a client of Redis, in tests
 	github.com/google/go-cmp v0.7.0 // readable differences in tests
+	github.com/google/go-containerregistry v0.22.1 // reads images from registries and archives
 	github.com/google/nftables v0.3.0 // the rules of private networks
 	github.com/jackc/pgx/v5 v5.13.0 // PostgreSQL's driver and protocol
 	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
@@ -25,12 +27,14 @@ require (
 	github.com/klauspost/compress v1.20.4 // packs the histories of try
 	github.com/mdlayher/netlink v1.9.0 // an option of these routes that rtnetlink lacks
 	github.com/moby/sys/mountinfo v0.8.0 // lists the mounts that a sandbox must show
+	github.com/moby/sys/user v0.5.1 // finds the user of an image
 	github.com/nats-io/nats-server/v2 v2.15.3 // a real broker, for scenarios of the outbox
 	github.com/nats-io/nats.go v1.55.0 // its client
 	github.com/ncruces/go-sqlite3 v0.38.0 // SQLite without cgo
 	github.com/rabbitmq/amqp091-go v1.17.0 // a client of RabbitMQ, in tests
 	github.com/rogpeppe/go-internal v1.16.0 // tests that are scripts
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // checks the published JSON Schema, in tests
+	github.com/sirupsen/logrus v1.10.1 // only to turn off the warnings of compose-go
 	github.com/willabides/kongplete v0.4.0 // completion in shells
 	go.yaml.in/yaml/v3 v3.0.6 // YAML with positions; continues the archived gopkg.in/yaml.v3
 	golang.org/x/net v0.65.0 // DNS and HTTP/2
@@ -53,8 +57,10 @@ require (
 	github.com/aws/smithy-go v1.28.9 // indirect
 	github.com/bmatcuk/doublestar/v4 v4.10.0 // indirect
 	github.com/clipperhouse/uax29/v2 v2.7.0 // indirect
-	github.com/distribution/reference v0.5.0 // indirect
-	github.com/docker/go-connections v0.4.0 // indirect
+	github.com/distribution/reference v0.6.0 // indirect
+	github.com/docker/cli v29.7.2+incompatible // indirect
+	github.com/docker/docker-credential-helpers v0.9.3 // indirect
+	github.com/docker/go-connections v0.7.0 // indirect
 	github.com/docker/go-units v0.5.0 // indirect
 	github.com/go-openapi/jsonpointer v0.22.5 // indirect
 	github.com/go-openapi/swag/jsonname v0.25.5 // indirect
@@ -80,11 +86,11 @@ require (
 	github.com/oasdiff/yaml v0.1.1 // indirect
 	github.com/oasdiff/yaml3 v0.0.14 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
+	github.com/opencontainers/image-spec v1.1.1 // indirect
 	github.com/posener/complete v1.2.3 // indirect
 	github.com/rhysd/actionlint v1.7.12 // indirect
 	github.com/riywo/loginshell v0.0.0-20200815045211-7d26008be1ab // indirect
 	github.com/robfig/cron/v3 v3.0.1 // indirect
-	github.com/sirupsen/logrus v1.10.1 // indirect
 	github.com/xhit/go-str2duration/v2 v2.1.0 // indirect
 	github.com/xi2/xz v0.0.0-20171230120015-48954b6210f8 // indirect
 	go.yaml.in/yaml/v4 v4.0.0-rc.3 // indirect

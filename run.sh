@@ -2,7 +2,7 @@
 # Builds lostreply and runs it with the given arguments. Without a subcommand, it runs all scenarios.
 # In a release's archive, it takes the binary that is there.
 # LOSTREPLY_BIN overrides the binary's path, which is bin/lostreply by default.
-# With LOSTREPLY_IMAGE, it runs in a container of that image: see docs/ENVIRONMENT.md.
+# With LOSTREPLY_IMAGE, it runs in a container of that image: see docs/ENVIRONMENT.md. A Compose project needs none.
 set -euo pipefail
 fail() { echo "run.sh: $1" >&2; exit 3; }
 self=$(printf %q "$0")
@@ -24,20 +24,33 @@ build() {
     fail "lostreply does not build, see above; if a folder can't be written to, name another in LOSTREPLY_BIN"
 }
 
+project=/project again="LOSTREPLY_IMAGE=${LOSTREPLY_IMAGE:-} $self" options=(--env CI --env NO_COLOR)
+for file in {,docker-}compose.y{a,}ml "$@"; do
+  case $file in *compose*.yaml | *compose*.yml) [ ! -f "$file" ] || composed=yes ;; esac
+done
+if [ -n "${composed:-}" ] && [ -z "${LOSTREPLY_IMAGE:-}" ] && [ "$(uname)" != Linux ]; then
+  LOSTREPLY_IMAGE=debian:bookworm-slim again=$self
+fi
+
 if [ -n "${LOSTREPLY_IMAGE:-}" ]; then
-  engine=$(command -v docker || command -v podman) || fail "LOSTREPLY_IMAGE needs docker or podman, and neither is in PATH"
+  engine=$(command -v docker || command -v podman) || fail "a container needs docker or podman, and neither is in PATH"
   context=$here/bin/container
   GOOS=linux CGO_ENABLED=0 build "$context/bin/lostreply"
   image=lostreply:$(printf %s "$LOSTREPLY_IMAGE" | tr -c 'A-Za-z0-9_.' -)
   "$engine" image inspect "$image" >/dev/null 2>&1 || echo "run.sh: adding PostgreSQL and Redis to $LOSTREPLY_IMAGE" >&2
   "$engine" build --quiet --tag "$image" --build-arg "BASE=$LOSTREPLY_IMAGE" --file "$here/Dockerfile" "$context" >/dev/null ||
     fail "the image does not build, see above; LOSTREPLY_IMAGE must name an image of Debian or Ubuntu, such as node:22"
+  if [ -n "${composed:-}" ]; then # lostreply gets the images from the engine. Built ones are named after the folder.
+    socket=$("$engine" info --format '{{.Host.RemoteSocket.Path}}' 2>/dev/null) || socket=/var/run/docker.sock # only podman tells
+    [ "$(uname)" = Linux ] && [ ! -S "${socket#unix://}" ] || options+=(--volume "${socket#unix://}:/var/run/docker.sock")
+    project=/project/${PWD##*/}
+  fi
   terminal=false
   [ -t 0 ] && [ -t 1 ] && terminal=true
   # Git for Windows would rewrite each argument that looks like a path.
   MSYS_NO_PATHCONV=1 exec "$engine" run --rm --privileged --interactive=$terminal --tty=$terminal \
-    --volume "$(pwd -W 2>/dev/null || pwd):/project" --volume lostreply-cache:/cache --env CI --env NO_COLOR \
-    --env "LOSTREPLY_COMMAND=LOSTREPLY_IMAGE=$LOSTREPLY_IMAGE $self" --entrypoint lostreply "$image" "${@:-run}"
+    --volume "$(pwd -W 2>/dev/null || pwd):$project" --workdir "$project" --volume lostreply-cache:/cache "${options[@]}" \
+    --env "LOSTREPLY_COMMAND=$again" --entrypoint lostreply "$image" "${@:-run}"
 fi
 
 if [ "$(uname)" != Linux ]; then

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/compose"
 	"lostreply/harness/input"
 	"lostreply/harness/prepare"
 	"lostreply/harness/report"
@@ -27,9 +28,11 @@ import (
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
 type tryCommand struct {
-	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, a Procfile, or a scenario without faults. Without any, the last try is repeated; or give the names of some of its jobs."`
-	Compose     []string          `help:"Take the worker's command and variables from this service in a Docker Compose file." placeholder:"FILE:SERVICE"`
-	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate'." placeholder:"COMMAND"`
+	Commands    []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. You can give several, a Procfile, a Compose file, or a scenario without faults. Without any, the last try is repeated, or else the Compose file here is used; or give the names of some of its jobs."`
+	Setup       string            `help:"The command that creates your tables, such as 'npm run migrate', or the services of your Compose file that do, such as migrate,seed." placeholder:"COMMAND"`
+	Without     []string          `help:"Leave these services of the Compose file out." placeholder:"SERVICE"`
+	Profile     []string          `help:"Turn these profiles of the Compose file on." placeholder:"NAME"`
+	Images      []string          `help:"Take the images from this file, which 'docker save' has written." placeholder:"FILE"`
 	Fresh       bool              `help:"Run --setup again, although the cache has its result."`
 	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. For several jobs, begin each with its name: 'refund: curl …'. Default: add a row to the table that the worker polls." placeholder:"[NAME: ]SQL|COMMAND" sep:"none"`
 	Answer      map[string]string `help:"The body with which a fake service replies to this call, or @FILE. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
@@ -115,17 +118,17 @@ func (c *tryCommand) recall() (r recalled, err error) {
 		r.system, err = project.Earlier(tell.DefaultFolder)
 	}
 	if r.system == nil || err != nil {
-		if len(c.Commands)+len(c.Compose) > 0 { // the file is replaced
+		if len(c.Commands) > 0 { // the file is replaced
 			err = nil
 		}
 		return recalled{}, err
 	}
 	last := r.system.Try
 	given, err := project.ParseJobs(c.Job)
-	if slices.Equal(c.Commands, last.Commands) && slices.Equal(c.Compose, last.Compose) && project.AreNamed(given) && project.AreNamed(last.Jobs) {
-		c.Commands, c.Compose = nil, nil
+	if slices.Equal(c.Commands, last.Commands) && project.AreNamed(given) && project.AreNamed(last.Jobs) {
+		c.Commands = nil
 	}
-	if len(c.Compose) > 0 || slices.ContainsFunc(c.Commands, func(argument string) bool { return strings.ContainsAny(argument, " ./") }) {
+	if slices.ContainsFunc(c.Commands, func(argument string) bool { return strings.ContainsAny(argument, " ./") }) {
 		return recalled{}, nil
 	}
 	for _, name := range c.Commands {
@@ -146,7 +149,7 @@ func (c *tryCommand) recall() (r recalled, err error) {
 			r.selected = append(r.selected, name)
 		}
 	}
-	c.Commands, c.Compose, c.Setup, c.Job = last.Commands, last.Compose, cmp.Or(c.Setup, last.Setup), nil
+	c.Commands, c.Setup, c.Job = last.Commands, cmp.Or(c.Setup, last.Setup), nil
 	for _, each := range jobs.Entries {
 		for _, part := range each.Value {
 			c.Job = append(c.Job, each.Name+": "+part)
@@ -162,6 +165,7 @@ func (c *tryCommand) recall() (r recalled, err error) {
 	}
 	unique := func(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 	c.Answer, c.Ignore, c.OpenAPI = answers, unique(c.Ignore), unique(append(c.OpenAPI, last.OpenAPI...))
+	c.Without, c.Profile, c.Images = unique(append(c.Without, last.Without...)), unique(append(c.Profile, last.Profiles...)), unique(append(c.Images, last.Images...))
 	c.ExactlyOnce = c.ExactlyOnce || last.ExactlyOnce
 	return r, err
 }
@@ -174,8 +178,8 @@ func withNarrator(
 	narrator := newNarrator(asJSON)
 	hush := narrator.keepTalking(ctx)
 	defer hush()
-	settings := prepare.Options{Effects: true, Variant: options.Variant, Log: narrator.log, Advice: seeDoctor()}
-	if options.Setup != "" {
+	settings := prepare.Options{Effects: true, Variant: options.Variant, Log: narrator.log, Progress: narrator.setTask, Advice: seeDoctor()}
+	if options.HasSetup() {
 		settings.SetupCache = map[bool]prepare.SetupCache{false: prepare.UseSetupCache, true: prepare.RefreshSetupCache}[fresh]
 	}
 	shared, err := prepare.Open(settings)
@@ -274,8 +278,10 @@ func (c conclusion) printQuestions(questions []tell.Question) {
 
 // subject returns the options that say what to try: programs with their job, or a scenario.
 func (c *tryCommand) subject() (o try.Options, err error) {
-	if len(c.Commands) != 1 || !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(c.Commands[0])) ||
-		strings.Contains(c.Commands[0], " ") {
+	if file := compose.Find(); len(c.Commands) == 0 && file != "" {
+		c.Commands = []string{file}
+	}
+	if len(c.Commands) != 1 || !isYAML(c.Commands[0]) || isCompose(c.Commands[0]) {
 		if c.Variant != "" {
 			return o, errors.New("--variant is for a scenario, such as: try scenarios/paid.yaml --variant " + c.Variant)
 		}
@@ -290,19 +296,22 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 			return o, err
 		}
 		o.Given = &scenario.Try{
-			Commands: c.Commands, Compose: c.Compose, Setup: c.Setup, Jobs: o.Jobs, OpenAPI: c.OpenAPI, Ignore: o.Ignore,
+			Commands: c.Commands, Without: c.Without, Profiles: c.Profile, Images: c.Images, Setup: c.Setup, Jobs: o.Jobs, OpenAPI: c.OpenAPI, Ignore: o.Ignore,
 			ExactlyOnce: c.ExactlyOnce,
 		}
 		for _, call := range slices.Sorted(maps.Keys(c.Answer)) {
 			o.Given.Answers.Set(call, c.Answer[call])
 		}
-		o.Programs, err = c.programs()
+		if err := c.readCompose(&o); err != nil {
+			return o, err
+		}
+		o.Programs, err = c.programs(o.Application)
 		o.Setup, o.Answers, o.OpenAPI = expandNPMScript(c.Setup), c.Answer, c.OpenAPI
 		return o, err
 	}
-	if c.Setup != "" || len(c.Compose)+len(c.Job)+len(c.Answer)+len(c.OpenAPI)+len(c.Ignore) > 0 {
+	if c.Setup != "" || len(c.Without)+len(c.Profile)+len(c.Images)+len(c.Job)+len(c.Answer)+len(c.OpenAPI)+len(c.Ignore) > 0 {
 		return o, errors.New("a scenario brings its own system and job: " +
-			"leave --setup, --job, --answer, --openapi, --ignore and --compose out")
+			"leave --setup, --job, --answer, --openapi, --ignore and the flags for Compose out")
 	}
 	suite, err := scenario.Load(step.All(), c.Commands[0])
 	if err != nil {
@@ -313,6 +322,44 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 		return o, errors.New(yaml.Unknown("variant", c.Variant, variants))
 	}
 	return o, nil
+}
+
+func isYAML(argument string) bool {
+	_, err := os.Stat(argument)
+	return slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(argument)) && (err == nil || !strings.Contains(argument, " "))
+}
+
+func isCompose(argument string) bool { return isYAML(argument) && compose.IsFile(argument) }
+
+// readCompose takes the Compose files from the commands, and prints what becomes of their services.
+func (c *tryCommand) readCompose(o *try.Options) (err error) {
+	var files, commands []string
+	for _, argument := range c.Commands {
+		if isCompose(argument) {
+			files = append(files, argument)
+		} else {
+			commands = append(commands, argument)
+		}
+	}
+	if len(files) == 0 && len(c.Without)+len(c.Profile)+len(c.Images) > 0 {
+		return errors.New("--without, --profile and --images are for a Compose file, such as: try compose.yaml")
+	}
+	if len(files) == 0 {
+		return nil
+	}
+	if len(files) == 1 {
+		files = compose.WithOverride(files[0])
+	}
+	o.Compose = project.Compose{Files: files, Images: c.Images, Without: c.Without, Profiles: c.Profile, Setup: strings.Split(c.Setup, ",")}
+	if o.Application, err = o.Compose.Read(); err != nil {
+		return err
+	}
+	c.Commands = commands
+	if o.Application.HasServices(o.Compose.Setup) {
+		c.Setup = ""
+	}
+	newNarrator(c.JSON).show(strings.Join(files, " and ") + ":\n" + strings.Join(o.Application.Plan, "\n"))
+	return o.Application.Check()
 }
 
 // printSummary prints the verdict, and what it rests on. Findings come last, the worst first, since they are what to do
@@ -398,12 +445,15 @@ func printInconclusive(faults []string) {
 
 // programs returns the programs to try. An argument can be a command, a script in package.json, or a Procfile
 // (https://devcenter.heroku.com/articles/procfile). A Procfile's release command is the setup, unless --setup is given.
-// --compose adds services of a Compose file.
-func (c *tryCommand) programs() ([]project.Program, error) {
+// The application is nil without a Compose file.
+func (c *tryCommand) programs(application *project.Application) ([]project.Program, error) {
 	if err := input.Check("package.json"); err != nil {
 		return nil, err
 	}
 	var all []project.Program
+	if application != nil {
+		all = application.Workers
+	}
 	for _, arg := range c.Commands {
 		if filepath.Base(arg) != "Procfile" {
 			all = append(all, project.Program{Name: programName(arg), Command: expandNPMScript(arg)})
@@ -421,9 +471,8 @@ func (c *tryCommand) programs() ([]project.Program, error) {
 			}
 		}
 	}
-	for _, arg := range c.Compose {
-		_, service, _ := strings.Cut(arg, ":")
-		all = append(all, project.Program{Name: identifier(service), Compose: arg})
+	if len(all) == 0 && application != nil {
+		return nil, errors.New("the Compose file has no program to try: give the command that starts yours too, such as 'npm run worker'")
 	}
 	if len(all) == 0 {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
@@ -436,7 +485,7 @@ func (c *tryCommand) programs() ([]project.Program, error) {
 				c.Commands[1], commandName(), strings.Join(c.Commands, " "))
 		}
 	}
-	if len(all) == 1 && len(c.Compose) == 0 {
+	if len(all) == 1 && application == nil {
 		all[0].Name = "worker"
 	}
 	taken := map[string]int{}

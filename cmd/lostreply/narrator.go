@@ -20,7 +20,7 @@ type narrator struct {
 	mutex                          sync.Mutex
 	started, lastLine              time.Time
 	firstFaultBegan, lastFaultDone time.Time
-	stage, waitsFor                string
+	stage, task, waitsFor          string // a task replaces the others while it lasts
 	done, planned                  int
 }
 
@@ -64,6 +64,9 @@ func (n *narrator) tick(atTerminal bool) {
 
 // status has the most important first, as a narrow terminal cuts it off. The caller holds the mutex.
 func (n *narrator) status() string {
+	if n.task != "" {
+		return n.task
+	}
 	text := n.stage
 	if n.done < n.planned {
 		text = fmt.Sprintf("%d of %d faults done", n.done, n.planned)
@@ -87,6 +90,12 @@ func (n *narrator) setStage(name string) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	n.stage = name
+}
+
+func (n *narrator) setTask(line string) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.task = line
 }
 
 func (n *narrator) setWait(what string) {
@@ -116,6 +125,8 @@ func (n *narrator) print(to io.Writer, text string) {
 }
 
 func (n *narrator) say(text string) { n.print(n.out, n.stamped(text)) }
+
+func (n *narrator) show(text string) { n.print(n.out, text) }
 
 func (n *narrator) log(text string) { n.print(n.errOut, text) }
 

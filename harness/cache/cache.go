@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -20,8 +21,11 @@ import (
 	"lostreply/harness/realtime"
 )
 
-// maxBytes is the most that the cache may hold after the last run has ended.
-const maxBytes = 2 << 30
+// Images is the kind of the entries with unpacked images.
+const Images = "images"
+
+// The most that the cache may hold after the last run has ended: of Images, and of all other entries.
+const maxImageBytes, maxBytes = 20 << 30, 2 << 30
 
 // Folder is the cache's path: in the user's cache directory or, if there is none (no HOME), among the temporary files.
 func Folder() string {
@@ -32,7 +36,7 @@ func Folder() string {
 }
 
 // Use creates the cache if it is missing. Nothing is removed from the cache until release is called, or this process
-// ends. When the last process releases the cache, it removes old entries down to 2 GiB.
+// ends. When the last process releases the cache, it removes old entries down to 2 GiB, and images down to 20 GiB.
 func Use(folder string) (release func() error, err error) {
 	err = os.MkdirAll(filepath.Dir(folder), 0o700)
 	if err == nil {
@@ -103,13 +107,15 @@ func prune(folder string) error {
 	slices.SortFunc(entries, func(a, b string) int {
 		return cmp.Or(lastUsed[b].Compare(lastUsed[a]), cmp.Compare(a, b))
 	})
-	var total int64
+	left := map[bool]int64{true: maxImageBytes, false: maxBytes}
 	for _, entry := range entries {
 		bytes, err := size(entry)
 		if err != nil {
 			return err
 		}
-		if total += bytes; total <= maxBytes {
+		isImage := filepath.Base(filepath.Dir(entry)) == Images
+		left[isImage] -= bytes
+		if left[isImage] >= 0 {
 			continue
 		}
 		if err := errors.Join(os.Rename(entry, trash), os.RemoveAll(trash)); err != nil {
@@ -119,8 +125,20 @@ func prune(folder string) error {
 	return nil
 }
 
+// sizeFile is where NoteSize writes.
+const sizeFile = "size"
+
+// NoteSize saves the size of a folder that never changes. Each command would otherwise look at all its files.
+func NoteSize(entry string) error {
+	bytes, err := size(entry)
+	return errors.Join(err, os.WriteFile(filepath.Join(entry, sizeFile), fmt.Append(nil, bytes), 0o600))
+}
+
 // size is the size of a file, or of all files in a folder, in bytes.
 func size(path string) (total int64, err error) {
+	if noted, err := os.ReadFile(filepath.Join(path, sizeFile)); err == nil {
+		return strconv.ParseInt(string(noted), 10, 64)
+	}
 	err = filepath.WalkDir(path, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err

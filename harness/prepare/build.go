@@ -136,6 +136,9 @@ func (shared *Shared) program(ctx context.Context, s *scenario.Scenario, name st
 	if p.Err == nil {
 		p.Err = shared.provideRequirements(ctx, s, &p.Program, p.required)
 	}
+	if p.Err == nil {
+		p.container, p.Err = shared.containerOf(ctx, s.System, name)
+	}
 	if p.Err != nil || p.Build == nil {
 		return p
 	}
@@ -161,6 +164,9 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 			return fmt.Sprintf("its programs would change the real %s, as they get no sandbox: %v",
 				s.System.FileOf(definition), why), nil
 		}
+	}
+	if why := shared.RequireSandbox(ctx); why != nil && len(s.System.Compose) > 0 {
+		return fmt.Sprintf("the services of a Compose file need a sandbox: %v", why), nil
 	}
 	if why := shared.WhyRealClock(ctx); why != "" && !s.ClockOf().Start.IsZero() {
 		return "it sets the date, which needs a virtual clock, but programs run in real time: " + why, nil

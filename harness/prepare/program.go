@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/sys/unix"
+
 	"lostreply/harness/route"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network"
@@ -30,10 +32,11 @@ type Program struct {
 	// Err says why it can't start. Only a step that starts it reports that.
 	Err error
 
-	system   *scenario.System
-	built    string       // the binary of its Go package; empty if it has none
-	required Placeholders // ${install} and ${python}
-	trust    *savedAuthority
+	system    *scenario.System
+	built     string       // the binary of its Go package; empty if it has none
+	required  Placeholders // ${install} and ${python}
+	trust     *savedAuthority
+	container *container // nil if it runs on the machine
 }
 
 // Start says how a program is started this time.
@@ -64,6 +67,9 @@ func (p Program) Spec(start Start) (process.Spec, error) {
 	if err := values.choosePorts(&p.Program); err != nil {
 		return process.Spec{}, err
 	}
+	if p.container != nil {
+		return p.containerSpec(start)
+	}
 	spec, err := commandSpec(p.system, &p.Program, names, values, routes.StoreEnvironment(), routes.IsPrivate())
 	if err != nil {
 		return process.Spec{}, err
@@ -83,6 +89,41 @@ func (p Program) Spec(start Start) (process.Spec, error) {
 	return spec, nil
 }
 
+// containerSpec is Spec, for a program from an image. As with an engine, it inherits no variable.
+func (p Program) containerSpec(start Start) (process.Spec, error) {
+	c, private := p.container, start.Routes.Network.(*network.Private) // see WhySkipped
+	environment := maps.Clone(c.env)
+	environment["LOSTREPLY_WORKER_NAME"] = start.Values[scenario.WorkerName]
+	err := start.Values.addEnvironment(environment, &p.Program)
+	return process.Spec{
+		Path: c.command[0], Args: c.command[1:], Dir: c.folder, Env: process.OwnEnvironment(environment),
+		Host: sandbox.Program{Sandbox: start.Routes.Sandbox, Network: private, Contained: !c.hasInit, User: &c.user, Clock: start.Clock},
+		Owns: private.Has, Contained: !c.hasInit, Work: start.Routes.Work,
+	}, err
+}
+
+// HealthCheck returns what to execute to ask whether a worker with this spec is healthy. It is false without such a check.
+func (p Program) HealthCheck(worker process.Spec) (process.Spec, bool) {
+	if p.container == nil || len(p.container.health) == 0 {
+		return process.Spec{}, false
+	}
+	check := worker
+	check.Name, check.Marker, check.Owns = "the health check of "+worker.Name, worker.Marker+"/health", nil
+	check.Path, check.Args = p.container.health[0], p.container.health[1:]
+	return check, true
+}
+
+// StopSignal returns the signal by which a deployment asks the program to end, such as TERM.
+func (p Program) StopSignal() string {
+	if p.container == nil || p.container.signal == "" {
+		return "TERM"
+	}
+	if number, err := strconv.Atoi(p.container.signal); err == nil {
+		return strings.TrimPrefix(unix.SignalName(unix.Signal(number)), "SIG")
+	}
+	return p.container.signal
+}
+
 // Placeholders has the value of each placeholder, such as ${main.url}, for one incarnation of a worker.
 type Placeholders map[string]string
 
@@ -100,6 +141,18 @@ func (v Placeholders) addStore(name string, address *url.URL) {
 		name + ".user": address.User.Username(), name + ".password": password,
 		name + ".name": strings.TrimPrefix(address.Path, "/"),
 	})
+}
+
+// addEnvironment adds the variables that system.yaml gives a program.
+func (v Placeholders) addEnvironment(environment map[string]string, program *scenario.Program) error {
+	for _, variable := range program.Env.Entries {
+		value, err := scenario.Expand(variable.Value.Value, v)
+		if err != nil {
+			return fmt.Errorf("environment %s: %w", variable.Name, err)
+		}
+		environment[variable.Name] = value
+	}
+	return nil
 }
 
 // addArguments adds ${args.NAME} for each argument of a program.
@@ -163,13 +216,8 @@ func commandSpec(
 	}
 	environment := standardEnvironment(values, private)
 	maps.Copy(environment, stores)
-	maps.Copy(environment, program.ComposeEnv)
-	for _, variable := range program.Env.Entries {
-		value, err := scenario.Expand(variable.Value.Value, values)
-		if err != nil {
-			return process.Spec{}, fmt.Errorf("environment %s: %w", variable.Name, err)
-		}
-		environment[variable.Name] = value
+	if err := values.addEnvironment(environment, program); err != nil {
+		return process.Spec{}, err
 	}
 	folder, err := filepath.Abs(system.Path(program.Folder.Value))
 	if err != nil {

@@ -69,7 +69,7 @@ func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Run, 
 	if err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
-	r.Routes.Peers, r.Stores = route.PeersOf(s.System), shared.storesFor(s, r.Time, r.name, s.System.Stores())
+	r.Routes.Peers, r.Stores = route.PeersOf(s.System), shared.storesFor(ctx, s, r.Time, r.name, s.System.Stores())
 	for i := range r.Stores {
 		r.Stores[i].Spec.Effects, r.Stores[i].Spec.Files = r.Effects || s.ReadsEffects(), r.Sandbox
 	}
@@ -122,9 +122,9 @@ type Store struct {
 }
 
 // storesFor returns some of a scenario's stores, for the run with this name and timeline.
-func (shared *Shared) storesFor(s *scenario.Scenario, t *timeline.Timeline, run string, definitions []scenario.Store) (stores []Store) {
+func (shared *Shared) storesFor(ctx context.Context, s *scenario.Scenario, t *timeline.Timeline, run string, definitions []scenario.Store) (stores []Store) {
 	for _, definition := range definitions {
-		spec := shared.storeSpec(s, definition, t)
+		spec := shared.storeSpec(ctx, s, definition, t)
 		spec.Run, spec.Marker = run, process.Marker(shared.runID, run+":"+definition.Name, 1)
 		stores = append(stores, Store{shared.drivers.byKind[all.KindOf(definition)], spec})
 	}

@@ -61,7 +61,7 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 		}) {
 		return nil, nil
 	}
-	folder := filepath.Join(shared.cache, "setup", shared.setupName(s))
+	folder := filepath.Join(shared.cache, "setup", shared.setupName(ctx, s))
 	if known, found := shared.savedSetups.Load(folder); found {
 		return known.(*savedSetup), nil
 	}
@@ -88,11 +88,11 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 }
 
 // savedStore returns store.Spec.Saved.
-func (shared *Shared) savedStore(s *scenario.Scenario, definition scenario.Store) string {
+func (shared *Shared) savedStore(ctx context.Context, s *scenario.Scenario, definition scenario.Store) string {
 	if shared.options.SetupCache == NoSetupCache || len(definition.Setup) == 0 {
 		return ""
 	}
-	entry, found := shared.savedSetups.Load(filepath.Join(shared.cache, "setup", shared.setupName(s)))
+	entry, found := shared.savedSetups.Load(filepath.Join(shared.cache, "setup", shared.setupName(ctx, s)))
 	if !found || !entry.(*savedSetup).isTaken {
 		return ""
 	}
@@ -104,7 +104,7 @@ func storesWithSetup(s *scenario.Scenario) []scenario.Store {
 }
 
 // setupName is a hash of all that a setup depends on, apart from the project's files.
-func (shared *Shared) setupName(s *scenario.Scenario) string {
+func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) string {
 	hash := sha256.New()
 	file, _ := filepath.Abs(s.System.File)
 	fmt.Fprintln(hash, file, shared.VariantOf(s), s.ClockOf().Start.UTC(), s.System.Postgres)
@@ -116,6 +116,9 @@ func (shared *Shared) setupName(s *scenario.Scenario) string {
 		for _, name := range each.Setup {
 			program, _ := s.System.Programs.Get(name.Value)
 			fmt.Fprintln(hash, yaml.Print(yaml.Encode(program)))
+			if c, _ := shared.containerOf(ctx, s.System, name.Value); c != nil { // running it reports an error
+				fmt.Fprintln(hash, c.root.Image, c.root.Mounts, c.user, c.command, c.env)
+			}
 		}
 	}
 	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
@@ -174,7 +177,7 @@ func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry
 	err := os.MkdirAll(filepath.Join(partial, "stores"), 0o700)
 	for _, each := range storesWithSetup(s) {
 		saver := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
-		err = errors.Join(err, saver.Save(ctx, shared.storeSpec(s, each, t), filepath.Join(partial, "stores", each.Name)),
+		err = errors.Join(err, saver.Save(ctx, shared.storeSpec(ctx, s, each, t), filepath.Join(partial, "stores", each.Name)),
 			shared.sandboxes.Export(shared.filesOfSetup(shared.setupKey(s, each.Name)),
 				filepath.Join(partial, "files", each.Name)))
 	}

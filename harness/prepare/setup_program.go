@@ -52,15 +52,15 @@ func (shared *Shared) prepareStore(
 	var own Started
 	cleanUp := context.WithoutCancel(ctx)
 	defer func() { err = errors.Join(err, own.Close(cleanUp)) }()
-	spec := shared.storeSpec(s, definition, t)
+	spec := shared.storeSpec(ctx, s, definition, t)
 	if spec.Saved == "" && shared.filesOfSetup(shared.setupKey(s, definition.Name)) == nil {
 		// A driver can start none while it prepares.
-		if own, err = StartStores(ctx, shared.storesFor(s, t, "setup:"+shared.nameRun(s), siblings)); err != nil {
+		if own, err = StartStores(ctx, shared.storesFor(ctx, s, t, "setup:"+shared.nameRun(s), siblings)); err != nil {
 			return err
 		}
 	}
 	spec.RunSetup = func(ctx context.Context, program string, target store.Store) error {
-		others, err := StartStores(ctx, shared.storesFor(s, t, "setup:"+shared.nameRun(s), strangers))
+		others, err := StartStores(ctx, shared.storesFor(ctx, s, t, "setup:"+shared.nameRun(s), strangers))
 		if err == nil {
 			stores := map[string]store.Store{definition.Name: target}
 			maps.Copy(stores, own)

@@ -2,7 +2,7 @@
 // they require, loads schemas and runs setup programs. For each run, [Shared.Begin] then returns a plain value, a [Run].
 //
 //   - shared.go finds out what the machine allows, and run.go makes that value
-//   - build.go builds programs, and program.go says what to execute for one
+//   - build.go builds programs, container.go gets their images, and program.go says what to execute for one
 //   - setup.go makes the templates of the stores, setup_program.go runs a setup program, and setup_cache.go keeps its result
 package prepare
 
@@ -15,7 +15,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -26,7 +25,6 @@ import (
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/network/trust"
 	"lostreply/harness/sandbox/process"
-	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store/all"
@@ -50,6 +48,8 @@ type Options struct {
 	SetupCache SetupCache
 	// Log gets a line for each slow operation, and for warnings. It may be nil.
 	Log func(line string)
+	// Progress gets a line that replaces the last one while an image is unpacked, and then "". It may be nil.
+	Progress func(line string)
 	// Advice is logged once, after the first warning about the machine. It may be empty.
 	Advice string
 }
@@ -74,6 +74,7 @@ type Shared struct {
 	builder  build.Builder
 	builds   sync.Map // *once[string] by buildKey
 	installs installs
+	images   sync.Map // *once[*trustingImage] by image.Wanted, as a text
 
 	authority       *once[*savedAuthority]
 	authorityFolder string // for Close; empty until the authority is made
@@ -152,7 +153,14 @@ func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenari
 		return err
 	})
 	runnable := shared.runnable(ctx, scenarios)
-	group.Go(func() error { return shared.prepareStores(ctx, runnable...) })
+	group.Go(func() error {
+		for _, s := range runnable {
+			if err := shared.GetImages(ctx, s.System); err != nil {
+				return err
+			}
+		}
+		return shared.prepareStores(ctx, runnable...)
+	})
 	group.Go(func() error {
 		if err := shared.Expect(runnable); err != nil {
 			return err
@@ -266,6 +274,13 @@ func (shared *Shared) openSandbox(
 	options := sandbox.Options{Below: below}
 	for _, program := range system.Programs.Entries {
 		options.Projects = append(options.Projects, system.Path(program.Value.Folder.Value))
+		c, err := shared.containerOf(ctx, system, program.Name)
+		if err != nil {
+			return nil, err
+		}
+		if c != nil {
+			options.Containers = append(options.Containers, c.root)
+		}
 	}
 	return isolation.maker.Open(options)
 }
@@ -355,8 +370,6 @@ func (shared *Shared) chooseClock(ctx context.Context) (whyReal string, err erro
 		return timeline.ClockVariable + " is real", nil
 	case isolation.maker == nil:
 		return "they have no sandbox", nil
-	case choice == "" && !virtual.Tested:
-		return fmt.Sprintf("the virtual clock is untested on %s (try it with %s=virtual)", runtime.GOARCH, timeline.ClockVariable), nil
 	}
 	_, err = shared.clocks.Of(isolation.maker, timeline.SetupSlot)
 	if errors.As(err, new(sandbox.Forbidden)) {

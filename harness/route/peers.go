@@ -3,6 +3,7 @@ package route
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -15,16 +16,28 @@ import (
 // others on its localhost, as if all ran on one machine.
 type Peers struct {
 	mutex     sync.Mutex
-	running   []*Router       // in the order of their starts
-	addresses scenario.Places // where any of them listens or has listened: hosts of programs, and localhost ports
-	problem   error           // why a worker may not find the others
+	running   []*Router           // in the order of their starts
+	addresses scenario.Places     // where any of them listens or has listened: hosts of programs, and localhost ports
+	published map[uint16]endpoint // by the port on localhost
+	problem   error               // why a worker may not find the others
+}
+
+// endpoint is a port of a program.
+type endpoint struct {
+	program string
+	port    uint16
 }
 
 // PeersOf returns the peers for a run of a system. None runs yet.
 func PeersOf(system *scenario.System) *Peers {
-	p := &Peers{}
+	p := &Peers{published: map[uint16]endpoint{}}
 	for _, program := range system.Programs.Entries {
 		p.addresses = append(p.addresses, program.Value.Host...)
+		if service := program.Value.Composed; service != nil {
+			for outside, inside := range service.Published {
+				p.published[outside] = endpoint{program.Name, inside}
+			}
+		}
 	}
 	return p
 }
@@ -104,6 +117,9 @@ func (p *Peers) listeningPorts(r *Router) []uint16 {
 // itself.
 func (p *Peers) redirectedPorts(r *Router) []uint16 {
 	ports := r.localPorts()
+	if !r.inContainer {
+		ports = slices.AppendSeq(ports, maps.Keys(p.published))
+	}
 	if r.Resends() != nil { // a client waits for a program that is down
 		ports = append(ports, p.addresses.LocalPorts()...)
 	}
@@ -116,15 +132,19 @@ func (p *Peers) redirectedPorts(r *Router) []uint16 {
 	return slices.Compact(ports)
 }
 
-// listeningAt returns the running workers that may listen on an address. The result inSystem is true if the address
-// belongs to any program of the system, even one that is not running.
-func (p *Peers) listeningAt(host string, port uint16) (found []*Router, inSystem bool) {
+// listeningAt returns the running workers that may listen on an address that a worker calls, and the port as they know it.
+// The result inSystem is true if the address belongs to any program of the system, even one that is not running.
+func (p *Peers) listeningAt(caller *Router, host string, port uint16) (found []*Router, theirs uint16, inSystem bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	to, isPublished := p.published[port]
+	if !isPublished || caller.inContainer || !(scenario.Place{Host: host}).IsLocal() {
+		to = endpoint{port: port}
+	}
 	for _, other := range p.running {
-		if other.listensAt.Match(host, port) {
+		if other.Program == to.program || to.program == "" && other.listensAt.Match(host, port) {
 			found = append(found, other)
 		}
 	}
-	return found, p.addresses.Match(host, port)
+	return found, to.port, to.program != "" || p.addresses.Match(host, port)
 }

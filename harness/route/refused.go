@@ -164,7 +164,7 @@ func (r *Router) refuse(refused RefusedConnection) {
 func (r *Router) RefusedConnections() []RefusedConnection {
 	if private, ok := r.Network.(*network.Private); ok {
 		for _, port := range private.Refused() {
-			if _, inSystem := r.Peers.listeningAt("localhost", port); !inSystem {
+			if _, _, inSystem := r.Peers.listeningAt(r, "localhost", port); !inSystem {
 				// No bytes were sent, so go by the port.
 				r.refuse(RefusedConnection{Host: "localhost", Port: port, Store: kindAt(port)})
 			}

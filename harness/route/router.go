@@ -70,7 +70,8 @@ type Router struct {
 	Services  map[string]*fakes.Server  // by service, OtherPrograms or anyHost
 	OnRefused chan<- struct{}           // gets a value after a refusal, unless it is full or nil
 
-	onMadeUp func(host string) // see FakeAll
+	inContainer bool              // its localhost is not that of the machine, so it has no published ports
+	onMadeUp    func(host string) // see FakeAll
 
 	IsFirstStart atomic.Bool // of the worker: see dialProgram
 
@@ -95,7 +96,7 @@ func (r *Router) handlers() []network.Handler {
 func Connect(config Config) (*Router, error) {
 	definition, _ := config.System.Programs.Get(config.Program)
 	r := &Router{
-		Config: config, Network: &network.Shared{}, listensAt: slices.Clone(definition.Host),
+		Config: config, Network: &network.Shared{}, listensAt: slices.Clone(definition.Host), inContainer: definition.Composed != nil,
 		Listening: make(chan struct{}), Gone: make(chan struct{}),
 		Listeners: map[string]store.Listener{}, StoreURLs: map[string]*url.URL{}, Services: map[string]*fakes.Server{},
 	}
@@ -190,7 +191,7 @@ func (r *Router) refuseUnknown(conn *network.Connection) bool {
 // toProgram handles connections to another program of the system: to its host name, or to the localhost port on which
 // it listens. Each request over HTTP or gRPC is an event. In other protocols, everything sent before a reply is one request.
 func (r *Router) toProgram(conn *network.Connection) bool {
-	_, inSystem := r.Peers.listeningAt(conn.Host, conn.Port)
+	_, _, inSystem := r.Peers.listeningAt(r, conn.Host, conn.Port)
 	if !inSystem {
 		return false
 	}
@@ -234,12 +235,12 @@ const redialDelay = time.Second
 // time. Otherwise it would depend on the machine whether the first call is refused.
 func (r *Router) dialProgram(host string, port uint16, abort <-chan struct{}) (_ net.Conn, program string) {
 	for pause := time.Millisecond; ; pause = min(2*pause, redialDelay) {
-		callees, _ := r.Peers.listeningAt(host, port)
+		callees, theirs, _ := r.Peers.listeningAt(r, host, port)
 		isStarting := false
 		for _, callee := range callees {
 			// A worker says that it listens just before it does. The clock moves only after that.
 			isStarting = isStarting || callee != r && callee.IsFirstStart.Load() && (pause == time.Millisecond || !realtime.IsClosed(callee.Listening))
-			if server, err := r.dial(callee, host, port); err == nil { // otherwise this program doesn't listen there
+			if server, err := r.dial(callee, host, theirs); err == nil { // otherwise this program doesn't listen there
 				return server, callee.Program
 			}
 		}

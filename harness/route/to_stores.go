@@ -144,6 +144,9 @@ func (r *Router) toStoreOf(kind *store.Kind, conn net.Conn, host string, port ui
 		if each.Places.MatchDatabase(host, port, refused.Database) || kind.Requested == nil && each.Places.Match(host, port) {
 			meant = each.Name
 		}
+		if meant == each.Name && each.Places.HasDatabase(refused.Database) && refused.Database != "" { // a name says more than a host
+			break
+		}
 	}
 	if listener := r.Listeners[meant]; listener != nil {
 		listener.Serve(client)

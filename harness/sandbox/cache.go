@@ -60,7 +60,7 @@ func (b *Sandbox) keepCaches() {
 	if len(m.caches) == maxCacheLayers {
 		return
 	}
-	rule := &cacheRule{Kept: m.caches, Projects: b.projects}
+	rule := &cacheRule{Kept: m.caches, Projects: b.projects, Sources: b.view.Sources}
 	if folder, err := os.UserCacheDir(); err == nil {
 		rule.UserCache = folder
 	}
@@ -84,7 +84,8 @@ type cacheRule struct {
 	UserCache    string             // as the XDG Base Directory Specification defines it
 	StartUpFiles map[string]version // the files at the first connection; none if a program had ended before
 	Projects     []string           // no folder around one of these is a cache
-	Kept         []Layer            // what earlier runs have left
+	Sources      sources
+	Kept         []Layer // what earlier runs have left
 
 	kinds map[string]cacheKind // by folder
 }
@@ -108,7 +109,7 @@ func (c *cacheRule) keeps(view, path string, info fs.FileInfo) bool {
 		return false
 	}
 	kind := c.kindOf(view, filepath.Dir(path))
-	isClassArchive := filepath.Ext(path) == ".jsa" && exists(filepath.Dir(path)) // of Java
+	isClassArchive := filepath.Ext(path) == ".jsa" && exists(c.Sources.onMachine(filepath.Dir(path))) // of Java
 	return kind == compilerCache || isClassArchive ||
 		kind == generalCache && c.StartUpFiles[path] == versionOf(info) && !mayBeLock(view+path, info)
 }
@@ -131,7 +132,7 @@ func (c *cacheRule) kindOf(view, folder string) cacheKind {
 	parent, name := filepath.Dir(folder), filepath.Base(folder)
 	kind := c.kindOf(view, parent)
 	switch {
-	case kind == noCache && !exists(parent): // later runs must not find a folder that only this one has made
+	case kind == noCache && !exists(c.Sources.onMachine(parent)): // later runs must not find a folder that only this one has made
 	case slices.ContainsFunc(c.Projects, func(project string) bool { return isWithin(project, folder) }):
 		kind = noCache
 	case compilerCaches.MatchString(name),

@@ -44,16 +44,16 @@ func (r *listChanges) Execute(attached []*os.File) ([]*os.File, error) {
 	var paths []string
 	err := walkLayer(pathOf(attached[1]), r.View.Overlays, func(path, _ string, info fs.FileInfo) error {
 		if info.IsDir() {
-			paths = append(paths, deletedIn(path, view, r.View.Below)...)
+			paths = append(paths, deletedIn(path, view, r.View)...)
 		} else {
 			paths = append(paths, path)
 		}
 		return nil
 	})
 	slices.Sort(paths)
-	caches := cacheRule{Projects: r.Projects}
+	caches := cacheRule{Projects: r.Projects, Sources: r.View.Sources}
 	for _, path := range slices.Compact(paths) {
-		below := path // the highest layer that has the file decides
+		below := r.View.Sources.onMachine(path) // the highest layer that has the file decides
 		for _, layer := range r.View.Below {
 			if exists(string(layer) + path) {
 				below = string(layer) + path
@@ -119,7 +119,7 @@ type findFiles struct {
 }
 
 func (r *findFiles) Execute(attached []*os.File) ([]*os.File, error) {
-	view, caches := pathOf(attached[0]), cacheRule{Projects: r.Projects}
+	view, caches := pathOf(attached[0]), cacheRule{Projects: r.Projects, Sources: r.View.Sources}
 	visit := func(path, stored string, info fs.FileInfo) error {
 		if !info.Mode().IsRegular() || caches.kindOf(view, filepath.Dir(path)) != noCache {
 			return nil

@@ -124,7 +124,7 @@ func (r *saveLayer) Execute(attached []*os.File) ([]*os.File, error) {
 		if err := mirror(stored, to+path, info); err != nil || !info.IsDir() {
 			return err
 		}
-		for _, deleted := range deletedIn(path, view, r.View.Below) {
+		for _, deleted := range deletedIn(path, view, r.View) {
 			if err := unix.Mknod(to+deleted, unix.S_IFCHR, 0); err != nil && !errors.Is(err, fs.ErrExist) {
 				return err
 			}
@@ -135,9 +135,13 @@ func (r *saveLayer) Execute(attached []*os.File) ([]*os.File, error) {
 
 // deletedIn returns the paths of the entries that a folder has below a view, but not in it. A whiteout is not the only
 // cause: a folder that was deleted and made again hides all that was in it.
-func deletedIn(folder, view string, below []Layer) (paths []string) {
-	for _, layer := range append([]Layer{""}, below...) {
-		entries, _ := os.ReadDir(string(layer) + folder)
+func deletedIn(folder, view string, made makeView) (paths []string) {
+	copies := []string{made.Sources.onMachine(folder)}
+	for _, layer := range made.Below {
+		copies = append(copies, string(layer)+folder)
+	}
+	for _, each := range copies {
+		entries, _ := os.ReadDir(each)
 		for _, entry := range entries {
 			path := filepath.Join(folder, entry.Name())
 			if _, err := os.Lstat(view + path); errors.Is(err, fs.ErrNotExist) {
@@ -252,7 +256,7 @@ const (
 // those of another owner or group (EOVERFLOW), such as /var and /var/tmp. So this layer has copies of them that are the
 // user's own. It has those that the user may write to in a project, or near the root if the project is "/".
 func (m *Maker) adopt(project string) (Layer, error) {
-	if ids := knownIDs("uid_map"); rootMay(unix.CAP_SETUID, unix.CAP_SETGID) && (len(ids) != 1 || ids[0].Size > 1) {
+	if !HasOneID() {
 		return "", nil
 	}
 	request := adopt{To: m.newLayer()}

@@ -36,6 +36,12 @@ func rootMay(needed ...uintptr) bool {
 	return err == nil && os.Getuid() == 0 && !slices.ContainsFunc(needed, lacks)
 }
 
+// HasOneID reports whether programs can't become other users than lostreply's.
+func HasOneID() bool {
+	ids := knownIDs("uid_map")
+	return !rootMay(unix.CAP_SETUID, unix.CAP_SETGID) || len(ids) == 1 && ids[0].Size == 1
+}
+
 // isAdministrator reports whether this process may make namespaces. Others need a user namespace for that.
 func isAdministrator() bool { return rootMay(spawnerCapabilities...) }
 

@@ -4,6 +4,7 @@
 //     the machine works through that view.
 //   - Layers (layer.go, cache.go): what a setup or a compiler has written lies below later sandboxes.
 //   - Processes (start.go): a run has a PID namespace, and its programs have no privileges to leave it.
+//   - Containers (container.go, enter.go): a program may have an image as its root.
 //   - Connections (package network): each program has a network namespace, where every address leads to lostreply.
 //   - Time (clock.go, package virtual): the programs of a run share a virtual clock.
 //
@@ -39,7 +40,7 @@ import (
 func Main() {
 	process.KeeperMain()
 	virtual.Main()
-	containedMain()
+	enterMain()
 	spawner.Main(append(network.Requests(),
 		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{},
 		&findFiles{}, &pack{}, &unpack{},
@@ -172,6 +173,8 @@ type Options struct {
 	Projects []string
 	// Below are layers that lie between the machine's files and the sandbox's own layer. A later one hides earlier ones.
 	Below []Layer
+	// Containers are the roots that programs may have: see Program.User.
+	Containers []Container
 }
 
 // Sandbox has the files and processes of one run. Any goroutine may call its methods.
@@ -199,7 +202,7 @@ func (m *Maker) Open(options Options) (*Sandbox, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a sandbox: %w", err)
 	}
-	box, err := m.open(below, "")
+	box, err := m.open(below, options.Containers, "")
 	if err != nil {
 		return nil, err
 	}
@@ -224,7 +227,7 @@ func (m *Maker) Server(folder string, clock *virtual.Clock) (_ Program, err erro
 	m.serversMutex.Lock()
 	defer m.serversMutex.Unlock()
 	if m.servers[folder] == nil {
-		box, err := m.open(nil, folder)
+		box, err := m.open(nil, nil, folder)
 		if err != nil {
 			return Program{}, err
 		}
@@ -233,11 +236,11 @@ func (m *Maker) Server(folder string, clock *virtual.Clock) (_ Program, err erro
 	return Program{Sandbox: m.servers[folder], Clock: clock}, nil
 }
 
-func (m *Maker) open(below []Layer, serverFolder string) (_ *Sandbox, err error) {
+func (m *Maker) open(below []Layer, containers []Container, serverFolder string) (_ *Sandbox, err error) {
 	number := m.opened.Add(1)
 	box := &Sandbox{maker: m, view: makeView{
 		Storage: m.storage, Name: fmt.Sprint(number), Below: below, Covers: m.config.Covers, LastPID: lastPID(number),
-		ServerFolder: serverFolder}}
+		Containers: containers, ServerFolder: serverFolder}}
 	if box.init, err = m.acquireInit(); err != nil {
 		return nil, fmt.Errorf("make a PID namespace: %w", err)
 	}
@@ -347,10 +350,14 @@ func (b *Sandbox) open(path string, flags int) (*os.File, error) {
 	if b == nil {
 		return os.OpenFile(path, flags, 0)
 	}
+	return openIn(b.files[rootFile], path, flags)
+}
+
+func openIn(root *os.File, path string, flags int) (*os.File, error) {
 	// With RESOLVE_IN_ROOT, an absolute link leads where it does for the programs: see openat2(2).
 	how := &unix.OpenHow{Flags: uint64(flags | unix.O_CLOEXEC), Resolve: unix.RESOLVE_IN_ROOT}
 	for {
-		fd, err := unix.Openat2(int(b.files[rootFile].Fd()), path, how)
+		fd, err := unix.Openat2(int(root.Fd()), path, how)
 		if err == nil {
 			return os.NewFile(uintptr(fd), path), nil
 		}

@@ -2,13 +2,11 @@ package sandbox
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
 	"net"
 	"os"
-	"runtime"
 	"slices"
 	"syscall"
 
@@ -30,6 +28,8 @@ type Program struct {
 	// Contained makes it process 1 of a PID namespace of its own, as a container does. When it ends, the kernel ends its
 	// children too. It ignores every signal for which it has no handler, except SIGKILL and SIGSTOP.
 	Contained bool
+	// User is set if it runs in one of the Containers. Its paths then start at that root.
+	User *User
 	// Clock is the clock that it and its children are on, or nil for real time.
 	Clock *virtual.Clock
 }
@@ -40,6 +40,24 @@ func (p Program) Stopped(pid int) (some, all bool) {
 		return p.Clock.Stopped(pid)
 	}
 	return process.Stopped(pid)
+}
+
+// Stat is os.Stat, for a file as the program sees it.
+func (p Program) Stat(path string) (fs.FileInfo, error) {
+	if p.User == nil {
+		return p.Sandbox.Stat(path)
+	}
+	root, err := p.open(containersFolder+p.User.Container, unix.O_PATH)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	file, err := openIn(root, path, unix.O_PATH)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return file.Stat()
 }
 
 // Dial connects to a TCP address of a program from Maker.Server, for a server that has no Unix socket.
@@ -65,6 +83,11 @@ func (p Program) ForkExec(path string, args []string, attributes *syscall.ProcAt
 	}
 	request := start{Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env, Sys: *attributes.Sys,
 		Namespaces: len(attached), InterceptListen: p.Network != nil, Contained: p.Contained, OnClock: p.Clock != nil}
+	if p.Contained || p.User != nil {
+		request.Self, _ = os.Executable() // /proc is there, or there would be no sandbox
+		request.Entry = &entry{Path: path, Dir: attributes.Dir, NewPID: p.Contained, User: p.User, OneID: HasOneID(),
+			OwnUID: os.Getuid(), OwnGID: os.Getgid(), OnClock: request.OnClock}
+	}
 	for _, fd := range attributes.Files {
 		copied, err := unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0)
 		if err != nil {
@@ -104,6 +127,8 @@ type start struct {
 	InterceptListen bool
 	Contained       bool
 	OnClock         bool
+	Entry           *entry // nil unless lostreply must start again, from the path Self
+	Self            string
 
 	PID int // the result
 }
@@ -149,8 +174,8 @@ func (r *start) Execute(attached []*os.File) (files []*os.File, err error) {
 		defer null.Close()
 		attributes.Files[0] = null.Fd()
 	}
-	if r.Contained {
-		r.PID, err = startContained(r.Path, r.Args, attributes)
+	if r.Entry != nil {
+		r.PID, err = r.Entry.start(r.Self, r.Args, attributes)
 	} else if err = errors.Join(keepRootsAccess(&sys), dropCapabilities()); err == nil {
 		r.PID, err = syscall.ForkExec(r.Path, r.Args, attributes)
 	}
@@ -165,56 +190,4 @@ func keepRootsAccess(attributes *syscall.SysProcAttr) error {
 	}
 	const noSetuidFixup = 1 << 2
 	return unix.Prctl(unix.PR_SET_SECUREBITS, noSetuidFixup, 0, 0, 0)
-}
-
-// containedVariable is the environment variable for containedMain. Its value is the program's path.
-const containedVariable = "LOSTREPLY_CONTAINED"
-
-// errorFD is the descriptor on which containedMain reports an error.
-const errorFD = 3
-
-// startContained is syscall.ForkExec, for the first process of a PID namespace. The namespace needs its own /proc,
-// which only a process inside can mount. So lostreply starts again there, and calls containedMain.
-func startContained(path string, args []string, attributes *syscall.ProcAttr) (int, error) {
-	errorPipe, childEnd, err := os.Pipe()
-	if err != nil {
-		return 0, err
-	}
-	defer errorPipe.Close()
-	attributes.Env = append(attributes.Env, containedVariable+"="+path)
-	attributes.Files = append(attributes.Files[:errorFD:errorFD], childEnd.Fd())
-	attributes.Sys.Cloneflags |= unix.CLONE_NEWPID | unix.CLONE_NEWNS
-	// The sandbox's /proc has no "self" for a process outside of its namespace. But its process 1 is lostreply too.
-	pid, err := syscall.ForkExec("/proc/1/exe", args, attributes)
-	_ = childEnd.Close()
-	if err != nil {
-		return 0, err
-	}
-	var errno uint32 // a successful exec closes the pipe, which gives EOF
-	if err := binary.Read(errorPipe, binary.NativeEndian, &errno); !errors.Is(err, io.EOF) {
-		return 0, errors.Join(err, syscall.Errno(errno))
-	}
-	return pid, nil
-}
-
-// containedMain mounts /proc and becomes the program, if startContained has started this process.
-func containedMain() {
-	path, contained := os.LookupEnv(containedVariable)
-	if !contained {
-		return
-	}
-	runtime.LockOSThread() // capabilities belong to a thread
-	unix.CloseOnExec(errorFD)
-	_ = os.Unsetenv(containedVariable)
-	err := mountProc("/proc")
-	if err == nil {
-		err = dropCapabilities()
-	}
-	if err == nil {
-		err = unix.Exec(path, os.Args, os.Environ())
-	}
-	var errno syscall.Errno
-	errors.As(err, &errno)
-	_ = binary.Write(os.NewFile(errorFD, "errors"), binary.NativeEndian, uint32(errno))
-	os.Exit(1)
 }

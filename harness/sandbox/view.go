@@ -30,11 +30,13 @@ type makeView struct {
 	Name         string  // unique for the Maker
 	Below        []Layer // the lowest first
 	Covers       []Cover
+	Containers   []Container
 	ServerFolder string // see Maker.Server
 	LastPID      int
 
 	// The results.
 	Overlays []string // the folder of each overlay; see upperOf
+	Sources  sources
 	Warnings []string
 }
 
@@ -125,10 +127,13 @@ func (b *viewBuilder) build() error {
 			return fmt.Errorf("%s: %w", each.path, err)
 		}
 		if i == 0 { // the root
-			if err := b.mountKernelFolders(); err != nil {
+			if err := b.mountKernelFolders(b.root); err != nil {
 				return err
 			}
 		}
+	}
+	if err := b.mountContainers(); err != nil {
+		return err
 	}
 	if b.Storage.Disk != "" { // it has the layers of other runs
 		_ = mount("tmpfs", b.root+b.Storage.Disk, "tmpfs", unix.MS_RDONLY, "")
@@ -290,7 +295,11 @@ func (b *viewBuilder) mountPart(p part) error {
 	if p.file {
 		return ignoreMissing(mountReadOnly(p.path, target))
 	}
-	err := b.mountOverlay(p.path, target)
+	lowest := p.path
+	if hasLockedMounts(p.path) {
+		lowest = b.stubs + p.path
+	}
+	err := b.mountOverlay(p.path, target, lowest)
 	if err == nil || p.path == "/" {
 		return err
 	}
@@ -307,11 +316,8 @@ func (b *viewBuilder) mountPart(p part) error {
 	return ignoreMissing(mountReadOnly(p.path, target))
 }
 
-func (b *viewBuilder) mountOverlay(folder, target string) error {
-	lowest := folder
-	if hasLockedMounts(folder) {
-		lowest = b.stubs + folder
-	}
+// mountOverlay mounts a folder of the view at target. Below the layers lie the folders in lowest, the highest first.
+func (b *viewBuilder) mountOverlay(folder, target string, lowest ...string) error {
 	// The options name each folder by a descriptor, so that its path may have any length and any character.
 	var opened []*os.File
 	defer func() { spawner.CloseAll(opened) }()
@@ -331,7 +337,9 @@ func (b *viewBuilder) mountOverlay(folder, target string) error {
 			lower = append(lower, open(string(layer)+folder))
 		}
 	}
-	lower = append(lower, open(lowest))
+	for _, each := range lowest {
+		lower = append(lower, open(each))
+	}
 	upper := upperOf(b.layer, len(b.Overlays))
 	work := filepath.Join(filepath.Dir(upper), "work")
 	b.Overlays = append(b.Overlays, folder)
@@ -352,16 +360,16 @@ func (b *viewBuilder) mountOverlay(folder, target string) error {
 }
 
 // mountKernelFolders mounts a /proc for the sandbox's processes, a read-only /sys, and a /dev without hardware.
-func (b *viewBuilder) mountKernelFolders() error {
-	dev := b.root + "/dev"
+func (b *viewBuilder) mountKernelFolders(root string) error {
+	dev := root + "/dev"
 	if err := mount("tmpfs", dev, "tmpfs", unix.MS_NOSUID, "mode=755,size=1m"); err != nil {
 		return err
 	}
 	errs := []error{
-		mountProc(b.root + "/proc"), ignoreMissing(mountReadOnly("/sys", b.root+"/sys")),
+		mountProc(root + "/proc"), ignoreMissing(mountReadOnly("/sys", root+"/sys")),
 		os.Mkdir(dev+"/shm", 0o755), os.Mkdir(dev+"/pts", 0o755),
 		mount("devpts", dev+"/pts", "devpts", unix.MS_NOSUID, "newinstance,ptmxmode=666"),
-		os.Mkdir(b.root+clockFolder, 0o755), mount(b.Storage.clocks(), b.root+clockFolder, "", unix.MS_BIND, ""),
+		os.Mkdir(root+clockFolder, 0o755), mount(b.Storage.clocks(), root+clockFolder, "", unix.MS_BIND, ""),
 	}
 	for _, name := range []string{"/full", "/null", "/random", "/urandom", "/zero"} {
 		errs = append(errs, os.WriteFile(dev+name, nil, 0o600), mount("/dev"+name, dev+name, "", unix.MS_BIND, ""),

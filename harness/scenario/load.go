@@ -246,7 +246,7 @@ func (l *loader) loadSystem(file string) *System {
 	if l.systems[file] = system; system == nil {
 		return nil
 	}
-	system.completePrograms()
+	system.completePrograms(&l.problems)
 	system.completeServices(&l.problems)
 	system.validate(&l.problems)
 	l.suite.Systems = append(l.suite.Systems, system)

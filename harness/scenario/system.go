@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lostreply/harness/compose"
 	"lostreply/harness/history"
 	"lostreply/harness/input"
 	"lostreply/harness/sandbox/secret"
@@ -28,6 +29,8 @@ type System struct {
 	Title     string             `key:"title" doc:"One line about the system."`
 	Postgres  int                `key:"postgres" min:"14" max:"18" doc:"The version of PostgreSQL, 14 to 18. Default: 16."`
 	Clock     Clock              `key:"clock" doc:"How the clock of each scenario is set."`
+	Compose   Strings            `key:"compose" doc:"The Compose files of the programs that are services. Each overrides those before it."`
+	Images    Strings            `key:"images" doc:"Files from docker save, in which the images of these services are looked for first."`
 	Databases yaml.Map[Database] `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
 	Servers   Servers
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
@@ -57,8 +60,10 @@ type System struct {
 // Try has the arguments of `lostreply try` that say what is tried. Its paths start at the folder in which try is called.
 type Try struct {
 	At          yaml.Position     `key:"-"`
-	Commands    Strings           `key:"commands" doc:"The commands that start the workers, or a Procfile."`
-	Compose     Strings           `key:"compose" doc:"As --compose."`
+	Commands    Strings           `key:"commands" doc:"The commands that start the workers, a Procfile, or Compose files."`
+	Without     Strings           `key:"without" doc:"As --without."`
+	Profiles    Strings           `key:"profiles" doc:"As --profile."`
+	Images      Strings           `key:"images" doc:"As --images."`
 	Setup       string            `key:"setup" doc:"As --setup."`
 	Jobs        yaml.Map[Strings] `key:"jobs" keys:"names" doc:"The SQL and the commands of each job, by its name."`
 	Answers     yaml.Map[string]  `key:"answers" doc:"As --answer, by method and path."`
@@ -79,6 +84,7 @@ type Database struct {
 	Setup     []yaml.Text    `key:"setup" doc:"Programs that make the tables, such as migrations, in order."`
 	Ignore    []string       `key:"ignore" doc:"Statements that give no events, such as select 1."`
 	Places    Places         `key:"at" doc:"Its address. Of several databases of one kind, all but one need it."`
+	Alias     string         `key:"alias" doc:"For PostgreSQL, a name that the schema may use, as in GRANT CONNECT ON DATABASE shop. Programs can connect by any name."`
 	Superuser bool           `key:"superuser" doc:"Log in as a superuser, not as the database's owner."`
 }
 
@@ -87,7 +93,7 @@ type Program struct {
 	At        yaml.Position       `key:"-"`
 	Build     *Build              `key:"build" doc:"How the program is built."`
 	Command   []yaml.Text         `key:"command" one:"start" doc:"The program and its arguments."`
-	Compose   yaml.Text           `key:"compose" one:"start" min:"1" doc:"FILE:SERVICE. Take the command and variables from a Docker Compose file."`
+	Service   yaml.Text           `key:"service" one:"start" min:"1" doc:"A service of the Compose files. It runs with its image as its root, and gets none of your variables."`
 	Args      yaml.Map[Argument]  `key:"args" doc:"Arguments that a step can give."`
 	Env       yaml.Map[yaml.Text] `key:"env" doc:"More environment variables."`
 	Databases *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
@@ -100,8 +106,8 @@ type Program struct {
 	Resends   *int                `key:"resends" min:"0" doc:"It is a client: after no reply or a 5xx, lostreply sends its HTTP request to another program again, at most this often."`
 	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
 
-	// ComposeEnv has the variables of the Compose service. Env wins over them.
-	ComposeEnv map[string]string `key:"-"`
+	// Composed is what the Compose files say about Service; nil for a command.
+	Composed *compose.Service `key:"-"`
 }
 
 // Build says how a program is built.
@@ -271,7 +277,11 @@ func validateSetup(s *System, problems *problemList, database string, name yaml.
 
 func validateProgram(s *System, problems *problemList, entry yaml.Entry[Program]) {
 	program := entry.Value
-	s.validateCommand(problems, entry.Name, &program)
+	if program.Service.Value == "" {
+		s.validateCommand(problems, entry.Name, &program)
+	} else if program.Build != nil || program.Args.Len() > 0 {
+		problems.addf(program.At, "program %s is a service, so its image has the program: leave build and args out", entry.Name)
+	}
 	if program.Build != nil && len(program.Command) > 0 {
 		if built := path.Base(program.Build.Go.Value); program.Command[0].Value != built {
 			problems.addf(program.Command[0].At, "the command must begin with the built program: "+

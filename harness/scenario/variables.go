@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,9 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/compose-spec/compose-go/v2/cli"
-	"github.com/compose-spec/compose-go/v2/types"
-
+	"lostreply/harness/compose"
 	"lostreply/harness/input"
 	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario/yaml"
@@ -22,9 +19,9 @@ import (
 
 // Variables are what a project's programs may get: from the environment, from .env files, and from Compose files.
 type Variables struct {
-	all      []secret.Variable
-	folders  []string                       // of the programs
-	services map[string]types.ServiceConfig // by FILE:SERVICE
+	all     []secret.Variable
+	folders []string         // of the programs
+	project *compose.Project // nil without Compose files
 }
 
 // The sources of variables beside secret.Env. ${env.NAME} also finds a variable of .env that the environment lacks.
@@ -35,7 +32,7 @@ const (
 
 // NewVariables returns the variables of the environment.
 func NewVariables() *Variables {
-	return &Variables{all: secret.Environment(), services: map[string]types.ServiceConfig{}}
+	return &Variables{all: secret.Environment()}
 }
 
 // Lookup returns a variable of the environment or of a .env file, or else of the first Compose service that has it.
@@ -84,118 +81,79 @@ func (v *Variables) AddFolder(folder string) error {
 	return nil
 }
 
-// AddCompose adds the variables of all services in a Compose file. The argument is FILE:SERVICE.
-func (v *Variables) AddCompose(spec string) error {
-	file, name, ok := strings.Cut(spec, ":")
-	if !ok {
-		return errors.New("write FILE:SERVICE")
-	}
-	project, err := loadCompose(file)
-	if err != nil {
+// AddCompose adds the variables of all services in Compose files.
+func (v *Variables) AddCompose(files []string) (err error) {
+	if v.project, err = compose.Load(files); err != nil {
 		return err
 	}
-	service, err := project.GetService(name)
-	if err != nil {
-		return fmt.Errorf("%w: it has %s", err, strings.Join(project.ServiceNames(), ", "))
-	}
-	if len(service.Entrypoint)+len(service.Command) == 0 {
-		return errors.New("the service has no command, and lostreply does not read its image: give the command instead")
-	}
-	v.services[spec] = service
-	if err := v.AddFolder(filepath.Dir(file)); err != nil {
-		return err
-	}
-	for _, name := range append([]string{name}, project.ServiceNames()...) {
-		source, values := composeSource+"."+name, environmentOf(project.Services[name])
-		for _, key := range slices.Sorted(maps.Keys(values)) {
-			v.all = append(v.all, secret.Variable{Source: source, Name: key, Value: values[key]})
+	for _, service := range v.project.Services {
+		source := composeSource + "." + service.Name
+		for _, key := range slices.Sorted(maps.Keys(service.Env)) {
+			v.all = append(v.all, secret.Variable{Source: source, Name: key, Value: service.Env[key]})
 		}
-	}
-	command := strings.Join(slices.Concat(service.Entrypoint, service.Command), "\n") // it may have tokens, too
-	v.all = append(v.all, secret.Variable{Source: composeSource + "." + name, Name: "command", Value: command + "\n"})
-	return nil
-}
-
-// loadCompose reads a Compose file as `docker compose` does.
-func loadCompose(file string) (*types.Project, error) {
-	folder := filepath.Dir(file)
-	if err := errors.Join(input.Check(file), input.Check(filepath.Join(folder, ".env"))); err != nil {
-		return nil, err
-	}
-	options, err := cli.NewProjectOptions([]string{file}, cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv,
-		cli.WithoutEnvironmentResolution, cli.WithResourceLoader(irregularFiles(folder)))
-	if err != nil {
-		return nil, err
-	}
-	project, err := options.LoadProject(context.Background())
-	if err != nil {
-		return nil, err
-	}
-	for _, service := range project.Services {
-		for _, each := range service.EnvFiles {
-			if err := input.Check(each.Path); err != nil {
-				return nil, err
+		command := strings.Join(slices.Concat(service.Entrypoint, service.Command), "\n") // it may have tokens, too
+		v.all = append(v.all, secret.Variable{Source: source, Name: "command", Value: command + "\n"})
+		for _, mount := range service.Mounts {
+			content := []byte(mount.Content)
+			if name, isSecret := strings.CutPrefix(mount.Target, "/run/secrets/"); isSecret {
+				if mount.Bind != "" {
+					content, _ = input.ReadFile(mount.Bind)
+				}
+				v.all = append(v.all, secret.Variable{Source: source, Name: name, Value: strings.TrimSpace(string(content))})
 			}
 		}
 	}
-	return project.WithServicesEnvironmentResolved(false)
-}
-
-// irregularFiles refuses a FIFO or a device that a Compose file in this folder includes or extends.
-type irregularFiles string
-
-func (f irregularFiles) check(path string) error {
-	if !filepath.IsAbs(path) {
-		path = filepath.Join(string(f), path)
-	}
-	return input.Check(path)
-}
-
-func (f irregularFiles) Accept(path string) bool { return f.check(path) != nil }
-func (f irregularFiles) Dir(string) string       { return string(f) }
-func (f irregularFiles) Load(_ context.Context, path string) (string, error) {
-	return "", f.check(path)
-}
-
-func environmentOf(service types.ServiceConfig) map[string]string {
-	values := map[string]string{}
-	for name, value := range service.Environment {
-		if value != nil {
-			values[name] = *value
-		}
-	}
-	return values
+	return v.AddFolder(v.project.Folder)
 }
 
 // readVariables reads the files that the programs name. It runs before the system is decoded, which needs the values.
 func (s *System) readVariables(document *yaml.Document, problems *problemList) {
 	s.variables = NewVariables()
+	if node := child(document.Root(), "compose"); node != nil {
+		var files []string
+		for _, file := range append([]*yaml.Node{node}, node.Content...) {
+			if file.Kind == yaml.ScalarNode {
+				files = append(files, s.Path(file.Value))
+			}
+		}
+		if len(files) > 0 { // otherwise the decoder says what is wrong
+			if err := s.variables.AddCompose(files); err != nil {
+				problems.addf(document.PositionOf(node), "%v", err)
+			}
+		}
+	}
 	programs := child(document.Root(), "programs")
 	for i := 1; programs != nil && i < len(programs.Content); i += 2 {
 		program, folder := programs.Content[i], s.Folder
 		if node := child(program, "folder"); node != nil {
 			folder = s.Path(node.Value)
 		}
-		err := s.variables.AddFolder(folder)
-		if node := child(program, "compose"); node != nil && err == nil {
-			err = s.variables.AddCompose(s.Path(node.Value))
-		}
-		if err != nil {
+		if err := s.variables.AddFolder(folder); err != nil {
 			problems.addf(document.PositionOf(program), "program %s: %v", programs.Content[i-1].Value, err)
 		}
 	}
 	s.secrets = s.variables.Secrets()
 }
 
-// completePrograms gives each program with the key `compose` the command and the variables of its service.
-func (s *System) completePrograms() {
+// completePrograms joins each program with the key `service` to that service.
+func (s *System) completePrograms(problems *problemList) {
+	project := s.variables.project
 	for i := range s.Programs.Entries {
 		program := &s.Programs.Entries[i].Value
-		service := s.variables.services[s.Path(program.Compose.Value)]
-		for _, word := range slices.Concat(service.Entrypoint, service.Command) {
-			program.Command = append(program.Command, yaml.Text{Value: word, At: program.Compose.At})
+		switch name := program.Service; {
+		case name.Value == "":
+		case project == nil:
+			problems.addf(name.At, "which file has the service %s? add compose: FILE to the system", name.Value)
+		case project.Service(name.Value) == nil:
+			problems.mustBeOneOf("service", name, project.Names())
+		case project.Service(name.Value).Err != nil:
+			problems.addf(name.At, "service %s: %v", name.Value, project.Service(name.Value).Err)
+		default:
+			program.Composed, program.Folder.Value = project.Service(name.Value), project.Folder
+			for _, host := range program.Composed.Hosts {
+				program.Host = append(program.Host, Place{Host: host})
+			}
 		}
-		program.ComposeEnv = environmentOf(service)
 	}
 }
 

@@ -23,6 +23,7 @@ import (
 //	exits N lostreply ARGUMENTS  must exit with status N
 //	says TEXT                    the last command must have printed TEXT
 //	ignores FOLDER NAMES         gives the names the role ignore, as if an earlier try in the folder had asked
+//	registry, hostile            see images_test.go
 //	needs PACKAGES               skips the script unless they are installed: see testinput.Need
 //
 // The conditions [ci] and [long] are testinput.CI and testinput.Long. -update rewrites the expected output of each `cmp`.
@@ -64,8 +65,10 @@ func TestScripts(t *testing.T) {
 				}
 				runCommand(ts, status, arguments[2:])
 			},
-			"says":    says,
-			"ignores": ignores,
+			"says":     says,
+			"registry": startRegistry,
+			"hostile":  addHostileLayer,
+			"ignores":  ignores,
 			"needs": func(ts *testscript.TestScript, _ bool, packages []string) {
 				testinput.Need(ts.Value(testKey{}).(testscript.T), packages...)
 			},

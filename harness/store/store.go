@@ -36,6 +36,14 @@ type Kind struct {
 	Companions []string
 	// Ports are the usual ports of its servers. The first is the default.
 	Ports []uint16
+	// Images are the names of the usual images of its servers, without a registry, an owner or a tag. Poolers are those of
+	// proxies in front of them, which are left out.
+	Images, Poolers []string
+	// NameVariable is the variable from which these images take the name of their first database, if it is a Database.Alias.
+	NameVariable string
+	// FromImage makes a system follow such an image. It returns the version for the user, such as " 16", and what the image
+	// has and lostreply's server lacks. It may be nil.
+	FromImage func(system *scenario.System, name, tag string) (version string, lacks []string)
 	// ALPN has the protocol's names in a TLS handshake (RFC 7301), if clients insist on one.
 	ALPN []string
 	// Recognize reports whether a client speaks the protocol, whatever address it has called. Peek waits for its first

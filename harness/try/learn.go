@@ -448,8 +448,11 @@ func (t *trial) checkRun(r *observation) error {
 			continue
 		}
 		advice := t.jobAdvice(r.History)
-		if t.Setup == "" && noTable.MatchString(strings.Join(worker.Output, "\n")) {
+		if !t.HasSetup() && noTable.MatchString(strings.Join(worker.Output, "\n")) {
 			advice = "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
+			if t.Application != nil {
+				advice += ", or --setup SERVICE"
+			}
 		}
 		return project.NeedsInputf("%s ended with an error (%s), although there was no fault.%s%s", worker.Worker, worker.Ending,
 			t.printed(r.History, func(w history.Worker) bool { return w.WorkerID == worker.WorkerID }), advice)

@@ -117,7 +117,7 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 		return nil
 	})
 	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
-	atStep, end := t.waits.begin(t.Setup != "", func(what string) { t.WaitsFor(t.system.Conceal(what)) })
+	atStep, end := t.waits.begin(t.HasSetup(), func(what string) { t.WaitsFor(t.system.Conceal(what)) })
 	defer end()
 	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
 		atStep(next)

@@ -95,6 +95,9 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 			folder.Restore()
 		}
 	}()
+	if err == nil {
+		err = shared.GetImages(ctx, trials[0].system.Loaded())
+	}
 	if err != nil {
 		return tell.Report{}, err
 	}

@@ -234,6 +234,11 @@ func InheritedEnvironment(overrides map[string]string, hides func(overrides map[
 	return formatEnvironment(values, overrides)
 }
 
+// OwnEnvironment is the environment of a program that inherits nothing: optOuts, and then its own variables.
+func OwnEnvironment(own map[string]string) []string {
+	return formatEnvironment(maps.Clone(optOuts), own)
+}
+
 // formatEnvironment writes variables as NAME=value, sorted by name. The overrides win.
 func formatEnvironment(values, overrides map[string]string) []string {
 	maps.Copy(values, overrides)

@@ -24,16 +24,27 @@ const (
 // socketTimeouts are the options of socket(7) that set a timeout.
 var socketTimeouts = []uint32{unix.SO_RCVTIMEO_OLD, unix.SO_SNDTIMEO_OLD, unix.SO_RCVTIMEO_NEW, unix.SO_SNDTIMEO_NEW}
 
+type op = unix.SockFilter
+
+func load(offset int) op { return op{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: uint32(offset)} }
+
+// equal skips `yes` instructions if the loaded value is k, and `no` instructions otherwise.
+func equal(k uint32, yes, no uint8) op {
+	return op{Code: unix.BPF_JMP | unix.BPF_JEQ, K: k, Jt: yes, Jf: no}
+}
+
+func end(action uint32) op { return op{Code: unix.BPF_RET, K: action} }
+
+// filterStart loads the number of the call. For programs of another CPU, see replaceVDSO.
+func filterStart() []op {
+	const number, arch = 0, 4 // offsets in seccomp_data: see seccomp(2)
+	return []op{load(arch), equal(auditArch, 1, 0), end(unix.SECCOMP_RET_ALLOW), load(number)}
+}
+
 // installFilter stops the calling thread and its descendants at the few system calls that have to do with time. All
 // others cost nothing, and neither does a wait without a timeout.
 func installFilter() error {
-	type op = unix.SockFilter
-	const number, arch = 0, 4 // offsets in seccomp_data: see seccomp(2)
 	argument := func(n int) int { return 16 + 8*n }
-	load := func(offset int) op { return op{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: uint32(offset)} }
-	// equal skips `yes` instructions if the loaded value is k, and `no` instructions otherwise.
-	equal := func(k uint32, yes, no uint8) op { return op{Code: unix.BPF_JMP | unix.BPF_JEQ, K: k, Jt: yes, Jf: no} }
-	end := func(action uint32) op { return op{Code: unix.BPF_RET, K: action} }
 	allow, trace := end(unix.SECCOMP_RET_ALLOW), end(unix.SECCOMP_RET_TRACE)
 	// unlessOneOf allows the call if the loaded value is none of these.
 	unlessOneOf := func(values ...uint32) (ops []op) {
@@ -46,7 +57,7 @@ func installFilter() error {
 		return []op{load(argument(pointer)), equal(0, 0, 2), load(argument(pointer) + 4), equal(0, 1, 0), trace, allow}
 	}
 
-	filter := []op{load(arch), equal(auditArch, 1, 0), allow, load(number)} // for other programs, see replaceVDSO
+	filter := filterStart()
 	rule := func(call uint64, parts ...[]op) {
 		body := slices.Concat(parts...)
 		filter = append(append(filter, equal(uint32(call), 0, uint8(len(body)))), body...)
@@ -82,8 +93,12 @@ func installFilter() error {
 	}
 	// This does nothing: the tracer could not look at a program that is not "dumpable".
 	rule(unix.SYS_PRCTL, []op{load(argument(0))}, unlessOneOf(unix.PR_SET_DUMPABLE), []op{end(unix.SECCOMP_RET_ERRNO)})
-	filter = append(filter, allow)
+	return install(filter)
+}
 
+// install installs a filter, which allows each call that it does not decide.
+func install(filter []op) error {
+	filter = append(filter, end(unix.SECCOMP_RET_ALLOW))
 	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
 	_, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW,
 		uintptr(unsafe.Pointer(&program)))

@@ -6,14 +6,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Tested is true on a CPU for which the tests of this package have been run.
-const Tested = true
-
 const auditArch = unix.AUDIT_ARCH_X86_64
 
 // The system calls that newer CPUs don't have.
 const (
 	sysAlarm     = unix.SYS_ALARM
+	sysChown     = unix.SYS_CHOWN
+	sysLchown    = unix.SYS_LCHOWN
 	sysEpollWait = unix.SYS_EPOLL_WAIT
 	sysPoll      = unix.SYS_POLL
 	sysSelect    = unix.SYS_SELECT

@@ -6,14 +6,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Tested is true on a CPU for which the tests of this package have been run.
-const Tested = false
-
 const auditArch = unix.AUDIT_ARCH_AARCH64
 
 // The system calls that only older CPUs have. No call has these numbers here.
 const (
 	sysAlarm = 1<<20 + iota
+	sysChown
+	sysLchown
 	sysEpollWait
 	sysPoll
 	sysSelect

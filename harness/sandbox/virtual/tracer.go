@@ -49,6 +49,7 @@ type process struct {
 	wakes  int // how many of its deadlines have come since the last Move.News
 	// cpu is its CPU time at the last look, and idleCPU that at the last idle moment.
 	cpu, idleCPU int64
+	user, group  ids // see PretendRoot
 }
 
 type thread struct {
@@ -315,7 +316,8 @@ func (tr *tracer) threadOf(tid int) *thread {
 	if tr.processes[pid] == nil {
 		tr.processes[pid] = &process{tracer: tr, pid: pid, timers: map[timerID]*timer{}, idleCPU: -1}
 		if parent := tr.processes[field(status, "PPid")]; parent != nil {
-			tr.processes[pid].role = parent.role
+			p := tr.processes[pid]
+			p.role, p.user, p.group = parent.role, parent.user, parent.group
 		}
 	}
 	open := func(name string) int {

@@ -80,7 +80,7 @@ func (t *thread) enter(r *registers) {
 	default:
 		if _, waits := waitCalls[number]; waits {
 			t.enterWait(r)
-		} else {
+		} else if !t.enterIDCall(r) {
 			t.enterTimerCall(r)
 		}
 	}

@@ -24,6 +24,10 @@ var Kind = &store.Kind{
 		Name: "MySQL", Server: "mysql", Schemes: []string{"mysql", "mariadb", "trilogy"}, Noun: "the database", SQL: true, Codes: true,
 		ReadOnly: "25006", Deadlock: "40001", LockTimeout: "1205", Fields: []string{"host", "name", "password", "port", "url", "user"},
 	},
+	Images: []string{"mariadb", "mysql", "mysql-server", "percona", "percona-server"},
+	FromImage: func(*scenario.System, string, string) (string, []string) {
+		return ", which is this machine's MariaDB", nil
+	},
 	Ports: []uint16{3306},
 	Advice: func(place string) string {
 		return fmt.Sprintf("add `NAME: {server: mysql, at: %q}` to databases in system.yaml", place)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"lostreply/harness/sandbox/virtual"
 	"lostreply/harness/store"
@@ -33,8 +34,10 @@ type driver struct {
 	versions map[versionKey]*version
 }
 
-// versionKey has a major version, or 0 for any. A template that was saved comes with an origin of its own.
+// versionKey has a major version, or 0 for any. A template that was saved comes with an origin of its own. So does each
+// date of a superuser's setup, which may create a role, and could not do that twice on one server.
 type versionKey struct {
+	start time.Time
 	major int
 	saved string
 }
@@ -77,6 +80,9 @@ type slot struct {
 // versionOf returns the version that system.yaml asks for, unless the user has named a folder with the programs.
 func (d *driver) versionOf(spec store.Spec) (*version, versionKey) {
 	key := versionKey{saved: spec.Saved}
+	if spec.Superuser && len(spec.Setup) > 0 {
+		key.start = spec.Scenario.ClockOf().Start
+	}
 	if os.Getenv(cluster.DirectoryVariable) == "" {
 		key.major = spec.Scenario.System.Postgres
 	}
@@ -213,6 +219,12 @@ func (d *driver) makeTemplate(ctx context.Context, origin *cluster.Server, name 
 	return origin.Create(ctx, name, kind, func(ctx context.Context, conn *pgx.Conn) error {
 		if kind == cluster.MovableClock {
 			if err := dbclock.Start(ctx, conn, spec.Scenario.ClockOf().IsFrozen()); err != nil {
+				return err
+			}
+		}
+		if spec.Alias != "" {
+			_, err := conn.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{spec.Alias}.Sanitize())
+			if pgErr, ok := errors.AsType[*pgconn.PgError](err); err != nil && (!ok || pgErr.Code != duplicateDatabase) {
 				return err
 			}
 		}

@@ -12,9 +12,14 @@
 package postgres
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"net/url"
+	"os"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 
 	"lostreply/harness/scenario"
@@ -29,10 +34,14 @@ var Kind = &store.Kind{
 		Name: "PostgreSQL", Server: "postgres", Noun: "the database", SQL: true, Standby: true, Superuser: true,
 		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"},
 	},
-	Ports:     []uint16{5432, 6432, 6543}, // the last two are those of poolers
-	ALPN:      []string{"postgresql"},
-	Recognize: func(peek func(int) []byte) bool { return wire.IsStartup(peek(wire.StartupHeaderSize)) },
-	Requested: wire.RequestedDatabase,
+	Ports:        []uint16{5432, 6432, 6543}, // the last two are those of poolers
+	Images:       slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),
+	Poolers:      []string{"pgbouncer", "pgcat", "pgpool"},
+	NameVariable: "POSTGRES_DB",
+	FromImage:    fromImage,
+	ALPN:         []string{"postgresql"},
+	Recognize:    func(peek func(int) []byte) bool { return wire.IsStartup(peek(wire.StartupHeaderSize)) },
+	Requested:    wire.RequestedDatabase,
 	Advice: func(place string) string {
 		return fmt.Sprintf("add it to databases in system.yaml, or give one `at: %s`", place)
 	},
@@ -42,6 +51,38 @@ var Kind = &store.Kind{
 	},
 	Settings:  []string{cluster.DirectoryVariable},
 	NewDriver: func(host store.Host) store.Driver { return &driver{host: host, versions: map[versionKey]*version{}} },
+}
+
+var plainImages = []string{"pgautoupgrade", "postgres", "postgresql"}
+
+// extensions has the extension that an image adds, by the image's name.
+var extensions = map[string]string{
+	"paradedb": "pg_search", "pgvecto-rs": "vectors", "pgvector": "pgvector", "postgis": "PostGIS", "timescaledb": "TimescaleDB",
+	"timescaledb-ha": "TimescaleDB",
+}
+
+// majorVersion matches the version in tags such as 16.2-alpine, 16-3.4 and 2.14-pg16.
+var majorVersion = regexp.MustCompile(`^(?:.*pg)?(9|1\d|2\d)\b`)
+
+func fromImage(system *scenario.System, name, tag string) (version string, lacks []string) {
+	const oldest = 14
+	wanted := scenario.NewestPostgres
+	if match := majorVersion.FindStringSubmatch(tag); match != nil {
+		wanted, _ = strconv.Atoi(match[1])
+	}
+	system.Postgres = cmp.Or(system.Postgres, min(max(wanted, oldest), scenario.NewestPostgres))
+	version = fmt.Sprint(" ", system.Postgres)
+	if wanted != system.Postgres {
+		version += fmt.Sprint(", in place of ", wanted)
+	}
+	if os.Getenv(cluster.DirectoryVariable) != "" {
+		return ", from " + cluster.DirectoryVariable, nil
+	}
+	if !slices.Contains(plainImages, name) {
+		lacks = []string{fmt.Sprintf("%s: install PostgreSQL with that, and name its bin folder in %s",
+			cmp.Or(extensions[name], "what "+name+" adds"), cluster.DirectoryVariable)}
+	}
+	return version, lacks
 }
 
 // libpqVariable matches the variables of PostgreSQL's client library. It must not match a program's own, such as

@@ -155,7 +155,8 @@ var harmlessErrors = []struct {
 }{
 	{regexp.MustCompile(`^set transaction_timeout `), "42704"}, // unknown before PostgreSQL 17
 	{regexp.MustCompile(`^create schema public$`), "42P06"},
-	{regexp.MustCompile(`^create role `), "42710"}, // another schema has made it
+	{regexp.MustCompile(`^create (role|user) `), "42710"}, // another schema has made it
+	{regexp.MustCompile(`^create database `), duplicateDatabase},
 	{regexp.MustCompile(`^(drop |alter table .* drop (constraint|default)\b)`), // by pg_dump --clean
 		"42P01 42704 42883 3F000"},
 }
@@ -169,8 +170,8 @@ func isHarmless(part sqltext.Part, pgErr *pgconn.PgError) bool {
 	return false
 }
 
-// insufficientPrivilege is PostgreSQL's SQLSTATE for a missing privilege.
-const insufficientPrivilege = "42501"
+// SQLSTATEs of PostgreSQL.
+const insufficientPrivilege, duplicateDatabase = "42501", "42P04"
 
 // superuserHint is the advice for a missing privilege.
 const superuserHint = "the schema belongs to a role that is not a superuser; if it needs one, set " +

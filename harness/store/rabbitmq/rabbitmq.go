@@ -25,6 +25,7 @@ var Kind = &store.Kind{
 		Name: "RabbitMQ", Key: "rabbitmq", Doc: "An empty RabbitMQ for each scenario.", Noun: "RabbitMQ",
 		Broker: true, Fields: []string{"host", "password", "port", "url", "user"},
 	},
+	Images:    []string{"rabbitmq"},
 	Ports:     []uint16{5672, 5671}, // without TLS, and with it
 	Recognize: func(peek func(int) []byte) bool { return string(peek(4)) == "AMQP" && string(peek(8)) == greeting },
 	Missing: func() error {

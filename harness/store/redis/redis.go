@@ -25,7 +25,8 @@ var Kind = &store.Kind{
 		Name: "Redis", Key: scenario.RedisName, Doc: "An empty Redis server for each scenario.", Noun: "Redis",
 		Codes: true, ReadOnly: "READONLY", Fields: []string{"host", "port", "url"},
 	},
-	Ports: []uint16{6379, 6380}, // without TLS, and with it
+	Images: []string{"dragonfly", "keydb", "redis", "redis-stack", "redis-stack-server", "valkey"},
+	Ports:  []uint16{6379, 6380}, // without TLS, and with it
 	Recognize: func(peek func(int) []byte) bool {
 		first := peek(2) // a command is an array of at least one word
 		return len(first) == 2 && first[0] == '*' && '1' <= first[1] && first[1] <= '9'

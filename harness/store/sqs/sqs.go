@@ -23,6 +23,7 @@ var Kind = &store.Kind{
 		Name: "SQS", Key: "sqs", Doc: "A fake of Amazon SQS for each scenario.", Noun: "SQS",
 		Codes: true, Broker: true, Fields: []string{"host", "port", "url"},
 	},
+	Images:    []string{"elasticmq", "elasticmq-native", "localstack"},
 	Ports:     []uint16{9324, 4566}, // those of ElasticMQ and LocalStack. Amazon's is that of any web server
 	Recognize: recognize,
 	Environment: func(only *url.URL, authorityFile string) map[string]string {

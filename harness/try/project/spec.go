@@ -17,6 +17,9 @@ import (
 type Spec struct {
 	// Programs are the workers, in the order in which they are started.
 	Programs []Program
+	// Compose has files if some of them are services. Application is what Compose.Read has made of it; nil in a saved try.
+	Compose     Compose
+	Application *Application `json:"-"`
 	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs,
 	// Setup, Jobs, Answers, OpenAPI and Ignore are then empty.
 	Scenario *scenario.Scenario `json:"-"`
@@ -41,11 +44,14 @@ type Spec struct {
 	ExactlyOnce bool
 }
 
+// HasSetup reports whether a command or a service makes the tables.
+func (o Spec) HasSetup() bool { return o.Setup != "" || o.Application.HasSetup() }
+
 // Program is a command with a name.
 type Program struct {
 	Name, Command string
-	// Compose is FILE:SERVICE, if the command and its variables come from a Compose file.
-	Compose string
+	// Service is set in place of Command for a service of a Compose file.
+	Service string
 }
 
 // NeedsInput is the error of a try when it can't find something out by itself. Its text says what the caller must add.

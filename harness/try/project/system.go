@@ -1,7 +1,7 @@
 // Package project keeps what a try knows about the user's project, in the files that it writes: system.yaml and the saved
 // tests. It adds a store or a fake whenever a run has called one that is missing. Start reading at [NewSystem].
 //
-//   - spec.go has what the user has given, and system.go describes the programs
+//   - spec.go has what the user has given, compose.go reads a Compose file, and system.go describes the programs
 //   - services.go adds fakes, stores.go adds stores, and roles.go says what is known about both
 //   - files.go writes the tests, and never replaces a file of the user's
 package project
@@ -65,32 +65,39 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	if err = cmp.Or(err, relErr); err != nil {
 		return nil, fmt.Errorf("locate the worker's folder: %w", err)
 	}
-	s.described.Name = text(plan.NameFrom(filepath.Base(public), "-"))
+	name := text(plan.NameFrom(filepath.Base(public), "-"))
+	if len(o.Compose.Files) > 0 {
+		if err := variables.AddCompose(o.Compose.Files); err != nil {
+			return nil, err
+		}
+	}
+	if o.Application != nil {
+		s.described = o.Application.describe(o.Compose, workDir)
+		public += " " + strings.Join(slices.Concat(o.Compose.Files, o.Application.hosts()), " ")
+	}
+	s.described.Name = name
 	programOf := func(command string) scenario.Program {
 		return scenario.Program{Command: commandList(command), Folder: text(workDir)}
 	}
-	var main scenario.Database
+	main, _ := s.described.Databases.Get(plan.MainDatabase)
 	if o.Setup != "" {
-		main.Setup = []yaml.Text{text(plan.SetupProgram)}
+		main.Setup = append(main.Setup, text(plan.SetupProgram))
 		s.described.Programs.Set(plan.SetupProgram, programOf(o.Setup))
 	}
 	for _, each := range o.Programs {
 		program := programOf(each.Command)
 		public += " " + each.Name
-		if each.Compose != "" {
-			if err := variables.AddCompose(each.Compose); err != nil {
-				return nil, fmt.Errorf("--compose %s: %w", each.Compose, err)
-			}
-			program.Command, program.Compose = nil, text(each.Compose)
-			if !filepath.IsAbs(each.Compose) {
-				program.Compose.Value = filepath.Join(workDir, each.Compose)
-			}
+		if each.Service != "" {
+			program = scenario.Program{Service: text(each.Service)}
 		}
 		s.described.Programs.Set(each.Name, program)
 	}
-	main.Server = scenario.ServerAt(variables.Lookup("DATABASE_URL"))
+	s.isMainUsed = o.Application != nil && len(o.Application.stores) > 0
+	if !s.isMainUsed {
+		main.Server = scenario.ServerAt(variables.Lookup("DATABASE_URL"))
+	}
 	s.described.Databases.Set(plan.MainDatabase, main)
-	s.isMainUsed = main.Server != "" && !s.described.Stores()[0].Kind.Embedded
+	s.isMainUsed = s.isMainUsed || main.Server != "" && !s.described.Stores()[0].Kind.Embedded
 	for _, name := range o.Jobs.Names() {
 		j, _ := o.JobNamed(name) // only a scenario can be invalid
 		program := programOf(strings.ReplaceAll(j.Command, plan.JobNumber, "${args.n}"))
@@ -143,6 +150,7 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 func (s *System) keep(earlier *scenario.System) {
 	kept := *earlier
 	kept.Try, kept.Programs, kept.Ignore = s.described.Try, s.described.Programs, s.described.Ignore
+	kept.Compose, kept.Images = s.described.Compose, s.described.Images
 	for _, place := range earlier.Ignore {
 		if !kept.Ignore.Match(place.Host, place.Port) {
 			kept.Ignore = append(kept.Ignore, place)
@@ -155,7 +163,9 @@ func (s *System) keep(earlier *scenario.System) {
 	}
 	main, _ := s.described.Databases.Get(plan.MainDatabase)
 	for i, each := range kept.Databases.Entries {
-		if each.Name == plan.MainDatabase || each.Value.File == "" {
+		if own, isComposed := s.described.Databases.Get(each.Name); isComposed && s.Application != nil {
+			kept.Databases.Entries[i].Value.Schema, kept.Databases.Entries[i].Value.Setup = own.Schema, own.Setup
+		} else if each.Name == plan.MainDatabase || each.Value.File == "" {
 			kept.Databases.Entries[i].Value.Setup = main.Setup
 		}
 	}

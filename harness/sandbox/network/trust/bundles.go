@@ -3,6 +3,7 @@ package trust
 import (
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -77,6 +78,25 @@ func (f Files) Bundles(program Program) []Bundle {
 		sources.add(f.PEM, findBundles(folder)...)
 	}
 	return sources.bundles()
+}
+
+// ImageBundle is where the programs of any image find the authority, even if the image has no bundle of its own.
+const ImageBundle = "/etc/ssl/certs/ca-certificates.crt"
+
+// InImage returns the new content of each CA bundle in an image, by its path there. The image is unpacked in the folder root,
+// and candidates are the paths of its files that may be bundles.
+func (f Files) InImage(root string, candidates []string) (map[string][]byte, error) {
+	certificate, err := os.ReadFile(f.PEM)
+	java, javaErr := os.ReadFile(f.Java)
+	contents := map[string][]byte{ImageBundle: certificate}
+	for _, path := range candidates {
+		if filepath.Base(path) == "cacerts" {
+			contents[path] = java
+		} else if beginsWithAuthority(root + path) {
+			contents[path] = certificate
+		}
+	}
+	return contents, errors.Join(err, javaErr)
 }
 
 // prefixes returns the folders in which the program's interpreter may be installed, such as /usr or .venv. Such a

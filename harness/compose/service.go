@@ -1,0 +1,186 @@
+package compose
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
+)
+
+// Service is what a Compose file says about one service. For an empty field, the image decides.
+type Service struct {
+	Name string
+	// Err says why it can't run, for example because a variable is missing.
+	Err error
+	// Images are the names that its image may have. There are several only if it IsBuilt, as engines name those differently.
+	Images  []string
+	IsBuilt bool
+	// Profiles turn it on. It is always on if there are none.
+	Profiles []string
+
+	// Entrypoint and Command are nil if the file has none. An empty list removes that of the image.
+	Entrypoint, Command []string
+	Env                 map[string]string
+	// User is NAME or NAME:GROUP, each also as a number. StopSignal is a name such as SIGQUIT.
+	User, Folder, StopSignal string
+	// Init is true if the program is not process 1 of its container.
+	Init bool
+	// Health is its health check, as in HEALTHCHECK of an image: CMD and words, CMD-SHELL and a text, or NONE.
+	Health []string
+	Mounts []Mount
+	// Tmpfs are folders that are empty at each start.
+	Tmpfs []string
+
+	// Hosts are the names by which other services reach it.
+	Hosts []string
+	// Ports are the TCP ports that the file names for it. Published has those of them that the machine reaches, by the port
+	// on the machine.
+	Ports     []uint16
+	Published map[uint16]uint16
+	// Awaits has each service that it depends on, with Started, Healthy or Completed.
+	Awaits map[string]string
+
+	// Unsupported names each thing that it asks for, and that lostreply can't give it.
+	Unsupported []string
+}
+
+// The conditions in Service.Awaits.
+const (
+	Started   = types.ServiceConditionStarted
+	Healthy   = types.ServiceConditionHealthy
+	Completed = types.ServiceConditionCompletedSuccessfully
+)
+
+// Mount is what a service finds at the path Target. It is the first of these that is set: a file or folder of the machine,
+// a volume with a name, or else a file with this Content.
+type Mount struct {
+	Target                string
+	Bind, Volume, Content string
+	ReadOnly              bool
+}
+
+func serviceOf(project *types.Project, c types.ServiceConfig) *Service {
+	s := &Service{
+		Name: c.Name, Images: []string{c.Image}, IsBuilt: c.Build != nil, Profiles: c.Profiles,
+		Entrypoint: c.Entrypoint, Command: c.Command, User: c.User, Folder: c.WorkingDir, StopSignal: c.StopSignal,
+		Init: c.Init != nil && *c.Init, Hosts: hostsOf(project, c), Published: map[uint16]uint16{},
+		Awaits: map[string]string{}, Unsupported: unsupported(c),
+	}
+	if c.Image == "" { // as Docker names it, and as podman-compose does
+		s.Images = []string{project.Name + "-" + c.Name, project.Name + "_" + c.Name}
+	}
+	if check := c.HealthCheck; check != nil && check.Disable {
+		s.Health = []string{"NONE"}
+	} else if check != nil {
+		s.Health = check.Test
+	}
+	for name, dependency := range c.DependsOn {
+		s.Awaits[name] = dependency.Condition
+	}
+	for _, port := range c.Ports {
+		if port.Protocol == "udp" {
+			continue
+		}
+		s.Ports = append(s.Ports, uint16(port.Target))
+		if published := firstPort(port.Published); published != 0 {
+			s.Published[published] = uint16(port.Target)
+		}
+	}
+	for _, port := range c.Expose {
+		s.Ports = append(s.Ports, firstPort(port))
+	}
+	s.addVolumes(c)
+	for _, secret := range c.Secrets {
+		s.addFile(project, "/run/secrets", types.FileReferenceConfig(secret), types.FileObjectConfig(project.Secrets[secret.Source]))
+	}
+	for _, config := range c.Configs {
+		s.addFile(project, "/", types.FileReferenceConfig(config), types.FileObjectConfig(project.Configs[config.Source]))
+	}
+	return s
+}
+
+// firstPort reads 80, 80/tcp or 80-90. It is 0 for an empty text.
+func firstPort(text string) uint16 {
+	var port uint16
+	_, _ = fmt.Sscanf(text, "%d", &port)
+	return port
+}
+
+func hostsOf(project *types.Project, c types.ServiceConfig) []string {
+	hosts := []string{c.Name, c.ContainerName, c.Hostname}
+	for _, network := range c.Networks {
+		if network != nil {
+			hosts = append(hosts, network.Aliases...)
+		}
+	}
+	for _, other := range project.Services {
+		for _, link := range other.Links {
+			if name, alias, _ := strings.Cut(link, ":"); name == c.Name {
+				hosts = append(hosts, alias)
+			}
+		}
+	}
+	for i := range hosts {
+		hosts[i] = strings.ToLower(hosts[i])
+	}
+	slices.Sort(hosts)
+	return slices.DeleteFunc(slices.Compact(hosts), func(host string) bool { return host == "" || host == "localhost" })
+}
+
+func (s *Service) addVolumes(c types.ServiceConfig) {
+	for _, each := range c.Tmpfs {
+		folder, _, _ := strings.Cut(each, ":")
+		s.Tmpfs = append(s.Tmpfs, folder)
+	}
+	for i, volume := range c.Volumes {
+		mount := Mount{Target: path.Clean("/" + volume.Target), ReadOnly: volume.ReadOnly}
+		switch info, err := os.Stat(volume.Source); {
+		case volume.Type == types.VolumeTypeTmpfs:
+			s.Tmpfs = append(s.Tmpfs, mount.Target)
+			continue
+		case volume.Type == types.VolumeTypeVolume && (volume.Volume == nil || volume.Volume.Subpath == ""):
+			mount.Volume = cmp.Or(volume.Source, c.Name+"-"+strconv.Itoa(i+1))
+		case volume.Type != types.VolumeTypeBind:
+			s.Unsupported = append(s.Unsupported, "the volume at "+mount.Target)
+			continue
+		case strings.HasSuffix(volume.Source, ".sock") || err == nil && !info.IsDir() && !info.Mode().IsRegular():
+			s.Unsupported = append(s.Unsupported, "the socket or device "+volume.Source)
+			continue
+		default:
+			mount.Bind = volume.Source
+		}
+		s.Mounts = append(s.Mounts, mount)
+	}
+}
+
+// addFile adds a secret or a config. Its target is relative to a folder.
+func (s *Service) addFile(project *types.Project, folder string, use types.FileReferenceConfig, file types.FileObjectConfig) {
+	target := cmp.Or(use.Target, use.Source)
+	if !path.IsAbs(target) {
+		target = path.Join(folder, target)
+	}
+	if file.External {
+		s.Unsupported = append(s.Unsupported, "the external file "+target)
+		return
+	}
+	s.Mounts = append(s.Mounts, Mount{
+		Target: target, Bind: file.File, Content: cmp.Or(file.Content, project.Environment[file.Environment]), ReadOnly: true,
+	})
+}
+
+func unsupported(c types.ServiceConfig) []string {
+	asked := map[string]bool{
+		"privileged": c.Privileged, "cap_add": len(c.CapAdd) > 0, "devices": len(c.Devices) > 0, "pid": c.Pid != "",
+		"gpus":         len(c.Gpus) > 0 || c.Deploy != nil && c.Deploy.Resources.Reservations != nil && len(c.Deploy.Resources.Reservations.Devices) > 0,
+		"volumes_from": len(c.VolumesFrom) > 0, "use_api_socket": c.UseAPISocket, "group_add": len(c.GroupAdd) > 0,
+		"post_start": len(c.PostStart) > 0, "pre_stop": len(c.PreStop) > 0, "replicas (one runs)": c.GetScale() > 1,
+	}
+	maps.DeleteFunc(asked, func(_ string, is bool) bool { return !is })
+	return slices.Sorted(maps.Keys(asked))
+}

@@ -1,0 +1,340 @@
+package project
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lostreply/harness/compose"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store"
+	"lostreply/harness/store/all"
+	"lostreply/harness/try/plan"
+)
+
+// Compose says which services of which Compose files are tried.
+type Compose struct {
+	Files []string
+	// Images are archives with their images.
+	Images []string
+	// Without are services to leave out, and Profiles are those to turn on.
+	Without, Profiles []string
+	// Setup are services that are part of the setup, although no other waits for their end.
+	Setup []string
+}
+
+// Application is what becomes of the services.
+type Application struct {
+	// Workers are in the order in which they must start.
+	Workers []Program
+	// Plan tells the user, with one line for each service, and a further one for what it does not get.
+	Plan []string
+
+	system  scenario.System // its paths start at the current folder
+	project *compose.Project
+	stores  map[string]string // the name of each store, by its service
+}
+
+// mailImages are the usual images of mail catchers.
+var mailImages = []string{"mailcatcher", "mailcrab", "maildev", "mailhog", "mailpit", "papercut-smtp", "postfix", "smtp", "smtp4dev"}
+
+// Read decides what becomes of each service.
+func (c Compose) Read() (*Application, error) {
+	project, err := compose.Load(c.Files)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range c.Without {
+		if project.Service(name) == nil {
+			return nil, errors.New("--without: " + yaml.Unknown("service", name, project.Names()))
+		}
+	}
+	a := &Application{project: project, stores: map[string]string{}}
+	width := len(slices.MaxFunc(append(project.Names(), ""), func(x, y string) int { return len(x) - len(y) }))
+	var setups []*compose.Service
+	for _, service := range project.Services {
+		var becomes string
+		var lacks []string
+		repository, tag := splitImage(service.Images[0])
+		kind, isPooler := kindOf(service)
+		switch whyOff := c.whyOff(project, service); {
+		case whyOff != "":
+			becomes = "nothing: " + whyOff
+		case c.isSetup(project, service):
+			setups, lacks = append(setups, service), service.Unsupported
+			becomes = "part of the setup, " + fromImage(service)
+			for _, worker := range a.Workers {
+				if service.Awaits[worker.Service] != "" {
+					lacks = append(lacks, "a running "+worker.Service+", as the setup comes first")
+				}
+			}
+		case isPooler:
+			becomes = "another name of lostreply's " + kind.Name
+		case kind != nil:
+			becomes, lacks = a.addStore(c, service, kind, repository, tag)
+		case slices.Contains(mailImages, repository):
+			becomes = "lostreply's mail server"
+		default:
+			a.Workers, lacks = append(a.Workers, Program{Name: nameOf(service.Name), Service: service.Name}), service.Unsupported
+			becomes = "a program, " + fromImage(service)
+			before := ", at localhost:"
+			for _, port := range slices.Sorted(maps.Keys(service.Published)) {
+				becomes, before = fmt.Sprint(becomes, before, port), " and :"
+			}
+		}
+		a.Plan = append(a.Plan, fmt.Sprintf("  %-*s  %s", width, service.Name, becomes))
+		if len(lacks) > 0 {
+			a.Plan = append(a.Plan, fmt.Sprintf("  %*s  without %s", width, "", strings.Join(lacks, "; ")))
+		}
+	}
+	a.addSetups(setups)
+	return a, nil
+}
+
+// Check returns an error if a program lacks something in the Compose file. Call it after the plan has been shown.
+func (a *Application) Check() (err error) {
+	for _, service := range a.project.Services {
+		_, isSetup := a.system.Programs.Get(nameOf(service.Name))
+		if service.Err != nil && (isSetup || slices.Contains(a.Workers, Program{Name: nameOf(service.Name), Service: service.Name})) {
+			err = errors.Join(err, fmt.Errorf("service %s: %w (--without %[1]s leaves it out)", service.Name, service.Err))
+		}
+	}
+	return err
+}
+
+// HasServices reports whether the files have services with all these names.
+func (a *Application) HasServices(names []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return a.project.Service(name) == nil })
+}
+
+// HasSetup reports whether a service is part of the setup. The application may be nil.
+func (a *Application) HasSetup() bool { return a != nil && a.system.Programs.Len() > 0 }
+
+// hosts returns the names of all services, which are no secrets.
+func (a *Application) hosts() (hosts []string) {
+	for _, service := range a.project.Services {
+		hosts = append(append(hosts, service.Name), service.Hosts...)
+	}
+	return hosts
+}
+
+// whyOff is empty for a service that runs.
+func (c Compose) whyOff(project *compose.Project, service *compose.Service) string {
+	isOn := func(profile string) bool {
+		return slices.ContainsFunc(slices.Concat(c.Profiles, project.Profiles), func(on string) bool { return on == profile || on == "*" })
+	}
+	switch {
+	case slices.Contains(c.Without, service.Name):
+		return "--without names it"
+	case len(service.Profiles) > 0 && !slices.ContainsFunc(service.Profiles, isOn) && !slices.Contains(c.Setup, service.Name):
+		return "it needs --profile " + service.Profiles[0]
+	}
+	return ""
+}
+
+func (c Compose) isSetup(project *compose.Project, service *compose.Service) bool {
+	return slices.Contains(c.Setup, service.Name) || slices.ContainsFunc(project.Services, func(other *compose.Service) bool {
+		return other.Awaits[service.Name] == compose.Completed && c.whyOff(project, other) == ""
+	})
+}
+
+func fromImage(service *compose.Service) string {
+	if service.IsBuilt {
+		return "from " + service.Images[0] + " as you have last built it"
+	}
+	return "from " + service.Images[0]
+}
+
+// splitImage returns "postgres" and "16-alpine" for example.com/library/postgres:16-alpine@sha256:….
+func splitImage(image string) (repository, tag string) {
+	image, _, _ = strings.Cut(image, "@")
+	repository, tag, _ = strings.Cut(path.Base(image), ":")
+	return repository, tag
+}
+
+// kindOf returns the kind of store that a service is, or nil. An image with another name is one if it has only a store's ports.
+func kindOf(service *compose.Service) (_ *store.Kind, isPooler bool) {
+	repository, _ := splitImage(service.Images[0])
+	for _, kind := range all.Kinds {
+		if isPooler = slices.Contains(kind.Poolers, repository); isPooler || slices.Contains(kind.Images, repository) {
+			return kind, isPooler
+		}
+	}
+	for _, kind := range all.Kinds {
+		if len(service.Ports) > 0 && !slices.ContainsFunc(service.Ports, func(port uint16) bool { return !slices.Contains(kind.Ports, port) }) {
+			return kind, false
+		}
+	}
+	return nil, false
+}
+
+// nameOf returns the name of a service's program.
+func nameOf(service string) string {
+	name := strings.ReplaceAll(strings.TrimLeft(service, "._-"), ".", "_")
+	if name == plan.JobProgram || name == plan.SetupProgram {
+		return name + "_service"
+	}
+	return name
+}
+
+// addStore puts lostreply's own server in place of a service. It returns the words for the plan.
+func (a *Application) addStore(c Compose, service *compose.Service, kind *store.Kind, repository, tag string) (becomes string, lacks []string) {
+	becomes = "lostreply's " + kind.Name
+	if kind.FromImage != nil {
+		var version string
+		version, lacks = kind.FromImage(&a.system, repository, tag)
+		becomes += version
+	}
+	// At its usual ports, the only store of a kind has every host name.
+	hasTwin := kind.Key == "" && slices.ContainsFunc(a.project.Services, func(other *compose.Service) bool {
+		its, isPooler := kindOf(other)
+		return other != service && its == kind && !isPooler && c.whyOff(a.project, other) == "" && !c.isSetup(a.project, other)
+	})
+	var places scenario.Places
+	for _, host := range service.Hosts {
+		for _, port := range slices.Compact(slices.Concat(kind.Ports[:1], service.Ports, portsOf(service))) {
+			if hasTwin || !slices.Contains(kind.Ports, port) {
+				places = append(places, scenario.Place{Host: host, Port: port})
+			}
+		}
+	}
+	for _, port := range slices.Sorted(maps.Keys(service.Published)) {
+		if hasTwin || !slices.Contains(kind.Ports, port) {
+			places = append(places, scenario.Place{Host: "localhost", Port: port})
+		}
+	}
+	if kind.Key != "" {
+		if !a.system.AddServer(kind.Key) {
+			becomes += ", the same as above"
+		}
+		a.system.Servers[kind.Key].Places = append(a.system.Servers[kind.Key].Places, places...)
+		return becomes, lacks
+	}
+	database, name := kind.NewDatabase(), nameOf(service.Name)
+	if a.system.Databases.Len() == 0 {
+		name = plan.MainDatabase
+	}
+	database.Places, database.Superuser = places, kind.Superuser // as the image's first user is
+	for _, script := range initScripts(service) {
+		database.Alias = service.Env[kind.NameVariable]
+		switch filepath.Ext(script) {
+		case ".sql":
+			database.Schema = append(database.Schema, text(script))
+		case ".sh":
+			program, programName := scenario.Program{Command: []yaml.Text{text("bash"), text(script)}}, fmt.Sprint(name, "_init_", len(database.Setup)+1)
+			for _, variable := range sortedKeys(service.Env) {
+				program.Env.Set(variable, text(fmt.Sprintf("${compose.%s.%s}", service.Name, variable)))
+			}
+			a.system.Programs.Set(programName, program)
+			database.Setup = append(database.Setup, text(programName))
+		default:
+			lacks = append(lacks, script+": unpack it")
+			continue
+		}
+		becomes += ", then " + filepath.Base(script)
+	}
+	a.system.Databases.Set(name, database)
+	a.stores[service.Name] = name
+	return becomes, lacks
+}
+
+// portsOf returns the ports that a server's command or variables set, as in --port 6380 or PGPORT=5433.
+func portsOf(service *compose.Service) (ports []uint16) {
+	words := strings.Fields(strings.ReplaceAll(strings.Join(service.Command, " "), "=", " "))
+	for _, name := range sortedKeys(service.Env) {
+		words = append(words, name, service.Env[name])
+	}
+	for i, word := range words[:max(len(words)-1, 0)] {
+		var port uint16
+		if _, err := fmt.Sscan(words[i+1], &port); err == nil && port != 0 && (word == "-p" || strings.HasSuffix(strings.ToLower(word), "port")) {
+			ports = append(ports, port)
+		}
+	}
+	return ports
+}
+
+// initFolder is where the images of databases look for scripts at their first start. They run them by name.
+const initFolder = "/docker-entrypoint-initdb.d"
+
+// initScripts returns the files of the machine that a service has there. Their paths start at the current folder.
+func initScripts(service *compose.Service) (scripts []string) {
+	byName := map[string]string{}
+	for _, mount := range service.Mounts {
+		if path.Dir(mount.Target) == initFolder {
+			byName[path.Base(mount.Target)] = mount.Bind
+		}
+		if entries, _ := os.ReadDir(mount.Bind); mount.Target == initFolder {
+			for _, entry := range entries {
+				byName[entry.Name()] = filepath.Join(mount.Bind, entry.Name())
+			}
+		}
+	}
+	for _, name := range sortedKeys(byName) {
+		if file, err := relativeTo(".", byName[name]); err == nil && (strings.HasSuffix(name, ".sh") || strings.Contains(name, ".sql")) {
+			scripts = append(scripts, file)
+		}
+	}
+	return scripts
+}
+
+// addSetups gives each service to the databases that it depends on, or else to the first.
+func (a *Application) addSetups(services []*compose.Service) {
+	for _, service := range services {
+		a.system.Programs.Set(nameOf(service.Name), scenario.Program{Service: text(service.Name)})
+		names := a.databasesOf(service)
+		if len(names) == 0 {
+			names = []string{plan.MainDatabase}
+		}
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+			database, _ := a.system.Databases.Get(name)
+			database.Setup = append(database.Setup, text(nameOf(service.Name)))
+			a.system.Databases.Set(name, database)
+		}
+	}
+}
+
+func (a *Application) databasesOf(service *compose.Service) (names []string) {
+	for name := range service.Awaits {
+		if database := a.stores[name]; database != "" {
+			names = append(names, database)
+		} else if other := a.project.Service(name); other != nil {
+			names = append(names, a.databasesOf(other)...)
+		}
+	}
+	return names
+}
+
+// describe returns the application as the beginning of a system.yaml. workDir leads from that file to the current folder.
+func (a *Application) describe(c Compose, workDir string) scenario.System {
+	relative := func(file string) string {
+		if filepath.IsAbs(file) {
+			return file
+		}
+		return filepath.Join(workDir, file)
+	}
+	system := a.system
+	for _, file := range c.Files {
+		system.Compose = append(system.Compose, relative(file))
+	}
+	for _, file := range c.Images {
+		system.Images = append(system.Images, relative(file))
+	}
+	for _, database := range system.Databases.Entries {
+		for i, file := range database.Value.Schema {
+			database.Value.Schema[i] = text(relative(file.Value))
+		}
+	}
+	for i, program := range system.Programs.Entries {
+		if program.Value.Service.Value == "" {
+			system.Programs.Entries[i].Value.Folder = text(cmp.Or(workDir, "."))
+		}
+	}
+	return system
+}
