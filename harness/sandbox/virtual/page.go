@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"debug/elf"
 	"encoding/binary"
-	"errors"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -31,7 +30,7 @@ type page struct {
 // nothing else can't make the clock outrun real time.
 const tick = 25 * time.Nanosecond
 
-// The layout of the clock's file. It suits pages of up to 64 KiB, except for the machine code in registers_amd64.go.
+// The layout of the clock's file. It suits pages of up to 64 KiB.
 const (
 	pageAt   = 64 << 10
 	codeAt   = pageAt + 4<<10
@@ -95,8 +94,8 @@ const atIgnore, atVDSO = 1, 33
 // copyVDSO copies the kernel's vDSO, and points its symbols at machineCode.
 func copyVDSO(image []byte) error {
 	entries, err := unix.Auxv()
-	if err != nil || machineCode == "" {
-		return errors.ErrUnsupported
+	if err != nil {
+		return err
 	}
 	memory, err := os.Open("/proc/self/mem")
 	if err != nil {
@@ -116,6 +115,14 @@ func copyVDSO(image []byte) error {
 	file, err := elf.NewFile(bytes.NewReader(image))
 	if err != nil {
 		return err
+	}
+	// The code must count as part of the vDSO: Go's signal handler asks whether it has interrupted that.
+	header := (*elf.Header64)(unsafe.Pointer(&image[0]))
+	segments := unsafe.Slice((*elf.Prog64)(unsafe.Pointer(&image[header.Phoff])), header.Phnum)
+	for i := range segments {
+		if elf.ProgType(segments[i].Type) == elf.PT_LOAD {
+			segments[i].Filesz, segments[i].Memsz = fileSize, fileSize
+		}
 	}
 	symbols, err := file.DynamicSymbols() // without symbol 0
 	if err != nil {

@@ -21,11 +21,26 @@ const (
 
 const syscallInstruction = "\x01\x00\x00\xd4" // svc #0
 
-// machineCode is empty, so programs get no vDSO, and make a system call for each reading of the clock. Go's signal
-// handler must know whether it has interrupted the vDSO, so the code could not lie behind the copy, as it does on amd64.
-const machineCode = ""
+// machineCode has the functions of the vDSO that read the time. It finds the page 4 KiB before its own start.
+const machineCode = "" +
+	// 0x00 clock_gettime(id, timespec)
+	"\x1f\x2c\x00\x71\xa8\x03\x00\x54" + // cmp w0, 11; b.hi kernel
+	"\x62\x7e\x81\x52\x42\x24\xc0\x1a\x42\x03\x00\x36" + // mov w2, virtualClocks; lsr w2, w2, w0; tbz w2, 0, kernel
+	"\x26\x00\x80\xd2\x05\x00\x00\x14" + // mov x6, 1; b read
+	// 0x1c gettimeofday(timeval)
+	"\xa0\x02\x00\xb4\xe1\x03\x00\xaa\x00\x00\x80\x52\x06\x7d\x80\xd2" + // cbz x0, done; mov x1, x0; mov w0, 0; mov x6, 1000
+	// read: x6 is the unit of the second field
+	"\xa3\x7e\xff\x10\x64\x04\x40\xf9" + // adr x3, page; ldr x4, [page.tick]
+	"\x65\xfc\x5f\xc8\xa2\x00\x04\x8b\x62\xfc\x07\xc8\xa7\xff\xff\x35" + // x5 = [page.monotonic], and add x4 there: ldaxr, add, stlxr, cbnz
+	"\x42\x5a\x80\x52\x42\x24\xc0\x1a\x62\x00\x00\x37" + // mov w2, monotonicClocks; lsr w2, w2, w0; tbnz w2, 0, over the add
+	"\x62\x08\x40\xf9\xa5\x00\x02\x8b" + // ldr x2, [page.epoch]; add x5, x5, x2
+	"\x02\x40\x99\xd2\x42\x73\xa7\xf2" + // x2 = 1e9
+	"\xa4\x08\xc2\x9a\x85\x94\x02\x9b\xa5\x08\xc6\x9a\x24\x14\x00\xa9" + // x4, x5 = x5 / x2, x5 % x2 / x6; stp x4, x5, [x1]
+	"\x00\x00\x80\xd2\xc0\x03\x5f\xd6" + // done: mov x0, 0; ret
+	"\x28\x0e\x80\xd2\x01\x00\x00\xd4\xc0\x03\x5f\xd6" // kernel: mov x8, SYS_clock_gettime; svc 0; ret
 
-var functions map[string]uint64
+// functions has the start of each function in machineCode.
+var functions = map[string]uint64{"__kernel_clock_gettime": 0x00, "__kernel_gettimeofday": 0x1c}
 
 // registers are those of a thread that is stopped at a system call: see syscall(2). The first argument and the result
 // share a register.
