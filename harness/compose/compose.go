@@ -124,7 +124,7 @@ func Load(files []string) (*Project, error) {
 		}
 		env, err := environmentOf(loaded, config)
 		service := serviceOf(loaded, config)
-		service.Env, service.Err = env, cmp.Or(missing.usedBy(config), err)
+		service.Env, service.Err = env, cmp.Or(missing.usedBy(config, service.Mounts), err)
 		p.Services = append(p.Services, service)
 	}
 	for _, name := range loaded.ServiceNames() {
@@ -176,8 +176,8 @@ func (m *missingVariables) substitute(text string, lookup template.Mapping) (str
 	})
 }
 
-func (m missingVariables) usedBy(config types.ServiceConfig) error {
-	text, _ := yaml.Marshal(config) // it was read from YAML
+func (m missingVariables) usedBy(parts ...any) error {
+	text, _ := yaml.Marshal(parts) // they were read from YAML
 	for i, missing := range m {
 		if strings.Contains(string(text), standIn(i)) {
 			return fmt.Errorf("%w: set it, or put it into .env", missing)

@@ -28,7 +28,7 @@ type Service struct {
 	Entrypoint, Command []string
 	Env                 map[string]string
 	// User is NAME or NAME:GROUP, each also as a number. StopSignal is a name such as SIGQUIT.
-	User, Folder, StopSignal string
+	User, Folder, Hostname, StopSignal string
 	// Init is true if the program is not process 1 of its container.
 	Init bool
 	// Health is its health check, as in HEALTHCHECK of an image: CMD and words, CMD-SHELL and a text, or NONE.
@@ -60,15 +60,14 @@ const (
 // Mount is what a service finds at the path Target. It is the first of these that is set: a file or folder of the machine,
 // a volume with a name, or else a file with this Content.
 type Mount struct {
-	Target                string
-	Bind, Volume, Content string
-	ReadOnly              bool
+	Target, Bind, Volume, Content string
+	ReadOnly                      bool
 }
 
 func serviceOf(project *types.Project, c types.ServiceConfig) *Service {
 	s := &Service{
 		Name: c.Name, Images: []string{c.Image}, IsBuilt: c.Build != nil, Profiles: c.Profiles,
-		Entrypoint: c.Entrypoint, Command: c.Command, User: c.User, Folder: c.WorkingDir, StopSignal: c.StopSignal,
+		Entrypoint: c.Entrypoint, Command: c.Command, User: c.User, Folder: c.WorkingDir, Hostname: c.Hostname, StopSignal: c.StopSignal,
 		Init: c.Init != nil && *c.Init, Hosts: hostsOf(project, c), Published: map[uint16]uint16{},
 		Awaits: map[string]string{}, Unsupported: unsupported(c),
 	}
@@ -95,13 +94,21 @@ func serviceOf(project *types.Project, c types.ServiceConfig) *Service {
 	for _, port := range c.Expose {
 		s.Ports = append(s.Ports, firstPort(port))
 	}
-	s.addVolumes(c)
+	s.addVolumes(project, c)
 	for _, secret := range c.Secrets {
 		s.addFile(project, "/run/secrets", types.FileReferenceConfig(secret), types.FileObjectConfig(project.Secrets[secret.Source]))
 	}
 	for _, config := range c.Configs {
 		s.addFile(project, "/", types.FileReferenceConfig(config), types.FileObjectConfig(project.Configs[config.Source]))
 	}
+	// One that is new at each start would hide the mounts in it. So it lasts for the run.
+	s.Tmpfs = slices.DeleteFunc(s.Tmpfs, func(folder string) bool {
+		hasMounts := slices.ContainsFunc(s.Mounts, func(m Mount) bool { return strings.HasPrefix(m.Target, folder+"/") })
+		if hasMounts {
+			s.Mounts = append(s.Mounts, Mount{Target: folder, Volume: c.Name + "@" + strings.ReplaceAll(folder, "/", "-")})
+		}
+		return hasMounts
+	})
 	return s
 }
 
@@ -133,25 +140,32 @@ func hostsOf(project *types.Project, c types.ServiceConfig) []string {
 	return slices.DeleteFunc(slices.Compact(hosts), func(host string) bool { return host == "" || host == "localhost" })
 }
 
-func (s *Service) addVolumes(c types.ServiceConfig) {
+func (s *Service) addVolumes(project *types.Project, c types.ServiceConfig) {
 	for _, each := range c.Tmpfs {
 		folder, _, _ := strings.Cut(each, ":")
-		s.Tmpfs = append(s.Tmpfs, folder)
+		s.Tmpfs = append(s.Tmpfs, path.Clean(folder))
 	}
 	for i, volume := range c.Volumes {
 		mount := Mount{Target: path.Clean("/" + volume.Target), ReadOnly: volume.ReadOnly}
-		switch info, err := os.Stat(volume.Source); {
+		if options := project.Volumes[volume.Source].DriverOpts; strings.Contains(options["o"], "bind") {
+			volume.Type, volume.Source = types.VolumeTypeBind, project.RelativePath(options["device"])
+		}
+		info, err := os.Stat(volume.Source)
+		switch {
 		case volume.Type == types.VolumeTypeTmpfs:
 			s.Tmpfs = append(s.Tmpfs, mount.Target)
 			continue
-		case volume.Type == types.VolumeTypeVolume && (volume.Volume == nil || volume.Volume.Subpath == ""):
-			mount.Volume = cmp.Or(volume.Source, c.Name+"-"+strconv.Itoa(i+1))
+		case volume.Type == types.VolumeTypeVolume && !strings.HasPrefix(volume.Source, ".") && (volume.Volume == nil || volume.Volume.Subpath == ""):
+			mount.Volume = cmp.Or(volume.Source, c.Name+"@"+strconv.Itoa(i+1))
 		case volume.Type != types.VolumeTypeBind:
 			s.Unsupported = append(s.Unsupported, "the volume at "+mount.Target)
 			continue
 		case strings.HasSuffix(volume.Source, ".sock") || err == nil && !info.IsDir() && !info.Mode().IsRegular():
 			s.Unsupported = append(s.Unsupported, "the socket or device "+volume.Source)
 			continue
+		case err != nil:
+			s.Unsupported = append(s.Unsupported, volume.Source+", which does not exist: it gets an empty folder")
+			fallthrough
 		default:
 			mount.Bind = volume.Source
 		}
@@ -179,6 +193,7 @@ func unsupported(c types.ServiceConfig) []string {
 		"privileged": c.Privileged, "cap_add": len(c.CapAdd) > 0, "devices": len(c.Devices) > 0, "pid": c.Pid != "",
 		"gpus":         len(c.Gpus) > 0 || c.Deploy != nil && c.Deploy.Resources.Reservations != nil && len(c.Deploy.Resources.Reservations.Devices) > 0,
 		"volumes_from": len(c.VolumesFrom) > 0, "use_api_socket": c.UseAPISocket, "group_add": len(c.GroupAdd) > 0,
+		"read_only": c.ReadOnly, "extra_hosts": len(c.ExtraHosts) > 0,
 		"post_start": len(c.PostStart) > 0, "pre_stop": len(c.PreStop) > 0, "replicas (one runs)": c.GetScale() > 1,
 	}
 	maps.DeleteFunc(asked, func(_ string, is bool) bool { return !is })

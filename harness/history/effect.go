@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Effect is a lasting change: a committed row, a key of a store, a message in a queue, a call that a fake
+// Effect is a lasting change: a committed row, a key of a store, a message in a queue, an object in a bucket, a call that a fake
 // accepted, or a file.
 //
 // Before and After are plain JSON values, as encoding/json gives them with UseNumber: nil, bool, string, json.Number,
@@ -45,6 +45,8 @@ const (
 	KeyEffect  EffectKind = "key"
 	CallEffect EffectKind = "call"
 	FileEffect EffectKind = "file"
+	// An ObjectEffect is about an object in a bucket. Its value has the fields key, size and sha256.
+	ObjectEffect EffectKind = "object"
 	// A MessageEffect adds a message to a queue, or removes it for good. Its value has the field BodyField.
 	MessageEffect EffectKind = "message"
 )

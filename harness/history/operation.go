@@ -45,6 +45,8 @@ type Operation struct {
 	Blocking bool `json:"blocking,omitempty"`
 	// Handling says what it does with a message of a broker. It is empty for any other operation.
 	Handling Handling `json:"handling,omitempty"`
+	// IsBatch is true if it publishes several messages, and one of them can fail by itself: see OneOfBatch.
+	IsBatch bool `json:"is_batch,omitempty"`
 	// OneWay is true if the worker goes on without waiting for the reply. That only marks when the server has done it.
 	OneWay bool `json:"one_way,omitempty"`
 	// Opaque is true for a peer call in a protocol other than HTTP/1. How many there are may vary from run to run.
@@ -89,6 +91,9 @@ func (h Handling) Story(queue string) string {
 		Returns: "puts off its message from ",
 	}[h] + queue
 }
+
+// OneOfBatch is the code with which a step lets only the last message of a request fail.
+const OneOfBatch = "OneOfBatch"
 
 // OutageFault is the Operation.Fault of a request that an outage has refused.
 const OutageFault = "outage"

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"os"
@@ -64,6 +65,9 @@ func inArchive(archive string, names []string) (source, error) {
 	}
 	opener := func() (io.ReadCloser, error) { return os.Open(archive) }
 	manifest, err := tarball.LoadManifest(opener)
+	if errors.Is(err, fs.ErrNotExist) {
+		return source{}, Unavailable{fmt.Errorf("%w: save the images again, or take this file out of system.yaml", err)}
+	}
 	if err != nil {
 		return source{}, Unavailable{fmt.Errorf("%s: %w: expected a file from `docker save`, without compression", archive, err)}
 	}

@@ -289,7 +289,7 @@ func counted(count int, noun string) string {
 // tally counts records like r: "2 charges", "no row in orders". The noun for a call comes from its verb.
 func tally(count int, r *Record) string {
 	if r.call == nil {
-		nouns := map[history.EffectKind]string{history.KeyEffect: "item", history.MessageEffect: "message"}
+		nouns := map[history.EffectKind]string{history.KeyEffect: "item", history.MessageEffect: "message", history.ObjectEffect: "object"}
 		return counted(count, cmp.Or(nouns[r.kind], "row")) + " in " + r.object
 	}
 	words := strings.Fields(cmp.Or(r.call.Call.Does, "calls"))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path"
 	"slices"
 	"strings"
 
@@ -91,6 +92,9 @@ func (shared *Shared) getImage(ctx context.Context, wanted image.Wanted) (*trust
 	if err != nil {
 		return nil, err
 	}
+	if wanted.IsBuilt {
+		shared.options.Log(fmt.Sprintf("the image %s is as you have last built it: after a change, build it again", wanted.Names[0]))
+	}
 	bundles, err := authority.files.InImage(found.Root, found.Certificates)
 	return &trustingImage{found, bundles}, err
 }
@@ -104,10 +108,10 @@ func newContainer(name string, service *compose.Service, from *trustingImage) (*
 	}
 	hostname, _ := os.Hostname()
 	c := &container{
-		root:    sandbox.Container{Name: name, Image: from.Root, Files: maps.Clone(from.bundles)},
+		root:    sandbox.Container{Name: name, Image: from.Root, Files: from.bundles},
 		user:    sandbox.User{Container: name, UID: user.Uid, GID: user.Gid, Groups: user.Sgids, Tmpfs: service.Tmpfs},
-		env:     map[string]string{"PATH": defaultPath, "HOME": user.Home, "HOSTNAME": hostname, "NODE_COMPILE_CACHE": "/tmp/node-compile-cache"},
-		folder:  cmp.Or(service.Folder, config.WorkingDir, "/"),
+		env:     map[string]string{"PATH": defaultPath, "HOME": user.Home, "HOSTNAME": cmp.Or(service.Hostname, hostname), "NODE_COMPILE_CACHE": "/tmp/node-compile-cache"},
+		folder:  path.Join("/", cmp.Or(service.Folder, config.WorkingDir)),
 		signal:  strings.TrimPrefix(cmp.Or(service.StopSignal, config.StopSignal), "SIG"),
 		hasInit: service.Init,
 	}
@@ -136,11 +140,7 @@ func newContainer(name string, service *compose.Service, from *trustingImage) (*
 	maps.Copy(c.env, service.Env)
 	maps.Copy(c.env, trust.Files{PEM: trust.ImageBundle}.Variables())
 	for _, m := range service.Mounts {
-		if m.Bind == "" && m.Volume == "" {
-			c.root.Files[m.Target] = []byte(m.Content)
-		} else {
-			c.root.Mounts = append(c.root.Mounts, sandbox.Mount{Target: m.Target, Bind: m.Bind, Volume: m.Volume, ReadOnly: m.ReadOnly})
-		}
+		c.root.Mounts = append(c.root.Mounts, sandbox.Mount(m))
 	}
 	return c, nil
 }

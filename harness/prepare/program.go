@@ -1,6 +1,7 @@
 package prepare
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -68,7 +70,7 @@ func (p Program) Spec(start Start) (process.Spec, error) {
 		return process.Spec{}, err
 	}
 	if p.container != nil {
-		return p.containerSpec(start)
+		return p.containerSpec(start, names)
 	}
 	spec, err := commandSpec(p.system, &p.Program, names, values, routes.StoreEnvironment(), routes.IsPrivate())
 	if err != nil {
@@ -90,16 +92,22 @@ func (p Program) Spec(start Start) (process.Spec, error) {
 }
 
 // containerSpec is Spec, for a program from an image. As with an engine, it inherits no variable.
-func (p Program) containerSpec(start Start) (process.Spec, error) {
+func (p Program) containerSpec(start Start, arguments []string) (process.Spec, error) {
 	c, private := p.container, start.Routes.Network.(*network.Private) // see WhySkipped
 	environment := maps.Clone(c.env)
 	environment["LOSTREPLY_WORKER_NAME"] = start.Values[scenario.WorkerName]
-	err := start.Values.addEnvironment(environment, &p.Program)
+	command, err := commandLine(&p.Program, arguments, start.Values)
+	if len(p.Command) == 0 {
+		command = slices.Concat(c.command, command)
+	}
+	if err = cmp.Or(err, start.Values.addEnvironment(environment, &p.Program)); err != nil {
+		return process.Spec{}, err
+	}
 	return process.Spec{
-		Path: c.command[0], Args: c.command[1:], Dir: c.folder, Env: process.OwnEnvironment(environment),
+		Path: command[0], Args: command[1:], Dir: c.folder, Env: process.OwnEnvironment(environment),
 		Host: sandbox.Program{Sandbox: start.Routes.Sandbox, Network: private, Contained: !c.hasInit, User: &c.user, Clock: start.Clock},
 		Owns: private.Has, Contained: !c.hasInit, Work: start.Routes.Work,
-	}, err
+	}, nil
 }
 
 // HealthCheck returns what to execute to ask whether a worker with this spec is healthy. It is false without such a check.

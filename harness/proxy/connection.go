@@ -103,7 +103,17 @@ func (c *connection) serveRequests() {
 		case <-c.serverDone:
 		}
 	}
+	c.leaveServer()
+}
+
+// leaveServer tells the server that nothing more comes. It then closes the connection.
+func (c *connection) leaveServer() {
 	_ = c.server.CloseWrite()
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if waiter, ok := c.protocol.(Waiter); ok && waiter.Waits() {
+		_ = c.server.Close()
+	}
 }
 
 func (c *connection) forwardRequests() error {
@@ -277,7 +287,7 @@ func (c *connection) operation(req *Request) history.Operation {
 		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
 		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server, Session: c.session,
 		Command: req.Command, Item: req.Item, Story: req.Story, Names: c.listener.namesOf(req, server),
-		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling, OneWay: req.OneWay,
+		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling, OneWay: req.OneWay, IsBatch: req.IsBatch,
 		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw, Values: req.Values},
 	}
 	if sql := req.SQL; sql != nil {
@@ -408,7 +418,7 @@ func (r *heldRequest) Sever() {
 // has carried out all earlier requests, so the worker's retry can't overtake them.
 func (c *connection) sever() {
 	c.blackholed.Store(true)
-	_ = c.server.CloseWrite()
+	c.leaveServer()
 	select {
 	case <-c.serverDone:
 	case <-c.listener.ctx.Done():
@@ -468,7 +478,7 @@ func (r *heldReply) Sever() {
 	defer r.decision.ReportApplied()
 	r.err = r.fromServer.Flush()
 	r.blackholed.Store(true)
-	_ = r.server.CloseWrite()
+	r.leaveServer()
 	_, _ = io.Copy(io.Discard, r.server)
 	r.dropQueue()
 	_ = r.client.CloseWrite()

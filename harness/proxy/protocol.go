@@ -31,6 +31,12 @@ type Protocol interface {
 	Failure(code string, req *Request) (errorReply, substitute []byte)
 }
 
+// Waiter is a Protocol whose server does not notice that a worker has gone while it keeps a reply back.
+type Waiter interface {
+	// Waits reports whether the server may keep its next reply until time has passed. The connection is then just closed.
+	Waits() bool
+}
+
 // Request is a request of a worker.
 type Request struct {
 	// Command is what it asks for, such as "lpush". Scenarios can use its label as the event's name.
@@ -58,6 +64,8 @@ type Request struct {
 	// Handling and OneWay are those of history.Operation.
 	Handling history.Handling
 	OneWay   bool
+	// IsBatch is that of history.Operation.
+	IsBatch bool
 	// Key is repeated in its Reply, if the server does not reply in order. Otherwise it is 0.
 	Key uint64
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.

@@ -84,15 +84,13 @@ func (c RefusedConnection) Installs() string {
 
 // sidecarServers lists queues and databases that are no stores, by their usual port or the first part of their host.
 var sidecarServers = map[string]string{
-	"9092": "Kafka", "9093": "Kafka", "9094": "Kafka", "9096": "Kafka", "9098": "Kafka", "29092": "Kafka", "kafka": "Kafka",
-	"27017": "MongoDB", "27018": "MongoDB", "27019": "MongoDB", "mongo": "MongoDB", "mongodb": "MongoDB",
 	"4222": "NATS", "1883": "MQTT", "7233": "Temporal", "pubsub": "Google Pub/Sub",
 }
 
 // SidecarAdvice is the remedy for RefusedConnection.NeedsSidecar.
 const SidecarAdvice = "run the server as a sidecar, as lostreply's examples/sidecar/system.yaml does"
 
-// NeedsSidecar returns a name such as "Kafka" if the connection was to a well-known server that is no store; otherwise "".
+// NeedsSidecar returns a name such as "NATS" if the connection was to a well-known server that is no store; otherwise "".
 func (c RefusedConnection) NeedsSidecar() string {
 	first, _, _ := strings.Cut(c.Host, ".")
 	return cmp.Or(sidecarServers[strconv.Itoa(int(c.Port))], sidecarServers[first])

@@ -30,11 +30,11 @@ type Container struct {
 	Mounts []Mount
 }
 
-// Mount shows at the path Target a file or folder of the machine, or else a volume. Containers share a volume by its name. It
-// begins with what the first image that has its Target has there.
+// Mount shows at the path Target a file or folder of the machine, a volume, or else a file with this Content. Containers share
+// a volume by its name. It begins with what the first image that has its Target has there.
 type Mount struct {
-	Target, Bind, Volume string
-	ReadOnly             bool
+	Target, Bind, Volume, Content string
+	ReadOnly                      bool
 }
 
 const containersFolder, volumesFolder = "/dev/containers/", "/dev/volumes/"
@@ -105,6 +105,9 @@ func (b *viewBuilder) mountContainer(c Container) error {
 		source := b.root + volumesFolder + m.Volume
 		if m.Bind != "" {
 			source, _ = securejoin.SecureJoin(b.root, m.Bind)
+		} else if m.Volume == "" {
+			source = fmt.Sprint(added.stub, "@", i)
+			errs = append(errs, os.WriteFile(source, []byte(m.Content), 0o644), os.Chmod(source, 0o644))
 		}
 		mounts[i].Bind = source
 		if info, err := os.Stat(source); err != nil { // as Docker does

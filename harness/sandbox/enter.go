@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	securejoin "github.com/cyphar/filepath-securejoin"
 	"golang.org/x/sys/unix"
 
 	"lostreply/harness/sandbox/virtual"
@@ -127,8 +128,13 @@ func (e entry) enter() error {
 	if e.User == nil {
 		return cmp.Or(unix.Chdir(cmp.Or(e.Dir, "/")), dropCapabilities())
 	}
-	if err := unix.Chroot(root); err != nil {
-		return os.NewSyscallError("chroot", err)
+	// A user namespace can take only a mount of its own as its root.
+	if err := cmp.Or(mount(root, root, "", unix.MS_BIND|unix.MS_REC, ""), becomeRoot(root), unix.Chdir("/")); err != nil {
+		return err
+	}
+	inside := func(path string) string { // a link in /proc may lead to the root of another process
+		resolved, _ := securejoin.SecureJoin("/", path)
+		return resolved
 	}
 	var errs []error
 	if e.needsUserNamespace() { // see user_namespaces(7)
@@ -137,11 +143,11 @@ func (e entry) enter() error {
 			write("uid_map", fmt.Sprint(e.User.UID, e.OwnUID, 1)), write("gid_map", fmt.Sprint(e.User.GID, e.OwnGID, 1)))
 	}
 	for _, folder := range e.User.Tmpfs {
-		errs = append(errs, mountTemporary(folder))
+		errs = append(errs, mountTemporary(inside(folder)))
 	}
 	_, _ = unix.Fchmod(1, 0o666), unix.Fchmod(2, 0o666) // any user may open /dev/stdout, as web servers do
 	unix.Umask(0o022)
-	errs = append(errs, makeFolders(e.Dir), os.Chdir(e.Dir))
+	errs = append(errs, makeFolders(inside(e.Dir)), os.Chdir(inside(e.Dir)))
 	if e.OneID && e.User.UID == 0 {
 		errs = append(errs, virtual.PretendRoot(e.OnClock))
 	}

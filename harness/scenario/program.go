@@ -34,7 +34,7 @@ func (s *System) validateCommand(problems *problemList, name string, program *Pr
 		}
 	}
 	if len(program.Command) == 0 {
-		problems.addf(program.At, "program %s: command is empty", name)
+		problems.addf(program.At, "program %s needs a command, or a service", name)
 		return
 	}
 	first := program.Command[0]

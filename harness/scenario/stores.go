@@ -33,8 +33,9 @@ type StoreKind struct {
 	LockTimeout string
 	// Codes is true if its errors have codes other than an SQLSTATE.
 	Codes bool
-	// Broker is true if it has queues.
-	Broker bool
+	// Broker is true if it has queues. Rebalances is true if it may take a consumer's messages away at any time, and Forgets if
+	// its restart loses what is not marked as durable.
+	Broker, Rebalances, Forgets bool
 	// Embedded is true if it is a file that programs open themselves: see System.FileOf.
 	Embedded bool
 	// Superuser is true if it has Database.Superuser.
@@ -190,7 +191,7 @@ func (all Stores) broker(problems *problemList, at yaml.Position, name yaml.Text
 	})
 	switch len(brokers) {
 	case 0:
-		problems.addf(at, "the system has no %s: add sqs: {} or rabbitmq: {} to it", strings.TrimSpace("broker "+name.Value))
+		problems.addf(at, "the system has no %s: add sqs: {}, kafka: {} or rabbitmq: {} to it", strings.TrimSpace("broker "+name.Value))
 		return Store{}
 	case 1:
 	default:
@@ -227,6 +228,10 @@ func (s *System) QueryOf(fact Fact) (store string, query []string) {
 	}
 	if fact.Queue != "" {
 		return s.Stores().broker(&problemList{}, fact.At, fact.Database).Name, []string{fact.Queue}
+	}
+	if fact.Query != "" {
+		store, _ := s.StoreOf(fact.Database)
+		return store.Name, []string{fact.Query}
 	}
 	return s.DatabaseOf(fact.Database), []string{fact.SQL}
 }

@@ -78,7 +78,7 @@ func RoleNames() []string { return []string{"result", "at-least-once", "ignore"}
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {
 	At        yaml.Position  `key:"-"`
-	Server    DatabaseServer `key:"server" doc:"Its kind. For mysql, MariaDB must be installed. Default: postgres."`
+	Server    DatabaseServer `key:"server" doc:"Its kind. For mysql, MariaDB must be installed, and for mongodb, mongod. Default: postgres."`
 	File      string         `key:"file" doc:"For sqlite, the file that your programs open. Default: NAME.sqlite3."`
 	Schema    Names          `key:"schema" doc:"SQL files or dumps that make the tables, in order."`
 	Setup     []yaml.Text    `key:"setup" doc:"Programs that make the tables, such as migrations, in order."`
@@ -92,8 +92,8 @@ type Database struct {
 type Program struct {
 	At        yaml.Position       `key:"-"`
 	Build     *Build              `key:"build" doc:"How the program is built."`
-	Command   []yaml.Text         `key:"command" one:"start" doc:"The program and its arguments."`
-	Service   yaml.Text           `key:"service" one:"start" min:"1" doc:"A service of the Compose files. It runs with its image as its root, and gets none of your variables."`
+	Command   []yaml.Text         `key:"command" doc:"The program and its arguments. A service needs none."`
+	Service   yaml.Text           `key:"service" min:"1" doc:"A service of the Compose files. It runs with its image as its root, and gets none of your variables."`
 	Args      yaml.Map[Argument]  `key:"args" doc:"Arguments that a step can give."`
 	Env       yaml.Map[yaml.Text] `key:"env" doc:"More environment variables."`
 	Databases *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
@@ -146,9 +146,10 @@ type NamedEvent struct {
 // Fact is a query that checks use to read a store.
 type Fact struct {
 	At       yaml.Position `key:"-"`
-	Database yaml.Text     `key:"database" doc:"The database, or the broker. Default: the only one."`
+	Database yaml.Text     `key:"database" doc:"The store. Default: the only one."`
 	SQL      string        `key:"sql" one:"query" min:"1" doc:"The query. Use order by: rows are compared in order."`
 	Redis    Command       `key:"redis" one:"query" doc:"A Redis command that reads, such as LLEN jobs."`
+	Query    string        `key:"query" one:"query" min:"1" doc:"For MongoDB, a command that reads, in JSON: {\"find\": \"orders\", \"$db\": \"shop\"}. For S3, BUCKET or BUCKET/PREFIX: each object is a row, with the columns key and text."`
 	Queue    string        `key:"queue" one:"query" min:"1" doc:"A queue of the broker. Each message that is left there is a row, with the column body."`
 }
 
@@ -240,6 +241,8 @@ func validateDatabase(s *System, problems *problemList, entry yaml.Entry[Databas
 		problems.addf(database.At, "%s has no connections: leave at, ignore and superuser out", kind.Name)
 	case kind.Embedded && len(database.Schema) > 0 && len(database.Setup) > 0:
 		problems.addf(database.At, "a schema replaces the file that a setup has made: give only one of them")
+	case !kind.SQL && len(database.Schema) > 0:
+		problems.addf(database.At, "%s takes no SQL: give a program under setup in place of schema", kind.Name)
 	case database.Superuser && !kind.Superuser:
 		problems.addf(database.At, "in %s, every login has all rights: leave superuser out", kind.Name)
 	}
@@ -279,8 +282,8 @@ func validateProgram(s *System, problems *problemList, entry yaml.Entry[Program]
 	program := entry.Value
 	if program.Service.Value == "" {
 		s.validateCommand(problems, entry.Name, &program)
-	} else if program.Build != nil || program.Args.Len() > 0 {
-		problems.addf(program.At, "program %s is a service, so its image has the program: leave build and args out", entry.Name)
+	} else if program.Build != nil {
+		problems.addf(program.At, "program %s is a service, so its image has the program: leave build out", entry.Name)
 	}
 	if program.Build != nil && len(program.Command) > 0 {
 		if built := path.Base(program.Build.Go.Value); program.Command[0].Value != built {
@@ -395,6 +398,9 @@ func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
 	fact := entry.Value
 	if fact.Queue != "" {
 		s.Stores().broker(problems, fact.At, fact.Database)
+		return
+	}
+	if _, found := s.StoreOf(fact.Database); found && fact.Query != "" {
 		return
 	}
 	if len(fact.Redis) > 0 {

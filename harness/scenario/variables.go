@@ -150,6 +150,10 @@ func (s *System) completePrograms(problems *problemList) {
 			problems.addf(name.At, "service %s: %v", name.Value, project.Service(name.Value).Err)
 		default:
 			program.Composed, program.Folder.Value = project.Service(name.Value), project.Folder
+			if len(program.Command) > 0 { // as with `docker compose run`, others don't reach it
+				own := *program.Composed
+				own.Hosts, own.Published, own.Awaits, program.Composed = nil, nil, nil, &own
+			}
 			for _, host := range program.Composed.Hosts {
 				program.Host = append(program.Host, Place{Host: host})
 			}
@@ -187,6 +191,21 @@ func (v *Variables) fill(document *yaml.Document, problems *problemList) *yaml.D
 		return &copied
 	}
 	return document.WithRoot(fill(document.Root()))
+}
+
+// Texts returns the values of all variables that the programs may get, and the words of their commands. A store finds there
+// what a client knows and does not send, such as its password.
+func (s *System) Texts() (texts []string) {
+	for _, program := range s.Programs.Entries {
+		texts = append(texts, Names(program.Value.Command).Values()...)
+		for _, variable := range program.Value.Env.Entries {
+			texts = append(texts, variable.Value.Value)
+		}
+	}
+	for _, variable := range slices.Backward(s.variables.all) { // the project's files first
+		texts = append(texts, variable.Value)
+	}
+	return texts
 }
 
 // Secrets returns what no output of the scenario may contain. What stands in its file or its system's is public.

@@ -14,7 +14,7 @@ import (
 type Broker struct {
 	At     yaml.Position `key:"-"`
 	Name   yaml.Text     `key:"name" doc:"The broker. Default: the only one."`
-	Action string        `key:"do,required" enum:"redeliver,reorder" doc:"redeliver: the messages of the last acknowledgement come again; reorder: those that wait in each queue are reversed."`
+	Action string        `key:"do,required" enum:"redeliver,reorder,rebalance" doc:"redeliver: the messages of the last acknowledgement come again; reorder: those that wait in each queue are reversed; rebalance: the consumers of Kafka lose their partitions, and notice that at their next heartbeat."`
 
 	target scenario.Store
 }
@@ -23,6 +23,7 @@ type Broker struct {
 const (
 	Redeliver = "redeliver"
 	Reorder   = "reorder"
+	Rebalance = "rebalance"
 )
 
 // NoSuchMessages is in the reason why the step is inconclusive.
@@ -30,27 +31,35 @@ const NoSuchMessages = "as it has no such messages, or their queue rules that ou
 
 // Doc is the step's line in the reference.
 func (*Broker) Doc() string {
-	return "Let a broker deliver an acknowledged message again, or change the order of messages."
+	return "Let a broker deliver an acknowledged message again, change the order of messages, or rebalance."
 }
 
 // StoryText says what the broker does.
 func (s *Broker) StoryText() string {
-	if s.Action == Redeliver {
-		return s.target.Kind.Noun + " delivers the message again"
-	}
-	return s.target.Kind.Noun + " changes the order of the messages"
+	return s.target.Kind.Noun + map[string]string{
+		Redeliver: " delivers the message again", Reorder: " changes the order of the messages", Rebalance: " takes the partitions away, in a rebalance",
+	}[s.Action]
 }
 
 // Plan finds the broker.
-func (s *Broker) Plan(p *scenario.Plan) { s.target = p.Broker(s.At, s.Name) }
+func (s *Broker) Plan(p *scenario.Plan) {
+	s.target = p.Broker(s.At, s.Name)
+	if kind := s.target.Kind; kind != nil && s.Action == Rebalance && !kind.Rebalances {
+		p.Problemf(s.At, "%s has no partitions, so it can't rebalance", kind.Name)
+	}
+}
 
 // Do changes the queues.
 func (s *Broker) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	change := store.Broker.Redeliver
-	if s.Action == Reorder {
-		change = store.Broker.Reorder
+	broker := fx.Stores.Get(yaml.Text{Value: s.target.Name}).(store.Broker)
+	change := broker.Redeliver
+	switch s.Action {
+	case Reorder:
+		change = broker.Reorder
+	case Rebalance:
+		change = broker.(store.Rebalancer).Rebalance
 	}
-	changed, err := change(fx.Stores.Get(yaml.Text{Value: s.target.Name}).(store.Broker), ctx)
+	changed, err := change(ctx)
 	if err == nil && !changed {
 		err = fixture.Inconclusive{Reason: s.target.Name + " can't " + s.Action + ", " + NoSuchMessages}
 	}

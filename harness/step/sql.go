@@ -31,7 +31,12 @@ func (*SQL) Doc() string { return "Run SQL directly, not through a worker." }
 func (s *SQL) StoryText() string { return strings.Join(strings.Fields(s.Run), " ") }
 
 // Plan checks that the system has the database.
-func (s *SQL) Plan(p *scenario.Plan) { p.Database(s.At, s.Database) }
+func (s *SQL) Plan(p *scenario.Plan) {
+	p.Database(s.At, s.Database)
+	if target, found := p.System.StoreOf(s.Database); found && target.Kind.Server != "" && !target.Kind.SQL {
+		p.Problemf(s.At, "%s takes no SQL: run a program that makes this change", target.Kind.Name)
+	}
+}
 
 // Do runs the statements. The scenario is inconclusive if the server refuses one, if the time runs out, or if the last
 // INSERT, UPDATE or DELETE does not change as many rows as expected.

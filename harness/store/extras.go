@@ -92,6 +92,13 @@ type Broker interface {
 	Reorder(ctx context.Context) (bool, error)
 }
 
+// Rebalancer is a Broker whose consumers share partitions: see scenario.StoreKind.Rebalances.
+type Rebalancer interface {
+	Broker
+	// Rebalance takes the partitions from all consumers, whatever they are doing. It reports false if there are none.
+	Rebalance(ctx context.Context) (bool, error)
+}
+
 // Locks is a Store in which one session can wait for another.
 type Locks interface {
 	// Blockers returns those of the sessions that wait for a lock, each with the sessions that it waits for. Several

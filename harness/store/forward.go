@@ -17,9 +17,17 @@ type Upstream struct {
 	Scheme string
 	// Dial connects to the server. It fails at once if the server is down.
 	Dial func(ctx context.Context) (net.Conn, error)
-	// Protocol returns the reader for a new connection.
-	Protocol func() proxy.Protocol
+	// Protocol returns the reader for a new connection. The address is the host:port that the worker has called.
+	Protocol func(address string) proxy.Protocol
+	// Doubts are those of the listener. It may be nil.
+	Doubts *Doubts
 }
+
+// Doubts collects the reasons why a worker's run proves nothing. Any goroutine may add one.
+type Doubts struct{ first atomic.Pointer[string] }
+
+// Add adds a reason. Only the first is told.
+func (d *Doubts) Add(reason string) { d.first.CompareAndSwap(nil, &reason) }
 
 // Wrapper is a proxy.Protocol that adds a layer to its connection to the server, for example to see its end.
 type Wrapper interface {
@@ -30,7 +38,7 @@ type Wrapper interface {
 // server pushes, and requests without a reply, such as acknowledgements.
 func Forward(ctx context.Context, spec Spec, client Client, to Upstream) Listener {
 	return &forwarder{client: client, to: to, work: spec.Work, Listener: proxy.New(ctx, proxy.Config{
-		Worker: client.Worker, Incarnation: client.Incarnation, Gate: client.Gate, Named: spec.Scenario.Labels(),
+		Worker: client.Worker, Incarnation: client.Incarnation, Gate: client.Gate, To: spec.Name, Named: spec.Scenario.Labels(),
 	})}
 }
 
@@ -46,7 +54,7 @@ func (f *forwarder) Serve(conn net.Conn) {
 	f.connections.Add(1)
 	if !f.client.Refuses() {
 		if server, err := f.to.Dial(context.Background()); err == nil {
-			server, protocol := network.Track(server, f.work), f.to.Protocol()
+			server, protocol := network.Track(server, f.work), f.to.Protocol(network.Called(conn))
 			if wrapper, ok := protocol.(Wrapper); ok {
 				server = wrapper.Wrap(server)
 			}
@@ -59,6 +67,14 @@ func (f *forwarder) Serve(conn net.Conn) {
 
 func (f *forwarder) URL(address string) *url.URL { return &url.URL{Scheme: f.to.Scheme, Host: address} }
 
-func (f *forwarder) Activity() Activity { return Activity{Connections: int(f.connections.Load())} }
+func (f *forwarder) Activity() Activity {
+	return Activity{Connections: int(f.connections.Load()), Lingers: f.Lingers()}
+}
 
-func (f *forwarder) Problems() Problems { return Problems{Unparsed: f.Errors()} }
+func (f *forwarder) Problems() Problems {
+	problems := Problems{Unparsed: f.Errors()}
+	if doubts := f.to.Doubts; doubts != nil && doubts.first.Load() != nil {
+		problems.Doubts = []Doubt{{Reason: *doubts.first.Load()}}
+	}
+	return problems
+}

@@ -36,9 +36,11 @@ type Kind struct {
 	Companions []string
 	// Ports are the usual ports of its servers. The first is the default.
 	Ports []uint16
-	// Images are the names of the usual images of its servers, without a registry, an owner or a tag. Poolers are those of
-	// proxies in front of them, which are left out.
-	Images, Poolers []string
+	// SharesPorts is true if other programs often have these ports too.
+	SharesPorts bool
+	// Images are the names of the usual images of its servers, without a registry, an owner or a tag. Helpers are those of
+	// programs that only such a server needs, such as a pooler. They are left out.
+	Images, Helpers []string
 	// NameVariable is the variable from which these images take the name of their first database, if it is a Database.Alias.
 	NameVariable string
 	// FromImage makes a system follow such an image. It returns the version for the user, such as " 16", and what the image
@@ -133,6 +135,10 @@ type Time interface {
 	After(length time.Duration, ring func()) (stop func() bool)
 	// Sleep keeps a task of Spec.Work waiting for a length of time, or until abort is closed.
 	Sleep(length time.Duration, abort <-chan struct{})
+	// These two move the clock, for a server that needs time to start or to end: see timeline.Timeline. Only the methods of
+	// a Driver and Store.Restart may call them.
+	Pass(ctx context.Context, length time.Duration, pause bool) error
+	During(ctx context.Context, do func(context.Context))
 }
 
 // Store is a store during one run. Steps call it one at a time, but workers use it meanwhile.

@@ -19,9 +19,13 @@ import (
 
 // This file finds out which databases the programs use, and into which of them a job goes.
 
-// hasTables reports whether the setup has made tables in the main database. After an error, it may have.
+// hasTables reports whether the setup has made tables in the main database. If that is not known, it may have.
 func hasTables(ctx context.Context, fx *fixture.Fixture) bool {
-	tables, err := fx.Stores.Get(text(plan.MainDatabase)).(store.Sampler).Tables(ctx)
+	database, canTell := fx.Stores.Get(text(plan.MainDatabase)).(store.Sampler)
+	if !canTell {
+		return true
+	}
+	tables, err := database.Tables(ctx)
 	return err != nil || len(tables) > 0
 }
 

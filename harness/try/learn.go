@@ -59,6 +59,9 @@ func (i idle) requestAdvice() string {
 func (t *trial) learn(ctx context.Context) error {
 	t.system.HasLearnt = false
 	without, err := t.runIdle(ctx)
+	if main, _ := t.system.Loaded().StoreOf(text(t.Job.Database)); t.Job.SQL[0] != "" && main.Kind != nil && !main.Kind.SQL {
+		return project.NeedsInputf("%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'", main.Kind.Name)
+	}
 	if len(without.addresses) > 0 && t.Scenario == nil {
 		t.arrange(without.listening)
 		wasStranger, changeErr := t.system.AddAddresses(without.addresses)

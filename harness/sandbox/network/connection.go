@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"crypto/tls"
 	"net"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -39,6 +40,14 @@ func (c *Connection) Read(p []byte) (int, error) {
 		return c.Conn.Read(p)
 	}
 	return c.reader.Read(p)
+}
+
+// Called returns the host:port that a worker has called, as it knows that.
+func Called(conn net.Conn) string {
+	if c, ok := conn.(*Connection); ok {
+		return net.JoinHostPort(c.Host, strconv.Itoa(int(c.Port)))
+	}
+	return conn.LocalAddr().String()
 }
 
 // Reset closes a connection with a TCP reset (RST), so that the other side gets an error. With TLS, it sends no

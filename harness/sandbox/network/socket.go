@@ -47,6 +47,24 @@ func Track(conn net.Conn, work *realtime.Work) net.Conn {
 	return s
 }
 
+// Pair returns the two ends of a connection to a server inside lostreply. The server's end counts as work, which only a
+// socket can.
+func Pair(work *realtime.Work) (server, client net.Conn, err error) {
+	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, nil, os.NewSyscallError("socketpair", err)
+	}
+	var ends [2]net.Conn
+	for i, fd := range pair {
+		file := os.NewFile(uintptr(fd), "pair")
+		defer file.Close()
+		if ends[i], err = net.FileConn(file); err != nil {
+			return nil, nil, err
+		}
+	}
+	return Track(ends[0], work), ends[1], nil
+}
+
 // SocketOf returns the Socket under all layers of a connection, or nil.
 func SocketOf(conn net.Conn) *Socket {
 	socket, _ := Underlying(conn).(*Socket)

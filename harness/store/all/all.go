@@ -8,10 +8,13 @@ import (
 	"lostreply/harness/proxy"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
+	"lostreply/harness/store/kafka"
+	"lostreply/harness/store/mongodb"
 	"lostreply/harness/store/mysql"
 	"lostreply/harness/store/postgres"
 	"lostreply/harness/store/rabbitmq"
 	"lostreply/harness/store/redis"
+	"lostreply/harness/store/s3"
 	"lostreply/harness/store/sqlite"
 	"lostreply/harness/store/sqltext"
 	"lostreply/harness/store/sqs"
@@ -22,9 +25,12 @@ var Kinds = register(
 	postgres.Kind,
 	mysql.Kind,
 	sqlite.Kind,
+	mongodb.Kind,
 	redis.Kind,
 	rabbitmq.Kind,
+	kafka.Kind,
 	sqs.Kind,
+	s3.Kind,
 )
 
 func register(kinds ...*store.Kind) []*store.Kind {

@@ -2,6 +2,7 @@ package all_test
 
 import (
 	"context"
+	"crypto/sha256"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/sqs"
 	"github.com/go-sql-driver/mysql"
@@ -17,6 +19,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/ncruces/go-sqlite3"
 	amqp "github.com/rabbitmq/amqp091-go"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"lostreply/harness/history"
 	"lostreply/harness/store"
@@ -37,12 +43,20 @@ type subject struct {
 	effects [3]string
 	// keepsAll is true for a queue, in which a number does not replace the one before.
 	keepsAll bool
-	// slow is true if the server takes seconds to start. It is then left to long runs.
+	// columns is how many columns come before the number.
+	columns int
+	// connectsOften is true if its client opens several connections.
+	connectsOften bool
+	// slow is true if the server takes seconds to start, or is not in Debian. It is then left to long runs.
 	slow bool
 }
 
 var messageEffects = [3]string{
 	`1 kept(#1) [null,{"body":"1"}]`, `2 kept(#2) [null,{"body":"2"}]`, `3 kept(#3) [null,{"body":"3"}]`,
+}
+
+func objectWith(text string) string {
+	return fmt.Sprintf(`{"key":"n","sha256":"%x","size":1}`, sha256.Sum256([]byte(text)))
 }
 
 var rowEffects = [3]string{
@@ -128,6 +142,56 @@ var subjects = map[string]subject{
 		},
 		read: []string{"kept"}, effects: messageEffects, keepsAll: true,
 	},
+	"MongoDB": {
+		keys: "databases: {main: {server: mongodb}}", name: "main", slow: true,
+		set: func(ctx context.Context, url string, number int) error {
+			client, err := mongo.Connect(options.Client().ApplyURI(url).SetServerSelectionTimeout(5 * time.Second))
+			if err != nil {
+				return err
+			}
+			_, err = client.Database("shop").Collection("kept").UpdateByID(ctx, 7, bson.M{"$set": bson.M{"n": number}}, options.UpdateOne().SetUpsert(true))
+			return errors.Join(err, client.Disconnect(ctx))
+		},
+		read: []string{`{"find": "kept", "projection": {"_id": 0}, "$db": "shop"}`}, write: []string{`{"drop": "kept", "$db": "shop"}`},
+		effects: [3]string{
+			`1 kept(7) [null,{"_id":7,"n":1}]`, `2 kept(7) [{"_id":7,"n":1},{"_id":7,"n":2}]`, `3 kept(7) [{"_id":7,"n":2},{"_id":7,"n":3}]`,
+		},
+		connectsOften: true,
+	},
+	"Kafka": {
+		keys: "kafka: {}", name: "kafka",
+		set: func(ctx context.Context, url string, number int) error {
+			client, err := kgo.NewClient(kgo.SeedBrokers(strings.TrimPrefix(url, "kafka://")), kgo.AllowAutoTopicCreation())
+			if err != nil {
+				return err
+			}
+			defer client.Close()
+			if err := client.Ping(ctx); err != nil { // a record would be tried again for ever
+				return err
+			}
+			return client.ProduceSync(ctx, &kgo.Record{Topic: "kept", Value: fmt.Append(nil, number)}).FirstErr()
+		},
+		read: []string{"kept"}, effects: messageEffects, keepsAll: true, connectsOften: true,
+	},
+	"S3": {
+		keys: "s3: {}", name: "s3",
+		set: func(ctx context.Context, url string, number int) error {
+			body := fmt.Sprintf("1\r\n%d\r\n0\r\nx-amz-checksum-crc32:AAAAAA==\r\n\r\n", number)
+			request, _ := http.NewRequestWithContext(ctx, http.MethodPut, url+"/kept/n?X-Amz-Credential=a/b/c/s3/aws4_request", strings.NewReader(body))
+			request.Header.Set("X-Amz-Content-Sha256", "STREAMING-UNSIGNED-PAYLOAD-TRAILER")
+			request.Header.Set("Expect", "100-continue")
+			reply, err := (&http.Transport{DisableKeepAlives: true, ExpectContinueTimeout: time.Hour}).RoundTrip(request)
+			if err != nil {
+				return err
+			}
+			return reply.Body.Close()
+		},
+		read: []string{"kept"}, columns: 1,
+		effects: [3]string{
+			"1 kept(n) [null," + objectWith("1") + "]", "2 kept(n) [" + objectWith("1") + "," + objectWith("2") + "]",
+			"3 kept(n) [" + objectWith("2") + "," + objectWith("3") + "]",
+		},
+	},
 	"SQS": {
 		keys: "sqs: {}", name: "sqs",
 		set: func(ctx context.Context, url string, number int) error {
@@ -165,6 +229,9 @@ func (b bench) has(in store.Store, rows string) {
 	b.Helper()
 	table, err := in.Query(b.Context(), b.read...)
 	b.Must(err)
+	for i := range table.Rows {
+		table.Rows[i] = table.Rows[i][b.columns:]
+	}
 	b.Expect(fmt.Sprint(table.Rows), rows)
 }
 
@@ -179,7 +246,7 @@ var promises = map[string]func(bench){
 		if events := worker.Gate.Recorded(); events != 2 {
 			b.Errorf("%d events, want a request and a reply", events)
 		}
-		if a := worker.Activity(); a.Connections != 1 || len(a.Sessions) > 0 || a.Lingers {
+		if a := worker.Activity(); a.Connections == 0 || a.Connections > 1 && !b.connectsOften || len(a.Sessions) > 0 || a.Lingers {
 			b.Errorf("after its end, the worker's activity is %+v", a)
 		}
 		if problems := worker.Problems(); !reflect.DeepEqual(problems, store.Problems{}) {

@@ -36,7 +36,7 @@ var Kind = &store.Kind{
 	},
 	Ports:        []uint16{5432, 6432, 6543}, // the last two are those of poolers
 	Images:       slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),
-	Poolers:      []string{"pgbouncer", "pgcat", "pgpool"},
+	Helpers:      []string{"pgbouncer", "pgcat", "pgpool"},
 	NameVariable: "POSTGRES_DB",
 	FromImage:    fromImage,
 	ALPN:         []string{"postgresql"},

@@ -194,6 +194,13 @@ func (b *broker) Restart(ctx context.Context) error {
 	if err := b.server.crash(ctx); err != nil {
 		return err
 	}
+	b.release(func(*channel) bool { return true })
+	for _, q := range b.lasting() {
+		for !q.isDurable && len(q.entries) > 0 {
+			b.remove(q.entries[0])
+		}
+		q.exists = q.isDurable
+	}
 	return b.server.start(ctx)
 }
 

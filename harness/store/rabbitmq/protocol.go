@@ -90,7 +90,7 @@ func (b *broker) Listen(ctx context.Context, client store.Client) (store.Listene
 			defer b.mutex.Unlock()
 			return b.server.dial(ctx)
 		},
-		Protocol: func() proxy.Protocol {
+		Protocol: func(string) proxy.Protocol {
 			return &protocol{
 				broker: b, password: client.Password, requests: assembler{}, replies: assembler{}, channels: map[uint16]*channel{},
 			}

@@ -25,7 +25,7 @@ type topology struct {
 type queue struct {
 	name string
 	// A temporary queue ends with its consumer. What happens there is no event and no effect.
-	temporary, exists, assumed, keepsOrder bool
+	temporary, exists, assumed, keepsOrder, isDurable bool
 
 	entries []*entry
 	origins map[string][]origin // by body, for the messages that lostreply has put here
@@ -76,7 +76,7 @@ func (t *topology) addQueue(name string, bits byte, arguments []byte) *queue {
 		temporary := bits&(exclusive|autoDelete) != 0 || strings.HasPrefix(name, builtIn)
 		t.queues[name] = &queue{
 			name: name, temporary: temporary, exists: temporary, origins: map[string][]origin{},
-			keepsOrder: bytes.Contains(arguments, []byte("x-single-active-consumer")),
+			isDurable: bits&durable != 0, keepsOrder: bytes.Contains(arguments, []byte("x-single-active-consumer")),
 		}
 	}
 	return t.queues[name]
@@ -87,7 +87,7 @@ func (b *broker) queue(name string) *queue {
 	isNew := b.queues[name] == nil
 	q := b.addQueue(name, 0, nil)
 	if isNew && !q.temporary {
-		q.assumed, q.exists = true, true
+		q.assumed, q.exists, q.isDurable = true, true, true
 		b.assume(queueDeclare, reserved, name, durable, noTable)
 		b.routeEarly()
 	}

@@ -3,37 +3,21 @@ package sqs
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"lostreply/harness/history"
 	"lostreply/harness/proxy"
 	"lostreply/harness/store"
 )
 
-// listener adds a doubt if the worker has used an action that the fake lacks.
-type listener struct {
-	store.Listener
-	lacking atomic.Pointer[string]
-}
-
-func (l *listener) Problems() store.Problems {
-	problems := l.Listener.Problems()
-	if action := l.lacking.Load(); action != nil {
-		problems.Doubts = append(problems.Doubts, store.Doubt{Reason: "lostreply's SQS has no action " + *action})
-	}
-	return problems
-}
-
 // protocol reads a worker's connection. That has one request at a time.
 type protocol struct {
-	server   *server
-	listener *listener
-	last     *request
+	server *server
+	doubts *store.Doubts
+	last   *request
 }
 
 // events has the verb of each action that is an event, and what it does. A batch is like a single action.
@@ -47,22 +31,9 @@ var events = map[string]struct {
 
 func (*protocol) Server() string { return Kind.Name }
 
-// parse calls read once data has the head of a message. It returns the size of what was read; 0 if more is needed.
-func parse(data []byte, read func(*bufio.Reader) error) (size int, err error) {
-	if !bytes.Contains(data, []byte("\r\n\r\n")) {
-		return 0, nil
-	}
-	rest := bytes.NewReader(data)
-	reader := bufio.NewReader(rest)
-	if err = read(reader); errors.Is(err, io.ErrUnexpectedEOF) {
-		return 0, nil
-	}
-	return len(data) - rest.Len() - reader.Buffered(), err
-}
-
 func (p *protocol) Request(data []byte) (proxy.Request, int, error) {
 	var req *request
-	size, err := parse(data, func(reader *bufio.Reader) (err error) {
+	size, err := store.ParseHTTP(data, func(reader *bufio.Reader) (err error) {
 		req, err = readRequest(reader)
 		return err
 	})
@@ -77,7 +48,7 @@ func (p *protocol) Request(data []byte) (proxy.Request, int, error) {
 	described := proxy.Request{
 		Command: history.Command{Verb: event.verb, Object: req.queueName()}, Aliases: []string{event.verb}, Replies: 1,
 		Access: history.Changes, Handling: event.Handling, Story: event.Story(req.queueName()),
-		Blocking: req.action == receiveAction,
+		Blocking: req.action == receiveAction, IsBatch: event.Handling == history.Publishes && len(req.Entries) > 1,
 	}
 	if bodies := p.bodiesOf(req); bodies != "" {
 		described.Raw, described.Detail = history.RawText(bodies), proxy.DetailOf(bodies)
@@ -100,7 +71,7 @@ func (p *protocol) bodiesOf(req *request) string {
 }
 
 func (p *protocol) Reply(data []byte, req *proxy.Request) (reply proxy.Reply, size int, err error) {
-	size, err = parse(data, func(reader *bufio.Reader) error {
+	size, err = store.ParseHTTP(data, func(reader *bufio.Reader) error {
 		response, err := http.ReadResponse(reader, nil)
 		if err != nil {
 			return err
@@ -116,13 +87,25 @@ func (p *protocol) Reply(data []byte, req *proxy.Request) (reply proxy.Reply, si
 		return err
 	})
 	if reply.Error == unsupported {
-		p.listener.lacking.Store(&p.last.action)
+		p.doubts.Add("lostreply's SQS has no action " + p.last.action)
 	}
 	return reply, size, err
 }
 
 // Failure returns an error such as RequestThrottled, or with a status from 500 for those that say "not now".
 func (p *protocol) Failure(code string, _ *proxy.Request) (errorReply, substitute []byte) {
+	substitute = []byte("GET /?Action=ListQueues HTTP/1.1\r\nHost: sqs\r\n\r\n")
+	if last := len(p.last.Entries) - 1; code == history.OneOfBatch && last > 0 {
+		others := *p.last
+		others.Entries = others.Entries[:last]
+		var result fields
+		var refused *refusal
+		p.server.change(func() { result, refused = p.server.do(&others) })
+		if failed, ok := result["Failed"].([]fields); ok {
+			result["Failed"] = append(failed, fields{"Id": p.last.Entries[last].ID, "SenderFault": false, "Code": "InternalError"})
+		}
+		return p.last.reply(result, refused, http.StatusBadRequest), substitute
+	}
 	status := http.StatusBadRequest
 	switch code {
 	case "InternalError", "InternalFailure":
@@ -130,6 +113,5 @@ func (p *protocol) Failure(code string, _ *proxy.Request) (errorReply, substitut
 	case "ServiceUnavailable":
 		status = http.StatusServiceUnavailable
 	}
-	return p.last.reply(nil, &refusal{code, "lostreply: this request fails, as the scenario says"}, status),
-		[]byte("GET /?Action=ListQueues HTTP/1.1\r\nHost: sqs\r\n\r\n")
+	return p.last.reply(nil, &refusal{code, "lostreply: this request fails, as the scenario says"}, status), substitute
 }

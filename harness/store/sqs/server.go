@@ -6,12 +6,9 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"sync"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
@@ -54,36 +51,25 @@ var errDown = errors.New("SQS is down")
 func (s *server) now() time.Time { return s.spec.Time.Now().Add(s.ahead) }
 
 func (s *server) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
-	l := &listener{}
-	l.Listener = store.Forward(ctx, s.spec, client, store.Upstream{
-		Scheme: "http", Dial: s.dial, Protocol: func() proxy.Protocol { return &protocol{server: s, listener: l} },
-	})
-	return l, nil
+	doubts := &store.Doubts{}
+	return store.Forward(ctx, s.spec, client, store.Upstream{
+		Scheme: "http", Dial: s.dial, Doubts: doubts,
+		Protocol: func(string) proxy.Protocol { return &protocol{server: s, doubts: doubts} },
+	}), nil
 }
 
-// dial makes a pair of sockets, because only those count as work for the clock.
 func (s *server) dial(context.Context) (net.Conn, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.down {
 		return nil, errDown
 	}
-	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return nil, os.NewSyscallError("socketpair", err)
+	ours, theirs, err := network.Pair(s.spec.Work)
+	if err == nil {
+		s.open[ours] = true
+		go s.serve(ours)
 	}
-	var ends [2]net.Conn
-	for i, fd := range pair {
-		file := os.NewFile(uintptr(fd), "SQS")
-		defer file.Close()
-		if ends[i], err = net.FileConn(file); err != nil {
-			return nil, err
-		}
-	}
-	c := network.Track(ends[1], s.spec.Work)
-	s.open[c] = true
-	go s.serve(c)
-	return ends[0], nil
+	return theirs, err
 }
 
 func (s *server) serve(c net.Conn) {

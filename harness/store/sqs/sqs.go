@@ -37,17 +37,7 @@ var Kind = &store.Kind{
 
 // recognize looks for the service's name in the head of an HTTP request: in its signature, or in its action.
 func recognize(peek func(int) []byte) bool {
-	head := peek(len("POST "))
-	if string(head) != "POST " && string(head) != "GET /" {
-		return false
-	}
-	for !bytes.HasSuffix(head, []byte("\n\r\n")) && !bytes.HasSuffix(head, []byte("\n\n")) {
-		longer := peek(len(head) + 1)
-		if len(longer) == len(head) {
-			break
-		}
-		head = longer
-	}
+	head := store.PeekHTTP(peek)
 	return bytes.Contains(head, []byte("/sqs/aws4_request")) || bytes.Contains(head, []byte(": "+targetPrefix))
 }
 

@@ -131,6 +131,13 @@ func (realTime) After(length time.Duration, ring func()) (stop func() bool) {
 	}
 }
 
+func (r realTime) Pass(ctx context.Context, length time.Duration, _ bool) error {
+	r.Sleep(length, ctx.Done())
+	return ctx.Err()
+}
+
+func (realTime) During(ctx context.Context, do func(context.Context)) { do(ctx) }
+
 func (realTime) Sleep(length time.Duration, abort <-chan struct{}) {
 	timer, cancel := realtime.WithDeadline(context.Background(), length)
 	defer cancel()

@@ -222,6 +222,20 @@ func redeliver(s *Script, p Point) {
 	release(s, p)
 }
 
+func rebalance(s *Script, p Point) {
+	s.Add("broker", &step.Broker{Name: text(p.received.To), Action: step.Rebalance})
+	overtake(s, p)
+}
+
+func failOneOfBatch(s *Script, p Point) { failQuery(s, p, history.OneOfBatch) }
+
+// restartBroker first lets the broker write to its disk what it means to.
+func restartBroker(s *Script, p Point) {
+	s.Add("advance", &step.Advance{By: connectTime})
+	s.Add("database", &step.Database{Name: text(p.To), Action: "restart"})
+	sever(s, p)
+}
+
 func reverseMessages(s *Script, p Point) {
 	s.addSQL(1)
 	s.addSender(1, "run")

@@ -22,6 +22,8 @@ type Fault struct {
 	Phase history.Phase
 	// steps adds the steps that follow the breakpoint. Without a phase, it adds all steps.
 	steps func(s *Script, p Point)
+	// twoAtOnce is true if the workers find two jobs when they start.
+	twoAtOnce bool
 	// NeedsClock is true if minutes must pass for the workers too.
 	NeedsClock bool
 	// Test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.Run.
@@ -70,6 +72,9 @@ const (
 	EarlyWebhook     = "early-webhook"
 	Redelivered      = "redelivered"
 	OutOfOrder       = "out-of-order"
+	Rebalance        = "rebalance"
+	OneFails         = "one-fails"
+	BrokerRestart    = "broker-restart"
 )
 
 // Faults are all that are tried, first those that most often find a bug where they apply. To add one, add it here, and its steps to fault_steps.go.
@@ -103,6 +108,15 @@ var Faults = []Fault{
 	{FaultName: Redelivered, at: AtWrite | inTransaction, only: checksMessage, Phase: history.Request, steps: outliveDelivery,
 		NeedsClock: true, Words: "is slow here, until a second worker has the same message",
 		shows: "looks whether it is done, without a lock"},
+	{FaultName: Rebalance, at: atCall | atPeer | AtWrite | inTransaction, only: mayLosePartition, Phase: history.Request, steps: rebalance,
+		Words: "is slow here, and a rebalance gives its messages to a second worker", shows: "goes on with a batch that is no longer its own"},
+	{FaultName: OneFails, at: AtWrite, only: isBatch, Phase: history.Request, steps: failOneOfBatch,
+		Words: "is told that one message of its batch has failed", shows: "looks only at the status of the whole request"},
+	{FaultName: OneFails, at: atCall | atPeer | AtWrite, only: mayBeInBatch, Phase: history.Request, steps: sever, twoAtOnce: true,
+		Test: judge.Race, Words: "gets two messages at once, and loses its connection here for the first",
+		shows: "acknowledges the second, and with it the first"},
+	{FaultName: BrokerRestart, at: AtWrite, only: mayBeForgotten, Phase: history.Request, steps: restartBroker, NeedsClock: true,
+		Words: "is about to get its message when the broker restarts", shows: "a queue or a message that is not durable"},
 	{FaultName: LostReply, at: atCall | atPeer, Phase: history.Reply, steps: sever,
 		Words: "never gets the reply", shows: "retries with a new key"},
 	{FaultName: LostReply, at: AtWrite, Phase: history.Reply, steps: sever,
@@ -227,8 +241,20 @@ func followsUnheldWrite(pl *Plan, p Point) bool { return p.AfterObserved && !may
 
 // checksMessage selects a write that follows the receipt of a message, and then a read.
 func checksMessage(pl *Plan, p Point) bool {
-	return p.received && p.afterRead && p.Handling == "" && isClaim(pl, p)
+	return p.received != nil && p.afterRead && p.Handling == "" && isClaim(pl, p)
 }
+
+func mayLosePartition(_ *Plan, p Point) bool {
+	return p.received != nil && p.received.store.Rebalances && p.Handling == ""
+}
+
+func isBatch(_ *Plan, p Point) bool { return p.IsBatch }
+
+func mayBeInBatch(pl *Plan, p Point) bool {
+	return p.received != nil && p.Handling != history.Acknowledges && p.Handling != history.Receives && !pl.Job.Requests && pl.hasRival()
+}
+
+func mayBeForgotten(_ *Plan, p Point) bool { return p.Handling == history.Receives && p.store.Forgets }
 
 func isClaim(pl *Plan, p Point) bool {
 	return p.Sequel != "" && !p.InRequest && !p.isCalled() && !pl.Job.Once
@@ -255,7 +281,9 @@ func mayBeReadOnly(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.stor
 
 func isAcknowledgement(_ *Plan, p Point) bool { return p.Handling == history.Acknowledges }
 
-func mayDeadlock(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.store.Deadlock != "" }
+func mayDeadlock(pl *Plan, p Point) bool {
+	return isLastWrite(pl, p) && p.store.Deadlock != "" && (p.store.SQL || p.Place == inTransaction) // otherwise the server tries again
+}
 
 func mayTimeOut(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.store.LockTimeout != "" }
 
@@ -315,7 +343,7 @@ type Planned struct {
 
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
-	s.twoAtOnce = p.FaultName == Race && s.Job.TakesOneAtATime
+	s.twoAtOnce = p.twoAtOnce || p.FaultName == Race && s.Job.TakesOneAtATime
 	if p.Phase != "" {
 		s.HoldAt(p.Point, phase)
 	}
@@ -389,6 +417,6 @@ var Twins = Planned{Fault: Fault{
 
 // IsRival reports whether a fault lets a second worker or request do the same work at the same time.
 func (f Fault) IsRival() bool {
-	return slices.Contains([]string{SecondWorker, Frozen, Slow, slowCallee, DoubleClick, Overlap, Race}, f.FaultName) ||
+	return slices.Contains([]string{SecondWorker, Frozen, Slow, slowCallee, DoubleClick, Overlap, Race, Rebalance}, f.FaultName) ||
 		f.FaultName == Redelivered && f.Phase == history.Request
 }

@@ -64,7 +64,7 @@ type Point struct {
 	afterChange   bool                // its last change lasts, and is a point too
 	AfterObserved bool                // its last change is history.Operation.Observed
 	Claimed       bool                // it has saved something for the job before
-	received      bool                // it has got the job from a broker
+	received      *Point              // at which it has got the job from a broker; nil if it has not
 	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
 	straddles     bool                // it commits a transaction during which another change was made
 	takesJob      bool                // it takes the job from a queue, or is the first lasting change of a worker that has found one
@@ -249,7 +249,9 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest) 
 			p.afterChange = previous.Place != inTransaction && !previous.Observed && !previous.OneWay
 		}
 		p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite || o.Place == atPeer })
-		p.received = slices.ContainsFunc(earlier, func(o Point) bool { return o.Handling == history.Receives })
+		if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
+			p.received = &earlier[at]
+		}
 		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
 			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since && read.Reply.Sequence < p.Request.Sequence
 		})

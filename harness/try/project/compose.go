@@ -63,7 +63,7 @@ func (c Compose) Read() (*Application, error) {
 		var becomes string
 		var lacks []string
 		repository, tag := splitImage(service.Images[0])
-		kind, isPooler := kindOf(service)
+		kind, isHelper := kindOf(service)
 		switch whyOff := c.whyOff(project, service); {
 		case whyOff != "":
 			becomes = "nothing: " + whyOff
@@ -75,8 +75,8 @@ func (c Compose) Read() (*Application, error) {
 					lacks = append(lacks, "a running "+worker.Service+", as the setup comes first")
 				}
 			}
-		case isPooler:
-			becomes = "another name of lostreply's " + kind.Name
+		case isHelper:
+			becomes = "nothing: lostreply's " + kind.Name + " stands in for it too"
 		case kind != nil:
 			becomes, lacks = a.addStore(c, service, kind, repository, tag)
 		case slices.Contains(mailImages, repository):
@@ -141,7 +141,7 @@ func (c Compose) whyOff(project *compose.Project, service *compose.Service) stri
 
 func (c Compose) isSetup(project *compose.Project, service *compose.Service) bool {
 	return slices.Contains(c.Setup, service.Name) || slices.ContainsFunc(project.Services, func(other *compose.Service) bool {
-		return other.Awaits[service.Name] == compose.Completed && c.whyOff(project, other) == ""
+		return other.Awaits[service.Name] == compose.Completed && (c.whyOff(project, other) == "" || slices.Contains(c.Without, other.Name))
 	})
 }
 
@@ -160,15 +160,15 @@ func splitImage(image string) (repository, tag string) {
 }
 
 // kindOf returns the kind of store that a service is, or nil. An image with another name is one if it has only a store's ports.
-func kindOf(service *compose.Service) (_ *store.Kind, isPooler bool) {
+func kindOf(service *compose.Service) (_ *store.Kind, isHelper bool) {
 	repository, _ := splitImage(service.Images[0])
 	for _, kind := range all.Kinds {
-		if isPooler = slices.Contains(kind.Poolers, repository); isPooler || slices.Contains(kind.Images, repository) {
-			return kind, isPooler
+		if isHelper = slices.Contains(kind.Helpers, repository); isHelper || slices.Contains(kind.Images, repository) {
+			return kind, isHelper
 		}
 	}
 	for _, kind := range all.Kinds {
-		if len(service.Ports) > 0 && !slices.ContainsFunc(service.Ports, func(port uint16) bool { return !slices.Contains(kind.Ports, port) }) {
+		if !kind.SharesPorts && len(service.Ports) > 0 && !slices.ContainsFunc(service.Ports, func(port uint16) bool { return !slices.Contains(kind.Ports, port) }) {
 			return kind, false
 		}
 	}
@@ -194,8 +194,8 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 	}
 	// At its usual ports, the only store of a kind has every host name.
 	hasTwin := kind.Key == "" && slices.ContainsFunc(a.project.Services, func(other *compose.Service) bool {
-		its, isPooler := kindOf(other)
-		return other != service && its == kind && !isPooler && c.whyOff(a.project, other) == "" && !c.isSetup(a.project, other)
+		its, isHelper := kindOf(other)
+		return other != service && its == kind && !isHelper && c.whyOff(a.project, other) == "" && !c.isSetup(a.project, other)
 	})
 	var places scenario.Places
 	for _, host := range service.Hosts {
@@ -235,7 +235,7 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 			a.system.Programs.Set(programName, program)
 			database.Setup = append(database.Setup, text(programName))
 		default:
-			lacks = append(lacks, script+": unpack it")
+			lacks = append(lacks, script+": give it as a plain file")
 			continue
 		}
 		becomes += ", then " + filepath.Base(script)
@@ -268,7 +268,7 @@ func initScripts(service *compose.Service) (scripts []string) {
 	byName := map[string]string{}
 	for _, mount := range service.Mounts {
 		if path.Dir(mount.Target) == initFolder {
-			byName[path.Base(mount.Target)] = mount.Bind
+			byName[path.Base(mount.Target)] = cmp.Or(mount.Bind, "the content of "+path.Base(mount.Target)+" in the Compose file")
 		}
 		if entries, _ := os.ReadDir(mount.Bind); mount.Target == initFolder {
 			for _, entry := range entries {

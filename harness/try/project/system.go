@@ -100,7 +100,11 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	s.isMainUsed = s.isMainUsed || main.Server != "" && !s.described.Stores()[0].Kind.Embedded
 	for _, name := range o.Jobs.Names() {
 		j, _ := o.JobNamed(name) // only a scenario can be invalid
-		program := programOf(strings.ReplaceAll(j.Command, plan.JobNumber, "${args.n}"))
+		command := strings.ReplaceAll(j.Command, plan.JobNumber, "${args.n}")
+		program := programOf(command)
+		if match := inService.FindStringSubmatch(command); match != nil && o.Application != nil {
+			program = scenario.Program{Service: text(match[1]), Command: commandList(match[2])}
+		}
 		if strings.Contains(j.Command, plan.JobNumber) {
 			program.Args.Set("n", scenario.Argument{Type: "integer", Default: &yaml.Value{Data: int64(1)}})
 		}
@@ -173,6 +177,9 @@ func (s *System) keep(earlier *scenario.System) {
 }
 
 type serviceEntry = yaml.Entry[scenario.Service]
+
+// inService matches a job that runs a command in the image of a service.
+var inService = regexp.MustCompile(`(?s)^(?:docker|podman)[ -]compose +(?:exec|run)(?: +(?:-[Tit]+|--rm))* +(\w\S*) +(.+)`)
 
 // simpleCommand matches a command that needs no shell.
 var simpleCommand = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)

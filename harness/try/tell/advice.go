@@ -110,6 +110,21 @@ var rules = []rule{
 		fix: "roll back before you try again",
 	},
 	{
+		fits: func(e signs) bool { return IsUnfinished(e.Difference) && e.FaultName == plan.BrokerRestart },
+		why:  "the queue or the message is not durable, or it is acknowledged as soon as it is delivered",
+		fix:  "declare the queue as durable, publish with delivery mode 2, and acknowledge by hand",
+	},
+	{
+		fits: func(e signs) bool { return IsUnfinished(e.Difference) && e.FaultName == plan.OneFails && e.IsBatch },
+		why:  "a request with several messages succeeds even if one of them fails",
+		fix:  "look at the list of failed messages in the reply, and send those again",
+	},
+	{
+		fits: func(e signs) bool { return IsUnfinished(e.Difference) && e.FaultName == plan.OneFails },
+		why:  "the worker goes on after a message has failed, and then acknowledges that one too",
+		fix:  "acknowledge only what is done. With Kafka, go back to the offset of the message that has failed",
+	},
+	{
 		fits: func(e signs) bool { return e.twice() && e.FaultName == plan.Redelivered && !e.honoursKeys },
 		why:  "a broker can deliver a message again even after it was acknowledged, and the worker takes it for a new one",
 		fix:  "save that the JOB is done, and look at that before the work",

@@ -45,6 +45,7 @@ const (
 
 	races        mistake = "race"
 	missesHook   mistake = "missed"
+	isNotDurable mistake = "not-durable"
 	needsOrder   mistake = "order"
 	needsItsTurn mistake = "early"
 	skipsIDs     mistake = "late-commit"
@@ -68,7 +69,7 @@ func (m mistake) suffix(harm judge.Kind) string {
 // byFault has the faults in which nothing fails. Each can show only one mistake.
 var byFault = map[string]mistake{
 	plan.Race: races, plan.Reordered: needsOrder, plan.OutOfOrder: needsOrder, plan.EarlyWebhook: needsItsTurn, plan.LateCommit: skipsIDs,
-	plan.SenderSlow: queuesEarly, plan.SenderKilled: addsInSteps, plan.Missed: missesHook,
+	plan.SenderSlow: queuesEarly, plan.SenderKilled: addsInSteps, plan.Missed: missesHook, plan.BrokerRestart: isNotDurable,
 }
 
 // Leading returns the harm that shows best what has gone wrong. A wrong value beside a repeat or a loss follows from that.

@@ -1,0 +1,99 @@
+// Package scram lets a client log in with SCRAM (RFC 5802), whatever its name and password.
+//
+// A client also checks that the server knows its password. So each text that the programs get is tried as that.
+package scram
+
+import (
+	"crypto/hmac"
+	"crypto/md5"
+	"crypto/pbkdf2"
+	"crypto/sha1"
+	"crypto/sha256"
+	"crypto/sha512"
+	"crypto/subtle"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"hash"
+	"net/url"
+	"regexp"
+	"strings"
+	"sync"
+)
+
+var hashes = map[string]func() hash.Hash{"SCRAM-SHA-1": sha1.New, "SCRAM-SHA-256": sha256.New, "SCRAM-SHA-512": sha512.New}
+
+// Login is the server's side of one login.
+type Login struct {
+	Mechanism string
+	// Texts may be the password, or have it: as a URL does, or as in password="…".
+	Texts []string
+
+	user, exchanged string
+}
+
+// Knows reports whether a mechanism of SASL is one of SCRAM.
+func Knows(mechanism string) bool { return hashes[mechanism] != nil }
+
+// ErrUnknownPassword says what the user can do if no text is the password.
+var ErrUnknownPassword = errors.New("a login with SCRAM works only if lostreply knows the password: put that into any environment variable")
+
+const salt, iterations = "lostreply has only this salt", 4096 // MongoDB's drivers want 28 bytes, and no fewer rounds
+
+var passwordPattern = regexp.MustCompile(`(?i)://[^:@/]*:([^@]+)@|password=["']?([^"';&\s]+)`)
+
+// Answer takes the client's next message. After the second, the login is done.
+func (l *Login) Answer(message string) (answer string, done bool, _ error) {
+	encode := base64.StdEncoding.EncodeToString
+	if l.exchanged == "" {
+		_, bare, _ := strings.Cut(message, ",n=")
+		user, nonce, _ := strings.Cut(bare, ",r=")
+		nonce, _, _ = strings.Cut(nonce, ",")
+		answer = fmt.Sprintf("r=%slostreply,s=%s,i=%d", nonce, encode([]byte(salt)), iterations)
+		l.user, l.exchanged = user, "n="+bare+","+answer+","
+		return answer, false, nil
+	}
+	rest, proof, _ := strings.Cut(message, ",p=")
+	newHash := hashes[l.Mechanism]
+	sign := func(key []byte, text string) []byte {
+		mac := hmac.New(newHash, key)
+		mac.Write([]byte(text))
+		return mac.Sum(nil)
+	}
+	for _, password := range l.passwords() {
+		salted := l.salted(password)
+		key, stored := sign(salted, "Client Key"), newHash()
+		stored.Write(key)
+		subtle.XORBytes(key, key, sign(stored.Sum(nil), l.exchanged+rest))
+		if encode(key) == proof {
+			return "v=" + encode(sign(sign(salted, "Server Key"), l.exchanged+rest)), true, nil
+		}
+	}
+	return "", false, ErrUnknownPassword
+}
+
+// passwords returns the likely ones first.
+func (l *Login) passwords() (found []string) {
+	for _, text := range l.Texts {
+		for _, match := range passwordPattern.FindAllStringSubmatch(text, -1) {
+			decoded, _ := url.PathUnescape(match[1] + match[2])
+			found = append(found, decoded, match[1]+match[2])
+		}
+	}
+	return append(found, l.Texts...)
+}
+
+var saltedPasswords sync.Map // each takes milliseconds
+
+func (l *Login) salted(password string) []byte {
+	if l.Mechanism == "SCRAM-SHA-1" { // only MongoDB has it, and changes the password first
+		password = fmt.Sprintf("%x", md5.Sum([]byte(l.user+":mongo:"+password)))
+	}
+	if known, found := saltedPasswords.Load(l.Mechanism + password); found {
+		return known.([]byte)
+	}
+	newHash := hashes[l.Mechanism]
+	key, _ := pbkdf2.Key(newHash, password, []byte(salt), iterations, newHash().Size()) // the sizes are valid
+	saltedPasswords.Store(l.Mechanism+password, key)
+	return key
+}
