@@ -22,6 +22,7 @@ require (
 	github.com/google/go-containerregistry v0.22.1 // reads images from registries and archives
 	github.com/google/nftables v0.3.0 // the rules of private networks
 	github.com/jackc/pgx/v5 v5.13.0 // PostgreSQL's driver and protocol
+	github.com/johannesboyne/gofakes3 v1.2.0 // the fake of S3
 	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
 	github.com/jstemmer/go-junit-report/v2 v2.1.0 // JUnit XML
 	github.com/klauspost/compress v1.20.4 // packs the histories of try
@@ -35,7 +36,11 @@ require (
 	github.com/rogpeppe/go-internal v1.16.0 // tests that are scripts
 	github.com/santhosh-tekuri/jsonschema/v6 v6.0.3 // checks the published JSON Schema, in tests
 	github.com/sirupsen/logrus v1.10.1 // only to turn off the warnings of compose-go
+	github.com/twmb/franz-go v1.22.3 // Kafka's records and errors
+	github.com/twmb/franz-go/pkg/kfake v0.0.0-20260918054303-01f206a7e32c // a Kafka in Go
+	github.com/twmb/franz-go/pkg/kmsg v1.15.1 // Kafka's protocol
 	github.com/willabides/kongplete v0.4.0 // completion in shells
+	go.mongodb.org/mongo-driver/v2 v2.10.1 // MongoDB's documents and protocol
 	go.yaml.in/yaml/v3 v3.0.6 // YAML with positions; continues the archived gopkg.in/yaml.v3
 	golang.org/x/net v0.65.0 // DNS and HTTP/2
 	golang.org/x/sync v0.25.0 // groups of goroutines with one error
@@ -46,14 +51,6 @@ require (
 	google.golang.org/protobuf v1.36.12 // gRPC messages as JSON
 	pgregory.net/rapid v1.3.0 // property tests
 	software.sslmate.com/src/go-pkcs12 v0.8.0 // certificates for Java; continues the frozen golang.org/x/crypto/pkcs12
-)
-
-require (
-	github.com/johannesboyne/gofakes3 v1.2.0
-	github.com/twmb/franz-go v1.22.3
-	github.com/twmb/franz-go/pkg/kfake v0.0.0-20260918054303-01f206a7e32c
-	github.com/twmb/franz-go/pkg/kmsg v1.15.1
-	go.mongodb.org/mongo-driver/v2 v2.10.1
 )
 
 require (

@@ -1,4 +1,4 @@
-# A server that lostreply has no store for runs as a sidecar. The same works for Kafka or MongoDB.
+# A server that lostreply has no store for runs as a sidecar.
 system: sidecar
 title: a publisher, with a fresh NATS server for each scenario
 needs: {commands: [/usr/sbin/nats-server]} # Debian: nats-server

@@ -116,7 +116,7 @@ type Kind string
 const (
 	Query       Kind = "query"     // a store that lostreply provides, such as PostgreSQL
 	ServiceCall Kind = "call"      // the fake of a service, such as Stripe
-	PeerCall    Kind = "peer call" // another of the user's programs, such as their API or their own Kafka server
+	PeerCall    Kind = "peer call" // another of the user's programs, such as their API or their own NATS server
 	Exit        Kind = "exit"      // the end of a worker's process group; its verb says how: "exit 0"
 )
 

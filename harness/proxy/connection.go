@@ -291,7 +291,8 @@ func (c *connection) operation(req *Request) history.Operation {
 		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw, Values: req.Values},
 	}
 	if sql := req.SQL; sql != nil {
-		op.Transactional, op.Then, op.Names, op.Writes, op.RollsBack = true, sql.Then, sql.Names, sql.Writes, sql.RollsBack
+		op.Transactional, op.Then, op.Writes, op.RollsBack = true, sql.Then, sql.Writes, sql.RollsBack
+		op.Names = slices.Concat(sql.Names, slices.DeleteFunc(op.Names, func(name string) bool { return slices.Contains(sql.Names, name) }))
 		op.Request.Idle, op.Request.EmptyWrite = sql.Idle, sql.EmptyWrite
 	}
 	if req.Peer {

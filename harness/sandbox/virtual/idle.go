@@ -97,6 +97,10 @@ func (tr *tracer) wakeNext(l *look) {
 	if now := tr.page.monotonic.Load(); first != nil && first.deadline <= now {
 		first.expire(now)
 		l.woke, l.woken, l.pause = true, first.setBy, shortestPause
+		// The threads of one server need no order. A look at a hundred of them costs far more than what one does.
+		for next := tr.firstTimer(); first.owner.role == Server && next != nil && next.owner == first.owner && next.deadline <= now; next = tr.firstTimer() {
+			next.expire(now)
+		}
 	}
 }
 

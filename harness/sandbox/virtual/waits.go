@@ -130,6 +130,9 @@ func (t *thread) enterWait(r *registers) {
 	switch {
 	case w.deadline <= now && w.absolute && !isQueue: // the kernel would compare it with the real time
 		r.answer(-int64(call.result))
+		if t.role == Server { // MongoDB repeats such a call until the next millisecond
+			t.page.monotonic.Add(longestYield)
+		}
 	case w.deadline > now || isQueue: // a message may be there already
 		t.start(&w.timer, t, func(int64) { resume(unix.PTRACE_INTERRUPT, t.tid, 0) })
 		t.beginWait(r, w)

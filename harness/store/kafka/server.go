@@ -31,7 +31,7 @@ func init() { //nolint:gochecknoinits // so any binary that has this store can b
 	if !isChild {
 		return
 	}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1), kfake.AllowAutoTopicCreation(),
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1),
 		kfake.DataDir(folder), kfake.GroupMaxSessionTimeout(30*time.Minute),
 		kfake.ListenFn(func(string, string) (net.Listener, error) { return net.Listen("unix", store.ChildSocket) }))
 	if err != nil {
@@ -41,7 +41,13 @@ func init() { //nolint:gochecknoinits // so any binary that has this store can b
 	cluster.Control(func(request kmsg.Request) (kmsg.Response, error, bool) {
 		switch request := request.(type) {
 		case *kmsg.MetadataRequest:
-			request.AllowAutoTopicCreation = true
+			cluster.SleepControl(func() { // a topic that kfake makes by itself would not survive a crash
+				for _, each := range request.Topics {
+					if each.Topic != nil && cluster.TopicInfo(*each.Topic) == nil {
+						_ = cluster.CreateTopic(*each.Topic, 1, nil) // the reply says if its name is invalid
+					}
+				}
+			})
 		case *kmsg.CreateTopicsRequest:
 			for i := range request.Topics {
 				request.Topics[i].ReplicationFactor = min(request.Topics[i].ReplicationFactor, 1)

@@ -47,7 +47,8 @@ func (s *server) Restart(ctx context.Context) error {
 	}
 	began := s.spec.Time.Now()
 	err = s.Launch(ctx, nil, program, "--dbpath", "data", "--replSet", replicaSet, "--bind_ip", member, "--nounixsocket", "--quiet",
-		"--oplogSize", "990", "--wiredTigerCacheSizeGB", "0.25", "--wiredTigerEngineConfigString", "log=(prealloc=false,file_max=2MB)",
+		"--oplogSize", "990", "--wiredTigerCacheSizeGB", "0.25", "--wiredTigerEngineConfigString", "log=(prealloc=false,file_max=2MB),eviction=(threads_min=1,threads_max=1)",
+		"--journalCommitInterval", "500", "--setParameter", "enableFlowControl=false", // each timer costs
 		"--setParameter", "diagnosticDataCollectionEnabled=false", "--setParameter", "writePeriodicNoops=false")
 	for err == nil {
 		if err = s.spec.Time.Pass(ctx, startPause, false); err != nil {
