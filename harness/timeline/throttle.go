@@ -33,7 +33,8 @@ const (
 	growthDivisor = 10
 )
 
-// Note takes a reply. A query that found nothing is a poll. If countsReads is true, so is one that only read. Otherwise
+// Note takes a reply. A query that found nothing is a poll, and so is one that failed, as in a loop that waits for a conflict
+// to end. If countsReads is true, so is one that only read. Otherwise
 // that may be one of many, which end by themselves.
 func (th *Throttle) Note(e history.Event, countsReads bool) {
 	th.mutex.Lock()
@@ -46,7 +47,7 @@ func (th *Throttle) Note(e history.Event, countsReads bool) {
 		b = &burst{}
 		th.workers[e.WorkerID] = b
 	}
-	isPoll := e.Idle || countsReads && e.Access >= history.Locks && e.Access != history.Begins
+	isPoll := e.Idle || e.ErrorCode != "" || countsReads && e.Access >= history.Locks && e.Access != history.Begins
 	b.at = e.Time
 	if b.polls <= freeQueries {
 		if isPoll {

@@ -176,7 +176,8 @@ func (p *protocol) Reply(data []byte, _ *proxy.Request) (reply proxy.Reply, size
 	switch {
 	case has(m.body, "maxWireVersion"):
 		reply.Replacement = m.with(p.hello(a.body, m.body))
-	case reply.Error != "":
+	case reply.Error != "": // its text may have a number that is new each time
+		reply.Raw = history.RawText(reply.Error)
 	case isRead(a.body):
 		reply.Idle = has(m.body, "cursor") && len(batchOf(m.body)) == 0
 	case endings[verb] != "":
