@@ -26,7 +26,7 @@ func TestWhichProgramsAreTried(t *testing.T) {
 		{tryCommand{Commands: []string{"Procfile"}}, []string{"./serve"}, "./migrate"},
 		{tryCommand{Commands: []string{"Procfile"}, Setup: "./seed"}, []string{"./serve"}, "./seed"},
 	} {
-		programs, err := each.command.programs()
+		programs, err := each.command.programs(nil)
 		var got []string
 		for _, program := range programs {
 			got = append(got, program.Command)
