@@ -74,7 +74,7 @@ func (c *comparison) compareOld(wanted, got []*Record) {
 // compareNew compares the records that the runs have added. Each without an equal partner gets the nearest one.
 func (c *comparison) compareNew(wanted, got []*Record) {
 	c.compareExpiries(wanted, got)
-	wanted, got = unmatched(wanted, got, c.equal, c.compareGeneratedMoves)
+	wanted, got = unmatched(wanted, c.repeatsLast(got), c.equal, c.compareGeneratedMoves)
 	for _, want := range wanted {
 		others := filter(got, func(r *Record) bool { return c.copied(r) == nil })
 		if len(others) == 0 {
@@ -89,6 +89,20 @@ func (c *comparison) compareNew(wanted, got []*Record) {
 	for _, r := range got {
 		c.judgeExtra(r)
 	}
+}
+
+// repeatsLast moves each message that repeats an earlier one to the end. Texts with a generated id all count as equal. So of
+// "bill 1", "bill 1" and "ship 1", the last would otherwise be the one that is too much.
+func (c *comparison) repeatsLast(records []*Record) []*Record {
+	var firsts, repeats []*Record
+	for _, r := range records {
+		if r.kind == history.MessageEffect && slices.ContainsFunc(firsts, func(first *Record) bool { return isSameContent(c.History, r, first) }) {
+			repeats = append(repeats, r)
+		} else {
+			firsts = append(firsts, r)
+		}
+	}
+	return append(firsts, repeats...)
 }
 
 // aboutCount describes a wrong number of records like r.
