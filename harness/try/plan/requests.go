@@ -130,7 +130,11 @@ func mayOverlap(pl *Plan, p Point) bool {
 		return false
 	}
 	next := p.JobRequest.Next
-	return next.Sent.IsEvent || pl.Baseline.Later.Any(func(other *history.Operation) bool {
+	// The client may first change something elsewhere that the next request needs, as with an upload to S3.
+	isPrepared := pl.Clean().Of(next.WorkerID).Any(func(op *history.Operation) bool {
+		return op.ID > p.JobRequest.ID && op.ID < next.ID && op.Kind != history.PeerCall && IsChange(op)
+	})
+	return next.Sent.IsEvent || !isPrepared && pl.Baseline.Later.Any(func(other *history.Operation) bool {
 		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
 		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
 			sameHeader("Cookie") && sameHeader("Authorization")
