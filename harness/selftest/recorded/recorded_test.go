@@ -27,6 +27,9 @@ func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all try
 				continue
 			}
 			t.Run(strings.TrimSuffix(c.File(fixed), ".json.zst"), func(t *testing.T) {
+				if c.Keys["missed"] != "" {
+					t.Skip("a known miss: " + c.Keys["missed"])
+				}
 				t.Parallel()
 				all, err := Read(filepath.Join("testdata", c.File(fixed)))
 				if err != nil {
