@@ -55,18 +55,23 @@ func (i idle) requestAdvice() string {
 		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'", strings.Join(i.ports, " and "), i.ports[0])
 }
 
-// learn makes the experiments without a fault. It stops if they can't be trusted.
-func (t *trial) learn(ctx context.Context) error {
-	t.system.HasLearnt = false
+// learnIdle finds out what the programs do without a job. That costs two starts and a day, and is the same for each job
+// that is only a command. So such a job takes it from an earlier one, if there is one.
+func (t *trial) learnIdle(ctx context.Context, earlier *trial) (idle, error) {
+	if earlier != nil && t.Job.Command != "" && t.Job.SQL[0] == "" {
+		without := earlier.idle
+		without.ignored, t.meter.needs = len(t.system.Loaded().Ignore), earlier.meter.needs
+		return without, nil
+	}
 	without, err := t.runIdle(ctx)
 	if main, _ := t.system.Loaded().StoreOf(text(t.Job.Database)); t.Job.SQL[0] != "" && main.Kind != nil && !main.Kind.SQL {
-		return project.NeedsInputf("%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'", main.Kind.Name)
+		return idle{}, project.NeedsInputf("%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'", main.Kind.Name)
 	}
 	if len(without.addresses) > 0 && t.Scenario == nil {
 		t.arrange(without.listening)
 		wasStranger, changeErr := t.system.AddAddresses(without.addresses)
 		if changeErr != nil {
-			return changeErr
+			return idle{}, changeErr
 		}
 		if wasStranger || err != nil {
 			without, err = t.runIdle(ctx)
@@ -81,9 +86,18 @@ func (t *trial) learn(ctx context.Context) error {
 	if err == nil && without.hasJava {
 		err = t.archiveClasses(ctx)
 	}
+	return without, err
+}
+
+// learn makes the experiments without a fault. It stops if they can't be trusted. Earlier is the trial of the job before
+// this one, or nil.
+func (t *trial) learn(ctx context.Context, earlier *trial) error {
+	t.system.HasLearnt = false
+	without, err := t.learnIdle(ctx, earlier)
 	if err != nil {
 		return err
 	}
+	t.idle = without
 	t.Job.Requests = t.Job.Command != "" && len(without.listening) > 0
 	if t.Job.Requests {
 		err = t.system.AddServers(without.listening, t.Job.Name)
@@ -155,7 +169,10 @@ func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 				without.ports = append(without.ports, fmt.Sprint(port))
 			}
 		}
-		return nil
+		if len(without.addresses) > 0 && t.Job.Servers == nil { // a program may only lack these, so they must be known well
+			return nil
+		}
+		return endIfCrashed(fx, func(history.Worker) bool { return true })
 	})
 	sameAgain := probe(func(_ context.Context, fx *fixture.Fixture) error { // the kernel may have chosen a port
 		for name, ports := range without.addresses {
@@ -215,7 +232,7 @@ func (t *trial) archiveClasses(ctx context.Context) error {
 		s.StartWorkers()
 		s.Rest()
 		s.Steps = append(s.Steps, probe(func(ctx context.Context, fx *fixture.Fixture) error {
-			return cmp.Or(fx.EndJava(ctx), errors.New("the run has done its work")) // which spares it the day
+			return cmp.Or(fx.EndJava(ctx), errDecided)
 		}).step())
 	}, nil)
 	return err
@@ -370,6 +387,11 @@ func (t *trial) runClean(ctx context.Context, without idle) (*observation, error
 	r, err := t.runValue(ctx, func(s *plan.Script) {
 		s.AfterJob = []scenario.Step{added.probe()}
 		s.Open(1)
+		if t.Job.Requests {
+			s.Steps = append(s.Steps, probe(func(ctx context.Context, fx *fixture.Fixture) error {
+				return cmp.Or(fx.AwaitRest(ctx, nil, plan.Moment), endIfCrashed(fx, t.isJob))
+			}).step())
+		}
 	}, nil)
 	if err != nil {
 		return nil, err

@@ -55,6 +55,19 @@ func (p *probe) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 	return nil, (*p)(ctx, fx)
 }
 
+// errDecided lets a probe end a run whose outcome is known. That spares it the day. Its history lacks the stores' effects.
+var errDecided = errors.New("the run has shown enough")
+
+// endIfCrashed returns errDecided if one of some workers has ended with an error.
+func endIfCrashed(fx *fixture.Fixture, matters func(history.Worker) bool) error {
+	for _, each := range fx.Workers() {
+		if w := each.Describe(false); w.Crashed() && matters(w) {
+			return errDecided
+		}
+	}
+	return nil
+}
+
 // maxNewCalls bounds how often a run is repeated because a program made a call for which there was no fake.
 const maxNewCalls = 40
 
@@ -137,6 +150,9 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 			}
 			return err
 		}})
+	if at := slices.IndexFunc(r.Entries, func(e report.Entry) bool { return e.Text == errDecided.Error() }); at >= 0 {
+		r.Entries, r.complete = slices.Delete(r.Entries, at, at+1), true
+	}
 	r.History = r.History.WithKnownReads()
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
 	if running != nil {

@@ -61,6 +61,7 @@ type trial struct {
 	shared *prepare.Shared
 	system *project.System
 	date   time.Time // at which runs start; zero if the clock is real
+	idle   idle      // for the next job: see learnIdle
 
 	saved    *saved
 	isRepeat bool // it judges a saved try again
@@ -102,16 +103,18 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 		return tell.Report{}, err
 	}
 	// All jobs are learnt first. So a mistake in the last shows soon, and each test is written for the whole system.
+	var earlier *trial
+	today := realtime.Now().UTC().Truncate(24 * time.Hour)
 	for i, t := range trials {
 		if shared.WhyRealClock(ctx) == "" {
-			t.date = realtime.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
+			t.date = today.Add(startOfRuns)
 		}
 		if t.saved, err = savedAt(t.Folder, i); err == nil {
 			err = os.MkdirAll(t.saved.path, 0o700)
 		}
 		t.failedBefore = failedBefore[t.Job.Name]
 		if err == nil {
-			err = t.learn(ctx)
+			err, earlier = t.learn(ctx, earlier), t
 		}
 		if err == nil {
 			err = t.saved.noteLessons(t)

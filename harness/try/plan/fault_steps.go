@@ -21,8 +21,8 @@ const (
 	connectTime = 3 * time.Second
 	// callTimeout is longer than most programs wait for one another.
 	callTimeout = 2 * time.Minute
-	// moment lets other requests be handled while one is held, and no timeout expire.
-	moment = 500 * time.Millisecond
+	// Moment lets other requests be handled while one is held, and no timeout expire.
+	Moment = 500 * time.Millisecond
 )
 
 func target(p Point) step.Target { return step.Target{Worker: text(p.Worker)} }
@@ -36,7 +36,7 @@ func kill(down time.Duration) func(*Script, Point) {
 	return func(s *Script, p Point) {
 		// All that does not wait for the held event gets done: a reply to the client, or calls of other threads. So the kill
 		// finds the same state in each run.
-		s.Add("wait", &step.Wait{Rest: true, Quiet: moment})
+		s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 		s.Add("kill", &step.Kill{Target: target(p)})
 		if down > 0 {
 			s.pause(down)
@@ -152,7 +152,7 @@ func outliveLease(s *Script, p Point) {
 
 // outliveCaller holds a program until the one that has called it gives up, and perhaps calls again.
 func outliveCaller(s *Script, p Point) {
-	s.Add("wait", &step.Wait{Rest: true, Quiet: moment})
+	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	s.pause(callTimeout)
 	s.Rest()
 	release(s, p)
@@ -246,7 +246,7 @@ func reverseMessages(s *Script, p Point) {
 // resend sends the client's current request again, and lets it be handled while an event is held.
 func resend(s *Script, p Point) {
 	s.Add("resend", &step.Resend{Target: step.Target{Worker: text(JobProgram)}})
-	s.Add("wait", &step.Wait{Rest: true, Quiet: moment})
+	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	release(s, p)
 }
 
@@ -263,6 +263,6 @@ func SendNext(s *Script, p Point) {
 		}
 	}
 	s.Add("send", send)
-	s.Add("wait", &step.Wait{Rest: true, Quiet: moment})
+	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	release(s, p)
 }

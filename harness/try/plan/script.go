@@ -97,7 +97,7 @@ func (s *Script) Open(jobs ...int) {
 	}
 	s.StartWorkers()
 	if s.Job.Requests && len(jobs) > 0 { // a server may open further ports, or still write
-		s.Add("wait", &step.Wait{Rest: true, Quiet: moment})
+		s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 		s.Steps = append(s.Steps, s.BeforeJob...)
 	}
 	for i, n := range jobs {
