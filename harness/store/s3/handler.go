@@ -116,11 +116,16 @@ func (s *server) handle(r *request) []byte {
 	}
 	r.Body, r.ContentLength, r.TransferEncoding = io.NopCloser(bytes.NewReader(r.body)), int64(len(r.body)), nil
 	r.Header.Set("Content-Length", strconv.Itoa(len(r.body)))
+	r.URL.RawQuery = strings.ReplaceAll(r.URL.RawQuery, s.uploadPrefix, "")
 	s.fake.Server().ServeHTTP(recorder, r.Request)
 	if r.Method == http.MethodGet && r.URL.Query().Has("uploads") && recorder.Code == http.StatusNotFound { // there never was one
 		return r.reply(http.StatusOK, http.Header{}, []byte("<ListMultipartUploadsResult></ListMultipartUploadsResult>"))
 	}
-	return r.reply(recorder.Code, recorder.Header(), recorder.Body.Bytes())
+	body := recorder.Body.Bytes()
+	if query := r.URL.Query(); query.Has("uploads") || query.Has("uploadId") {
+		body = bytes.ReplaceAll(body, []byte("<UploadId>"), []byte("<UploadId>"+s.uploadPrefix))
+	}
+	return r.reply(recorder.Code, recorder.Header(), body)
 }
 
 // lacking is the error for a request that the fake can't do.

@@ -65,6 +65,7 @@ func (driver) Close(context.Context) error               { return nil }
 
 func (driver) Start(_ context.Context, spec store.Spec) (store.Store, error) {
 	s := &server{spec: spec, open: map[net.Conn]bool{}, objects: map[[2]string]any{}}
+	s.uploadPrefix = fmt.Sprintf("%.12x.", sha256.Sum256([]byte(spec.Time.Now().String())))
 	s.Backend = s3mem.New(s3mem.WithTimeSource(clock{spec.Time}))
 	s.fake = gofakes3.New(s, gofakes3.WithTimeSource(clock{spec.Time}), gofakes3.WithTimeSkewLimit(0), gofakes3.WithAutoBucket(true))
 	return s, nil
@@ -79,6 +80,9 @@ type server struct {
 	*s3mem.Backend
 	spec store.Spec
 	fake *gofakes3.GoFakeS3
+	// uploadPrefix begins the id of each upload, and depends on the date. gofakes3 counts from 1, so an id that a program
+	// saves would look like a count of its attempts. Amazon's ids are random.
+	uploadPrefix string
 
 	mutex   sync.Mutex // guards the fields below, and is held during a request
 	open    map[net.Conn]bool
