@@ -48,3 +48,23 @@ func (s Sending) Outcome() string {
 func (s Sending) ServerErrors() int {
 	return len(slices.DeleteFunc(slices.Clone(s), func(op *Operation) bool { return op.Status < http.StatusInternalServerError }))
 }
+
+// RefusedRepeat returns the write because of which a request has failed to the end, although it had worked; nil if there is
+// none. A store has carried that write out for an earlier copy, and has refused it for the last one, which has got a 5xx. S3
+// does so with the completion of an upload.
+func (h History) RefusedRepeat(s Sending) *Operation {
+	first, last := s[0], s[len(s)-1]
+	if s.Outcome() != Unanswered || last.Status < http.StatusInternalServerError {
+		return nil
+	}
+	for _, op := range h.Operations {
+		isRefused := op.Kind == Query && !op.Transactional && op.MayChange() && op.Reply.ErrorCode != "" && op.Fault == ""
+		if isRefused && op.ID > last.ID && op.Reply.Sequence < last.Reply.Sequence && h.Any(func(done *Operation) bool {
+			return done.ID > first.ID && done.ID < last.ID && done.To == op.To && done.Command == op.Command && done.Item == op.Item &&
+				done.Replied() && done.Reply.ErrorCode == ""
+		}) {
+			return op
+		}
+	}
+	return nil
+}

@@ -280,6 +280,7 @@ func (c *comparison) compareReplies() {
 		requests, allowed := filter(c.requestsOf(c.History), isOwn), filter(c.requestsOf(c.allowed), isOwn)
 		for i, like := range c.counterparts(requests, allowed) {
 			s, first := requests[i], requests[i].copies[0]
+			c.findDiscarded(s)
 			switch failed := c.failedBesideRival(s); {
 			case s.told() == history.Refused && !s.isRead() && (like == nil || like.told() != history.Refused && len(allowed) < len(requests)):
 				c.blameRefusal(s) // it was withheld there
@@ -301,6 +302,23 @@ func (c *comparison) blameRefusal(s sending) {
 		if each.want == nil || !each.want.added && len(each.want.states) == 1 {
 			c.found[i].Kind, c.found[i].Shape = Lost, Refused
 			c.found[i].Text = fmt.Sprintf("the client is told %d, but %s", s.status(), each.Text)
+		}
+	}
+}
+
+// findDiscarded finds a result that is removed again, after its request has failed only because it had worked. Such a request
+// can never succeed, however often its client tries. So to have no effects is not an allowed end for it.
+func (c *comparison) findDiscarded(s sending) {
+	refused := c.History.RefusedRepeat(s.copies)
+	if refused == nil {
+		return
+	}
+	for _, group := range keysOf(c.got) {
+		r := firstOf(c.got[group], (*Record).isTransient)
+		if r != nil && r.place == refused.To && len(lasting(c.got[group])) < len(lasting(c.plain[group])) {
+			d := about(Lost, r, "", "%s can never succeed, and its %s is deleted", s.copies[0].Label(), nounOf(r))
+			d.Shape, d.Expectation = Discarded, c.counting(Records(c.Plain), group, nil)
+			c.add(entry{Difference: d, got: r}, cmp.Or(c.given(r, ""), Result), AboutValue)
 		}
 	}
 }

@@ -96,6 +96,7 @@ const (
 	Undone          // a later call has undone it
 	Shared          // two records have a value that each should have for itself
 	Rival           // a request gets a 5xx only because another one runs beside it
+	Discarded       // a request has worked, its repeats fail for that reason, and its result is removed
 )
 
 // Topic is what a question is about. Each is answered with a [Role].

@@ -54,6 +54,11 @@ var rules = []rule{
 		fix:  "reply with a 5xx unless it is certain that nothing was done",
 	},
 	{
+		fits: func(e signs) bool { return e.Shape == judge.Discarded },
+		why:  "SERVICE has done it, so it refuses each repeat, and the worker takes that for a failure",
+		fix:  "after this refusal, and before you clean up, look whether the result is there",
+	},
+	{
 		fits: func(e signs) bool { return e.Cause.Mistake == undoes },
 		why:  "after an error the worker undoes its call, but the JOB ends as after a success",
 		fix:  "repeat the call with the same key and keep it, or let the JOB fail",
@@ -388,6 +393,11 @@ func (r *Teller) explain(o *Outcome, d judge.Difference) rule {
 	}
 	if at := slices.IndexFunc(o.History.Operations, o.isRefusedRepeat); at >= 0 {
 		service = o.History.Operations[at].Server
+	}
+	for _, request := range o.History.Sendings(func(history.WorkerID) bool { return d.Shape == judge.Discarded }) {
+		if refused := o.History.RefusedRepeat(request); refused != nil {
+			service = refused.Server
+		}
 	}
 	if d.Call != nil {
 		service = d.Call.Server

@@ -109,7 +109,7 @@ func (r *Teller) mistakeOf(o *Outcome, harms []judge.Difference) mistake {
 		return elsewhere
 	case d.Shape == judge.Undone:
 		return undoes
-	case d.Shape == judge.Failed:
+	case d.Shape == judge.Failed || d.Shape == judge.Discarded:
 		return givesUp
 	case d.Kind == judge.Twice && (isRival || takesBoth) && mayClaim && slices.Contains(r.Baseline.Known.Keyless, d.Subject):
 		return twoWorkers

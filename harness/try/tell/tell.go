@@ -182,7 +182,7 @@ func (r *Teller) storyOf(o *Outcome, harms []judge.Difference) []story.Line {
 			slices.ContainsFunc(harms, func(d judge.Difference) bool {
 				_, object, _ := strings.Cut(d.Subject, ".")
 				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.Clean().Calls(d.Subject)) <= fewCalls ||
-					e.Handling != "" && e.Object == object
+					(e.Handling != "" || d.Shape == judge.Discarded && e.MayChange()) && e.Object == object
 			})
 	}
 	for _, call := range result.History.Operations { // and the calls between programs that lead to those
