@@ -19,11 +19,15 @@ type Address struct {
 	Phase history.Phase
 	// Empty selects an empty write (see history.Message). These have no numbers, so Nth is 0, and the first one is held.
 	Empty bool
+	// Since is another worker, or empty. Nth then counts only from that worker's first event on.
+	Since string
 }
 
 // String writes an address as it appears in output: "a.1 stripe.pay#2 reply".
 func (a Address) String() string {
 	switch {
+	case a.Since != "":
+		return fmt.Sprintf("%s %s#%d %s (since %s)", a.WorkerID, a.Event, a.Nth, a.Phase, a.Since)
 	case a.Nth > 0:
 		return fmt.Sprintf("%s %s#%d %s", a.WorkerID, a.Event, a.Nth, a.Phase)
 	case a.Empty:
@@ -117,11 +121,17 @@ type BreakpointSet struct {
 	byAddress map[Address]*Breakpoint   // those that are not reached yet
 	races     map[history.WorkerID]race // the race that a worker is in, until somebody wins it
 	swaps     swaps                     // see race
+
+	unnumbered map[string][]Address // by Address.Since, until that worker has its first event
+	replies    map[Address]int      // how many each worker has had until then, for each name
 }
 
 // NewBreakpointSet makes a policy without breakpoints.
 func NewBreakpointSet() *BreakpointSet {
-	return &BreakpointSet{byAddress: map[Address]*Breakpoint{}, races: map[history.WorkerID]race{}}
+	return &BreakpointSet{
+		byAddress: map[Address]*Breakpoint{}, races: map[history.WorkerID]race{},
+		unnumbered: map[string][]Address{}, replies: map[Address]int{},
+	}
 }
 
 // Set adds a breakpoint. Call it before any worker starts, so that no event can slip past. It fails if the address
@@ -133,6 +143,9 @@ func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, er
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
 	}
 	b.byAddress[address] = NewBreakpoint()
+	if address.Since != "" {
+		b.unnumbered[address.Since] = append(b.unnumbered[address.Since], address)
+	}
 	if len(rivals) > 0 {
 		all := append(race{address}, rivals...)
 		for _, each := range all {
@@ -145,6 +158,9 @@ func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, er
 // Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds
 // the event, and the other breakpoints have missed it.
 func (b *BreakpointSet) Decide(e history.Event) *Breakpoint {
+	if len(b.unnumbered) > 0 {
+		b.number(e)
+	}
 	if !isAddressable(e) || len(b.byAddress) == 0 {
 		return nil
 	}
@@ -170,6 +186,27 @@ func (b *BreakpointSet) Decide(e history.Event) *Breakpoint {
 		}
 	}
 	return first
+}
+
+// number gives the breakpoints their true numbers that count since the worker of an event. A server that has had 12 commits
+// by then is held at commit#13 for "the first since".
+func (b *BreakpointSet) number(e history.Event) {
+	for _, relative := range b.unnumbered[e.Worker] {
+		absolute := relative
+		absolute.Since, absolute.Nth = "", relative.Nth+b.replies[Address{WorkerID: relative.WorkerID, Event: relative.Event}]
+		if b.byAddress[absolute] == nil {
+			b.byAddress[absolute] = b.byAddress[relative]
+		} else {
+			close(b.byAddress[relative].missed)
+		}
+		delete(b.byAddress, relative)
+	}
+	delete(b.unnumbered, e.Worker)
+	for _, name := range e.Names {
+		if e.Phase == history.Reply && !e.Idle {
+			b.replies[Address{WorkerID: e.WorkerID, Event: name}]++
+		}
+	}
 }
 
 // race is a breakpoint for several identical workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for

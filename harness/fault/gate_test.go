@@ -188,6 +188,23 @@ func TestAWriteThatMatchedNoRowCanBeHeld(t *testing.T) {
 	}
 }
 
+func TestABreakpointCountsSinceAnotherWorker(t *testing.T) {
+	g, breakpoint := gateWithBreakpoint(t, fault.Address{
+		WorkerID: first("a"), Event: history.CommitName, Nth: 1, Phase: history.Request, Since: "client",
+	})
+	for range 3 {
+		op, held, _ := g.Admit(commit, history.Request)
+		if held != nil {
+			t.Fatal("a commit of the start is held")
+		}
+		g.Admit(*op, history.Reply)
+	}
+	g.Admit(history.Operation{WorkerID: first("client"), Kind: history.PeerCall}, history.Request)
+	if _, held, _ := g.Admit(commit, history.Request); held != breakpoint {
+		t.Error("the first commit after the client's request is not held")
+	}
+}
+
 // Worker b wins the race. So it gets the breakpoints of a, and later the name a.
 func TestTheWinnerOfARaceTakesTheFirstName(t *testing.T) {
 	commitOf := func(worker string, nth int) fault.Address {

@@ -20,6 +20,7 @@ type Breakpoint struct {
 	Worker scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
 	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
 	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
+	Since  yaml.Text      `key:"since" doc:"Count only from the first event of this other worker on, such as a client. That leaves out what a server does while it starts."`
 	Phase  string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: nothing is done yet; reply: it is done, and the worker does not know."`
 	Empty  bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
 	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
@@ -67,8 +68,11 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 		s.planEmpty(p)
 		nth = 0
 	}
+	if s.Since.Value != "" {
+		s.planSince(p)
+	}
 	s.breakpoint = p.AddBreakpoint(s.At, s.Worker, fault.Address{
-		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty,
+		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty, Since: s.Since.Value,
 	})
 	p.ValidateReachable(s.Worker[0], s.Event)
 }
@@ -79,6 +83,16 @@ func (s *Breakpoint) planCommit(p *scenario.Plan) {
 		p.Problemf(s.At, "worker %s uses databases %s, and its first commit may be in any of them: add nth, or name the "+
 			"commit you mean under events in system.yaml, such as {database: %s, label: commit}", s.Worker[0].Value,
 			strings.Join(databases, ", "), databases[0])
+	}
+}
+
+// planSince reports wrong uses of `since`.
+func (s *Breakpoint) planSince(p *scenario.Plan) {
+	switch {
+	case p.Worker(s.Since.Value) == nil:
+		p.LiveWorker(s.Since) // which reports it
+	case len(s.Worker) > 1 || s.Empty || s.Since.Value == s.Worker[0].Value:
+		p.Problemf(s.Since.At, "since is for the numbered events of one other worker: leave it out")
 	}
 }
 
