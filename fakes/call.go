@@ -204,12 +204,6 @@ func anyKey(r *http.Request, fields map[string]any) string {
 	return ""
 }
 
-// These tell a GraphQL document that only reads (https://spec.graphql.org, section 2.3).
-var (
-	graphQLQuery    = regexp.MustCompile(`^(\s|#.*\n)*(\{|(query|fragment)\b[^{]*\{)`)
-	graphQLMutation = regexp.MustCompile(`(^|[\n}])\s*mutation\b`)
-)
-
 // onlyReads reports whether a repeat of the call does no harm, whatever its method is.
 func (c *call) onlyReads() bool {
 	document, _ := c.Fields["query"].(string)

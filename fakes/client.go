@@ -3,6 +3,7 @@ package fakes
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -114,12 +115,15 @@ func (c *Client) awaitEarly(ctx context.Context, request *clientRequest) *client
 // clientReply is a whole reply.
 type clientReply struct {
 	*http.Response
-	body []byte
+	body      []byte
+	standsFor int // see history.Operation
 }
+
+func (r *clientReply) meaning() int { return cmp.Or(r.standsFor, r.StatusCode) }
 
 // isAnswer reports whether a client need not ask again. The reply may be nil.
 func (r *clientReply) isAnswer() bool {
-	return r != nil && r.StatusCode < http.StatusInternalServerError
+	return r != nil && r.meaning() < http.StatusInternalServerError
 }
 
 // describePeerCall returns the operation of a peer call.
@@ -234,7 +238,7 @@ func (s *Server) SendEarly(r *http.Request, route Route) {
 	request := s.Client.add(op, route, &earlyReply{known: make(chan struct{})})
 	s.Client.beside(func() {
 		defer close(request.early.known)
-		if reply := s.sendCopy(s.ctx, request); reply != nil && reply.StatusCode < http.StatusBadRequest {
+		if reply := s.sendCopy(s.ctx, request); reply != nil && reply.meaning() < http.StatusBadRequest {
 			request.early.success = reply
 		}
 	})
@@ -303,7 +307,9 @@ func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientRe
 	if err != nil {
 		return nil
 	}
+	reply.standsFor = graphQLStatus(sent, reply.Response, reply.body)
 	replied := *op
+	replied.StandsFor = reply.standsFor
 	replied.Status, replied.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, reply.body)
 	s.gate.Admit(replied, history.Reply)
 	return reply

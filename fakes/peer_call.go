@@ -165,10 +165,13 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ conn
 		reply.Body, body, _ = readAhead(reply.Body)
 	}
 	gated.op.Status, gated.op.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, body)
+	if gated.op.Sent != nil {
+		gated.op.StandsFor = graphQLStatus(gated.op.Sent, reply, body)
+	}
 	if !gated.askGate(history.Reply) {
 		return gated.action, false
 	}
-	if mayFail && reply.StatusCode >= http.StatusInternalServerError {
+	if mayFail && gated.op.Meaning() >= http.StatusInternalServerError {
 		gated.decision.ReportApplied()
 		return hangUp, true
 	}

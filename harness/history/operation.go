@@ -63,6 +63,9 @@ type Operation struct {
 	Call *Call `json:"call,omitempty"`
 	// Status is the HTTP status with which another program has replied to a peer call.
 	Status int `json:"status,omitempty"`
+	// StandsFor is set if a client gets errors from GraphQL, which sends them with a 200. It is 500 for errors in place of the
+	// data, after which the outcome is unknown, and 409 for errors in the data, with which a mutation is refused.
+	StandsFor int `json:"stands_for,omitempty"`
 	// Sending numbers the requests of a client, from 1: a program whose peer calls lostreply may send again. All copies of
 	// a request have the same number. It is 0 for any other operation.
 	Sending int `json:"sending,omitempty"`

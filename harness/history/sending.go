@@ -1,6 +1,8 @@
 package history
 
 import (
+	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
 )
@@ -15,6 +17,17 @@ const (
 	Refused      = "refused"      // it was sent once, and got a 4xx
 	Unanswered   = "unanswered"   // it may have been done, or not
 )
+
+// Meaning returns the HTTP status that the reply to a peer call stands for; 0 if there is no reply.
+func (op *Operation) Meaning() int { return cmp.Or(op.StandsFor, op.Status) }
+
+// StatusText returns the status of the reply to a peer call as a story has it: "402", or "200 with errors".
+func (op *Operation) StatusText() string {
+	if op.StandsFor > 0 {
+		return fmt.Sprint(op.Status, " with errors")
+	}
+	return fmt.Sprint(op.Status)
+}
 
 // Sendings returns the HTTP requests of some workers to other programs, in the order of their first copies.
 func (h History) Sendings(of func(WorkerID) bool) (all []Sending) {
@@ -36,9 +49,9 @@ func (h History) Sendings(of func(WorkerID) bool) (all []Sending) {
 // Outcome is Acknowledged, Refused or Unanswered. A 4xx for a later copy, such as 409, says nothing about the first.
 func (s Sending) Outcome() string {
 	switch {
-	case slices.ContainsFunc(s, func(op *Operation) bool { return op.Status > 0 && op.Status < http.StatusBadRequest }):
+	case slices.ContainsFunc(s, func(op *Operation) bool { return op.Status > 0 && op.Meaning() < http.StatusBadRequest }):
 		return Acknowledged
-	case len(s) == 1 && s[0].Status > 0 && s[0].Status < http.StatusInternalServerError:
+	case len(s) == 1 && s[0].Status > 0 && s[0].Meaning() < http.StatusInternalServerError:
 		return Refused
 	}
 	return Unanswered

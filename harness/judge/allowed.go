@@ -146,7 +146,9 @@ func (b *Baseline) requestsOf(h history.History) (all []sending) {
 	return all
 }
 
-func (s sending) status() int { return s.copies[len(s.copies)-1].Status }
+func (s sending) last() *history.Operation { return s.copies[len(s.copies)-1] }
+
+func (s sending) status() int { return s.last().Meaning() }
 
 // told returns what the client knows in the end. A 409 or a 429 for a later copy says nothing about the first: it is
 // how a server says that it has this request already (RFC 9110, 15.5.10), or that it has not looked at the copy.
@@ -249,10 +251,7 @@ func orders(left []sending, done []Request) (all [][]Request) {
 	if len(left) == 0 {
 		return [][]Request{done}
 	}
-	end := func(s sending) int {
-		last := s.copies[len(s.copies)-1]
-		return max(last.Reply.Sequence, last.Request.Sequence)
-	}
+	end := func(s sending) int { return max(s.last().Reply.Sequence, s.last().Request.Sequence) }
 	next := filter(left, func(s sending) bool {
 		return !slices.ContainsFunc(left, func(other sending) bool {
 			return end(other) < s.copies[0].Request.Sequence || other.Worker == s.Worker && other.Nth < s.Nth
@@ -291,7 +290,7 @@ func (c *comparison) compareReplies() {
 					"%s gets %d, only because another request runs beside it", first.Label(), failed.Status)}}, Result, 0)
 			case c.Test == Race && s.told() == history.Acknowledged && like.told() == history.Refused && !s.isRead():
 				c.add(entry{Difference: Difference{Kind: Twice, Subject: first.To, Text: fmt.Sprintf(
-					"both clients succeed with %s; one after the other, one is told %d", first.Label(), like.status())}}, Result, 0)
+					"both clients succeed with %s; one after the other, one is told %s", first.Label(), like.last().StatusText())}}, Result, 0)
 			}
 		}
 	}
@@ -301,7 +300,7 @@ func (c *comparison) blameRefusal(s sending) {
 	for i, each := range c.found {
 		if each.want == nil || !each.want.added && len(each.want.states) == 1 {
 			c.found[i].Kind, c.found[i].Shape = Lost, Refused
-			c.found[i].Text = fmt.Sprintf("the client is told %d, but %s", s.status(), each.Text)
+			c.found[i].Text = fmt.Sprintf("the client is told %s, but %s", s.last().StatusText(), each.Text)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func (t *trial) checkRequests(clean *observation, without idle) error {
 		first := sendings[0][len(sendings[0])-1]
 		reply, _ := first.Reply.Content()
 		_, body, _ := strings.Cut(strings.ReplaceAll(reply, "\r", ""), "\n\n")
-		return fails("no request of the job succeeds, although there was no fault: %s gets %d %s", first.Label(), first.Status,
+		return fails("no request of the job succeeds, although there was no fault: %s gets %s %s", first.Label(), first.StatusText(),
 			history.Truncate(strings.Join(strings.Fields(body), " "), tell.MaxErrorLine))
 	}
 	if t.hasFailedJob(h) {

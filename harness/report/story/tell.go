@@ -134,7 +134,7 @@ func (t *teller) addSending(e history.Event) {
 		line.What, line.Fault = "sends the earlier "+e.Label()+" late", true
 	}
 	if t.accepted[id], t.hasClient, line.Main = true, true, true; e.Replied() {
-		line.What += fmt.Sprint(", and is told ", e.Status)
+		line.What += ", and is told " + e.StatusText()
 	} else {
 		line.What += ", and gets no reply"
 	}

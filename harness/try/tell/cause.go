@@ -152,7 +152,7 @@ func (r *Teller) wentOn(o *Outcome) bool {
 	}
 	if o.InRequest {
 		return o.History.Any(func(op *history.Operation) bool {
-			return op.Sending == o.JobRequest.Sending && len(op.Names) > 0 && op.Status > 0 && op.Status < 400
+			return op.Sending == o.JobRequest.Sending && len(op.Names) > 0 && op.Status > 0 && op.Meaning() < 400
 		})
 	}
 	later := map[string]bool{}

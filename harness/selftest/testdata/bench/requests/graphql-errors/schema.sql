@@ -1,0 +1,1 @@
+create table payouts (id serial, ref text, cents int);
