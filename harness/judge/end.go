@@ -190,6 +190,9 @@ const isSet = "set"
 // longNumber matches a number in a text that is too long to be a part of a date or a time, apart from the year.
 var longNumber = regexp.MustCompile(`\b(\d+\.\d+|\d{4,})\b`)
 
+// timeOfDay matches 10:23:49.001, whose seconds would otherwise pass for the amount 4900.
+var timeOfDay = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d+`)
+
 // value returns as much of a field's value as is compared.
 func (b *Baseline) value(r *Record, state State, name string) string {
 	text, view := state[name], b.views[field{r.Group, name}]
@@ -201,7 +204,8 @@ func (b *Baseline) value(r *Record, state State, name string) string {
 	case view == presence:
 		return isSet
 	}
-	return strings.Join(append([]string{isSet}, filter(longNumber.FindAllString(text, -1), b.isAmount)...), " with ")
+	numbers := longNumber.FindAllString(timeOfDay.ReplaceAllString(text, ""), -1)
+	return strings.Join(append([]string{isSet}, filter(numbers, b.isAmount)...), " with ")
 }
 
 func (b *Baseline) last(r *Record, name string) string { return b.value(r, r.Final(), name) }

@@ -461,6 +461,19 @@ func TestVerdicts(t *testing.T) {
 			run:   `queue jobs {"body": "1"};` + charge + `fault; queue jobs gone; queue attic {"body": "1", "dead": true}`,
 			want:  "LOST: 1 call arrived, and its message is dead, in attic",
 		},
+		"seconds that look like the amount": {
+			clean: due + charge + `orders 1 {"status": "paid", "at": "DATE 10:23:01.500"}`,
+			run:   due + charge + `fault; orders 1 {"status": "paid", "at": "DATE 10:23:49.001"}`,
+		},
+		"a message again, in place of the next": {
+			clean: `queue news {"body": "bill DAY"}; queue news {"body": "ship DAY"}`,
+			run:   `queue news {"body": "bill 7"}; fault; queue news {"body": "bill 7"}`,
+			want:  "LOST: one message in news is doubled, and another is missing",
+		},
+		"two equal messages, as always": {
+			clean: `queue news {"body": "bill DAY"}; queue news {"body": "bill DAY"}`,
+			run:   `queue news {"body": "bill 7"}; fault; queue news {"body": "bill 7"}`,
+		},
 		"the same message again": {
 			clean: `queue news {"body": "1"}`, run: `queue news {"body": "1"}; fault; queue news {"body": "1"}`, want: "note",
 		},

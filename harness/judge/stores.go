@@ -74,7 +74,10 @@ func (c *comparison) compareOld(wanted, got []*Record) {
 // compareNew compares the records that the runs have added. Each without an equal partner gets the nearest one.
 func (c *comparison) compareNew(wanted, got []*Record) {
 	c.compareExpiries(wanted, got)
-	wanted, got = unmatched(wanted, c.repeatsLast(got), c.equal, c.compareGeneratedMoves)
+	_, usualRepeats := splitRepeats(c.allowed, wanted)
+	firsts, repeats := splitRepeats(c.History, got)
+	usual := min(len(repeats), len(usualRepeats))
+	wanted, got = unmatched(wanted, append(firsts, repeats[:usual]...), c.equal, c.compareGeneratedMoves)
 	for _, want := range wanted {
 		others := filter(got, func(r *Record) bool { return c.copied(r) == nil })
 		if len(others) == 0 {
@@ -86,23 +89,22 @@ func (c *comparison) compareNew(wanted, got []*Record) {
 		got = filter(got, func(r *Record) bool { return r != nearest })
 		c.compareRecords(want, nearest)
 	}
-	for _, r := range got {
+	for _, r := range append(got, repeats[usual:]...) {
 		c.judgeExtra(r)
 	}
 }
 
-// repeatsLast moves each message that repeats an earlier one to the end. Texts with a generated id all count as equal. So of
-// "bill 1", "bill 1" and "ship 1", the last would otherwise be the one that is too much.
-func (c *comparison) repeatsLast(records []*Record) []*Record {
-	var firsts, repeats []*Record
+// splitRepeats sets the messages apart that repeat an earlier one. Texts with a generated id all count as equal. So a second
+// "bill 1" would otherwise pass for "ship 1".
+func splitRepeats(run history.History, records []*Record) (firsts, repeats []*Record) {
 	for _, r := range records {
-		if r.kind == history.MessageEffect && slices.ContainsFunc(firsts, func(first *Record) bool { return isSameContent(c.History, r, first) }) {
+		if r.kind == history.MessageEffect && slices.ContainsFunc(firsts, func(first *Record) bool { return isSameContent(run, r, first) }) {
 			repeats = append(repeats, r)
 		} else {
 			firsts = append(firsts, r)
 		}
 	}
-	return append(firsts, repeats...)
+	return firsts, repeats
 }
 
 // aboutCount describes a wrong number of records like r.
