@@ -82,7 +82,12 @@ func (f Finding) Ends() (lines [][2]string) {
 	if f.Books != "" {
 		lines = append(lines, [2]string{"End", f.Books})
 	}
-	for _, each := range f.Also {
+	const shown = 3 // they are in order, the worst first
+	for i, each := range f.Also {
+		if more := len(f.Also) - i; i == shown && more > 1 {
+			lines = append(lines, [2]string{"Also", fmt.Sprintf("%d more, which --json lists", more)})
+			break
+		}
 		lines = append(lines, [2]string{"Also", each})
 	}
 	if f.Repeats != "" {
