@@ -16,7 +16,7 @@ var home = regexp.MustCompile(`(?m)(^|[\s"'=(:\x60])/(root|home/[a-z]\w*|Users/\
 
 func TestNoMachineSpecificPaths(t *testing.T) {
 	module := os.DirFS("..")
-	notOurs := []string{".git", ".cache", "bin", "out", "node_modules"}
+	notOurs := []string{".git", ".cache", "bin", "out", "node_modules", ".venv"}
 	err := fs.WalkDir(module, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
