@@ -43,13 +43,10 @@ func (t *trial) tryAll(ctx context.Context, all []plan.Planned) ([]*tell.Outcome
 			if groupCtx.Err() != nil {
 				return nil
 			}
-			run, err := t.saved.remember(p.Key(), func() (*observation, error) {
-				return t.runValue(groupCtx, func(s *plan.Script) { p.Write(s, string(p.Phase)) }, nil)
-			})
+			o, err := t.tryOne(groupCtx, p)
 			if err != nil {
 				return err
 			}
-			o := t.judge(p, p.Key(), run, 0)
 			if o.Doubt == "" || ctx.Err() == nil { // the judge may have lacked an experiment
 				t.teller.FindHarms(o)
 				outcomes[i] = o
@@ -62,6 +59,39 @@ func (t *trial) tryAll(ctx context.Context, all []plan.Planned) ([]*tell.Outcome
 		return nil, err
 	}
 	return slices.DeleteFunc(append(withoutFault, outcomes...), func(o *tell.Outcome) bool { return o == nil }), nil
+}
+
+// tryOne runs a fault, and judges the run. If the client's repeat fails only because it has become too old, the run that
+// counts is one in which the repeat comes at once.
+func (t *trial) tryOne(ctx context.Context, p plan.Planned) (*tell.Outcome, error) {
+	run := func(p plan.Planned, key string) (*observation, error) {
+		return t.saved.remember(key, func() (*observation, error) {
+			return t.runValue(ctx, func(s *plan.Script) { p.Write(s, string(p.Phase)) }, nil)
+		})
+	}
+	first, err := run(p, p.Key())
+	if err != nil {
+		return nil, err
+	}
+	prompt, key := p, "prompt "+p.Key()
+	prompt.Prompt = true
+	late := plan.LateFailure(first.History)
+	if late == nil || !t.saved.has(key) && (t.isRepeat || !t.MayExpire(late)) { // the saved runs lack what MayExpire compares
+		return t.judge(p, p.Key(), first, 0), nil
+	}
+	second, err := run(prompt, key)
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range second.History.Sendings(func(id history.WorkerID) bool { return id == late.WorkerID }) {
+		if last := s[len(s)-1]; last.Sending == late.Sending && last.Meaning() != late.Meaning() {
+			o := t.judge(prompt, key, second, 0)
+			o.Notes = append(o.Notes, fmt.Sprintf("a copy of %s gets %s after a quarter of an hour, as if it had expired. So it was repeated at once",
+				plan.LabelOf(late), late.StatusText()))
+			return o, nil
+		}
+	}
+	return t.judge(p, p.Key(), first, 0), nil
 }
 
 // tally tells the user how the faults end, while they are tried.

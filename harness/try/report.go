@@ -61,7 +61,7 @@ func (t *trial) add(o *tell.Outcome) {
 //
 // A key that contains the hour needs no guard: see startOfRuns.
 func (t *trial) test(o *tell.Outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
-	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.FaultName != plan.Race
+	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.FaultName != plan.Race && !o.BeforeJob
 	phase, expected := string(o.Phase), t.Baseline.Expectations(o.Run, d)
 	call, isCall := t.system.Loaded().Call(d.Subject)
 	bothPhases := guards && o.FaultName == plan.Killed && o.Phase == history.Reply &&

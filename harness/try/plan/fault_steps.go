@@ -38,7 +38,7 @@ func kill(down time.Duration) func(*Script, Point) {
 		// finds the same state in each run.
 		s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 		s.Add("kill", &step.Kill{Target: target(p)})
-		if down > 0 {
+		if down > 0 && !s.prompt {
 			s.pause(down)
 		}
 		// A start step gives up on a server that fails to start, but settle goes on to a verdict.

@@ -191,6 +191,9 @@ func (f Fault) beginsAt(p Point) bool {
 	return f.window != nil && f.window(p) || f.prefers != nil && f.prefers(p)
 }
 
+// needsJob is true for a fault that is about the order or the outcome of a job.
+func (f Fault) needsJob() bool { return f.Test != judge.OneJob && f.Test != judge.NoJob }
+
 // Kinds returns the names of the kinds of faults, the most harmful first.
 func Kinds() (names []string) {
 	for _, f := range Faults {
@@ -339,11 +342,14 @@ type Planned struct {
 	Rank int // how many faults of any kind do, also in other shards
 	// HasTwin is true for a call whose method and path another service gets too.
 	hasTwin bool
+	// Prompt starts a killed program again at once: see Plan.MayExpire.
+	Prompt bool
 }
 
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
 	s.twoAtOnce = p.twoAtOnce || p.FaultName == Race && s.Job.TakesOneAtATime
+	s.prompt = p.Prompt
 	if p.Phase != "" {
 		s.HoldAt(p.Point, phase)
 	}
@@ -374,6 +380,9 @@ func (p Planned) Where() string {
 	if p.nth > 1 {
 		where += fmt.Sprintf(" (occurrence %d)", p.nth)
 	}
+	if p.BeforeJob {
+		where += " of its start"
+	}
 	return fmt.Sprintf("%s, at %s", p.Worker, where)
 }
 
@@ -389,7 +398,7 @@ func (pl *Plan) Applicable() (all []Planned) {
 	turns := map[place]int{}
 	for _, f := range Faults {
 		own := slices.DeleteFunc(slices.Clone(points), func(p Point) bool {
-			return f.at&p.Place == 0 || p.Observed || f.only != nil && !f.only(pl, p)
+			return f.at&p.Place == 0 || p.Observed || f.only != nil && !f.only(pl, p) || p.BeforeJob && f.needsJob()
 		})
 		if len(own) == 0 {
 			continue

@@ -46,7 +46,7 @@ func originOf(op *history.Operation, points []Point) *history.Operation {
 }
 
 // routeEventOf is eventOf for a call to another program. It names the route, so polls of other routes don't count.
-func routeEventOf(h history.History, op *history.Operation) (name string, nth int) {
+func routeEventOf(h history.History, op *history.Operation) (name string, counted []*history.Operation) {
 	parts := strings.Split(PathPattern(op.Object), "/")
 	for i, part := range parts {
 		if op.Opaque { // the path of a gRPC method has no ids, whatever it looks like
@@ -57,11 +57,11 @@ func routeEventOf(h history.History, op *history.Operation) (name string, nth in
 	}
 	name = scenario.EventAt(op.To, op.Verb+" "+strings.Join(parts, "/"))
 	for _, other := range h.Of(op.WorkerID).Operations {
-		if other.Kind == history.PeerCall && other.ID <= op.ID {
-			nth += len(scenario.RouteEvents([]string{name}, other.To, other.Command))
+		if other.Kind == history.PeerCall && other.ID <= op.ID && len(scenario.RouteEvents([]string{name}, other.To, other.Command)) > 0 {
+			counted = append(counted, other)
 		}
 	}
-	return name, nth
+	return name, counted
 }
 
 func placeOfPeerCall(op *history.Operation) place {

@@ -83,6 +83,9 @@ func (pl *Plan) RunOf(p Planned, h history.History) judge.Run {
 	if p.FaultName == SecondWorker && pl.Job.Once {
 		run.Test = judge.Race
 	}
+	if p.BeforeJob {
+		run.Test = judge.NoJob
+	}
 	if p.Test == judge.Overlap {
 		run.Request = p.JobRequest.Sending
 	}

@@ -52,6 +52,10 @@ type Point struct {
 	Place place
 	Event string // as a scenario names it: "stripe.pay", "commit" or "update orders"
 	nth   int    // of the worker's events with this name, from 1
+	// sinceJob is true if nth leaves out those that come before the job's client. How many a start has may vary.
+	sinceJob bool
+	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come too early.
+	BeforeJob bool
 
 	before  int             // how many of the job's steps come before the breakpoint
 	pauses  []time.Duration // the time that must pass then, in one piece for each timer
@@ -184,10 +188,11 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 	var all []Point
 	var shapes []string
 	var pauses []time.Duration
-	last := time.Duration(0)
+	last, begins := time.Duration(0), pl.clientBegins(clean)
 	for _, each := range changes {
 		excess, comesAnyway := routine[each.Shape]
-		isRoutine := comesAnyway && excess >= 0
+		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
+		isRoutine := comesAnyway && excess >= 0 || beforeJob
 		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
 			continue
 		}
@@ -196,7 +201,7 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 		}
 		last = each.Request.Time
 		p := pl.pointAt(clean, each.Operation)
-		p.pauses, p.Routine = pauses, isRoutine
+		p.pauses, p.Routine, p.BeforeJob = pauses, isRoutine, beforeJob
 		if p.Kind != history.Query {
 			each.Shape = p.Event
 		} else if isRoutine && p.Place == AtWrite {
@@ -211,9 +216,25 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 	pl.Points = pl.choose(all, shapes)
 }
 
+// clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none.
+func (pl *Plan) clientBegins(clean history.History) int {
+	at := slices.IndexFunc(clean.Operations, func(op *history.Operation) bool { return op.Worker == JobProgram })
+	if at < 0 || !pl.Job.Requests {
+		return 0
+	}
+	return clean.Operations[at].Request.Sequence
+}
+
 func (pl *Plan) pointAt(clean history.History, op *history.Operation) Point {
 	p := Point{Operation: op, Place: AtWrite, Origin: op.Worker}
-	p.Event, p.nth = eventOf(clean, op, len(pl.Loaded().Stores()) > 1)
+	var earlier []*history.Operation
+	p.Event, p.nth, earlier = eventOf(clean, op, len(pl.Loaded().Stores()) > 1)
+	begins := pl.clientBegins(clean)
+	for _, other := range earlier {
+		if op.Request.Sequence > begins && other.Replied() && other.Reply.Sequence < begins {
+			p.nth, p.sinceJob = p.nth-1, true
+		}
+	}
 	switch {
 	case op.Kind == history.PeerCall:
 		p.Place = placeOfPeerCall(op)
@@ -396,28 +417,32 @@ func (pl *Plan) senderChanges() []Change {
 	})
 }
 
-// eventOf returns the name and the number by which a breakpoint finds an operation. A bare verb, such as set, could mean
-// something else at another store. So with several, it names its store.
-func eventOf(h history.History, op *history.Operation, hasSeveralStores bool) (name string, nth int) {
+// eventOf returns the name and the number by which a breakpoint finds an operation, and the operations up to it that count
+// for that name. A bare verb, such as set, could mean something else at another store. So with several, it names its store.
+func eventOf(h history.History, op *history.Operation, hasSeveralStores bool) (name string, nth int, counted []*history.Operation) {
 	if op.Kind == history.PeerCall {
-		return routeEventOf(h, op)
+		name, counted = routeEventOf(h, op)
+		return name, len(counted), counted
+	}
+	replied := func(counts func(*history.Operation) bool) []*history.Operation {
+		return h.Of(op.WorkerID).Where(func(other *history.Operation) bool {
+			return other.Replied() && other.Reply.Sequence <= op.Reply.Sequence && !other.Reply.Idle && counts(other)
+		}).Operations
 	}
 	if len(op.Names) > 0 {
-		return op.Names[0], op.At(history.Reply).Nth(op.Names[0])
+		name = op.Names[0]
+		return name, op.At(history.Reply).Nth(name), replied(func(other *history.Operation) bool { return other.Has(name) })
 	}
 	commands := op.Commands()
 	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
 	namesStore := hasSeveralStores && main.Object == ""
-	for _, other := range h.Of(op.WorkerID).Operations {
-		if other.Replied() && other.Reply.Sequence <= op.Reply.Sequence && !other.Reply.Idle &&
-			slices.Contains(other.Commands(), main) && (!namesStore || other.To == op.To) {
-			nth++
-		}
-	}
+	counted = replied(func(other *history.Operation) bool {
+		return slices.Contains(other.Commands(), main) && (!namesStore || other.To == op.To)
+	})
 	if namesStore {
-		return scenario.EventAt(op.To, main.Label()), nth
+		return scenario.EventAt(op.To, main.Label()), len(counted), counted
 	}
-	return main.Label(), nth
+	return main.Label(), len(counted), counted
 }
 
 // reach finds the place among the job's steps for the point's breakpoint: before the step that waits while it comes. If

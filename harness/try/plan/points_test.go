@@ -57,7 +57,7 @@ func TestEventOf(t *testing.T) {
 		{"update orders?; update orders", "update orders", 1},
 	} {
 		h := queries(row.run)
-		if name, nth := eventOf(h, h.Operations[len(h.Operations)-1], false); name != row.name || nth != row.nth {
+		if name, nth, _ := eventOf(h, h.Operations[len(h.Operations)-1], false); name != row.name || nth != row.nth {
 			t.Errorf("%s: the last is %s#%d, want %s#%d", row.run, name, nth, row.name, row.nth)
 		}
 	}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"net/http"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -154,4 +155,29 @@ func (pl *Plan) RouteOf(p Point) string {
 		return ""
 	}
 	return NameFrom(PathPattern(p.JobRequest.Object), "-") + "-"
+}
+
+// LateFailure returns the last copy of a client's request, if that has come only after a program's downtime, and has not
+// succeeded. Otherwise it returns nil.
+func LateFailure(h history.History) *history.Operation {
+	for _, s := range h.Sendings(func(id history.WorkerID) bool { return id.Worker == JobProgram }) {
+		if last := s[len(s)-1]; s.Outcome() != history.Acknowledged && last.Status > 0 && last.Request.Time-s[0].Request.Time >= downtime {
+			return last
+		}
+	}
+	return nil
+}
+
+// MayExpire reports whether the client makes a request otherwise at another date. It then may have a signature or a token that
+// is valid only for minutes. A real client would make it anew, but lostreply can send only a copy.
+func (pl *Plan) MayExpire(request *history.Operation) bool {
+	sent := func(h history.History) (all []*history.Sent) {
+		for _, op := range h.Operations {
+			if op.Worker == request.Worker && op.Sent != nil && LabelOf(op) == LabelOf(request) {
+				all = append(all, op.Sent)
+			}
+		}
+		return all
+	}
+	return !reflect.DeepEqual(sent(pl.Clean()), sent(pl.Baseline.Later))
 }

@@ -27,6 +27,7 @@ type Script struct {
 	BeforeJob, AfterJob []scenario.Step
 
 	twoAtOnce bool          // the workers find two jobs when they start
+	prompt    bool          // see Planned.Prompt
 	SlowFor   time.Duration // see outliveLease
 }
 
@@ -168,6 +169,9 @@ func (s *Script) HoldAt(p Point, phase string) {
 	} else {
 		s.Steps, s.later = slices.Clone(whole.Steps[:p.before]), whole.Steps[p.before:]
 	}
+	if p.BeforeJob {
+		s.later = nil
+	}
 	for _, length := range p.pauses {
 		s.Rest()
 		s.pause(length)
@@ -179,6 +183,9 @@ func (s *Script) breakAt(p Point, phase string) {
 	breakpoint := &step.Breakpoint{Worker: scenario.Names{text(p.Worker)}, Event: text(p.Event), Phase: phase}
 	if p.nth > 1 || s.Job.Database != "" && p.Event == history.CommitName { // it may be in any of several databases
 		breakpoint.Nth = p.nth
+	}
+	if p.sinceJob {
+		breakpoint.Since = text(JobProgram)
 	}
 	s.Add("breakpoint", breakpoint)
 }

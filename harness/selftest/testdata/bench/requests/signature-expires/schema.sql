@@ -1,0 +1,1 @@
+create table gifts (event text primary key, cents int);
