@@ -5,19 +5,14 @@ package compose
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/cli"
-	"github.com/compose-spec/compose-go/v2/loader"
-	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/sirupsen/logrus"
 	"go.yaml.in/yaml/v3"
@@ -94,23 +89,13 @@ func Load(files []string) (*Project, error) {
 		}
 	}
 	logrus.SetOutput(io.Discard) // the library's warnings would come at each reading
-	var missing missingVariables
-	options, err := cli.NewProjectOptions(files, cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv,
-		cli.WithoutEnvironmentResolution, cli.WithResourceLoader(irregularFiles(folder)), cli.WithProfiles([]string{"*"}),
-		cli.WithLoadOptions(func(o *loader.Options) {
-			if o.Interpolate != nil { // it is not while the files are only read
-				o.Interpolate.Substitute = missing.substitute
-			}
-		}))
-	if err != nil {
-		return nil, err
-	}
-	loaded, err := options.LoadProject(context.Background())
-	if err != nil && len(missing) > 0 { // the stand-in may be the cause
-		return nil, fmt.Errorf("%w (%w)", err, missing[0])
+	variables := &variables{unset: map[string][]string{}}
+	loaded, err := variables.load(files)
+	for err != nil && variables.requireCauses(err) {
+		loaded, err = variables.load(files)
 	}
 	if err != nil {
-		return nil, err
+		return nil, variables.explain(err)
 	}
 	p := &Project{Folder: loaded.WorkingDir, Profiles: strings.Split(loaded.Environment["COMPOSE_PROFILES"], ",")}
 	var add func(name string)
@@ -124,7 +109,9 @@ func Load(files []string) (*Project, error) {
 		}
 		env, err := environmentOf(loaded, config)
 		service := serviceOf(loaded, config)
-		service.Env, service.Err = env, cmp.Or(missing.usedBy(config, service.Mounts), err)
+		service.Env, service.Err = env, cmp.Or(variables.missingIn(config, service.Mounts), err)
+		// A stand-in would mean nothing to the user.
+		service.Unsupported = slices.DeleteFunc(service.Unsupported, func(what string) bool { return variables.missingIn(what) != nil })
 		p.Services = append(p.Services, service)
 	}
 	for _, name := range loaded.ServiceNames() {
@@ -152,38 +139,6 @@ func environmentOf(project *types.Project, config types.ServiceConfig) (map[stri
 		}
 	}
 	return values, err
-}
-
-// missingVariables are those in ${NAME:?} that have no value. The library would refuse the whole file, although they may
-// be in a service that does not run. So each gets a stand-in, which is valid as a text, as a number and as a port.
-type missingVariables []*template.MissingRequiredError
-
-func standIn(index int) string { return strconv.Itoa(64317 + index) }
-
-func (m *missingVariables) substitute(text string, lookup template.Mapping) (string, error) {
-	result, err := template.Substitute(text, lookup)
-	missing, ok := errors.AsType[*template.MissingRequiredError](err)
-	if !ok {
-		return result, err
-	}
-	value := standIn(len(*m))
-	*m = append(*m, missing)
-	return m.substitute(text, func(name string) (string, bool) {
-		if name == missing.Variable {
-			return value, true
-		}
-		return lookup(name)
-	})
-}
-
-func (m missingVariables) usedBy(parts ...any) error {
-	text, _ := yaml.Marshal(parts) // they were read from YAML
-	for i, missing := range m {
-		if strings.Contains(string(text), standIn(i)) {
-			return fmt.Errorf("%w: set it, or put it into .env", missing)
-		}
-	}
-	return nil
 }
 
 // irregularFiles refuses a FIFO or a device that a Compose file in this folder includes or extends.

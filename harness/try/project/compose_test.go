@@ -6,6 +6,19 @@ import (
 	"testing"
 )
 
+// readServices reads a Compose file in a new folder, which also has the files init.sql and init.js.
+func readServices(t *testing.T, services string) (*Application, error) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	t.Setenv("LOSTREPLY_POSTGRES_BIN", "")
+	for name, content := range map[string]string{"compose.yaml": "services: {" + services + "}", "init.sql": "", "init.js": ""} {
+		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return Compose{Files: []string{"compose.yaml"}}.Read()
+}
+
 func TestWhatBecomesOfAService(t *testing.T) {
 	for services, want := range map[string]string{
 		"a: {image: 'postgres:15.4-alpine'}":                                                                                         "lostreply's PostgreSQL 15",
@@ -16,6 +29,7 @@ func TestWhatBecomesOfAService(t *testing.T) {
 		"a: {image: listmonk, expose: [9000]}":                                                                                       "a program",
 		"a: {image: postgres-exporter}":                                                                                              "a program",
 		"a: {image: edoburu/pgbouncer, expose: [5432]}":                                                                              "PostgreSQL stands in for it too",
+		"a: {image: x, profiles: [p], volumes: ['${NO_PATH}:/go']}":                                                                  "nothing: it needs --profile p",
 		"a: {image: redis}, b: {image: valkey/valkey}":                                                                               "lostreply's Redis, the same as above",
 		"a: {image: x, privileged: true, devices: [/dev/kvm]}":                                                                       "without devices; privileged",
 		"a: {build: ., ports: ['81:80', '53:53/udp', '90']}":                                                                         "as you have last built it, at localhost:81\n",
@@ -24,16 +38,30 @@ func TestWhatBecomesOfAService(t *testing.T) {
 		"a: {image: x}, b: {image: x, profiles: [p], depends_on: {a: {condition: service_completed_successfully}}}":                  "a  a program",
 		"a: {image: x, depends_on: [c]}, b: {image: x, depends_on: {a: {condition: service_completed_successfully}}}, c: {image: x}": "without a running c",
 	} {
-		t.Chdir(t.TempDir())
-		t.Setenv("LOSTREPLY_POSTGRES_BIN", "")
-		if err := os.WriteFile("compose.yaml", []byte("services: {"+services+"}"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		application, err := Compose{Files: []string{"compose.yaml"}}.Read()
+		application, err := readServices(t, services)
 		if err != nil {
 			t.Errorf("%s: %v", services, err)
 		} else if plan := strings.Join(application.Plan, "\n") + "\n"; !strings.Contains(plan, want) || application.Check() != nil {
 			t.Errorf("%s: want %q and no error, got %v and:\n%s", services, want, application.Check(), plan)
+		}
+	}
+}
+
+func TestAnErrorNamesTheVariableThatIsNotSet(t *testing.T) {
+	for services, want := range map[string]string{
+		"a: {image: x, volumes: ['${NO_PATH}:/go'], environment: {A: $NO_OTHER}}": "service a: required variable NO_PATH is missing a value",
+		"a: {image: x, volumes: ['${NO_PATH:?}:/go']}":                            "service a: required variable NO_PATH is missing a value",
+		"a: {image: $NO_IMAGE, user: '${NO_USER:-me}'}":                           "(not set: NO_IMAGE)",
+	} {
+		application, err := readServices(t, services)
+		if err == nil {
+			err = application.Check()
+			if plan := strings.Join(application.Plan, "\n"); plan != "  a  a program, from x" {
+				t.Errorf("%s: the plan is:\n%s", services, plan)
+			}
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: want %q, got %v", services, want, err)
 		}
 	}
 }
