@@ -39,7 +39,7 @@ type Kind struct {
 	// SharesPorts is true if other programs often have these ports too.
 	SharesPorts bool
 	// Images are the names of the usual images of its servers, without a registry, an owner or a tag. Helpers are those of
-	// programs that only such a server needs, such as a pooler. They are left out.
+	// programs that only such a server needs, such as a pooler. They are left out if the file has that server too.
 	Images, Helpers []string
 	// NameVariable is the variable from which these images take the name of their first database, if it is a Database.Alias.
 	NameVariable string

@@ -75,9 +75,9 @@ func (c Compose) Read() (*Application, error) {
 					lacks = append(lacks, "a running "+worker.Service+", as the setup comes first")
 				}
 			}
-		case isHelper:
+		case isHelper && len(c.serversOf(project, kind)) > 0:
 			becomes = "nothing: lostreply's " + kind.Name + " stands in for it too"
-		case kind != nil:
+		case kind != nil && !isHelper:
 			becomes, lacks = a.addStore(c, service, kind, repository, tag)
 		case slices.Contains(mailImages, repository):
 			becomes = "lostreply's mail server"
@@ -175,6 +175,14 @@ func kindOf(service *compose.Service) (_ *store.Kind, isHelper bool) {
 	return nil, false
 }
 
+// serversOf returns the services that become stores of a kind.
+func (c Compose) serversOf(project *compose.Project, kind *store.Kind) []*compose.Service {
+	return slices.DeleteFunc(slices.Clone(project.Services), func(service *compose.Service) bool {
+		its, isHelper := kindOf(service)
+		return its != kind || isHelper || c.whyOff(project, service) != "" || c.isSetup(project, service)
+	})
+}
+
 // nameOf returns the name of a service's program.
 func nameOf(service string) string {
 	name := strings.ReplaceAll(strings.TrimLeft(service, "._-"), ".", "_")
@@ -193,10 +201,7 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 		becomes += version
 	}
 	// At its usual ports, the only store of a kind has every host name.
-	hasTwin := kind.Key == "" && slices.ContainsFunc(a.project.Services, func(other *compose.Service) bool {
-		its, isHelper := kindOf(other)
-		return other != service && its == kind && !isHelper && c.whyOff(a.project, other) == "" && !c.isSetup(a.project, other)
-	})
+	hasTwin := kind.Key == "" && len(c.serversOf(a.project, kind)) > 1
 	var places scenario.Places
 	for _, host := range service.Hosts {
 		for _, port := range slices.Compact(slices.Concat(kind.Ports[:1], service.Ports, portsOf(service))) {
