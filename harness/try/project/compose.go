@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/url"
 	"os"
 	"path"
 	"path/filepath"
@@ -58,7 +59,7 @@ func (c Compose) Read() (*Application, error) {
 	}
 	a := &Application{project: project, stores: map[string]string{}}
 	width := len(slices.MaxFunc(append(project.Names(), ""), func(x, y string) int { return len(x) - len(y) }))
-	var setups []*compose.Service
+	var setups, helpers []*compose.Service
 	for _, service := range project.Services {
 		var becomes string
 		var lacks []string
@@ -76,6 +77,7 @@ func (c Compose) Read() (*Application, error) {
 				}
 			}
 		case isHelper && len(c.serversOf(project, kind)) > 0:
+			helpers = append(helpers, service)
 			becomes = "nothing: lostreply's " + kind.Name + " stands in for it too"
 		case kind != nil && !isHelper:
 			becomes, lacks = a.addStore(c, service, kind, repository, tag)
@@ -94,6 +96,7 @@ func (c Compose) Read() (*Application, error) {
 			a.Plan = append(a.Plan, fmt.Sprintf("  %*s  without %s", width, "", strings.Join(lacks, "; ")))
 		}
 	}
+	a.addPoolers(c, helpers)
 	a.addSetups(setups)
 	return a, nil
 }
@@ -200,21 +203,7 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 		version, lacks = kind.FromImage(&a.system, repository, tag)
 		becomes += version
 	}
-	// At its usual ports, the only store of a kind has every host name.
-	hasTwin := kind.Key == "" && len(c.serversOf(a.project, kind)) > 1
-	var places scenario.Places
-	for _, host := range service.Hosts {
-		for _, port := range slices.Compact(slices.Concat(kind.Ports[:1], service.Ports, portsOf(service))) {
-			if hasTwin || !slices.Contains(kind.Ports, port) {
-				places = append(places, scenario.Place{Host: host, Port: port})
-			}
-		}
-	}
-	for _, port := range slices.Sorted(maps.Keys(service.Published)) {
-		if hasTwin || !slices.Contains(kind.Ports, port) {
-			places = append(places, scenario.Place{Host: "localhost", Port: port})
-		}
-	}
+	places := c.placesOf(a.project, service, kind, kind.Ports[:1])
 	if kind.Key != "" {
 		if !a.system.AddServer(kind.Key) {
 			becomes += ", the same as above"
@@ -248,6 +237,51 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 	a.system.Databases.Set(name, database)
 	a.stores[service.Name] = name
 	return becomes, lacks
+}
+
+// placesOf returns the addresses of a service that must lead to a store. It may listen on the usual ports, or on those that
+// the file names.
+func (c Compose) placesOf(project *compose.Project, service *compose.Service, kind *store.Kind, usual []uint16) (places scenario.Places) {
+	// At its usual ports, the only store of a kind has every host name.
+	hasTwin := kind.Key == "" && len(c.serversOf(project, kind)) > 1
+	add := func(host string, ports []uint16) {
+		for _, port := range ports {
+			if place := (scenario.Place{Host: host, Port: port}); (hasTwin || !slices.Contains(kind.Ports, port)) && !slices.Contains(places, place) {
+				places = append(places, place)
+			}
+		}
+	}
+	for _, host := range service.Hosts {
+		add(host, slices.Concat(usual, service.Ports, portsOf(service)))
+	}
+	add("localhost", slices.Sorted(maps.Keys(service.Published)))
+	return places
+}
+
+// addPoolers leads the addresses of each helper to the database that it depends on or names, or else to the first.
+func (a *Application) addPoolers(c Compose, helpers []*compose.Service) {
+	for _, helper := range helpers {
+		kind, _ := kindOf(helper)
+		if kind.Key != "" { // the helper of a broker has a protocol of its own
+			continue
+		}
+		servers := c.serversOf(a.project, kind)
+		name := a.stores[servers[max(slices.IndexFunc(servers, func(server *compose.Service) bool { return uses(helper, server) }), 0)].Name]
+		database, _ := a.system.Databases.Get(name)
+		database.Places = append(database.Places, c.placesOf(a.project, helper, kind, kind.Ports)...)
+		a.system.Databases.Set(name, database)
+	}
+}
+
+// uses reports whether a service depends on a server, or has a variable with its host.
+func uses(service, server *compose.Service) bool {
+	for name, value := range service.Env {
+		if address, err := url.Parse(value); err == nil && slices.Contains(server.Hosts, address.Hostname()) ||
+			strings.Contains(name, "HOST") && slices.Contains(server.Hosts, value) {
+			return true
+		}
+	}
+	return service.Awaits[server.Name] != ""
 }
 
 // portsOf returns the ports that a server's command or variables set, as in --port 6380 or PGPORT=5433.

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -65,6 +66,26 @@ func TestAnErrorNamesTheVariableThatIsNotSet(t *testing.T) {
 		}
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: want %q, got %v", services, want, err)
+		}
+	}
+}
+
+func TestWhereADatabaseIs(t *testing.T) {
+	for services, want := range map[string]string{
+		"a: {image: pgbouncer, ports: ['8079:5432']}, b: {image: postgres}":                                           "main [localhost:8079]",
+		"a: {image: postgres}, b: {image: postgres}, c: {image: pgbouncer, depends_on: [b]}":                          "b [b:5432 c:5432 c:6432 c:6543]",
+		"a: {image: postgres}, b: {image: postgres}, c: {image: pgbouncer, environment: {URL: 'postgres://a:a@b/a'}}": "b [b:5432 c:5432 c:6432 c:6543]",
+	} {
+		application, err := readServices(t, services)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		for _, each := range application.system.Databases.Entries {
+			got += fmt.Sprintln(each.Name, each.Value.Places)
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: want %q, got:\n%s", services, want, got)
 		}
 	}
 }
