@@ -193,7 +193,7 @@ func unsupported(c types.ServiceConfig) []string {
 		"privileged": c.Privileged, "cap_add": len(c.CapAdd) > 0, "devices": len(c.Devices) > 0, "pid": c.Pid != "",
 		"gpus":         len(c.Gpus) > 0 || c.Deploy != nil && c.Deploy.Resources.Reservations != nil && len(c.Deploy.Resources.Reservations.Devices) > 0,
 		"volumes_from": len(c.VolumesFrom) > 0, "use_api_socket": c.UseAPISocket, "group_add": len(c.GroupAdd) > 0,
-		"read_only": c.ReadOnly, "extra_hosts": len(c.ExtraHosts) > 0,
+		"read_only": c.ReadOnly, "extra_hosts": len(c.ExtraHosts) > 0, "network_mode": c.NetworkMode != "" && c.NetworkMode != "bridge",
 		"post_start": len(c.PostStart) > 0, "pre_stop": len(c.PreStop) > 0, "replicas (one runs)": c.GetScale() > 1,
 	}
 	maps.DeleteFunc(asked, func(_ string, is bool) bool { return !is })

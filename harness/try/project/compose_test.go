@@ -34,6 +34,8 @@ func TestWhatBecomesOfAService(t *testing.T) {
 		"a: {image: edoburu/pgbouncer, expose: [5432]}":                                                                              "a program",
 		"a: {image: zookeeper}, b: {image: postgres}":                                                                                "a program",
 		"a: {image: zookeeper}, b: {image: apache/kafka}":                                                                            "Kafka stands in for it too",
+		"a: {image: x, network_mode: host}":                                                                                          "without network_mode",
+		"a: {image: x, network_mode: bridge}":                                                                                        "from x\n",
 		"a: {image: redis}, b: {image: valkey/valkey}":                                                                               "lostreply's Redis, the same as above",
 		"a: {image: x, privileged: true, devices: [/dev/kvm]}":                                                                       "without devices; privileged",
 		"a: {build: ., ports: ['81:80', '53:53/udp', '90']}":                                                                         "as you have last built it, at localhost:81\n",
