@@ -216,7 +216,7 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 		name = plan.MainDatabase
 	}
 	database.Places, database.Superuser = places, kind.Superuser // as the image's first user is
-	for _, script := range initScripts(service) {
+	for _, script := range initScripts(service, kind) {
 		database.Alias = service.Env[kind.NameVariable]
 		switch filepath.Ext(script) {
 		case ".sql":
@@ -228,6 +228,9 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 			}
 			a.system.Programs.Set(programName, program)
 			database.Setup = append(database.Setup, text(programName))
+		case ".js":
+			lacks = append(lacks, script+": run it with --setup")
+			continue
 		default:
 			lacks = append(lacks, script+": give it as a plain file")
 			continue
@@ -303,7 +306,7 @@ func portsOf(service *compose.Service) (ports []uint16) {
 const initFolder = "/docker-entrypoint-initdb.d"
 
 // initScripts returns the files of the machine that a service has there. Their paths start at the current folder.
-func initScripts(service *compose.Service) (scripts []string) {
+func initScripts(service *compose.Service, kind *store.Kind) (scripts []string) {
 	byName := map[string]string{}
 	for _, mount := range service.Mounts {
 		if path.Dir(mount.Target) == initFolder {
@@ -316,7 +319,8 @@ func initScripts(service *compose.Service) (scripts []string) {
 		}
 	}
 	for _, name := range sortedKeys(byName) {
-		if file, err := relativeTo(".", byName[name]); err == nil && (strings.HasSuffix(name, ".sh") || strings.Contains(name, ".sql")) {
+		isRun := strings.HasSuffix(name, ".sh") || kind.SQL && strings.Contains(name, ".sql") || !kind.SQL && strings.HasSuffix(name, ".js")
+		if file, err := relativeTo(".", byName[name]); err == nil && isRun {
 			scripts = append(scripts, file)
 		}
 	}
