@@ -41,8 +41,9 @@ type Kind struct {
 	// Images are the names of the usual images of its servers, without a registry, an owner or a tag. Helpers are those of
 	// programs that only such a server needs, such as a pooler. They are left out if the file has that server too.
 	Images, Helpers []string
-	// NameVariable is the variable from which these images take the name of their first database, if it is a Database.Alias.
-	NameVariable string
+	// NameVariables are those from which these images take the name of their first database, if it is a Database.Alias.
+	// The first with a value counts.
+	NameVariables []string
 	// FromImage makes a system follow such an image. It returns the version for the user, such as " 16", and what the image
 	// has and lostreply's server lacks. It may be nil.
 	FromImage func(system *scenario.System, name, tag string) (version string, lacks []string)

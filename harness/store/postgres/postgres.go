@@ -34,14 +34,14 @@ var Kind = &store.Kind{
 		Name: "PostgreSQL", Server: "postgres", Noun: "the database", SQL: true, Standby: true, Superuser: true,
 		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"},
 	},
-	Ports:        []uint16{5432, 6432, 6543}, // the last two are those of poolers
-	Images:       slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),
-	Helpers:      []string{"pgbouncer", "pgcat", "pgpool"},
-	NameVariable: "POSTGRES_DB",
-	FromImage:    fromImage,
-	ALPN:         []string{"postgresql"},
-	Recognize:    func(peek func(int) []byte) bool { return wire.IsStartup(peek(wire.StartupHeaderSize)) },
-	Requested:    wire.RequestedDatabase,
+	Ports:         []uint16{5432, 6432, 6543}, // the last two are those of poolers
+	Images:        slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),
+	Helpers:       []string{"pgbouncer", "pgcat", "pgpool"},
+	NameVariables: []string{"POSTGRES_DB", "POSTGRES_USER"},
+	FromImage:     fromImage,
+	ALPN:          []string{"postgresql"},
+	Recognize:     func(peek func(int) []byte) bool { return wire.IsStartup(peek(wire.StartupHeaderSize)) },
+	Requested:     wire.RequestedDatabase,
 	Advice: func(place string) string {
 		return fmt.Sprintf("add it to databases in system.yaml, or give one `at: %s`", place)
 	},

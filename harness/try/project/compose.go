@@ -217,7 +217,9 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 	}
 	database.Places, database.Superuser = places, kind.Superuser // as the image's first user is
 	for _, script := range initScripts(service, kind) {
-		database.Alias = service.Env[kind.NameVariable]
+		for _, variable := range kind.NameVariables {
+			database.Alias = cmp.Or(database.Alias, service.Env[variable])
+		}
 		switch filepath.Ext(script) {
 		case ".sql":
 			database.Schema = append(database.Schema, text(script))

@@ -94,3 +94,15 @@ func TestWhereADatabaseIs(t *testing.T) {
 		}
 	}
 }
+
+func TestTheNameThatInitScriptsKnow(t *testing.T) {
+	for variables, want := range map[string]string{"POSTGRES_USER: ann, POSTGRES_DB: shop": "shop", "POSTGRES_USER: ann": "ann", "": ""} {
+		application, err := readServices(t, "a: {image: postgres, volumes: ['.:/docker-entrypoint-initdb.d'], environment: {"+variables+"}}")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := application.system.Databases.Entries[0].Value.Alias; got != want {
+			t.Errorf("%s: want %q, got %q", variables, want, got)
+		}
+	}
+}
