@@ -61,6 +61,7 @@ func (b *Baseline) Judge(run Run) Verdict {
 		}
 	}
 	var nearest *Verdict
+	var open []Difference // the questions of each end that the run may still turn out to have
 	doubt := ""
 	for _, end := range b.allowedEnds(run) {
 		allowed := end()
@@ -72,6 +73,9 @@ func (b *Baseline) Judge(run Run) Verdict {
 		if len(v.Findings)+len(v.Questions) == 0 {
 			return v
 		}
+		if len(v.Findings) == 0 {
+			open = append(open, v.Questions...)
+		}
 		// Findings are told against the first end, as that is the one which was meant.
 		if nearest == nil || len(v.Findings) == 0 && (len(nearest.Findings) > 0 || len(v.Questions) < len(nearest.Questions)) {
 			nearest = &v
@@ -79,6 +83,13 @@ func (b *Baseline) Judge(run Run) Verdict {
 	}
 	if nearest == nil || doubt != "" {
 		return Verdict{Doubt: doubt}
+	}
+	// A question about a table has all that depends on it. Otherwise its answer would only lead to the next one.
+	for _, d := range open {
+		asked := filter(nearest.Questions, func(other Difference) bool { return other.Table == d.Table })
+		if len(asked) > 0 && !slices.ContainsFunc(asked, func(other Difference) bool { return other.Name == d.Name }) {
+			nearest.Questions = append(nearest.Questions, d)
+		}
 	}
 	return *nearest
 }
