@@ -62,10 +62,18 @@ func (c *comparison) isState(e entry) bool {
 		c.states[field{e.Subject, e.Field}] && c.isWhole(e.got, e.Field) && isWord(e.got.Final()[e.Field]))
 }
 
+// looksDone reports whether a record has the state in which the baseline ends. That is new only beside an end in which
+// the request has no effects. Such a job is half done, and not parked.
+func (c *comparison) looksDone(e entry) bool {
+	return e.Field != "" && slices.ContainsFunc(c.plain[e.Subject], func(usual *Record) bool {
+		return usual.id == e.got.id && c.last(usual, e.Field) == c.last(e.got, e.Field)
+	})
+}
+
 // findOutcome returns the index of the difference that says what has become of the job, or -1. That is a new state. If
 // work is left, and no state says that the job is done, it may also be a new place, or any new value in the job's record.
 func (c *comparison) findOutcome() int {
-	if states := filter(c.found, func(e entry) bool { return e.isNew && c.isState(e) }); len(states) > 0 {
+	if states := filter(c.found, func(e entry) bool { return e.isNew && c.isState(e) && !c.looksDone(e) }); len(states) > 0 {
 		// The job goes through more states than the account of one attempt does.
 		longest := slices.MaxFunc(states, func(a, b entry) int { return len(a.got.states) - len(b.got.states) })
 		return slices.IndexFunc(c.found, func(e entry) bool { return e.got == longest.got && e.Field == longest.Field })
