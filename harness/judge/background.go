@@ -62,13 +62,14 @@ func (b background) adds(r *Record) bool {
 }
 
 // learnBackground describes the records of a restart. The description must be narrow, because the job's own records may
-// be in the same table or go to the same service. So a field keeps its values if the first start had the same ones.
+// be in the same table or go to the same service. So a field keeps its values if the first start had the same ones,
+// and the baseline has them too. Otherwise they are generated, as is an id that the first start saves and the next one uses.
 func (b *Baseline) learnBackground() {
 	b.background = background{
 		added: map[string]map[string]map[string]bool{}, changed: map[change][]State{},
 		ownValues: map[field]map[string]bool{}, ownSteps: map[change]map[float64]bool{},
 	}
-	start, restart := grouped(Records(b.Start)), grouped(Records(b.Restart))
+	start, restart, plain := grouped(Records(b.Start)), grouped(Records(b.Restart)), grouped(Records(b.Plain))
 	for group, records := range restart {
 		for _, r := range filter(records, func(r *Record) bool { return !r.added }) {
 			for _, name := range r.Changed() {
@@ -83,10 +84,10 @@ func (b *Baseline) learnBackground() {
 			b.background.added[group] = map[string]map[string]bool{}
 		}
 		for _, name := range fieldsOf(added...) {
-			values, before := valuesOf(added, name), valuesOf(start[group], name)
+			values, before, elsewhere := valuesOf(added, name), valuesOf(start[group], name), valuesOf(plain[group], name)
 			all := filter(keysOf(values), func(value string) bool { return value != "" })
 			counts := len(all) > 1 && slices.ContainsFunc(all, hasDigit)
-			if counts || slices.ContainsFunc(all, func(value string) bool { return !before[value] }) {
+			if counts || slices.ContainsFunc(all, func(value string) bool { return !before[value] || !elsewhere[value] }) {
 				values = nil
 			}
 			b.background.added[group][name] = values
