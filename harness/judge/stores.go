@@ -113,10 +113,10 @@ func (c *comparison) aboutCount(kind Kind, r *Record) Difference {
 		return len(filter(lasting(end[r.Group]), func(r *Record) bool { return r.added }))
 	}
 	d := about(kind, r, "", "%s, and not %d", tally(count(c.got), r), count(c.want))
-	switch count(c.want) {
-	case count(c.got):
+	switch wanted, got := count(c.want), count(c.got); {
+	case got == wanted || got < wanted && kind == Twice:
 		d.Text = fmt.Sprintf("one %s is doubled, and another is missing", nounOf(r))
-	case 0:
+	case wanted == 0:
 		d.Text = "it leaves " + tally(count(c.got), r)
 	}
 	d.Money, d.Expectation = c.hasAmount(r), c.expect(r, nil, "")
