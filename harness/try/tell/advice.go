@@ -339,7 +339,8 @@ var rules = []rule{
 	},
 	{
 		fits: func(e signs) bool {
-			return e.Difference.Kind == judge.Lost && e.FaultName == plan.KilledAfterReply && !e.wasResent()
+			return e.Difference.Kind == judge.Lost && e.FaultName == plan.KilledAfterReply && !e.wasResent() &&
+				(e.JobRequest == nil || e.JobRequest.To == e.Worker) // another program has got the job from a store
 		},
 		why: "the client has its success before the JOB is saved, so it never asks again",
 		fix: "reply only after the commit",
