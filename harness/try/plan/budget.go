@@ -49,6 +49,6 @@ func (p Planned) isInWindow() bool { return p.window != nil && p.window(p.Point)
 
 func isBeforeCommit(p Point) bool { return p.isBeforeCommit }
 
-func isBeforeCall(p Point) bool { return p.isBeforeCall }
+func holdsWork(p Point) bool { return p.isBeforeCall || p.endsPolling }
 
 func isAfterSuccess(p Point) bool { return p.isAfterSuccess }

@@ -11,7 +11,7 @@ func TestEachRequestHasItsTurnAndWindowsComeFirst(t *testing.T) {
 	at := func(name string, r *JobRequest, turn, dullness int) Planned {
 		p := Planned{Fault: Fault{FaultName: name}, Point: Point{JobRequest: r, dullness: dullness}, turn: turn}
 		if name == "window" {
-			p.window, p.isBeforeCall = isBeforeCall, true
+			p.window, p.isBeforeCall = holdsWork, true
 		}
 		return p
 	}

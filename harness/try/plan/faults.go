@@ -121,7 +121,7 @@ var Faults = []Fault{
 		Words: "never gets the reply", shows: "retries with a new key"},
 	{FaultName: LostReply, at: AtWrite, Phase: history.Reply, steps: sever,
 		Words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
-	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: isBeforeCall,
+	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: holdsWork,
 		Words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
 	{FaultName: Killed, at: AtWrite, only: followsUnheldWrite, Phase: history.Request, steps: kill(0),
 		Words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},

@@ -73,7 +73,7 @@ type Point struct {
 	straddles     bool                // it commits a transaction during which another change was made
 	takesJob      bool                // it takes the job from a queue, or is the first lasting change of a worker that has found one
 	// These mark the windows in which work exists only in memory: see inTurn.
-	isBeforeCall, isBeforeCommit, isAfterSuccess bool
+	isBeforeCall, isBeforeCommit, isAfterSuccess, endsPolling bool
 	// Origin is the worker that has set it off. That is another one if the worker serves its call: see isCalled.
 	Origin string
 	// Sequel is the event that shows that a worker has done the job from here on. It is empty if nothing is left to do.
@@ -169,6 +169,18 @@ func readsOf(clean history.History, without judge.Experiments) []*history.Operat
 	}).Operations
 }
 
+// pollsOf returns the shapes of the writes that find nothing to change in a run without a job. With a job, such a write
+// is what takes it.
+func pollsOf(idle history.History) map[string]bool {
+	polls := map[string]bool{}
+	for _, op := range idle.Operations {
+		if op.Kind == history.Query && op.Reply.Idle && op.MayChange() {
+			polls[judge.ShapeOf(op)] = true
+		}
+	}
+	return polls
+}
+
 // findPoints finds the requests and the points of the baseline, in order.
 func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 	workers := pl.WithoutSenders(clean)
@@ -188,7 +200,7 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 	var all []Point
 	var shapes []string
 	var pauses []time.Duration
-	last, begins := time.Duration(0), pl.clientBegins(clean)
+	last, begins, polls := time.Duration(0), pl.clientBegins(clean), pollsOf(without.Restart)
 	for _, each := range changes {
 		excess, comesAnyway := routine[each.Shape]
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
@@ -201,7 +213,7 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 		}
 		last = each.Request.Time
 		p := pl.pointAt(clean, each.Operation)
-		p.pauses, p.Routine, p.BeforeJob = pauses, isRoutine, beforeJob
+		p.pauses, p.Routine, p.BeforeJob, p.endsPolling = pauses, isRoutine, beforeJob, polls[each.Shape]
 		if p.Kind != history.Query {
 			each.Shape = p.Event
 		} else if isRoutine && p.Place == AtWrite {
