@@ -105,7 +105,9 @@ func (t *trial) confirm(ctx context.Context, s *tell.Suspicion) error {
 // judgeRepeat judges the repeat of a run with the harm d. If that has had more time than the baseline, what differs may
 // only come with the time, such as a weekly report. So it is then compared with a baseline that had the same time.
 func (t *trial) judgeRepeat(first *tell.Outcome, d judge.Difference, key string, again *observation) *tell.Outcome {
-	usual := t.judge(first.Planned, key, again, 0)
+	kept := *again
+	kept.History = withoutCleanup(again.History, d)
+	usual := t.judge(first.Planned, key, &kept, 0)
 	isAbout := func(o *tell.Outcome) bool {
 		return slices.ContainsFunc(slices.Concat(o.Findings, o.Questions), func(other judge.Difference) bool {
 			return other.Subject == d.Subject
@@ -120,6 +122,18 @@ func (t *trial) judgeRepeat(first *tell.Outcome, d judge.Difference, key string,
 		return first
 	}
 	return aged
+}
+
+// withoutCleanup returns a run in which the rows that d misses are not deleted after its first day. A log that is written
+// late, and cleaned up after 30 days, would otherwise seem to be lost in the repeat too.
+func withoutCleanup(h history.History, d judge.Difference) history.History {
+	if d.Kind == judge.Lost && d.Field == "" {
+		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
+			return e.Kind == history.RowEffect && e.After == nil && judge.GroupOf(e) == d.Subject &&
+				e.Committed.After(h.Start.Add(longestSettle)) && d.Expectation.Count > 0
+		})
+	}
+	return h
 }
 
 // noteOnDelay says why a run that has looked unfinished is no finding.
