@@ -117,7 +117,8 @@ func (t *trial) judgeRepeat(first *tell.Outcome, d judge.Difference, key string,
 		return usual
 	}
 	aged := t.judge(first.Planned, key, again, endOf(again.History).Truncate(time.Hour))
-	if tell.IsUnfinished(d) && isAbout(usual) && !isAbout(aged) && aged.Doubt == "" {
+	cameLate := len(kept.History.Effects) < len(again.History.Effects)
+	if tell.IsUnfinished(d) && !cameLate && isAbout(usual) && !isAbout(aged) && aged.Doubt == "" {
 		// Time has only wiped out the traces, as a sweep does that deletes old jobs whether they are done or not.
 		return first
 	}
