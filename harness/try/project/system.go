@@ -23,6 +23,7 @@ import (
 	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/store/all"
 	"lostreply/harness/try/plan"
 )
 
@@ -234,7 +235,11 @@ func (s *System) Label(op *history.Operation) string {
 }
 
 // AddRedis adds Redis before any program has connected to it. It reports whether that is new.
+// That is only a guess, so it adds none that the user would have to install.
 func (s *System) AddRedis() (added bool) {
+	if all.Named("Redis").Missing() != nil {
+		return false
+	}
 	err := s.change(func() error {
 		added = s.described.AddServer(scenario.RedisName)
 		return nil
