@@ -38,22 +38,31 @@ const calledBy = "LOSTREPLY_COMMAND=./run.sh"
 // lookAtSources makes Go's test cache depend on lostreply's sources and input files.
 var lookAtSources = sync.OnceValue(func() error { return testinput.Track("../..") })
 
-// command prepares lostreply with the environment of a user who has a real database.
+// command prepares lostreply with the environment of a user who has a real database, and no optional program.
 func command(ctx context.Context, arguments ...string) *exec.Cmd {
 	if err := lookAtSources(); err != nil {
 		panic(err)
 	}
 	cmd := exec.CommandContext(ctx, binary, arguments...)
 	cmd.Env = append(os.Environ(), callersDatabase, "PGHOST=203.0.113.1", "CI=", calledBy)
+	cmd.Env = append(cmd.Env, installed.Environment()...)
 	return cmd
 }
 
 // call runs lostreply until it exits.
 func call(t *testing.T, arguments ...string) outcome {
 	t.Helper()
+	return callWith(t, nil, arguments...)
+}
+
+// callWith is call for a test that needs optional programs: see testinput.Need.
+func callWith(t *testing.T, needs []string, arguments ...string) outcome {
+	t.Helper()
+	testinput.Need(t, needs...)
 	ctx, cancel := realtime.WithDeadline(t.Context(), patience)
 	defer cancel()
 	cmd := command(ctx, arguments...)
+	cmd.Env = append(cmd.Env, installed.Environment(needs...)...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	var exit *exec.ExitError

@@ -14,12 +14,16 @@ import (
 	"testing"
 
 	"lostreply/harness/sandbox"
+	"lostreply/harness/testinput"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
 
 // binary is the path of lostreply, set by TestMain.
 var binary string
+
+// installed hides the optional programs that a test has not declared. TestMain sets it.
+var installed *testinput.Machine
 
 func TestMain(m *testing.M) {
 	sandbox.Main()
@@ -56,6 +60,14 @@ func buildAndRun(m *testing.M) (status int, err error) {
 	path := folder + string(os.PathListSeparator) + os.Getenv("PATH")
 	if err := os.Setenv("PATH", path); err != nil {
 		return 0, err
+	}
+	links, err := os.MkdirTemp("", "lostreply-selftest-")
+	if err != nil {
+		return 0, fmt.Errorf("make a folder for the machine's programs: %w", err)
+	}
+	defer os.RemoveAll(links)
+	if installed, err = testinput.NewMachine(links); err != nil {
+		return 0, fmt.Errorf("hide the optional programs: %w", err)
 	}
 	return m.Run(), nil
 }

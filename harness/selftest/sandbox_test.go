@@ -17,8 +17,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
-
-	"lostreply/harness/testinput"
 )
 
 func must[T any](value T, err error) T {
@@ -146,7 +144,6 @@ func TestNothingOutsideChanges(t *testing.T) {
 // A worker can't have a server do what it can't do itself.
 func TestServersAreInside(t *testing.T) {
 	t.Parallel()
-	testinput.Need(t, "redis-server", "redis-cli")
 	project := realFolder(t, "")
 	if err := os.Chmod(project, 0o777); err != nil { // PostgreSQL may run as another user
 		t.Fatal(err)
@@ -177,7 +174,7 @@ func TestServersAreInside(t *testing.T) {
 	write(t, project+"/a.yaml",
 		"{scenario: a, title: a, system: s, steps: [run: {program: work}, check: {file: done, count: 1}]}")
 	before := contentOf(t, project)
-	call(t, "run", project).expectStatus(t, 0)
+	callWith(t, []string{"redis-server", "redis-cli"}, "run", project).expectStatus(t, 0)
 	if difference := cmp.Diff(before, contentOf(t, project)); difference != "" {
 		t.Errorf("real files have changed:\n%s", difference)
 	}

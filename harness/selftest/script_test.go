@@ -24,7 +24,7 @@ import (
 //	says TEXT                    the last command must have printed TEXT
 //	ignores FOLDER NAMES         gives the names the role ignore, as if an earlier try in the folder had asked
 //	registry, hostile            see images_test.go
-//	needs PACKAGES               skips the script unless they are installed: see testinput.Need
+//	needs PACKAGES               skips the script unless they are installed. Until then they are hidden: see testinput.Machine
 //
 // The conditions [ci] and [long] are testinput.CI and testinput.Long. -update rewrites the expected output of each `cmp`.
 func TestScripts(t *testing.T) {
@@ -41,8 +41,9 @@ func TestScripts(t *testing.T) {
 		UpdateScripts:      *update,
 		RequireUniqueNames: true,
 		Setup: func(env *testscript.Env) error {
-			env.Values[testKey{}] = env.T()
+			env.Values[testKey{}] = &scriptTest{T: env.T()}
 			env.Vars = append(env.Vars, os.Environ()...)
+			env.Vars = append(env.Vars, installed.Environment()...)
 			env.Vars = append(env.Vars, callersDatabase, "PGHOST=203.0.113.1", "CI=",
 				calledBy, "TMPDIR="+os.TempDir(), "REPOSITORY="+repository)
 			return nil
@@ -69,15 +70,29 @@ func TestScripts(t *testing.T) {
 			"registry": startRegistry,
 			"hostile":  addHostileLayer,
 			"ignores":  ignores,
-			"needs": func(ts *testscript.TestScript, _ bool, packages []string) {
-				testinput.Need(ts.Value(testKey{}).(testscript.T), packages...)
-			},
+			"needs":    needs,
 		},
 	})
 }
 
 // testKey is the key of a script's test among its values.
 type testKey struct{}
+
+// scriptTest is a script's test, with the needs that it has declared so far.
+type scriptTest struct {
+	testscript.T
+	needs []string
+}
+
+func needs(ts *testscript.TestScript, _ bool, packages []string) {
+	test := ts.Value(testKey{}).(*scriptTest)
+	testinput.Need(test, packages...)
+	test.needs = append(test.needs, packages...)
+	for _, variable := range installed.Environment(test.needs...) {
+		name, value, _ := strings.Cut(variable, "=")
+		ts.Setenv(name, value)
+	}
+}
 
 // runCommand runs lostreply and records its normalized output.
 func runCommand(ts *testscript.TestScript, want int, arguments []string) {

@@ -77,10 +77,10 @@ func Skip(t Test, why string) {
 }
 
 // Need calls Skip unless these are installed. Each is a command, or a module for the system's Python by its name in
-// Debian, such as python3-psycopg.
+// Debian, such as python3-psycopg. A [Machine] hides the others.
 func Need(t Test, names ...string) {
 	for _, name := range names {
-		_, err := exec.LookPath(name)
+		_, err := find(name)
 		if module, isPython := strings.CutPrefix(name, "python3-"); isPython {
 			err = exec.Command("/usr/bin/python3", "-c", "import "+module).Run()
 		}
@@ -88,4 +88,11 @@ func Need(t Test, names ...string) {
 			Skip(t, name+" is not installed")
 		}
 	}
+}
+
+func find(program string) (string, error) {
+	if path, err := exec.LookPath(program); err == nil {
+		return path, nil
+	}
+	return exec.LookPath("/usr/sbin/" + program) // an ordinary user's PATH lacks that folder
 }

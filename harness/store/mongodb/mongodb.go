@@ -17,7 +17,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"sync"
 	"time"
 
@@ -60,8 +59,8 @@ func recognize(peek func(int) []byte) bool {
 }
 
 func find() (string, error) {
-	path, err := exec.LookPath("mongod")
-	if err != nil {
+	path, found := store.FindProgram("mongod")
+	if !found {
 		return "", errors.New("MongoDB is not installed: run `micromamba create -n mongodb -c conda-forge mongodb`, and put its mongod into PATH")
 	}
 	return path, nil

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,14 +15,13 @@ import (
 	"lostreply/harness/cache"
 	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
+	"lostreply/harness/store"
 )
 
 // find returns the path of the server's program, or says how to install it.
 func find() (string, error) {
-	for _, name := range []string{"mariadbd", "/usr/sbin/mariadbd"} { // an ordinary user's PATH lacks that folder
-		if path, err := exec.LookPath(name); err == nil {
-			return path, nil
-		}
+	if path, found := store.FindProgram("mariadbd", "/usr/sbin/mariadbd"); found { // an ordinary user's PATH lacks that folder
+		return filepath.EvalSymlinks(path) // its installer is near the real file
 	}
 	return "", errors.New("no mariadbd is installed, which stands in for MySQL too: sudo apt install mariadb-server")
 }

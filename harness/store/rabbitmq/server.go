@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -15,15 +14,14 @@ import (
 	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/sandbox/process"
+	"lostreply/harness/store"
 )
 
 // find returns the path of the server's script, or says how to install it.
 func find() (string, error) {
 	// The script in the PATH of Debian and Fedora insists on a user and on folders of its own.
-	for _, name := range []string{"/usr/lib/rabbitmq/bin/rabbitmq-server", "rabbitmq-server"} {
-		if path, err := exec.LookPath(name); err == nil {
-			return path, nil
-		}
+	if path, found := store.FindProgram("/usr/lib/rabbitmq/bin/rabbitmq-server", "rabbitmq-server"); found {
+		return path, nil
 	}
 	return "", errors.New("no rabbitmq-server is installed: sudo apt install rabbitmq-server")
 }

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"lostreply/harness/realtime"
 	"lostreply/harness/sandbox/process"
+	"lostreply/harness/store"
 )
 
 // programs are the servers that understand Redis's protocol and settings, in order of preference.
@@ -24,10 +24,8 @@ var programs = []string{"redis-server", "valkey-server"}
 // Find returns the path of the Redis or Valkey program that is installed. If there is none, the error says how to
 // install it.
 func Find() (string, error) {
-	for _, name := range programs {
-		if path, err := exec.LookPath(name); err == nil {
-			return path, nil
-		}
+	if path, found := store.FindProgram(programs...); found {
+		return path, nil
 	}
 	return "", fmt.Errorf("no %s is installed: sudo apt install redis-server", strings.Join(programs, " or "))
 }

@@ -1,0 +1,20 @@
+package store
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// FindProgram returns the first of some programs that is installed. Each is a name in PATH, or a path.
+func FindProgram(names ...string) (path string, found bool) {
+	hidden := strings.Fields(os.Getenv("LOSTREPLY_TEST_HIDES")) // a test's PATH can't hide what is outside of it
+	for _, name := range names {
+		if path, err := exec.LookPath(name); err == nil && !slices.Contains(hidden, filepath.Base(name)) {
+			return path, true
+		}
+	}
+	return "", false
+}
