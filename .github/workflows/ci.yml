@@ -20,7 +20,7 @@ jobs:
       - id: list
         env: {LONG: "${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}"}
         run: |
-          parts=$(echo run && if $LONG; then .ci/long --list | sed '/^recipes$/d; s/^/long /'; fi)
+          parts=$(echo run && if $LONG; then .ci/long --list | sed '/^recipes$/d'; fi)
           echo "parts=$(jq -cRn '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
   check:
     needs: parts
@@ -39,16 +39,11 @@ jobs:
           key: lostreply-${{ runner.os }}-${{ hashFiles('go.sum') }}
           restore-keys: lostreply-${{ runner.os }}-
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows sandboxes
-      - if: contains(fromJSON('["long release", "long applications"]'), matrix.part)
-        uses: mamba-org/setup-micromamba@v2
-      - if: matrix.part != 'long release' && matrix.part != 'long applications'
-        run: .ci/${{ matrix.part }}
-      - if: matrix.part == 'long release'
-        run: sudo env "PATH=$PATH" sh -c 'git config --global safe.directory "$PWD" && .ci/long release'
-      - if: matrix.part == 'long applications' # They need Debian 12 and root.
-        run: >-
-          docker run --privileged --env GOTOOLCHAIN=auto --env GOFLAGS=-buildvcs=false --volume "$PWD:/src" --workdir /src
-          --volume "$(command -v micromamba):/usr/local/bin/micromamba" golang:bookworm .ci/long applications
+      - if: matrix.part == 'run'
+        run: .ci/run
+      - if: matrix.part != 'run'
+        uses: ./.github/actions/long
+        with: {part: "${{ matrix.part }}"}
       - uses: actions/upload-artifact@v4
         if: always()
         with: {name: "results-${{ matrix.part }}", path: out, if-no-files-found: ignore}
