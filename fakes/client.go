@@ -32,6 +32,8 @@ type Client struct {
 	Work    *realtime.Work
 	// Turn says what happens to the nth request, from 1. It is nil if all are sent at once.
 	Turn func(nth int) Turn
+	// AnyDown reports whether a program of the run is down or starting again.
+	AnyDown func() bool
 
 	mutex    sync.Mutex
 	requests []*clientRequest // see history.Operation.Sending
@@ -259,7 +261,7 @@ func (c *Client) beside(task func()) {
 // few seconds still stands for a client that tries again.
 func (s *Server) resendUntilAnswered(ctx context.Context, request *clientRequest, reply *clientReply) *clientReply {
 	for i := 0; i < s.Client.Resends && !reply.isAnswer(); i++ {
-		if s.Client.Time.Sleep(firstResendDelay<<i, ctx.Done()); ctx.Err() == nil {
+		if s.Client.awaitCopy(ctx, i); ctx.Err() == nil {
 			reply = s.sendCopy(ctx, request)
 		}
 		if ctx.Err() != nil && !reply.isAnswer() && s.ctx.Err() == nil {
@@ -270,6 +272,17 @@ func (s *Server) resendUntilAnswered(ctx context.Context, request *clientRequest
 		}
 	}
 	return reply
+}
+
+// awaitCopy waits until a copy is due, after a number of earlier ones. The caller is a task of Work.
+//
+// A proxy answers for a program that is down, so Route.Dial does not wait for that. The client must not use up its copies
+// meanwhile. Only the first of several goes out anyway: it shows what a caller does while its callee is down.
+func (c *Client) awaitCopy(ctx context.Context, earlier int) {
+	c.Time.Sleep(firstResendDelay<<earlier, ctx.Done())
+	for (earlier > 0 || c.Resends == 1) && ctx.Err() == nil && c.AnyDown() {
+		c.Time.Sleep(firstResendDelay, ctx.Done())
+	}
 }
 
 // sendCopy sends a request over a new connection, and returns nil if no reply comes.
