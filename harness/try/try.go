@@ -102,11 +102,25 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 	if err != nil {
 		return tell.Report{}, err
 	}
-	// All jobs are learnt first. So a mistake in the last shows soon, and each test is written for the whole system.
+	if err := learnWithIDs(trials, func() error { return learnAll(ctx, trials, failedBefore) }); err != nil {
+		return tell.Report{}, err
+	}
+	removed, err := folder.RemoveStale(trials[0].system.Loaded())
+	if err != nil {
+		return tell.Report{}, err
+	}
+	for _, file := range removed {
+		options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
+	}
+	return tryAndReport(ctx, trials)
+}
+
+// learnAll learns all jobs before any fault. So a mistake in the last shows soon, and each test is written for the whole system.
+func learnAll(ctx context.Context, trials []*trial, failedBefore map[string][]string) (err error) {
 	var earlier *trial
 	today := realtime.Now().UTC().Truncate(24 * time.Hour)
 	for i, t := range trials {
-		if shared.WhyRealClock(ctx) == "" {
+		if t.shared.WhyRealClock(ctx) == "" {
 			t.date = today.Add(startOfRuns)
 		}
 		if t.saved, err = savedAt(t.Folder, i); err == nil {
@@ -120,17 +134,10 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 			err = t.saved.noteLessons(t)
 		}
 		if err != nil {
-			return tell.Report{}, t.ofJob(err)
+			return t.ofJob(err)
 		}
 	}
-	removed, err := folder.RemoveStale(trials[0].system.Loaded())
-	if err != nil {
-		return tell.Report{}, err
-	}
-	for _, file := range removed {
-		options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
-	}
-	return tryAndReport(ctx, trials)
+	return nil
 }
 
 // open makes a trial for each job. All have the same system. It returns the folder even with an error, if it has opened

@@ -186,15 +186,20 @@ func (s *System) changeAnswer(op *history.Operation) {
 
 // addCall adds a call to a service, unless the service has it.
 func (s *System) addCall(name string, request history.Command) {
+	path := plan.PathPattern(request.Object)
+	if s.secrets.Conceal(request.Object) != request.Object {
+		path = request.Object // as a whole, it gets a placeholder
+	}
+	s.addCallAt(name, request, path)
+}
+
+// addCallAt is addCall with the pattern of the request's path.
+func (s *System) addCallAt(name string, request history.Command, path string) {
 	service, _ := s.described.Services.Get(name)
 	if findCall(service, request) >= 0 {
 		return
 	}
 	var call scenario.Call
-	path := plan.PathPattern(request.Object)
-	if s.secrets.Conceal(request.Object) != request.Object {
-		path = request.Object // as a whole, it gets a placeholder
-	}
 	if !call.SetMethod(request.Verb, scenario.Strings{path}) { // a HEAD needs no call
 		return
 	}
@@ -206,7 +211,7 @@ func (s *System) addCall(name string, request history.Command) {
 			call.Key = &scenario.Key{Header: scenario.AnyKey, Replays: new(false)}
 		}
 	}
-	base := strings.TrimLeft(fakes.CallNameFor(strings.TrimSuffix(path, "/{id}")), "_")
+	base := strings.TrimLeft(fakes.CallNameFor(strings.TrimSuffix(strings.TrimSuffix(path, "/{id}"), "/{path_id}")), "_")
 	if base == "NAME" || base == "" || !strings.Contains(strings.ToLower(s.secrets.Conceal(path)), base) {
 		base = strings.ToLower(request.Verb)
 	}
@@ -223,7 +228,7 @@ func findCall(service scenario.Service, request history.Command) int {
 	return slices.IndexFunc(service.Calls.Entries, func(each yaml.Entry[scenario.Call]) bool {
 		method, paths := each.Value.Method()
 		return method == request.Verb && plan.PathPattern(paths[0]) == plan.PathPattern(request.Object) ||
-			method == request.Verb && paths[0] == plan.PathPattern(request.Object)
+			takes(each.Value, request)
 	})
 }
 

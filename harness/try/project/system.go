@@ -3,6 +3,7 @@
 //
 //   - spec.go has what the user has given, compose.go reads a Compose file, and system.go describes the programs
 //   - services.go adds fakes, stores.go adds stores, and roles.go says what is known about both
+//   - paths.go finds the ids in the paths of calls
 //   - files.go writes the tests, and never replaces a file of the user's
 package project
 
