@@ -84,7 +84,7 @@ func writePage(path string, page mutation.Page) (err error) {
 
 // addCleanRun counts the result of a clean run: a run without a variant. It prints a result that did not pass, because
 // such a scenario proves nothing by failing against a variant.
-func (r *variantsRun) addCleanRun(run mutation.Run) {
+func (r *variantsRun) addCleanRun(run mutation.VariantRun) {
 	r.clean = r.clean.Plus(report.Count(run.Result))
 	r.coverage.Add(run, mutation.Clean, true) // true: the scenario was written for the clean build
 	if run.Result.Skipped != "" {
@@ -102,9 +102,9 @@ func (r *variantsRun) addCleanRun(run mutation.Run) {
 // variantsPlan is everything that the command variants runs.
 type variantsPlan struct {
 	variants []mutation.Variant
-	runs     [][]mutation.Run             // by variant
-	clean    []mutation.Run               // without a variant
-	controls []mutation.Run               // negative controls, run without their bug: they should miss the damage, and fail
+	runs     [][]mutation.VariantRun      // by variant
+	clean    []mutation.VariantRun        // without a variant
+	controls []mutation.VariantRun        // negative controls, run without their bug: they should miss the damage, and fail
 	excuses  map[string][]scenario.Excuse // by system
 	// complete is true if neither --run nor a scenario file narrows the choice. Then each check of the chosen scenarios
 	// must fail against some variant, or have an excuse.
@@ -190,11 +190,11 @@ func (p *variantsPlan) addRuns(picked []*scenario.Scenario, full bool) {
 		switch {
 		case len(s.MustFail) > 0 || !p.complete && !needed[s.File+s.Name()]:
 		case s.Variant.Value == "":
-			p.clean = append(p.clean, mutation.Run{Scenario: s})
+			p.clean = append(p.clean, mutation.VariantRun{Scenario: s})
 		case p.complete:
 			control := *s
 			control.Variant = yaml.Text{}
-			p.controls = append(p.controls, mutation.Run{Scenario: &control})
+			p.controls = append(p.controls, mutation.VariantRun{Scenario: &control})
 		}
 	}
 }

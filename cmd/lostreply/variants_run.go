@@ -31,7 +31,7 @@ type variantsRun struct {
 
 // batch is one build, and the runs against it.
 type batch struct {
-	runs      []mutation.Run
+	runs      []mutation.VariantRun
 	buildErr  error
 	buildTime time.Duration
 	done      chan struct{}
@@ -59,7 +59,7 @@ func (r *variantsRun) run(ctx context.Context, parallel int) (err error) {
 	if err := shared.Expect(scenariosOf(slices.Concat(r.plan.runs...))); err != nil {
 		return err
 	}
-	for _, runs := range slices.Concat([][]mutation.Run{r.plan.clean}, r.plan.runs, [][]mutation.Run{r.plan.controls}) {
+	for _, runs := range slices.Concat([][]mutation.VariantRun{r.plan.clean}, r.plan.runs, [][]mutation.VariantRun{r.plan.controls}) {
 		batches = append(batches, &batch{runs: runs, done: make(chan struct{})})
 	}
 	go startBatches(ctx, shared, batches, parallel)
@@ -139,7 +139,7 @@ func (b *batch) run(ctx context.Context, shared *prepare.Shared, slots chan stru
 	running.Wait()
 }
 
-func scenariosOf(runs []mutation.Run) []*scenario.Scenario {
+func scenariosOf(runs []mutation.VariantRun) []*scenario.Scenario {
 	var all []*scenario.Scenario
 	for _, run := range runs {
 		all = append(all, run.Scenario)

@@ -26,7 +26,7 @@ type Experiment struct {
 	Withheld, Order []Request
 	// Swap is the number of a request that arrives after the next one.
 	Swap int
-	// Lasts is how long the run lasts, if that is not the usual day: see Run.Lasted.
+	// Lasts is how long the run lasts, if that is not the usual day: see TestRun.Lasted.
 	Lasts time.Duration
 }
 
@@ -49,7 +49,7 @@ func (e Experiment) String() string {
 const maxOrders = 12
 
 // Judge returns the verdict on a run: that of the allowed end which it is nearest to.
-func (b *Baseline) Judge(run Run) Verdict {
+func (b *Model) Judge(run TestRun) Verdict {
 	switch run.Test {
 	case Alone, TwoJobs, Twins:
 		return b.judgeTwoJobs(run)
@@ -57,7 +57,7 @@ func (b *Baseline) Judge(run Run) Verdict {
 		return b.compare(run, b.Start)
 	case Missed:
 		if slices.ContainsFunc(run.History.Workers, func(w history.Worker) bool { return slices.Contains(b.Senders, w.Program) && w.Succeeded() }) {
-			return b.compare(run, b.Plain)
+			return b.compare(run, b.Baseline)
 		}
 	}
 	var nearest *Verdict
@@ -95,7 +95,7 @@ func (b *Baseline) Judge(run Run) Verdict {
 }
 
 // allowedEnds returns a function for each run whose end is allowed. Most verdicts need only the first.
-func (b *Baseline) allowedEnds(run Run) (ends []func() history.History) {
+func (b *Model) allowedEnds(run TestRun) (ends []func() history.History) {
 	known := func(h history.History) { ends = append(ends, func() history.History { return h }) }
 	add := func(e Experiment) {
 		e.Lasts = run.Lasted
@@ -108,7 +108,7 @@ func (b *Baseline) allowedEnds(run Run) (ends []func() history.History) {
 			if run.Lasted > 0 { // a job that was done late may not have aged yet, so the usual end is allowed too
 				add(Experiment{})
 			}
-			known(b.Plain)
+			known(b.Baseline)
 		case run.Test != Race:
 			add(Experiment{Withheld: withheld})
 		case len(requests) == 0:
@@ -144,7 +144,7 @@ type sending struct {
 }
 
 // requestsOf returns the requests of the programs that add the job.
-func (b *Baseline) requestsOf(h history.History) (all []sending) {
+func (b *Model) requestsOf(h history.History) (all []sending) {
 	isSender := func(id history.WorkerID) bool {
 		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(b.Senders, w.Program) })
 	}
@@ -174,9 +174,9 @@ func (s sending) told() string {
 
 // choices returns each set of requests that may have no effects. A refused request has none, nor has one that its
 // client never sent. Those without an answer have all or none: the first set has none of them, and the last has all.
-func (b *Baseline) choices(requests []sending) (sets [][]Request) {
-	usual := b.requestsOf(b.Plain)
-	likes := b.counterparts(requests, usual)
+func (b *Model) choices(requests []sending) (sets [][]Request) {
+	baseline := b.requestsOf(b.Baseline)
+	likes := b.counterparts(requests, baseline)
 	var none, unanswered []Request
 	for i, s := range requests {
 		like, told := likes[i], s.told()
@@ -193,7 +193,7 @@ func (b *Baseline) choices(requests []sending) (sets [][]Request) {
 		}
 	}
 	for _, worker := range keysOf(workersOf(requests)) {
-		none = append(none, unsent(worker, requests, likes, usual)...)
+		none = append(none, unsent(worker, requests, likes, baseline)...)
 	}
 	for done := len(unanswered); done >= 0; done-- {
 		sets = append(sets, slices.Concat(none, unanswered[done:]))
@@ -216,7 +216,7 @@ func (s sending) route() string { return withoutIDs(s.copies[0].Label()) }
 // counterparts returns for each request of a run the same one of a client in another run, or nil. A client may poll any
 // number of times, leave a step out or repeat one, and a browser reads in any order. So a change is the next one of its
 // route, and a read is the last one of its route before the next change.
-func (b *Baseline) counterparts(requests, others []sending) []*sending {
+func (b *Model) counterparts(requests, others []sending) []*sending {
 	later := b.requestsOf(b.Later)
 	likes, next := make([]*sending, len(requests)), map[string]int{} // by worker, where its next change may be
 	for i, s := range requests {
@@ -240,14 +240,14 @@ func (b *Baseline) counterparts(requests, others []sending) []*sending {
 
 // unsent returns the requests of the baseline that a client has left out. It may have given up after an error, or be a
 // test whose assertion has failed.
-func unsent(worker string, requests []sending, likes []*sending, usual []sending) (left []Request) {
+func unsent(worker string, requests []sending, likes []*sending, baseline []sending) (left []Request) {
 	sent, last, hasFailed := map[int]bool{}, 0, false
 	for i, like := range likes {
 		if like != nil && requests[i].Worker == worker {
 			sent[like.Nth], last, hasFailed = true, max(last, like.Nth), requests[i].told() != like.told()
 		}
 	}
-	for _, s := range usual {
+	for _, s := range baseline {
 		hasFailed = hasFailed || s.Nth > last && !s.isRead()
 		if !sent[s.Nth] && (!s.isRead() || s.Nth > last && hasFailed) {
 			left = append(left, Request{worker, s.Nth})
@@ -325,9 +325,9 @@ func (c *comparison) findDiscarded(s sending) {
 	}
 	for _, group := range keysOf(c.got) {
 		r := firstOf(c.got[group], (*Record).isTransient)
-		if r != nil && r.place == refused.To && len(lasting(c.got[group])) < len(lasting(c.plain[group])) {
+		if r != nil && r.place == refused.To && len(lasting(c.got[group])) < len(lasting(c.baseline[group])) {
 			d := about(Lost, r, "", "%s can never succeed, and its %s is deleted", s.copies[0].Label(), nounOf(r))
-			d.Shape, d.Expectation = Discarded, c.counting(Records(c.Plain), group, nil)
+			d.Shape, d.Expectation = Discarded, c.counting(Records(c.Baseline), group, nil)
 			c.add(entry{Difference: d, got: r}, cmp.Or(c.given(r, ""), Result), AboutValue)
 		}
 	}

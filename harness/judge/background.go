@@ -64,12 +64,12 @@ func (b background) adds(r *Record) bool {
 // learnBackground describes the records of a restart. The description must be narrow, because the job's own records may
 // be in the same table or go to the same service. So a field keeps its values if the first start had the same ones,
 // and the baseline has them too. Otherwise they are generated, as is an id that the first start saves and the next one uses.
-func (b *Baseline) learnBackground() {
+func (b *Model) learnBackground() {
 	b.background = background{
 		added: map[string]map[string]map[string]bool{}, changed: map[change][]State{},
 		ownValues: map[field]map[string]bool{}, ownSteps: map[change]map[float64]bool{},
 	}
-	start, restart, plain := grouped(Records(b.Start)), grouped(Records(b.Restart)), grouped(Records(b.Plain))
+	start, restart, baseline := grouped(Records(b.Start)), grouped(Records(b.Restart)), grouped(Records(b.Baseline))
 	for group, records := range restart {
 		for _, r := range filter(records, func(r *Record) bool { return !r.added }) {
 			for _, name := range r.Changed() {
@@ -84,7 +84,7 @@ func (b *Baseline) learnBackground() {
 			b.background.added[group] = map[string]map[string]bool{}
 		}
 		for _, name := range fieldsOf(added...) {
-			values, before, elsewhere := valuesOf(added, name), valuesOf(start[group], name), valuesOf(plain[group], name)
+			values, before, elsewhere := valuesOf(added, name), valuesOf(start[group], name), valuesOf(baseline[group], name)
 			all := filter(keysOf(values), func(value string) bool { return value != "" })
 			counts := len(all) > 1 && slices.ContainsFunc(all, hasDigit)
 			if counts || slices.ContainsFunc(all, func(value string) bool { return !before[value] || !elsewhere[value] }) {
@@ -108,15 +108,15 @@ func WordsOf(text string) []string { return word.FindAllString(text, -1) }
 // interest too. That is a value or a step that no run without a job has, that is the same at another date, and that the
 // job's own text, statements or other records have. So a heartbeat's counter is none. A text also counts if it differs
 // from the background's by more than numbers, and a step if all steps of the background have one size.
-func (b *Baseline) learnOwnChanges(start, restart groups) {
+func (b *Model) learnOwnChanges(start, restart groups) {
 	words, heartbeats := map[string]bool{}, Heartbeats(b.Restart)
 	texts := []string{b.Job}
-	for _, op := range b.Plain.Operations {
+	for _, op := range b.Baseline.Operations {
 		if text, _ := op.Request.Content(); op.Kind == history.Query && op.MayChange() && !heartbeats[ShapeOf(op)] {
 			texts = append(texts, text)
 		}
 	}
-	for _, r := range filter(Records(b.Plain), func(r *Record) bool { return restart[r.Group] == nil }) {
+	for _, r := range filter(Records(b.Baseline), func(r *Record) bool { return restart[r.Group] == nil }) {
 		texts = slices.AppendSeq(texts, maps.Values(r.states[0]))
 	}
 	plain := func(text string) string { // the same for -49.00 and 49
@@ -129,7 +129,7 @@ func (b *Baseline) learnOwnChanges(start, restart groups) {
 		words[plain(each)] = true
 	}
 	later := grouped(Records(b.Later))
-	for _, r := range Records(b.Plain) {
+	for _, r := range Records(b.Baseline) {
 		idle := slices.Concat(start[r.Group], restart[r.Group])
 		for _, name := range fieldsOf(r) {
 			f, value := field{r.Group, name}, r.states[0][name]
@@ -143,7 +143,7 @@ func (b *Baseline) learnOwnChanges(start, restart groups) {
 			}
 			anyway, again := stepSizes(idle, name), stepSizes(later[r.Group], name)
 			for size := range stepSizes([]*Record{r}, name) {
-				if !anyway[size] && again[size] && !isTime(b.Plain, value) && (len(anyway) == 1 || words[numberText(size)]) {
+				if !anyway[size] && again[size] && !isTime(b.Baseline, value) && (len(anyway) == 1 || words[numberText(size)]) {
 					b.background.ownSteps[changeOf(r, name)] = with(b.background.ownSteps[changeOf(r, name)], size)
 				}
 			}
@@ -171,10 +171,10 @@ func stepSizes(records []*Record, name string) (sizes map[float64]bool) {
 
 // learnReports adds those calls to the background that the programs make anyway, although the job changes what they say.
 // Telemetry with "customers: 1-100" is one. Unlike a batch, such a call is the same for two jobs, and names neither.
-func (b *Baseline) learnReports(plain groups) {
-	without, all, two := grouped(Records(b.Start)), grouped(Records(b.Plain)), b.end(b.Two)
+func (b *Model) learnReports(baseline groups) {
+	without, all, two := grouped(Records(b.Start)), grouped(Records(b.Baseline)), b.end(b.Two)
 	words := WordsOf(b.Job)
-	for group, records := range plain {
+	for group, records := range baseline {
 		missing, extra := unmatched(records, two[group], b.equal, nil)
 		namesJob := func(r *Record) bool {
 			return slices.ContainsFunc(keysOf(r.Final()), func(name string) bool {

@@ -12,7 +12,7 @@ import (
 )
 
 // callsOf returns the records of all calls that can be compared.
-func (b *Baseline) callsOf(end groups) (calls []*Record) {
+func (b *Model) callsOf(end groups) (calls []*Record) {
 	for _, group := range keysOf(end) {
 		if !b.uneven[group] {
 			calls = append(calls, filter(end[group], (*Record).IsCall)...)
@@ -22,7 +22,7 @@ func (b *Baseline) callsOf(end groups) (calls []*Record) {
 }
 
 // roleOfCall is Result, unless the call has another role or may only read.
-func (b *Baseline) roleOfCall(r *Record) Role {
+func (b *Model) roleOfCall(r *Record) Role {
 	if role := b.given(r, ""); role != "" || slices.Contains(b.Known.MayRead, r.Group) {
 		return role
 	}
@@ -60,14 +60,14 @@ func (c *comparison) compareCalls() {
 func (c *comparison) removeUndone() map[string]*Record {
 	undone := map[string]*Record{}
 	for _, undo := range c.callsOf(c.got) {
-		if !slices.Contains(c.Known.Undoing, undo.Group) || len(c.plain[undo.Group]) > 0 {
+		if !slices.Contains(c.Known.Undoing, undo.Group) || len(c.baseline[undo.Group]) > 0 {
 			continue
 		}
 		earlier := filter(c.callsOf(c.got), func(r *Record) bool {
 			isPart := slices.ContainsFunc(c.amountFields(r), func(name string) bool {
 				return undo.Final()[name] != "" && undo.Final()[name] != r.Final()[name]
 			})
-			return r.place == undo.place && len(c.plain[r.Group]) > 0 && !isPart
+			return r.place == undo.place && len(c.baseline[r.Group]) > 0 && !isPart
 		})
 		target := firstOf(earlier, func(r *Record) bool { return mentionsAny(undo, r.call.Call.ID) })
 		if target == nil {
@@ -103,7 +103,7 @@ var recipient = regexp.MustCompile(`^[^@\s]+@[^@\s]+$|^\+\d{6,}$`)
 // replaces reports whether a call that the baseline never makes has the amount, the key or all addresses of another.
 func (c *comparison) replaces(want, got *Record) bool {
 	addresses := filter(WordsOf(want.Final().String()), recipient.MatchString)
-	return len(c.plain[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) && (c.hasAmount(want) && c.hasAmount(got) ||
+	return len(c.baseline[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) && (c.hasAmount(want) && c.hasAmount(got) ||
 		got.call.Call.Key != "" && got.call.Call.Key == want.call.Call.Key ||
 		len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !mentionsAny(got, each) }))
 }
@@ -136,7 +136,7 @@ func (c *comparison) judgeExtraCall(got *Record, excused map[*Record]int) {
 	}
 	original := c.copied(got)
 	if original == nil {
-		original = firstOf(slices.Concat(c.want[got.Group], c.plain[got.Group]), isAlike)
+		original = firstOf(slices.Concat(c.want[got.Group], c.baseline[got.Group]), isAlike)
 	}
 	other := firstOf(c.callsOf(c.want), func(want *Record) bool { return c.replaces(want, got) })
 	e, role := entry{got: got}, c.roleOfCall(got)
@@ -183,7 +183,7 @@ func (c *comparison) endsTheSame(got *Record) bool {
 }
 
 // amountsIn returns the numbers of a record that may be amounts, of this job or of another.
-func (b *Baseline) amountsIn(r *Record) (amounts []float64) {
+func (b *Model) amountsIn(r *Record) (amounts []float64) {
 	for _, name := range keysOf(r.Final()) {
 		if amount := b.amountIn(r, name); amount != 0 {
 			amounts = append(amounts, amount)

@@ -19,15 +19,16 @@ type Experiments struct {
 	// Start and Restart are the halves of a run without a job. In the first, the programs do all that they do only once.
 	// In the second, they start again. So what happens there happens anyway: it is the background.
 	Start, Restart history.History
-	// Plain is the baseline: a run with one job. Later is the same at another date. In Renumbered, each sequence of ids
+	// Baseline is the baseline: a run with one job. Later is the same at another date. In Renumbered, each sequence of ids
 	// starts elsewhere; it may be empty.
-	Plain, Later, Renumbered history.History
+	Baseline          history.History `json:"Plain"`
+	Later, Renumbered history.History
 	// Two is a run with two jobs; empty if there can be none. Marks are the words that only the first job has.
 	Two   history.History
 	Marks []string
 	// Job is the text of the job: its SQL, its command and its requests. Noun is what messages call it, such as "order".
 	Job, Noun string
-	// Added has, by store, the last transaction of Plain with which the job was added. It is nil if the job has no
+	// Added has, by store, the last transaction of Baseline with which the job was added. It is nil if the job has no
 	// records of its own before the workers get it, as with a request.
 	Added map[string]int
 	// Senders are the programs that add the job. They are not under test.
@@ -37,15 +38,15 @@ type Experiments struct {
 	Known  Knowledge
 }
 
-// Baseline is what the experiments have taught: how a run ends if nothing goes wrong.
-type Baseline struct {
+// Model is what the experiments have taught: how a run ends if nothing goes wrong.
+type Model struct {
 	Experiments
 	lab   Lab
 	roles sync.Map // the results of given, by field: a document has hundreds, and each is asked about in each run
 
 	background background
 	expiring   map[string]bool // groups whose rows are deleted when they are old
-	uneven     map[string]bool // groups whose size differs between Plain and Later
+	uneven     map[string]bool // groups whose size differs between Baseline and Later
 	views      map[field]view
 	numbered   map[field]bool // fields that derive from a sequence
 	measures
@@ -65,24 +66,24 @@ const (
 )
 
 // Learn finds out from the experiments what belongs to the end of a run, and which roles can be measured.
-func Learn(e Experiments, lab Lab) *Baseline {
-	b := &Baseline{Experiments: e, lab: lab, uneven: map[string]bool{}, views: map[field]view{}, numbered: map[field]bool{}}
+func Learn(e Experiments, lab Lab) *Model {
+	b := &Model{Experiments: e, lab: lab, uneven: map[string]bool{}, views: map[field]view{}, numbered: map[field]bool{}}
 	b.learnBackground()
 	b.learnExpiring()
-	plain, later := b.end(e.Plain), b.end(e.Later)
-	for _, group := range keysOf(plain, later) {
-		b.uneven[group] = len(lasting(plain[group])) != len(lasting(later[group]))
+	baseline, later := b.end(e.Baseline), b.end(e.Later)
+	for _, group := range keysOf(baseline, later) {
+		b.uneven[group] = len(lasting(baseline[group])) != len(lasting(later[group]))
 	}
-	b.learnViews(plain, later, presence)
-	b.learnAmounts(plain)
-	b.learnViews(plain, later, mentions) // which needs the amounts
-	b.learnReports(plain)
-	b.learnJob(b.end(e.Plain))
+	b.learnViews(baseline, later, presence)
+	b.learnAmounts(baseline)
+	b.learnViews(baseline, later, mentions) // which needs the amounts
+	b.learnReports(baseline)
+	b.learnJob(b.end(e.Baseline))
 	return b
 }
 
 // end returns the records of a run without the background, files, and what has the role Ignore.
-func (b *Baseline) end(h history.History) groups {
+func (b *Model) end(h history.History) groups {
 	end := groups{}
 	for _, r := range withExpired(Records(h), b.expiring) {
 		if r.IsFile() || b.background.adds(r) || b.given(r, "") == Ignore {
@@ -98,7 +99,7 @@ func (b *Baseline) end(h history.History) groups {
 
 // withoutNoise removes the fields that change anyway or are ignored. Of a number such as a balance with an hourly fee,
 // the job's own steps stay.
-func (b *Baseline) withoutNoise(r *Record) *Record {
+func (b *Model) withoutNoise(r *Record) *Record {
 	noisy := filter(fieldsOf(r), func(name string) bool { return b.background.moves(r, name) || b.given(r, name) == Ignore })
 	if len(noisy) == 0 {
 		return r
@@ -124,10 +125,10 @@ func (b *Baseline) withoutNoise(r *Record) *Record {
 }
 
 // learnViews gives each field the widest view in which the runs without a fault agree: whole, or else first or later.
-func (b *Baseline) learnViews(plain, later groups, first view) {
+func (b *Model) learnViews(baseline, later groups, first view) {
 	renumbered := b.end(b.Renumbered)
-	isIntact := endsAlike(plain, renumbered, b.uneven)
-	for group, records := range plain {
+	isIntact := endsAlike(baseline, renumbered, b.uneven)
+	for group, records := range baseline {
 		same, other := records, renumbered[group]
 		if !isIntact { // the job names an id, and has failed halfway. Its records still began as they should
 			same, other = beginnings(same), beginnings(other)
@@ -168,7 +169,7 @@ func beginnings(records []*Record) (first []*Record) {
 }
 
 // areAlike reports whether a field has had the same values in two runs. One may have skipped a value that did not last.
-func (b *Baseline) areAlike(first, second []*Record, name string) bool {
+func (b *Model) areAlike(first, second []*Record, name string) bool {
 	seen := func(records []*Record, onlyLast bool) map[string]bool {
 		values := map[string]bool{}
 		for _, r := range records {
@@ -194,7 +195,7 @@ var longNumber = regexp.MustCompile(`\b(\d+\.\d+|\d{4,})\b`)
 var timeOfDay = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d+`)
 
 // value returns as much of a field's value as is compared.
-func (b *Baseline) value(r *Record, state State, name string) string {
+func (b *Model) value(r *Record, state State, name string) string {
 	text, view := state[name], b.views[field{r.Group, name}]
 	switch {
 	case text == "" || view == nothing:
@@ -208,15 +209,15 @@ func (b *Baseline) value(r *Record, state State, name string) string {
 	return strings.Join(append([]string{isSet}, filter(numbers, b.isAmount)...), " with ")
 }
 
-func (b *Baseline) last(r *Record, name string) string { return b.value(r, r.Final(), name) }
+func (b *Model) last(r *Record, name string) string { return b.value(r, r.Final(), name) }
 
-func (b *Baseline) isWhole(r *Record, name string) bool {
+func (b *Model) isWhole(r *Record, name string) bool {
 	return b.views[field{r.Group, name}] == whole
 }
 
 // differing returns the fields in which two records end differently. The number of a new row does not count: a table
 // without a sequence may still count its rows up. Of a row that existed before, only what a run has changed counts.
-func (b *Baseline) differing(want, got *Record) []string {
+func (b *Model) differing(want, got *Record) []string {
 	return filter(keysOf(want.Final(), got.Final()), func(name string) bool {
 		one, other := b.last(want, name), b.last(got, name)
 		if one == other || !want.added && want.moves(name)+got.moves(name) == 0 {
@@ -230,7 +231,7 @@ func (b *Baseline) differing(want, got *Record) []string {
 }
 
 // equal reports whether two records end alike.
-func (b *Baseline) equal(want, got *Record) bool {
+func (b *Model) equal(want, got *Record) bool {
 	return want.Group == got.Group && want.added == got.added && (want.Final() == nil) == (got.Final() == nil) &&
 		len(b.differing(want, got)) == 0
 }
@@ -259,9 +260,9 @@ func withExpired(records []*Record, expiring map[string]bool) []*Record {
 
 // learnExpiring finds the rows that the baseline deletes long after the job. A day later, a run that has lost such a row
 // would look like one that has not. A job that waits in a queue is also removed late, but something else comes of that.
-func (b *Baseline) learnExpiring() {
+func (b *Model) learnExpiring() {
 	var lastEffect time.Time
-	records := slices.Concat(slices.Collect(maps.Values(b.end(b.Plain)))...)
+	records := slices.Concat(slices.Collect(maps.Values(b.end(b.Baseline)))...)
 	for _, r := range filter(records, (*Record).Lasts) {
 		for i, date := range r.dates {
 			if date.After(lastEffect) && (i == 0 || !maps.Equal(r.states[i], r.states[i-1])) {
@@ -276,10 +277,10 @@ func (b *Baseline) learnExpiring() {
 }
 
 // Compared lists the calls, tables and keys by which runs are compared.
-func (b *Baseline) Compared() []string {
+func (b *Model) Compared() []string {
 	var calls, others []string
-	for _, group := range keysOf(b.plain) {
-		switch r := b.plain[group][0]; {
+	for _, group := range keysOf(b.baseline) {
+		switch r := b.baseline[group][0]; {
 		case b.uneven[group]:
 		case r.call == nil:
 			others = append(others, r.table())
@@ -293,10 +294,10 @@ func (b *Baseline) Compared() []string {
 }
 
 // SetAside lists what is not compared, each with the reason.
-func (b *Baseline) SetAside() []string {
+func (b *Model) SetAside() []string {
 	var anyway, generated, uneven, ignored, files []string
 	idle := slices.Concat(Records(b.Start), Records(b.Restart))
-	for _, r := range slices.Concat(Records(b.Restart), Records(b.Plain)) {
+	for _, r := range slices.Concat(Records(b.Restart), Records(b.Baseline)) {
 		switch {
 		case r.IsFile():
 			if r.Lasts() && !slices.ContainsFunc(idle, func(other *Record) bool { return other.Group == r.Group }) {
@@ -338,9 +339,9 @@ func (b *Baseline) SetAside() []string {
 
 // Uneven returns the calls and the results of which two runs without a fault have a different number. No fault can be
 // judged by them.
-func (b *Baseline) Uneven() []string {
-	return filter(keysOf(b.plain), func(group string) bool {
-		r := b.plain[group][0]
-		return b.uneven[group] && (r.call != nil || b.given(r, "") == Result || slices.ContainsFunc(b.plain[group], b.hasAmount))
+func (b *Model) Uneven() []string {
+	return filter(keysOf(b.baseline), func(group string) bool {
+		r := b.baseline[group][0]
+		return b.uneven[group] && (r.call != nil || b.given(r, "") == Result || slices.ContainsFunc(b.baseline[group], b.hasAmount))
 	})
 }

@@ -44,13 +44,13 @@ func (e Expectation) Holds(h history.History) bool {
 }
 
 // counting expects as many records with these values as there are among some.
-func (b *Baseline) counting(records []*Record, group string, with State) Expectation {
+func (b *Model) counting(records []*Record, group string, with State) Expectation {
 	e := Expectation{Group: group, With: with, Expired: b.expiring[group]}
 	e.Count = len(e.Matching(records))
 	return e
 }
 
-func (b *Baseline) wholeFields(r *Record) State {
+func (b *Model) wholeFields(r *Record) State {
 	values := maps.Clone(r.Final())
 	maps.DeleteFunc(values, func(name, _ string) bool { return !b.isWhole(r, name) || b.background.moves(r, name) })
 	return values
@@ -58,7 +58,7 @@ func (b *Baseline) wholeFields(r *Record) State {
 
 // keyFields returns few values of a record, so that a check survives a fix: its states. If the background has records
 // of the same group, it returns all that tell the two apart.
-func (b *Baseline) keyFields(r *Record) State {
+func (b *Model) keyFields(r *Record) State {
 	values := b.wholeFields(r)
 	maps.DeleteFunc(values, func(name, _ string) bool {
 		return b.background.added[r.Group] == nil && !(b.states[field{r.Group, name}] && isWord(values[name]))
@@ -104,22 +104,22 @@ func (c *comparison) expect(want, got *Record, name string) Expectation {
 
 // Expectations returns what a saved scenario checks: the subject of a finding, the calls, and the results in the stores
 // that this run has left too. The finding may be the zero value.
-func (b *Baseline) Expectations(run Run, finding Difference) (all []Expectation) {
+func (b *Model) Expectations(run TestRun, finding Difference) (all []Expectation) {
 	if finding.Expectation.Group != "" {
 		all = append(all, finding.Expectation)
 	}
-	allowed := b.Plain
+	allowed := b.Baseline
 	switch {
 	case run.Test == Alone || run.Test == TwoJobs || run.Test == Twins || run.Test == NoJob || finding.Shape == Refused:
 		return all
 	case run.Test == Race:
 		allowed = b.Two
 	}
-	usual, records := Records(allowed), Records(run.History)
+	baseline, records := Records(allowed), Records(run.History)
 	var others []Expectation
-	for _, group := range keysOf(b.plain) {
-		r := b.plain[group][len(b.plain[group])-1]
-		e := b.counting(usual, group, b.keyFields(r))
+	for _, group := range keysOf(b.baseline) {
+		r := b.baseline[group][len(b.baseline[group])-1]
+		e := b.counting(baseline, group, b.keyFields(r))
 		count := len(e.Matching(records))
 		switch {
 		case b.uneven[group] || group == finding.Expectation.Group || r.Final() == nil:
@@ -131,7 +131,7 @@ func (b *Baseline) Expectations(run Run, finding Difference) (all []Expectation)
 			others = append(others, e)
 		case r.kind == history.RowEffect && count == e.Count && (len(e.With) > 0 || b.roleOfRecord(r) == Result):
 			if finding.Kind == Lost && finding.Call != nil { // the usual fix adds a state, such as "mailed"
-				e = b.counting(usual, group, nil)
+				e = b.counting(baseline, group, nil)
 			}
 			others = append(others, e)
 		}
@@ -140,17 +140,17 @@ func (b *Baseline) Expectations(run Run, finding Difference) (all []Expectation)
 }
 
 // twice expects the records like r that two jobs leave, if each has its own.
-func (b *Baseline) twice(r *Record) Expectation {
-	e := b.counting(Records(b.Plain), r.Group, nil)
+func (b *Model) twice(r *Record) Expectation {
+	e := b.counting(Records(b.Baseline), r.Group, nil)
 	e.Count = 2*e.Count - len(e.Matching(Records(b.Start)))
 	return e
 }
 
 // SecondJob returns what a second job adds to the expectations about calls and rows, as far as the run with two jobs
 // bears that out.
-func (b *Baseline) SecondJob(first []Expectation) (second []Expectation) {
+func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 	for _, each := range first {
-		records := b.plain[each.Group]
+		records := b.baseline[each.Group]
 		if len(records) == 0 || !records[0].added || b.background.added[each.Group] != nil {
 			continue
 		}
@@ -165,7 +165,7 @@ func (b *Baseline) SecondJob(first []Expectation) (second []Expectation) {
 
 // Books says how a table and a service disagree at the end of a run about an amount that both have in the baseline:
 // "refunds.amount adds up to 20, but Stripe has refunded 10". It is empty if they agree. Both are in the table's unit.
-func (b *Baseline) Books(run Run, finding Difference) string {
+func (b *Model) Books(run TestRun, finding Difference) string {
 	sum := func(end groups, group, name string) (total float64) {
 		for _, r := range lasting(end[group]) {
 			total += b.amountIn(r, name)
@@ -173,17 +173,17 @@ func (b *Baseline) Books(run Run, finding Difference) string {
 		return total
 	}
 	end := b.end(run.History)
-	for _, call := range b.callsOf(b.plain) {
+	for _, call := range b.callsOf(b.baseline) {
 		for _, sent := range b.amountFields(call) {
-			for _, group := range append([]string{finding.Subject}, keysOf(b.plain)...) {
+			for _, group := range append([]string{finding.Subject}, keysOf(b.baseline)...) {
 				// A number inside a document is a copy of the call, and no account of it.
-				for _, name := range filter(fieldsOf(b.plain[group]...), func(name string) bool { return !strings.Contains(name, ".") }) {
-					r, booked, usual := b.plain[group][0], sum(b.plain, group, name), sum(b.plain, call.Group, sent)
+				for _, name := range filter(fieldsOf(b.baseline[group]...), func(name string) bool { return !strings.Contains(name, ".") }) {
+					r, booked, baseline := b.baseline[group][0], sum(b.baseline, group, name), sum(b.baseline, call.Group, sent)
 					if run.Test == Race || run.Test == TwoJobs || run.Test == Twins || r.kind != history.RowEffect ||
-						!b.HoldsAmounts(group, name) || !sameAmount(booked, usual) || finding.Subject != group && finding.Subject != call.Group {
+						!b.HoldsAmounts(group, name) || !sameAmount(booked, baseline) || finding.Subject != group && finding.Subject != call.Group {
 						continue
 					}
-					books, service := sum(end, group, name), sum(end, call.Group, sent)*booked/usual
+					books, service := sum(end, group, name), sum(end, call.Group, sent)*booked/baseline
 					if math.Abs(books-service) > precision && (books != booked || finding.Kind == Twice) {
 						return fmt.Sprintf("%s %s %.10g, but %s has %s %.10g", r.nameOf(name),
 							map[bool]string{true: "adds up to", false: "has moved by"}[r.added], books, call.call.Server,

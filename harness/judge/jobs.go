@@ -9,8 +9,8 @@ import (
 
 // judgeTwoJobs judges what needs no fault. One job must not make the same call twice. Two jobs must have their calls
 // and results each, and the same amounts as if the workers were started again between them.
-func (b *Baseline) judgeTwoJobs(run Run) Verdict {
-	c := &comparison{Baseline: b, Run: run, allowed: b.Two, want: b.end(b.Two), got: b.end(run.History)}
+func (b *Model) judgeTwoJobs(run TestRun) Verdict {
+	c := &comparison{Model: b, TestRun: run, allowed: b.Two, want: b.end(b.Two), got: b.end(run.History)}
 	if run.Test == Alone {
 		c.findEqualCalls()
 		return c.verdict()
@@ -21,7 +21,7 @@ func (b *Baseline) judgeTwoJobs(run Run) Verdict {
 		v.NotTested = "whether two jobs get an effect each, as the second is refused"
 		return v
 	}
-	own := grouped(b.ofJob(b.plain))
+	own := grouped(b.ofJob(b.baseline))
 	for _, group := range keysOf(own) {
 		if one := filter(lasting(own[group]), func(r *Record) bool { return r.added }); len(one) > 0 && !b.uneven[group] {
 			c.compareCounts(one)
@@ -35,9 +35,9 @@ func (b *Baseline) judgeTwoJobs(run Run) Verdict {
 
 // findEqualCalls asks about two calls of the baseline that say the same, and that their service takes for two.
 func (c *comparison) findEqualCalls() {
-	calls := filter(c.ofJob(c.plain), (*Record).IsCall)
+	calls := filter(c.ofJob(c.baseline), (*Record).IsCall)
 	for _, r := range calls {
-		if slices.ContainsFunc(calls, func(other *Record) bool { return isSameContent(c.Plain, r, other) }) &&
+		if slices.ContainsFunc(calls, func(other *Record) bool { return isSameContent(c.Baseline, r, other) }) &&
 			c.given(r, "") != AtLeastOnce {
 			d := about(Twice, r, "", "without any fault, 1 %s makes the same %s to %s twice", c.Noun, nounOf(r), r.call.Server)
 			d.Name, d.Money = d.Name+":twice", c.hasAmount(r)
@@ -50,7 +50,7 @@ func (c *comparison) findEqualCalls() {
 // compareCounts judges how many records two jobs leave in a group, in which one job adds these.
 func (c *comparison) compareCounts(one []*Record) {
 	r := one[len(one)-1]
-	once := len(lasting(c.plain[r.Group])) - len(one)
+	once := len(lasting(c.baseline[r.Group])) - len(one)
 	two := lasting(c.got[r.Group])
 	jobs, wanted := counted(2, c.Noun), 2*len(one)
 	if c.Test == Twins {
@@ -70,7 +70,7 @@ func (c *comparison) compareCounts(one []*Record) {
 	})
 	switch count := len(two) - once; {
 	case count > wanted && r.call != nil:
-		d.Kind, d.Shape, d.Expectation.OrMore = Twice, Plain, false
+		d.Kind, d.Shape, d.Expectation.OrMore = Twice, General, false
 		c.add(entry{Difference: d}, role(r), AboutRepeat)
 	case count >= wanted || count > len(one) && c.Test == TwoJobs && r.call == nil:
 	case sameKey || c.Test == Twins && d.Money || count <= len(one) && len(missing) == 0 && (isMarked || r.call != nil && d.Money):
@@ -91,7 +91,7 @@ func (c *comparison) compareAmounts() {
 			c.note("the amounts of two jobs are not compared, as the jobs could not be run one after the other")
 			return
 		}
-		wrong := filter(c.compare(Run{History: c.History, Test: Race}, apart).Findings, func(d Difference) bool {
+		wrong := filter(c.compare(TestRun{History: c.History, Test: Race}, apart).Findings, func(d Difference) bool {
 			return d.Money && (d.Field != "" || d.Call != nil && len(c.got[d.Subject]) == len(c.end(apart)[d.Subject]))
 		})
 		if len(wrong) == 0 {

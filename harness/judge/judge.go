@@ -8,7 +8,7 @@
 //     stores.go, and outcome.go for a job that ends in a state of its own.
 //  5. No name makes a difference disappear. So this package knows none. Package propose may propose answers.
 //
-// Start at [Learn] and [Baseline.Judge].
+// Start at [Learn] and [Model.Judge].
 package judge
 
 import (
@@ -21,8 +21,8 @@ import (
 	"lostreply/harness/history"
 )
 
-// Run is a run that is to be judged.
-type Run struct {
+// TestRun is a run that is to be judged.
+type TestRun struct {
 	History history.History
 	Test    Test
 	// Told is true if the fault is an error that says that the request was not done, such as 429 or a deadlock. After
@@ -85,7 +85,7 @@ type Shape int
 
 // The shapes of differences that have advice of their own.
 const (
-	Plain     Shape = iota
+	General   Shape = iota
 	Elsewhere       // another service has done it too
 	Failed          // the job looks failed
 	Midway          // the job is in neither its first nor its last state
@@ -158,8 +158,8 @@ func Compare(a, b Difference) int {
 
 // comparison compares a run with one allowed end.
 type comparison struct {
-	*Baseline
-	Run
+	*Model
+	TestRun
 	allowed   history.History
 	want, got groups       // the ends of the two
 	records   [2][]*Record // all records of the two, if expect has needed them
@@ -177,8 +177,8 @@ type entry struct {
 }
 
 // compare returns the verdict on a run if only one end were allowed.
-func (b *Baseline) compare(run Run, allowed history.History) Verdict {
-	c := &comparison{Baseline: b, Run: run, allowed: allowed, want: b.end(allowed), got: b.end(run.History)}
+func (b *Model) compare(run TestRun, allowed history.History) Verdict {
+	c := &comparison{Model: b, TestRun: run, allowed: allowed, want: b.end(allowed), got: b.end(run.History)}
 	c.compareCalls()
 	c.compareKeys()
 	c.compareStores()
@@ -253,21 +253,21 @@ func (c *comparison) comparePrograms() {
 		return all
 	}
 	runs := func(w history.Worker) bool { return !w.Crashed() && !w.Succeeded() }
-	for _, first := range c.Plain.Workers {
-		got, usual := starts(c.History, first.Worker), starts(c.Plain, first.Worker)
+	for _, first := range c.Baseline.Workers {
+		got, baseline := starts(c.History, first.Worker), starts(c.Baseline, first.Worker)
 		if first.Incarnation != 1 || len(got) == 0 || slices.Contains(c.Senders, first.Program) {
 			continue
 		}
 		last, d := got[len(got)-1], Difference{Subject: first.Worker}
 		switch {
 		case last.Crashed() && len(got) > 2 && got[len(got)-2].Crashed() &&
-			!slices.ContainsFunc(slices.Concat(usual, starts(c.Restart, first.Worker)), history.Worker.Crashed):
+			!slices.ContainsFunc(slices.Concat(baseline, starts(c.Restart, first.Worker)), history.Worker.Crashed):
 			d.Kind, d.Text = WontStart, "every later start fails with an error"
 			// What is missing follows from that. But if the fault has hit another program, it may be the other way round.
 			if faults := faultsOf(c.History); len(faults) == 0 || faults[0].Worker == first.Worker {
 				c.found = filter(c.found, func(e entry) bool { return !e.lacks })
 			}
-		case runs(last) && !slices.ContainsFunc(usual, runs):
+		case runs(last) && !slices.ContainsFunc(baseline, runs):
 			d.Kind, d.Shape, d.Text = Stuck, Hangs, fmt.Sprintf("the %s hangs and never exits", last.Worker)
 		default:
 			continue

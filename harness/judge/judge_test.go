@@ -135,27 +135,27 @@ func historyOf(t *testing.T, date, script string) history.History {
 
 // trial has the scripts of the runs without a fault. In a script, a first row of orders or jobs is the job's own.
 type trial struct {
-	idle, clean, two string
-	refused          string // the service refuses the job
-	other            string // any other experiment
-	reverse          string // two jobs in the other order, if that differs
-	job              string
-	roles            Roles
+	idle, baseline, two string
+	refused             string // the service refuses the job
+	other               string // any other experiment
+	reverse             string // two jobs in the other order, if that differs
+	job                 string
+	roles               Roles
 }
 
-func (c trial) learn(t *testing.T) *Baseline {
+func (c trial) learn(t *testing.T) *Model {
 	t.Helper()
 	e := Experiments{
 		Start: historyOf(t, "2026-01-01", c.idle), Restart: historyOf(t, "2026-01-02", c.idle),
-		Plain: historyOf(t, "2026-01-01", c.clean), Later: historyOf(t, "2027-02-03", c.clean),
-		Renumbered: historyOf(t, "2026-01-01", strings.ReplaceAll(c.clean, "SEQ", "4")), Two: historyOf(t, "2026-01-01", c.two),
+		Baseline: historyOf(t, "2026-01-01", c.baseline), Later: historyOf(t, "2027-02-03", c.baseline),
+		Renumbered: historyOf(t, "2026-01-01", strings.ReplaceAll(c.baseline, "SEQ", "4")), Two: historyOf(t, "2026-01-01", c.two),
 		Job: c.job, Noun: "order", Senders: []string{"job"}, Marks: []string{"4900", "A7"},
 		Known: Knowledge{
 			Declared: c.roles, Keyless: []string{"smtp.send", "broker"}, Undoing: []string{"stripe.refund"},
 			MayRead: []string{"shop.search"}, UnknownKeys: []string{"partner.pay"},
 		},
 	}
-	if strings.HasPrefix(c.clean, "orders 1 ") || strings.HasPrefix(c.clean, "jobs 1 ") {
+	if strings.HasPrefix(c.baseline, "orders 1 ") || strings.HasPrefix(c.baseline, "jobs 1 ") {
 		e.Added = map[string]int{"main": 1}
 	}
 	return Learn(e, func(e Experiment) history.History {
@@ -205,361 +205,361 @@ const (
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		idle, clean, run, refused, other, job, want string
-		roles                                       Roles
-		told                                        bool
+		idle, baseline, run, refused, other, job, want string
+		roles                                          Roles
+		told                                           bool
 	}{
-		"nothing differs but the date": {clean: due + charge + paid, run: due + charge + paid},
+		"nothing differs but the date": {baseline: due + charge + paid, run: due + charge + paid},
 
 		"the same key, at an unknown service": {
-			clean: `POST partner.pay {"key": "a"}`, run: `POST partner.pay {"key": "a"}; fault; REPLAY partner.pay {}`, want: "partner.pay:key?",
+			baseline: `POST partner.pay {"key": "a"}`, run: `POST partner.pay {"key": "a"}; fault; REPLAY partner.pay {}`, want: "partner.pay:key?",
 		},
 		"a key that is known to work does not excuse another": {
-			clean: `POST partner.pay {"n": 1}`, run: `POST partner.pay {"n": 1}; fault; POST partner.pay {"n": 1}`,
+			baseline: `POST partner.pay {"n": 1}`, run: `POST partner.pay {"n": 1}; fault; POST partner.pay {"n": 1}`,
 			roles: Roles{"partner.pay:key": Ignore}, want: "DONE TWICE: 1 order, 2 calls",
 		},
-		"a call that may read, twice": {clean: `POST shop.search {}`, run: `POST shop.search {}; POST shop.search {}`, want: "shop.search?"},
-		"the same PATCH":              {clean: `PATCH crm.user {"a": 1}`, run: `PATCH crm.user {"a": 1}; PATCH crm.user {"a": 1}`, want: "crm.user?"},
-		"at least once, twice":        {clean: charge, run: charge + charge, roles: Roles{"stripe.*": AtLeastOnce}, want: "note"},
-		"at least once, never":        {clean: charge, run: "", roles: Roles{"stripe.*": AtLeastOnce}, want: "LOST: 1 order, no call to stripe"},
+		"a call that may read, twice": {baseline: `POST shop.search {}`, run: `POST shop.search {}; POST shop.search {}`, want: "shop.search?"},
+		"the same PATCH":              {baseline: `PATCH crm.user {"a": 1}`, run: `PATCH crm.user {"a": 1}; PATCH crm.user {"a": 1}`, want: "crm.user?"},
+		"at least once, twice":        {baseline: charge, run: charge + charge, roles: Roles{"stripe.*": AtLeastOnce}, want: "note"},
+		"at least once, never":        {baseline: charge, run: "", roles: Roles{"stripe.*": AtLeastOnce}, want: "LOST: 1 order, no call to stripe"},
 		"a declared result": {
-			clean: due + `users 1* {"n": 9}|{"n": 10};` + paid, run: due + `users 1* {"n": 9}|{"n": 10}; users 1 {"n": 8};` + paid,
+			baseline: due + `users 1* {"n": 9}|{"n": 10};` + paid, run: due + `users 1* {"n": 9}|{"n": 10}; users 1 {"n": 8};` + paid,
 			roles: Roles{"main.users.n": Result}, want: "DONE TWICE: users.n is 8, and not 9",
 		},
 		"a state that somebody looks after": {
-			clean: due + charge + paid, run: due + failure, refused: due + failure, roles: Roles{"orders.status:failed": Ignore}, want: "note",
+			baseline: due + charge + paid, run: due + failure, refused: due + failure, roles: Roles{"orders.status:failed": Ignore}, want: "note",
 		},
 		"refused at the second attempt, but done": {
-			clean: "request 200;" + charge, run: "request 503;" + charge + "again 400", want: "LOST: the client is told 400, but 1 call arrived",
+			baseline: "request 200;" + charge, run: "request 503;" + charge + "again 400", want: "LOST: the client is told 400, but 1 call arrived",
 		},
-		"a PUT with a time, twice": {clean: `PUT crm.user {"at": "DATE"}`, run: `PUT crm.user {"at": "DATE"}; PUT crm.user {"at": "later"}`},
+		"a PUT with a time, twice": {baseline: `PUT crm.user {"at": "DATE"}`, run: `PUT crm.user {"at": "DATE"}; PUT crm.user {"at": "later"}`},
 		"an old PUT after a new one": {
-			clean: `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}`,
-			run:   `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls, and not 2",
+			baseline: `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}`,
+			run:      `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls, and not 2",
 		},
 		"a part is refunded": {
-			clean: charge, run: charge + charge + `POST stripe.refund {"charge": "ch_1", "amount": 49}`,
+			baseline: charge, run: charge + charge + `POST stripe.refund {"charge": "ch_1", "amount": 49}`,
 			want: "DONE TWICE: 1 order, 2 calls; WRONG: only after a fault, it calls POST /refund at stripe",
 		},
 		"a date never moves": {
-			clean: due + paid + `plans 7* {"until": "203DAY-02-01"}|{"until": "203DAY-01-01"}`, run: due + paid, want: "plans.until?",
+			baseline: due + paid + `plans 7* {"until": "203DAY-02-01"}|{"until": "203DAY-01-01"}`, run: due + paid, want: "plans.until?",
 		},
 		"a date moves twice": {
-			clean: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"};` + paid, want: "plans.until?",
+			baseline: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"};` + paid, want: "plans.until?",
 			run: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"}; plans 7 {"until": "203DAY-01-15"};` + paid,
 		},
 		"a time is set twice": {
-			clean: due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"};` + paid,
-			run:   due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"}; plans 7 {"seen": "203DAY-01-09"};` + paid,
+			baseline: due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"};` + paid,
+			run:      due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"}; plans 7 {"seen": "203DAY-01-09"};` + paid,
 		},
 		"a message among those of each start": {
 			idle: `POST chat.post {"text": "started at DATE"}`, run: `POST chat.post {"text": "started at DATE"}`,
-			clean: `POST chat.post {"text": "started at DATE"}; POST chat.post {"text": "ship order 1"}`, want: "LOST: 1 order, no call to chat",
+			baseline: `POST chat.post {"text": "started at DATE"}; POST chat.post {"text": "ship order 1"}`, want: "LOST: 1 order, no call to chat",
 		},
 		"a debit among interest": {
-			idle: `ledger 1 {"cents": 1DAY}`, job: "4900", clean: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}`,
+			idle: `ledger 1 {"cents": 1DAY}`, job: "4900", baseline: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}`,
 			run: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}; ledger 3 {"cents": -4900}`, want: "DONE TWICE: 2 rows in ledger, and not 1",
 		},
 		"a recurring job beside the job": {
-			idle:  `jobs a1* {"s": "busy"}|{"s": "idle", "kind": "cleanup"}; jobs a1 {"s": "idle"}`,
-			clean: `jobs b2 {"s": "idle", "kind": "report"}; jobs b2 {"s": "busy"}; jobs b2 {"s": "done"}`,
-			run:   `jobs b2 {"s": "idle", "kind": "report"}; jobs b2 {"s": "busy"}`, want: "STUCK: jobs.s stays busy",
+			idle:     `jobs a1* {"s": "busy"}|{"s": "idle", "kind": "cleanup"}; jobs a1 {"s": "idle"}`,
+			baseline: `jobs b2 {"s": "idle", "kind": "report"}; jobs b2 {"s": "busy"}; jobs b2 {"s": "done"}`,
+			run:      `jobs b2 {"s": "idle", "kind": "report"}; jobs b2 {"s": "busy"}`, want: "STUCK: jobs.s stays busy",
 		},
 		"a row never expires": {
-			clean: charge + `grants 1 {"to": "ann"}; later; grants 1 gone`, run: charge + `grants 1 {"to": "ann"}; later; later; later; READ a.b {}`,
+			baseline: charge + `grants 1 {"to": "ann"}; later; grants 1 gone`, run: charge + `grants 1 {"to": "ann"}; later; later; later; READ a.b {}`,
 			want: "grants?",
 		},
 		"a message in a table, twice": {
-			job: "4900", clean: payment + `inbox 1 {"body": {"cents": 4900}}`, want: "inbox?",
+			job: "4900", baseline: payment + `inbox 1 {"body": {"cents": 4900}}`, want: "inbox?",
 			run: payment + `inbox 1 {"body": {"cents": 4900}}; inbox 2 {"body": {"cents": 4900}}`,
 		},
 		"parked, and its attempt says so too": {
-			clean: `tasks 1 {"s": "new"}; tasks 1 {"s": "busy"}; a 1 {"n": 0};` + charge + `a 1 {"end": "ok"}; tasks 1 {"s": "sent"}`,
-			run:   `tasks 1 {"s": "new"}; tasks 1 {"s": "busy"}; a 1 {"n": 0};` + charge + `a 1 {"end": "lost"}; tasks 1 {"s": "unknown"}`,
-			want:  "tasks.s:unknown?",
+			baseline: `tasks 1 {"s": "new"}; tasks 1 {"s": "busy"}; a 1 {"n": 0};` + charge + `a 1 {"end": "ok"}; tasks 1 {"s": "sent"}`,
+			run:      `tasks 1 {"s": "new"}; tasks 1 {"s": "busy"}; a 1 {"n": 0};` + charge + `a 1 {"end": "lost"}; tasks 1 {"s": "unknown"}`,
+			want:     "tasks.s:unknown?",
 		},
-		"a call twice": {clean: due + charge + paid, run: due + charge + "fault;" + charge + paid, want: "DONE TWICE: 1 order, 2 calls"},
-		"a call never": {clean: due + paid + charge, run: due + paid + "fault", want: "LOST: 1 order, no call to stripe"},
-		"the same key": {clean: charge, run: charge + "fault; REPLAY stripe.charge {}", want: "note"},
-		"the same PUT": {clean: `PUT crm.user {"a": 1}`, run: `PUT crm.user {"a": 1}; fault; PUT crm.user {"a": 1}`},
-		"a read twice": {clean: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
-		"another body": {clean: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0, and not 4900"},
-		"a later id":   {clean: `POST crm.note {"invoice_id": SEQ, "text": "for ch_SEQ"}`, run: `POST crm.note {"invoice_id": 2, "text": "for ch_2"}`},
+		"a call twice": {baseline: due + charge + paid, run: due + charge + "fault;" + charge + paid, want: "DONE TWICE: 1 order, 2 calls"},
+		"a call never": {baseline: due + paid + charge, run: due + paid + "fault", want: "LOST: 1 order, no call to stripe"},
+		"the same key": {baseline: charge, run: charge + "fault; REPLAY stripe.charge {}", want: "note"},
+		"the same PUT": {baseline: `PUT crm.user {"a": 1}`, run: `PUT crm.user {"a": 1}; fault; PUT crm.user {"a": 1}`},
+		"a read twice": {baseline: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
+		"another body": {baseline: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0, and not 4900"},
+		"a later id":   {baseline: `POST crm.note {"invoice_id": SEQ, "text": "for ch_SEQ"}`, run: `POST crm.note {"invoice_id": 2, "text": "for ch_2"}`},
 		"a reference to a later id": {
-			clean: `events SEQ {"kind": "invite"}; revisions 1 {"event": SEQ}`, run: `events 3 {"kind": "invite"}; revisions 1 {"event": 3}`,
+			baseline: `events SEQ {"kind": "invite"}; revisions 1 {"event": SEQ}`, run: `events 3 {"kind": "invite"}; revisions 1 {"event": 3}`,
 		},
 		"a number that only looks like one": {
-			clean: `events 2 {"kind": "invite"}; parcels 1 {"items": 2}`, run: `events 2 {"kind": "invite"}; parcels 1 {"items": 3}`,
+			baseline: `events 2 {"kind": "invite"}; parcels 1 {"items": 2}`, run: `events 2 {"kind": "invite"}; parcels 1 {"items": 3}`,
 			want: "parcels.items?",
 		},
 		"a dated text": {
-			clean: charge + `POST crm.note {"text": "DATE: 49.00 paid"}`, run: charge + `POST crm.note {"text": "DATE: 0.00 paid"}`,
+			baseline: charge + `POST crm.note {"text": "DATE: 49.00 paid"}`, run: charge + `POST crm.note {"text": "DATE: 0.00 paid"}`,
 			want: "WRONG: the call to crm has text 2026-05-05: 0.00 paid, and not 2026-01-01: 49.00 paid",
 		},
 		"one of two jobs twice": {
-			clean: `POST a.b {"ref": "o-1"}; POST a.b {"ref": "o-2"}`, run: `POST a.b {"ref": "o-2"}; POST a.b {"ref": "o-2"}`,
+			baseline: `POST a.b {"ref": "o-1"}; POST a.b {"ref": "o-2"}`, run: `POST a.b {"ref": "o-2"}; POST a.b {"ref": "o-2"}`,
 			want: "DONE TWICE: one call is made twice, and another never",
 		},
 		"also at another service": {
-			clean: charge, run: charge + `fault; POST adyen.pay {"amount": {"value": "49.00"}}`,
+			baseline: charge, run: charge + `fault; POST adyen.pay {"amount": {"value": "49.00"}}`,
 			want: "DONE TWICE: 1 order, 1 call at stripe and one at adyen",
 		},
-		"only at another service": {clean: charge, run: `POST adyen.pay {"amount": 4900}`, want: "adyen.pay:instead?"},
-		"an error tracker":        {clean: charge, run: charge + `fault; POST sentry.event {"order": 1}`, want: "sentry.event:extra?"},
+		"only at another service": {baseline: charge, run: `POST adyen.pay {"amount": 4900}`, want: "adyen.pay:instead?"},
+		"an error tracker":        {baseline: charge, run: charge + `fault; POST sentry.event {"order": 1}`, want: "sentry.event:extra?"},
 		"an alert by mail": {
-			clean: mail, want: "smtp.send:extra?",
+			baseline: mail, want: "smtp.send:extra?",
 			run: mail + `POST smtp.send {"to": "ops@example.com", "from": "shop@example.com", "subject": "alert", "text": "down"}`,
 		},
 		"a refund": {
-			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + paid,
+			baseline: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + paid,
 			want: "LOST: 1 order, and its call is undone by a call",
 		},
 		"a refund, and then it gives up": {
-			clean: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + failure, refused: due + failure,
+			baseline: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + failure, refused: due + failure,
 			want: "LOST: no call arrived, and orders.status is failed",
 		},
-		"a mail in flight": {clean: due + mail + paid, run: due + mail + "fault; start;" + mail + paid, want: "note"},
+		"a mail in flight": {baseline: due + mail + paid, run: due + mail + "fault; start;" + mail + paid, want: "note"},
 		"a mail before the last write": {
-			clean: due + mail + claim + paid, run: due + mail + claim + "fault; start;" + mail + paid,
+			baseline: due + mail + claim + paid, run: due + mail + claim + "fault; start;" + mail + paid,
 			want: "DONE TWICE: 1 order, 2 calls",
 		},
 		"a mail before the last call": {
-			clean: mail + charge, run: mail + charge + "fault; start;" + mail, want: "DONE TWICE: 1 order, 2 calls",
+			baseline: mail + charge, run: mail + charge + "fault; start;" + mail, want: "DONE TWICE: 1 order, 2 calls",
 		},
 		"a mail in flight beside a charge": {
-			clean: charge + mail, run: charge + mail + "fault; start;" + charge + mail, want: "DONE TWICE: 1 order, 2 calls",
+			baseline: charge + mail, run: charge + mail + "fault; start;" + charge + mail, want: "DONE TWICE: 1 order, 2 calls",
 		},
 
 		"a row with the job's amount twice": {
-			job: "4900", clean: due + payment + paid, run: due + payment + strings.Replace(payment, " 1 ", " 2 ", 1) + paid,
+			job: "4900", baseline: due + payment + paid, run: due + payment + strings.Replace(payment, " 1 ", " 2 ", 1) + paid,
 			want: "DONE TWICE: 2 rows in lease_payments, and not 1",
 		},
 		"a log with the amount": {
-			clean: `payment_log 1 {"cents": 4900}`, run: `payment_log 1 {"cents": 4900}; payment_log 2 {"cents": 4900}`,
+			baseline: `payment_log 1 {"cents": 4900}`, run: `payment_log 1 {"cents": 4900}; payment_log 2 {"cents": 4900}`,
 			want: "DONE TWICE: 2 rows in payment_log, and not 1",
 		},
-		"a log": {clean: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "job_log?"},
+		"a log": {baseline: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "job_log?"},
 		"a log by another name": {
-			clean: charge + `diary 1 {"line": "attempt 1"}`, want: "diary?",
+			baseline: charge + `diary 1 {"line": "attempt 1"}`, want: "diary?",
 			run: charge + `diary 1 {"line": "attempt 1"}; diary 2 {"line": "attempt 2"}`,
 		},
-		"a row after an error": {clean: charge, run: charge + `oops 1 {"text": "reset"}`, want: "oops?"},
-		"a skipped id":         {clean: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
-		"a row never":          {job: "4900", clean: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments, and not 1"},
+		"a row after an error": {baseline: charge, run: charge + `oops 1 {"text": "reset"}`, want: "oops?"},
+		"a skipped id":         {baseline: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
+		"a row never":          {job: "4900", baseline: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments, and not 1"},
 		"a balance twice": {
-			clean: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
-			run:   `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,
-			want:  "DONE TWICE: wallets.data.balance is 198, and not 149",
+			baseline: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
+			run:      `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,
+			want:     "DONE TWICE: wallets.data.balance is 198, and not 149",
 		},
 		"a balance that depends on the date, twice": {
-			clean: `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
-			run:   `wallets 7* {"balance": 1DAY0}|{"balance": 100}; wallets 7 {"balance": 200}`,
-			want:  "wallets.balance?",
+			baseline: `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
+			run:      `wallets 7* {"balance": 1DAY0}|{"balance": 100}; wallets 7 {"balance": 200}`,
+			want:     "wallets.balance?",
 		},
 		"a refund less its fee, only after a fault": {
-			clean: charge, run: charge + `fault; wallets 7* {"balance": 4970}|{"balance": 100}`, want: "wallets.balance?",
+			baseline: charge, run: charge + `fault; wallets 7* {"balance": 4970}|{"balance": 100}`, want: "wallets.balance?",
 		},
 		"a small amount at another service": {
-			clean: `POST mollie.pay {"amount": {"value": "9.99"}}`,
-			run:   `POST mollie.pay {"amount": {"value": "9.99"}}; fault; POST stripe.charge {"amount": 999}`,
-			want:  "DONE TWICE: 1 order, 1 call at mollie and one at stripe",
+			baseline: `POST mollie.pay {"amount": {"value": "9.99"}}`,
+			run:      `POST mollie.pay {"amount": {"value": "9.99"}}; fault; POST stripe.charge {"amount": 999}`,
+			want:     "DONE TWICE: 1 order, 1 call at mollie and one at stripe",
 		},
 		"a balance never": {
-			job: "49", clean: due + paid + `wallets 7* {"balance": 149}|{"balance": 100}`, run: due + paid,
+			job: "49", baseline: due + paid + `wallets 7* {"balance": 149}|{"balance": 100}`, run: due + paid,
 			want: "LOST: wallets.balance is 100, and not 149",
 		},
 		"an upsert of one twice": {
-			clean: `wallets 1 {"credits": 1}`, run: `wallets 1 {"credits": 1}; wallets 1 {"credits": 2}`,
+			baseline: `wallets 1 {"credits": 1}`, run: `wallets 1 {"credits": 1}; wallets 1 {"credits": 2}`,
 			want: "wallets.credits?",
 		},
 		"a field of a hash twice": {
-			clean: `redis stock {"a": "1", "b": "x"}`, run: `redis stock {"a": "1", "b": "x"}; redis stock {"a": "2", "b": "x"}`,
+			baseline: `redis stock {"a": "1", "b": "x"}`, run: `redis stock {"a": "1", "b": "x"}; redis stock {"a": "2", "b": "x"}`,
 			want: "stock[a]?",
 		},
-		"an item twice": {clean: `redis jobs ["a"]`, run: `redis jobs ["a"]; redis jobs ["a", "a"]`, want: "DONE TWICE: 2 items in jobs, and not 1"},
+		"an item twice": {baseline: `redis jobs ["a"]`, run: `redis jobs ["a"]; redis jobs ["a", "a"]`, want: "DONE TWICE: 2 items in jobs, and not 1"},
 		"a counter of claims, whatever its name": {
-			clean: `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"s": "paid"}`,
-			run:   `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"n": 2}; orders 1 {"s": "paid"}`,
-			want:  "orders.n?",
+			baseline: `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"s": "paid"}`,
+			run:      `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"n": 2}; orders 1 {"s": "paid"}`,
+			want:     "orders.n?",
 		},
 		"a counter that also counts refusals": {
-			clean: counted1 + charge + paid, run: counted1 + `orders 1 {"n": 2};` + charge + paid, refused: counted1 + refusal,
+			baseline: counted1 + charge + paid, run: counted1 + `orders 1 {"n": 2};` + charge + paid, refused: counted1 + refusal,
 			want: "orders.n?",
 		},
 		"a counter of successes": {
-			clean: `orders 1 {"n": 0};` + charge + `orders 1 {"n": 1};` + paid, refused: `orders 1 {"n": 0};` + refusal,
+			baseline: `orders 1 {"n": 0};` + charge + `orders 1 {"n": 1};` + paid, refused: `orders 1 {"n": 0};` + refusal,
 			run:  `orders 1 {"n": 0};` + charge + `orders 1 {"n": 1}; orders 1 {"n": 2};` + paid,
 			want: "orders.n?",
 		},
-		"a log of requests": {clean: logged + charge, run: logged + logged2 + charge, refused: logged + refusal, want: "api_log?"},
+		"a log of requests": {baseline: logged + charge, run: logged + logged2 + charge, refused: logged + refusal, want: "api_log?"},
 		"a log of successes": {
-			clean: charge + logged, run: charge + logged + logged2, refused: refusal,
+			baseline: charge + logged, run: charge + logged + logged2, refused: refusal,
 			want: "api_log?",
 		},
 		"a debit before the call": {
-			clean: `credit_log 1 {"amount": 4900};` + charge, refused: `credit_log 1 {"amount": 4900};` + refusal,
+			baseline: `credit_log 1 {"amount": 4900};` + charge, refused: `credit_log 1 {"amount": 4900};` + refusal,
 			run:  `credit_log 1 {"amount": 4900}; credit_log 2 {"amount": 4900};` + charge,
 			want: "credit_log?",
 		},
 		"a balance with a fee, twice": {
-			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`,
+			idle: fee, baseline: fee + `wallets 7 {"balance": 5888}`,
 			run:  fee + `wallets 7 {"balance": 5888}; wallets 7 {"balance": 5876}; wallets 7 {"balance": 10776}`,
 			want: "DONE TWICE: the order moves wallets.balance by 9800, and not by 4900",
 		},
 		"a balance with a fee, never": {
-			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`, run: fee,
+			idle: fee, baseline: fee + `wallets 7 {"balance": 5888}`, run: fee,
 			want: "LOST: the order moves wallets.balance by 0, and not by 4900",
 		},
 		"a balance with more fees": {
-			idle: fee, clean: fee + `wallets 7 {"balance": 5888}`,
+			idle: fee, baseline: fee + `wallets 7 {"balance": 5888}`,
 			run: fee + `wallets 7 {"balance": 976}; wallets 7 {"balance": 5876}`,
 		},
-		"the last error": {clean: due + paid, run: due + `orders 1 {"problem": "reset"};` + paid, want: "orders.problem?"},
+		"the last error": {baseline: due + paid, run: due + `orders 1 {"problem": "reset"};` + paid, want: "orders.problem?"},
 
 		"a counter of starts": {
-			idle:  `app 1* {"n": 1}|{"n": 0}`,
-			clean: `app 1* {"n": 1}|{"n": 0};` + charge, run: `app 1* {"n": 1}|{"n": 0}; app 1 {"n": 2};` + charge,
+			idle:     `app 1* {"n": 1}|{"n": 0}`,
+			baseline: `app 1* {"n": 1}|{"n": 0};` + charge, run: `app 1* {"n": 1}|{"n": 0}; app 1 {"n": 2};` + charge,
 		},
 		"a table with heartbeats and money": {
-			idle:  `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "DATE"}`,
-			clean: `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "paid"}`,
-			run:   `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "x"}; events 3 {"kind": "paid"}; events 4 {"kind": "paid"}`,
-			want:  "DONE TWICE: 2 rows in events, and not 1",
+			idle:     `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "DATE"}`,
+			baseline: `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "paid"}`,
+			run:      `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "x"}; events 3 {"kind": "paid"}; events 4 {"kind": "paid"}`,
+			want:     "DONE TWICE: 2 rows in events, and not 1",
 		},
 
-		"stuck":             {clean: due + claim + charge + paid, run: due + claim + "fault", want: "STUCK: orders.status stays taken"},
-		"left in the queue": {clean: due + charge + "orders 1 gone", run: due + "fault", want: "STUCK: the job stays in orders"},
+		"stuck":             {baseline: due + claim + charge + paid, run: due + claim + "fault", want: "STUCK: orders.status stays taken"},
+		"left in the queue": {baseline: due + charge + "orders 1 gone", run: due + "fault", want: "STUCK: the job stays in orders"},
 		"failed, but charged": {
-			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "failed"}`, refused: due + failure,
+			baseline: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "failed"}`, refused: due + failure,
 			want: "LOST: 1 call arrived, and orders.status is failed",
 		},
 		"failed in other words": {
-			clean: due + charge + paid, run: due + `fault; orders 1 {"status": "kaputt"}`,
+			baseline: due + charge + paid, run: due + `fault; orders 1 {"status": "kaputt"}`,
 			refused: due + `orders 1 {"status": "kaputt"}`, want: "LOST: no call arrived, and orders.status is kaputt",
 		},
 		"parked in other words": {
-			clean: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "unklar"}`,
+			baseline: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "unklar"}`,
 			refused: due + `orders 1 {"status": "kaputt"}`, want: "orders.status:unklar?",
 		},
 		"set aside, although it could be repeated": {
-			clean: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "again"}`,
+			baseline: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "again"}`,
 			refused: due + `orders 1 {"status": "kaputt"}`, want: "orders.status:again?",
 		},
 		"parked for a human, although it could be repeated": {
-			clean: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "review"}`, want: "orders.status:review?",
+			baseline: due + keyed + paid, run: due + keyed + `fault; orders 1 {"status": "review"}`, want: "orders.status:review?",
 		},
 		"parked after two charges": {
-			clean: due + charge + paid, run: due + charge + charge + `orders 1 {"status": "unknown"}`,
+			baseline: due + charge + paid, run: due + charge + charge + `orders 1 {"status": "unknown"}`,
 			want: "DONE TWICE: 1 order, 2 calls",
 		},
 		"a word that no step of the job sets is no state, and excuses nothing": {
-			clean: `orders 1 {"status": "due", "via": "shop"};` + charge + paid, run: `orders 1 {"status": "due", "via": "app"}; fault;` + paid,
+			baseline: `orders 1 {"status": "due", "via": "shop"};` + charge + paid, run: `orders 1 {"status": "due", "via": "app"}; fault;` + paid,
 			want: "LOST: 1 order, no call to stripe",
 		},
 		"a dead message, but charged": {
-			clean: `queue jobs {"body": "1"};` + charge + `queue jobs gone`,
-			run:   `queue jobs {"body": "1"};` + charge + `fault; queue jobs gone; queue attic {"body": "1", "dead": true}`,
-			want:  "LOST: 1 call arrived, and its message is dead, in attic",
+			baseline: `queue jobs {"body": "1"};` + charge + `queue jobs gone`,
+			run:      `queue jobs {"body": "1"};` + charge + `fault; queue jobs gone; queue attic {"body": "1", "dead": true}`,
+			want:     "LOST: 1 call arrived, and its message is dead, in attic",
 		},
 		"seconds that look like the amount": {
-			clean: due + charge + `orders 1 {"status": "paid", "at": "DATE 10:23:01.500"}`,
-			run:   due + charge + `fault; orders 1 {"status": "paid", "at": "DATE 10:23:49.001"}`,
+			baseline: due + charge + `orders 1 {"status": "paid", "at": "DATE 10:23:01.500"}`,
+			run:      due + charge + `fault; orders 1 {"status": "paid", "at": "DATE 10:23:49.001"}`,
 		},
 		"a message again, in place of the next": {
-			clean: `queue news {"body": "bill DAY"}; queue news {"body": "ship DAY"}`,
-			run:   `queue news {"body": "bill 7"}; fault; queue news {"body": "bill 7"}`,
-			want:  "LOST: one message in news is doubled, and another is missing",
+			baseline: `queue news {"body": "bill DAY"}; queue news {"body": "ship DAY"}`,
+			run:      `queue news {"body": "bill 7"}; fault; queue news {"body": "bill 7"}`,
+			want:     "LOST: one message in news is doubled, and another is missing",
 		},
 		"two equal messages, as always": {
-			clean: `queue news {"body": "bill DAY"}; queue news {"body": "bill DAY"}`,
-			run:   `queue news {"body": "bill 7"}; fault; queue news {"body": "bill 7"}`,
+			baseline: `queue news {"body": "bill DAY"}; queue news {"body": "bill DAY"}`,
+			run:      `queue news {"body": "bill 7"}; fault; queue news {"body": "bill 7"}`,
 		},
 		"the same message again": {
-			clean: `queue news {"body": "1"}`, run: `queue news {"body": "1"}; fault; queue news {"body": "1"}`, want: "note",
+			baseline: `queue news {"body": "1"}`, run: `queue news {"body": "1"}; fault; queue news {"body": "1"}`, want: "note",
 		},
 		"a message again, with another id": {
-			clean: `queue news {"body": "id-DAY-1"}`, run: `queue news {"body": "id-DAY-1"}; fault; queue news {"body": "id-DAY-2"}`,
+			baseline: `queue news {"body": "id-DAY-1"}`, run: `queue news {"body": "id-DAY-1"}; fault; queue news {"body": "id-DAY-2"}`,
 			want: "DONE TWICE: 2 messages in news, and not 1",
 		},
 		"the same message again, with a later time": {
-			clean: `queue news {"body": "1", "at": 100000000DAY000}`, want: "note",
+			baseline: `queue news {"body": "1", "at": 100000000DAY000}`, want: "note",
 			run: `queue news {"body": "1", "at": 1000000001000}; fault; queue news {"body": "1", "at": 1000000900000}`,
 		},
 		"a message again, with an id that is as long as a time": {
-			clean: `queue news {"body": "1", "n": 200000000000000000DAY}`,
-			run:   `queue news {"body": "1", "n": 2000000000000000007}; fault; queue news {"body": "1", "n": 2000000000000000008}`,
-			want:  "DONE TWICE: 2 messages in news, and not 1",
+			baseline: `queue news {"body": "1", "n": 200000000000000000DAY}`,
+			run:      `queue news {"body": "1", "n": 2000000000000000007}; fault; queue news {"body": "1", "n": 2000000000000000008}`,
+			want:     "DONE TWICE: 2 messages in news, and not 1",
 		},
 		"a dead letter, but charged": {
-			clean: due + charge + "orders 1 gone", run: due + charge + `fault; orders 1 gone; dead_letters 1 {"job": 1}`,
+			baseline: due + charge + "orders 1 gone", run: due + charge + `fault; orders 1 gone; dead_letters 1 {"job": 1}`,
 			refused: due + `orders 1 gone; dead_letters 1 {"job": 1}`,
 			want:    "dead_letters?",
 		},
 		"done, with an error and no call": {
-			clean: due + charge + paid, run: due + `fault; oops 1 {"text": "reset"};` + paid, want: "LOST: 1 order, no call to stripe",
+			baseline: due + charge + paid, run: due + `fault; oops 1 {"text": "reset"};` + paid, want: "LOST: 1 order, no call to stripe",
 		},
 
 		"a result that expires is lost": {
-			clean: `request 200; posts 1 {"text": "hi"}; later; posts 1 gone`, run: "request 200; later",
+			baseline: `request 200; posts 1 {"text": "hi"}; later; posts 1 gone`, run: "request 200; later",
 			want: "LOST: no row in posts, and not 1",
 		},
 		"a result that expires is doubled": {
-			clean: `posts 1 {"text": "hi"}; later; posts 1 gone`,
-			run:   `posts 1 {"text": "hi"}; fault; posts 2 {"text": "hi"}; later; posts 1 gone; posts 2 gone`,
-			want:  "DONE TWICE: 2 rows in posts, and not 1",
+			baseline: `posts 1 {"text": "hi"}; later; posts 1 gone`,
+			run:      `posts 1 {"text": "hi"}; fault; posts 2 {"text": "hi"}; later; posts 1 gone; posts 2 gone`,
+			want:     "DONE TWICE: 2 rows in posts, and not 1",
 		},
 		"a result that expires is undone at once, and made again": {
-			clean: `posts 1 {"text": "hi"}; later; posts 1 gone`,
-			run:   `posts 1 {"text": "hi"}; fault; posts 1 gone; posts 2 {"text": "hi"}; later; posts 2 gone`,
+			baseline: `posts 1 {"text": "hi"}; later; posts 1 gone`,
+			run:      `posts 1 {"text": "hi"}; fault; posts 1 gone; posts 2 {"text": "hi"}; later; posts 2 gone`,
 		},
 		"a job that waits for hours does not expire": {
-			clean: `jobs 1 {"kind": "remind"}; later;` + mail + "jobs 1 gone", run: `jobs 1 {"kind": "remind"}; later;` + mail + "fault",
+			baseline: `jobs 1 {"kind": "remind"}; later;` + mail + "jobs 1 gone", run: `jobs 1 {"kind": "remind"}; later;` + mail + "fault",
 			want: "STUCK: the job stays in jobs",
 		},
-		"accepted, and lost":      {clean: "request 202;" + charge, run: "request 202", want: "LOST: 1 order, no call to stripe"},
-		"not accepted, and gone":  {clean: "request 202;" + due + charge, run: "request 0"},
-		"not accepted, half done": {clean: "request 202;" + due + charge, run: "request 0;" + due, want: "orders?"},
+		"accepted, and lost":      {baseline: "request 202;" + charge, run: "request 202", want: "LOST: 1 order, no call to stripe"},
+		"not accepted, and gone":  {baseline: "request 202;" + due + charge, run: "request 0"},
+		"not accepted, half done": {baseline: "request 202;" + due + charge, run: "request 0;" + due, want: "orders?"},
 
-		"accepted at the second attempt": {clean: "request 200;" + charge, run: "request 500; again 200;" + charge},
+		"accepted at the second attempt": {baseline: "request 200;" + charge, run: "request 500; again 200;" + charge},
 		"done at both attempts": {
-			clean: "request 200;" + charge, run: "request 0;" + charge + "again 200;" + charge, want: "DONE TWICE: 1 order, 2 calls",
+			baseline: "request 200;" + charge, run: "request 0;" + charge + "again 200;" + charge, want: "DONE TWICE: 1 order, 2 calls",
 		},
-		"never accepted, all done": {clean: "request 200;" + charge + payment, run: "request 500;" + charge + payment + "again 500"},
+		"never accepted, all done": {baseline: "request 200;" + charge + payment, run: "request 500;" + charge + payment + "again 500"},
 		"accepted, lost, and then not found": {
-			other: "request 201;" + payment,
-			clean: "request 201;" + payment + "request 200", run: "request 201; request 404",
+			other:    "request 201;" + payment,
+			baseline: "request 201;" + payment + "request 200", run: "request 201; request 404",
 			want: "LOST: no row in lease_payments, and not 1",
 		},
-		"refused, nothing done": {clean: "request 200;" + charge, run: "request 402"},
+		"refused, nothing done": {baseline: "request 200;" + charge, run: "request 402"},
 		"refused, but done": {
-			clean: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived",
+			baseline: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived",
 		},
-		"a copy is refused as a repeat": {clean: "request 200;" + charge, run: "request 0;" + charge + "again 409"},
+		"a copy is refused as a repeat": {baseline: "request 200;" + charge, run: "request 0;" + charge + "again 409"},
 		"accepted, and not saved": {
-			clean: `request 200; plans 1* {"plan": "pro"}|{"plan": "free"}`, run: "request 200",
+			baseline: `request 200; plans 1* {"plan": "pro"}|{"plan": "free"}`, run: "request 200",
 			want: "LOST: plans.plan is free, and not pro",
 		},
 
 		"gives up at a rate limit": {
-			clean: due + charge + paid, run: due + refusal + `orders 1 {"status": "skipped"}`, told: true,
+			baseline: due + charge + paid, run: due + refusal + `orders 1 {"status": "skipped"}`, told: true,
 			want: "LOST: no call arrived, and orders.status is skipped",
 		},
-		"gives up in an outage": {clean: due + charge + paid, run: due + refusal + "step outage;" + failure, refused: due + failure, want: "orders.status:failed?"},
+		"gives up in an outage": {baseline: due + charge + paid, run: due + refusal + "step outage;" + failure, refused: due + failure, want: "orders.status:failed?"},
 		"gives up in an outage, after the call": {
-			clean: due + charge + paid, run: due + charge + "step outage;" + failure, refused: due + failure,
+			baseline: due + charge + paid, run: due + charge + "step outage;" + failure, refused: due + failure,
 			want: "LOST: 1 call arrived, and orders.status is failed",
 		},
-		"a mail in flight at each of two faults": {clean: mail, run: mail + "fault; start;" + mail + "fault; start;" + mail, want: "note"},
+		"a mail in flight at each of two faults": {baseline: mail, run: mail + "fault; start;" + mail + "fault; start;" + mail, want: "note"},
 
-		"no start":              {clean: charge, run: charge + "fault; start; crash; start; crash", want: "WON'T START: every later start fails with an error"},
-		"no start, fault or no": {clean: charge + "exit; start; crash", run: charge + "fault; start; crash; start; crash"},
-		"no exit":               {clean: charge + "exit", run: charge + "fault", want: "STUCK: the worker hangs and never exits"},
+		"no start":              {baseline: charge, run: charge + "fault; start; crash; start; crash", want: "WON'T START: every later start fails with an error"},
+		"no start, fault or no": {baseline: charge + "exit; start; crash", run: charge + "fault; start; crash; start; crash"},
+		"no exit":               {baseline: charge + "exit", run: charge + "fault", want: "STUCK: the worker hangs and never exits"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := trial{idle: c.idle, clean: c.clean, refused: c.refused, other: c.other, job: c.job, roles: c.roles}.learn(t)
+			b := trial{idle: c.idle, baseline: c.baseline, refused: c.refused, other: c.other, job: c.job, roles: c.roles}.learn(t)
 			run := historyOf(t, "2026-05-05", c.run)
-			v := b.Judge(Run{History: run, Told: c.told})
+			v := b.Judge(TestRun{History: run, Told: c.told})
 			if got := verdict(v); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
@@ -575,7 +575,7 @@ func TestVerdicts(t *testing.T) {
 func TestTwoJobs(t *testing.T) {
 	t.Parallel()
 	const second = `POST stripe.charge {"amount": 5300};`
-	for name, c := range map[string]struct{ clean, run, want string }{
+	for name, c := range map[string]struct{ baseline, run, want string }{
 		"a charge each":        {charge, charge + second, ""},
 		"one key for both":     {charge, charge + "REPLAY stripe.charge {}", "LOST: 2 orders, 1 call"},
 		"only the first":       {charge, charge, "LOST: 2 orders, 1 call"},
@@ -589,8 +589,8 @@ func TestTwoJobs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := verdict(trial{clean: c.clean, two: c.run, other: c.run, job: "4900"}.learn(t).Judge(
-				Run{History: historyOf(t, "2026-05-05", c.run), Test: TwoJobs}))
+			got := verdict(trial{baseline: c.baseline, two: c.run, other: c.run, job: "4900"}.learn(t).Judge(
+				TestRun{History: historyOf(t, "2026-05-05", c.run), Test: TwoJobs}))
 			if got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
@@ -610,7 +610,7 @@ func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
 	then := func(amount int) string { return fmt.Sprintf(`%s POST stripe.charge {"amount": %d}`, charge, amount) }
 	reverse := map[string]string{"the last one stays": balance(0, 5300, 4900)}
 	const lost = "WRONG: with 2 orders, wallets.balance is %d, and not 10300"
-	for name, c := range map[string]struct{ clean, together, inTurn, want string }{
+	for name, c := range map[string]struct{ baseline, together, inTurn, want string }{
 		"both at once":       {balance(100, 5000), balance(100, 10300), balance(100, 5000, 10300), ""},
 		"only the first":     {balance(100, 5000), balance(100, 5000), balance(100, 5000, 10300), fmt.Sprintf(lost, 5000)},
 		"one over the other": {balance(100, 5000), balance(100, 5000, 5400), balance(100, 5000, 10300), fmt.Sprintf(lost, 5400)},
@@ -621,8 +621,8 @@ func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
 		"a total in a table": {charge, then(10200), then(10200), ""},
 		"one price":          {charge, then(4900), then(4900), ""},
 	} {
-		got := verdict(trial{clean: c.clean, two: c.together, other: c.inTurn, reverse: reverse[name], job: "4900"}.learn(t).Judge(
-			Run{History: historyOf(t, "2026-05-05", c.together), Test: TwoJobs}))
+		got := verdict(trial{baseline: c.baseline, two: c.together, other: c.inTurn, reverse: reverse[name], job: "4900"}.learn(t).Judge(
+			TestRun{History: historyOf(t, "2026-05-05", c.together), Test: TwoJobs}))
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -640,7 +640,7 @@ func TestOrders(t *testing.T) {
 	pays := func(customer string, amount int) string {
 		return fmt.Sprintf(`POST bank.pay {"customer": %q, "amount": %d};`, customer, amount)
 	}
-	for name, c := range map[string]struct{ clean, other, run, want string }{
+	for name, c := range map[string]struct{ baseline, other, run, want string }{
 		"both sums":                  {first + both, second + both, second + both, ""},
 		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000, and not 10300"},
 		"either may win":             {ann, bob, bob, ""},
@@ -664,11 +664,11 @@ func TestOrders(t *testing.T) {
 			"WRONG: 2 rows in invoices have the same number, 1",
 		},
 	} {
-		run := Run{History: historyOf(t, "2026-05-05", c.run), Test: Race}
+		run := TestRun{History: historyOf(t, "2026-05-05", c.run), Test: Race}
 		if c.other == "" {
 			run.Test = AnyOrder
 		}
-		found := trial{clean: c.clean, two: c.clean, other: c.other, job: "10200"}.learn(t).Judge(run)
+		found := trial{baseline: c.baseline, two: c.baseline, other: c.other, job: "10200"}.learn(t).Judge(run)
 		if got := verdict(found); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -678,7 +678,7 @@ func TestOrders(t *testing.T) {
 func TestATestThatGivesUpLeavesItsLaterRequestsOut(t *testing.T) {
 	t.Parallel()
 	const whole = "request 200 POST /orders; request 200 GET /orders/1; request 200 POST /pay; request 200 POST /logout"
-	b := trial{clean: whole}.learn(t)
+	b := trial{baseline: whole}.learn(t)
 	for run, want := range map[string]string{
 		whole: "[[]]",
 		"request 200 POST /orders; request 404 GET /orders/1; request 200 GET /orders/1; request 200 POST /pay; request 200 POST /logout": "[[]]",
@@ -694,14 +694,14 @@ func TestATestThatGivesUpLeavesItsLaterRequestsOut(t *testing.T) {
 
 func TestWhileAKeyKeepsAnErrorTheJobMayWaitButNotFail(t *testing.T) {
 	t.Parallel()
-	b := trial{clean: due + claim + charge + paid, refused: due + claim + failure}.learn(t)
+	b := trial{baseline: due + claim + charge + paid, refused: due + claim + failure}.learn(t)
 	for run, want := range map[string]string{
 		due + claim + charge: "",
 		due + claim + charge + `orders 1 {"status": "review"}`: "",
 		due + claim + charge + failure:                         "LOST: 1 call arrived, and orders.status is failed",
 		due + claim + charge + charge + paid:                   "DONE TWICE: 1 order, 2 calls",
 	} {
-		if got := verdict(b.Judge(Run{History: historyOf(t, "2026-05-05", run), Test: KeptError})); got != want {
+		if got := verdict(b.Judge(TestRun{History: historyOf(t, "2026-05-05", run), Test: KeptError})); got != want {
 			t.Errorf("%s: got %q, want %q", run, got, want)
 		}
 	}
@@ -715,7 +715,7 @@ func TestTwins(t *testing.T) {
 		"a key from the amount": {charge + "REPLAY stripe.charge {}", both, "LOST: 2 orders with equal amounts, 1 call"},
 		"a batch":               {`POST stripe.charge {"amount": 9800}`, `POST stripe.charge {"amount": 10200}`, ""},
 	} {
-		got := verdict(trial{clean: charge, two: c.others}.learn(t).Judge(Run{History: historyOf(t, "2026-05-05", c.twins), Test: Twins}))
+		got := verdict(trial{baseline: charge, two: c.others}.learn(t).Judge(TestRun{History: historyOf(t, "2026-05-05", c.twins), Test: Twins}))
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -725,7 +725,7 @@ func TestTwins(t *testing.T) {
 func TestWhatIsSetAsideIsListed(t *testing.T) {
 	t.Parallel()
 	const alive = `workers 1 {"at": "DATE"};`
-	b := trial{idle: alive, clean: alive + due + charge + `job_log 1 {"line": "a"};` + paid, roles: Roles{"*_log": Ignore}}.learn(t)
+	b := trial{idle: alive, baseline: alive + due + charge + `job_log 1 {"line": "a"};` + paid, roles: Roles{"*_log": Ignore}}.learn(t)
 	want := []string{
 		"what also changes without a job: workers", "generated values, such as ids and times: orders.made",
 		"what has the role ignore: job_log",
@@ -749,9 +749,9 @@ func TestACallThatComesAnyway(t *testing.T) {
 		{"a batch that drops the second job", `{"orders": ["A7"]}`, `{"orders": ["A7"]}`, true},
 	} {
 		run := func(script string) history.History { return historyOf(t, "2026-05-05", script) }
-		clean := run(job + "POST partner.sync " + c.one)
+		baseline := run(job + "POST partner.sync " + c.one)
 		b := Learn(Experiments{
-			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Plain: clean, Later: clean,
+			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Baseline: baseline, Later: baseline,
 			Two: run(job + "POST partner.sync " + c.two), Job: "A7",
 		}, nil)
 		if compared := slices.Contains(b.Compared(), "POST /sync at partner"); compared != c.compared {

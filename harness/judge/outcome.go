@@ -65,8 +65,8 @@ func (c *comparison) isState(e entry) bool {
 // looksDone reports whether a record has the state in which the baseline ends. That is new only beside an end in which
 // the request has no effects. Such a job is half done, and not parked.
 func (c *comparison) looksDone(e entry) bool {
-	return e.Field != "" && slices.ContainsFunc(c.plain[e.Subject], func(usual *Record) bool {
-		return usual.id == e.got.id && c.last(usual, e.Field) == c.last(e.got, e.Field)
+	return e.Field != "" && slices.ContainsFunc(c.baseline[e.Subject], func(baseline *Record) bool {
+		return baseline.id == e.got.id && c.last(baseline, e.Field) == c.last(e.got, e.Field)
 	})
 }
 
@@ -88,7 +88,7 @@ func (c *comparison) findOutcome() int {
 	})
 }
 
-func (b *Baseline) statesOfJob() (all []field) {
+func (b *Model) statesOfJob() (all []field) {
 	for f := range b.states {
 		all = append(all, f)
 	}
@@ -97,7 +97,7 @@ func (b *Baseline) statesOfJob() (all []field) {
 
 // callAtFault returns the call of the baseline that the fault has hit, or else its first call; nil if it makes none.
 func (c *comparison) callAtFault() *Record {
-	calls, faults := c.callsOf(c.plain), faultsOf(c.History)
+	calls, faults := c.callsOf(c.baseline), faultsOf(c.History)
 	if len(calls) == 0 {
 		return nil
 	}

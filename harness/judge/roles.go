@@ -88,7 +88,7 @@ func namesOf(r *Record, field string) []string {
 }
 
 // given returns the role that is declared or known for a field, or for the record itself if the name is empty.
-func (b *Baseline) given(r *Record, name string) Role {
+func (b *Model) given(r *Record, name string) Role {
 	role, isKnown := b.roles.Load(field{r.Group, name})
 	if !isKnown {
 		role = b.Known.of(r.place, namesOf(r, name)...)
@@ -118,18 +118,18 @@ func (all Roles) Unused(runs ...history.History) []string {
 
 // measures is what the experiments show about roles.
 type measures struct {
-	plain   groups // the end of Plain
-	amounts map[float64]bool
-	own     map[string]bool // the groups in which the job was added
-	states  map[field]bool  // the job's own state
-	only    field           // the one thing that the job changes, if there is just one. The name is empty for a new record
+	baseline groups // the end of Baseline
+	amounts  map[float64]bool
+	own      map[string]bool // the groups in which the job was added
+	states   map[field]bool  // the job's own state
+	only     field           // the one thing that the job changes, if there is just one. The name is empty for a new record
 }
 
-// ofJob returns the records of Plain that a run without a job lacks.
-func (b *Baseline) ofJob(plain groups) (records []*Record) {
+// ofJob returns the records of Baseline that a run without a job lacks.
+func (b *Model) ofJob(baseline groups) (records []*Record) {
 	once := b.end(b.Start)
-	for _, group := range keysOf(plain) {
-		own := plain[group]
+	for _, group := range keysOf(baseline) {
+		own := baseline[group]
 		if !b.Seeded {
 			own, _ = unmatched(own, once[group], b.equal, nil)
 		}
@@ -144,7 +144,7 @@ const smallestAmount = 10
 func numberText(value float64) string { return strconv.FormatFloat(value, 'f', -1, 64) }
 
 // amountIn returns what a field may say about money: its value, or how far it has moved. It is 0 for anything else.
-func (b *Baseline) amountIn(r *Record, name string) float64 {
+func (b *Model) amountIn(r *Record, name string) float64 {
 	if r.Final() == nil {
 		r = r.with(r.states[0])
 	}
@@ -163,8 +163,8 @@ func (b *Baseline) amountIn(r *Record, name string) float64 {
 
 // learnAmounts finds the numbers that the job passes on: those in a call, and those in two of the job's text, tables
 // and keys.
-func (b *Baseline) learnAmounts(plain groups) {
-	places, records, words := map[float64]map[string]bool{}, b.ofJob(plain), WordsOf(b.Job)
+func (b *Model) learnAmounts(baseline groups) {
+	places, records, words := map[float64]map[string]bool{}, b.ofJob(baseline), WordsOf(b.Job)
 	b.amounts = map[float64]bool{}
 	for _, r := range records {
 		for _, name := range fieldsOf(r) {
@@ -189,7 +189,7 @@ func (b *Baseline) learnAmounts(plain groups) {
 }
 
 // isAmount reports whether a text is one of the job's amounts, in the same unit or in hundredths.
-func (b *Baseline) isAmount(text string) bool {
+func (b *Model) isAmount(text string) bool {
 	value, _ := number(strings.TrimPrefix(text, "-"))
 	for amount := range b.amounts {
 		if sameAmount(amount, value) {
@@ -204,30 +204,30 @@ func sameAmount(a, b float64) bool {
 }
 
 // isAmountField reports whether a record was added with one of the job's amounts in a field, or has moved by one.
-func (b *Baseline) isAmountField(r *Record, name string) bool {
+func (b *Model) isAmountField(r *Record, name string) bool {
 	amount := b.amountIn(r, name)
 	return amount != 0 && r.Final() != nil && (r.added || r.moves(name) > 0) && b.isAmount(numberText(amount))
 }
 
-func (b *Baseline) amountFields(r *Record) []string {
+func (b *Model) amountFields(r *Record) []string {
 	return filter(keysOf(r.Final()), func(name string) bool { return b.isAmountField(r, name) })
 }
 
 // HoldsAmounts reports whether the baseline has an amount in this field of a group. Another job has its own there.
-func (b *Baseline) HoldsAmounts(group, name string) bool {
-	return slices.ContainsFunc(b.plain[group], func(r *Record) bool { return b.isAmountField(r, name) })
+func (b *Model) HoldsAmounts(group, name string) bool {
+	return slices.ContainsFunc(b.baseline[group], func(r *Record) bool { return b.isAmountField(r, name) })
 }
 
-func (b *Baseline) hasAmount(r *Record) bool { return r != nil && len(b.amountFields(r)) > 0 }
+func (b *Model) hasAmount(r *Record) bool { return r != nil && len(b.amountFields(r)) > 0 }
 
 // followsAmount reports whether a field has the job's amount, and is absent if a service refuses the call with that
 // amount. A log of attempts is there in that run too. An amount that lies unchanged in a row's document does not count:
 // that row only carries a request or a message.
-func (b *Baseline) followsAmount(r *Record, name string) bool {
+func (b *Model) followsAmount(r *Record, name string) bool {
 	if !b.isAmountField(r, name) || r.kind == history.RowEffect && strings.Contains(name, ".") && r.moves(name) == 0 {
 		return false
 	}
-	for _, call := range b.callsOf(b.plain) {
+	for _, call := range b.callsOf(b.baseline) {
 		if slices.ContainsFunc(b.amountFields(call), func(sent string) bool {
 			return sameAmount(b.amountIn(call, sent), b.amountIn(r, name))
 		}) {
@@ -249,10 +249,10 @@ func isWord(value string) bool {
 //
 // A state is a word that the job changes, such as due to paid. It is in the job's own records, or in rows that were
 // there before. If the job's own record has no such word, its state is whatever its last change sets, such as sent_at.
-func (b *Baseline) learnJob(plain groups) {
-	b.plain, b.own, b.states = plain, map[string]bool{}, map[field]bool{}
+func (b *Model) learnJob(baseline groups) {
+	b.baseline, b.own, b.states = baseline, map[string]bool{}, map[field]bool{}
 	things := map[field]bool{}
-	for _, r := range b.ofJob(plain) {
+	for _, r := range b.ofJob(baseline) {
 		isOwn := r.call == nil && r.transaction <= b.Added[r.place] && b.Added != nil
 		b.own[r.Group] = b.own[r.Group] || isOwn
 		if r.added && !r.isTransient() || !r.added && r.Final() == nil {
@@ -282,18 +282,18 @@ func (b *Baseline) learnJob(plain groups) {
 }
 
 // IsState reports whether a field of a group is the job's own state, or is in its own record and is not generated.
-func (b *Baseline) IsState(group, name string) bool {
+func (b *Model) IsState(group, name string) bool {
 	return b.states[field{group, name}] || b.own[group] && b.views[field{group, name}] == whole
 }
 
 // roleOfRecord returns the role of a record that is missing, or is too much.
-func (b *Baseline) roleOfRecord(r *Record) Role {
+func (b *Model) roleOfRecord(r *Record) Role {
 	if role := b.given(r, ""); role != "" {
 		return role
 	}
-	usual := lasting(b.plain[r.Group])
-	isAccepted := r.kind == history.MessageEffect && len(usual) > 0 // a queue that none of the programs reads
-	if isAccepted || b.only == (field{r.Group, ""}) || slices.ContainsFunc(usual, func(like *Record) bool {
+	baseline := lasting(b.baseline[r.Group])
+	isAccepted := r.kind == history.MessageEffect && len(baseline) > 0 // a queue that none of the programs reads
+	if isAccepted || b.only == (field{r.Group, ""}) || slices.ContainsFunc(baseline, func(like *Record) bool {
 		return slices.ContainsFunc(b.amountFields(r), func(name string) bool { return b.followsAmount(like, name) })
 	}) {
 		return Result
@@ -302,13 +302,13 @@ func (b *Baseline) roleOfRecord(r *Record) Role {
 }
 
 // roleOfField returns the role of a field that ends with another value. For the job's state, see compareField.
-func (b *Baseline) roleOfField(want, got *Record, name string) Role {
+func (b *Model) roleOfField(want, got *Record, name string) Role {
 	if role := b.given(want, name); role != "" {
 		return role
 	}
 	if b.only == (field{want.Group, name}) || b.only == (field{want.Group, ""}) && want.nameOf(name) == want.Name() ||
 		!got.added && b.followsAmount(got, name) ||
-		slices.ContainsFunc(b.plain[want.Group], func(usual *Record) bool { return b.followsAmount(usual, name) }) {
+		slices.ContainsFunc(b.baseline[want.Group], func(baseline *Record) bool { return b.followsAmount(baseline, name) }) {
 		return Result
 	}
 	return ""

@@ -128,7 +128,7 @@ func (c *comparison) judgeExtra(r *Record) {
 	e := entry{Difference: c.aboutCount(Twice, r), got: r}
 	passing := firstOf(c.want[r.Group], (*Record).isTransient)
 	isRepeat := slices.ContainsFunc(lasting(c.got[r.Group]), func(other *Record) bool { return isSameContent(c.History, r, other) })
-	switch usual := lasting(slices.Concat(c.want[r.Group], c.plain[r.Group])); {
+	switch usual := lasting(slices.Concat(c.want[r.Group], c.baseline[r.Group])); {
 	case r.kind == history.MessageEffect && len(usual) > 0 && isRepeat && slices.Contains(c.Known.Keyless, r.place):
 		c.note("%s gets the same message again, which its consumer must ignore (--exactly-once makes this a finding)", r.object)
 	case passing != nil && c.copied(r) == nil:
@@ -142,7 +142,7 @@ func (c *comparison) judgeExtra(r *Record) {
 	case slices.ContainsFunc(usual, func(like *Record) bool { return c.isCopy(like, r) }):
 		role := c.roleOfRecord(r)
 		// The program takes care to add it only once: two jobs in turn do.
-		if role == "" && c.Test == Race && len(lasting(c.want[r.Group])) == len(lasting(c.plain[r.Group])) && c.copied(r) != nil {
+		if role == "" && c.Test == Race && len(lasting(c.want[r.Group])) == len(lasting(c.baseline[r.Group])) && c.copied(r) != nil {
 			role = Result
 		}
 		c.add(e, role, AboutValue)

@@ -18,8 +18,8 @@ import (
 	"lostreply/harness/timeline"
 )
 
-// Run is all that one run of a scenario gets. Call Close at the end.
-type Run struct {
+// Resources are all that one run of a scenario gets. Call Close at the end.
+type Resources struct {
 	Options
 	// Programs are those that the scenario starts, by name.
 	Programs map[string]Program
@@ -40,8 +40,8 @@ type Run struct {
 }
 
 // Begin prepares what is still missing for a scenario, and returns what a run of it needs.
-func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Run, err error) {
-	r := &Run{Options: shared.options, Programs: map[string]Program{}, keeper: shared.keeper, id: shared.runID, name: shared.nameRun(s)}
+func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resources, err error) {
+	r := &Resources{Options: shared.options, Programs: map[string]Program{}, keeper: shared.keeper, id: shared.runID, name: shared.nameRun(s)}
 	for _, name := range s.ProgramsUsed() { // in advance, so that a build does not count against a step's deadline
 		r.Programs[name] = shared.program(ctx, s, name)
 	}
@@ -77,12 +77,12 @@ func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Run, 
 }
 
 // Marker returns the process.Marker for one start of a worker.
-func (r *Run) Marker(worker string, incarnation int) string {
+func (r *Resources) Marker(worker string, incarnation int) string {
 	return process.Marker(r.id, r.name+":"+worker, incarnation)
 }
 
 // Close frees the run's slot, its sandbox and its folder. Its workers and stores must have ended.
-func (r *Run) Close() error {
+func (r *Resources) Close() error {
 	if r.Time != nil {
 		r.Time.Work.Close()
 	}

@@ -1,5 +1,5 @@
 // Package prepare does what the runs of one command have in common, and does it once: it builds programs, installs what
-// they require, loads schemas and runs setup programs. For each run, [Shared.Begin] then returns a plain value, a [Run].
+// they require, loads schemas and runs setup programs. For each run, [Shared.Begin] then returns a plain value, its [Resources].
 //
 //   - shared.go finds out what the machine allows, and run.go makes that value
 //   - build.go builds programs, container.go gets their images, and program.go says what to execute for one

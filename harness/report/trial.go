@@ -85,9 +85,9 @@ type TrialRun struct {
 }
 
 // DrawRun draws a run, and colours the lines that the baseline lacks. With messages, a click on a line shows them.
-func DrawRun(r Result, clean []story.Line, differences []string, messages bool) TrialRun {
+func DrawRun(r Result, baseline []story.Line, differences []string, messages bool) TrialRun {
 	diagram := r.Picture()
-	diagram.Title, diagram.Failed, diagram.Passed, diagram.ComparedWith = "", nil, 0, clean
+	diagram.Title, diagram.Failed, diagram.Passed, diagram.ComparedWith = "", nil, 0, baseline
 	drawn := TrialRun{Differences: differences}
 	if len(diagram.Lines) > 0 {
 		drawn.Picture = template.HTML(diagram.Inline())

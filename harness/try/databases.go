@@ -108,14 +108,14 @@ func askForRow(jobs []plan.Job) error {
 const maxTableList = 400
 
 // unseen says what is not tested because a run has embedded databases.
-func (t *trial) unseen(clean *observation) (lines []string) {
+func (t *trial) unseen(baseline *observation) (lines []string) {
 	for _, each := range t.system.Loaded().Stores() {
-		if clean.History.Any(func(op *history.Operation) bool { return op.Observed && op.To == each.Name }) {
+		if baseline.History.Any(func(op *history.Operation) bool { return op.Observed && op.To == each.Name }) {
 			lines = append(lines, fmt.Sprintf("faults at the writes to %s, as they don't pass through lostreply",
 				filepath.Base(t.system.Loaded().FileOf(each))))
 		}
 	}
-	for _, file := range clean.files {
+	for _, file := range baseline.files {
 		if t.Scenario != nil { // otherwise it is temporary: see AddFiles
 			lines = append(lines, fmt.Sprintf("the rows in %s (add it to databases in system.yaml)", file.Path))
 		}

@@ -14,7 +14,7 @@ func learnWithIDs(trials []*trial, learn func() error) error {
 	system := trials[0].system
 	guessed := system.Loaded()
 	for _, t := range trials {
-		if err := system.LearnIDs(t.Baseline.Plain, t.Baseline.Two, t.Baseline.Later); err != nil {
+		if err := system.LearnIDs(t.Model.Baseline, t.Model.Two, t.Model.Later); err != nil {
 			return err
 		}
 	}

@@ -122,7 +122,7 @@ func (t *tally) add(r *trial, o *tell.Outcome) {
 	}
 }
 
-// judge asks the judge about a run, unless that proves nothing. For lasted, see judge.Run.
+// judge asks the judge about a run, unless that proves nothing. For lasted, see judge.TestRun.
 func (t *trial) judge(p plan.Planned, key string, r *observation, lasted time.Duration) *tell.Outcome {
 	o := &tell.Outcome{Planned: p, Result: r.Result, Run: t.RunOf(p, r.History), TimedOut: r.timedOut, Key: key}
 	o.Run.Lasted = lasted
@@ -134,7 +134,7 @@ func (t *trial) judge(p plan.Planned, key string, r *observation, lasted time.Du
 	if o.Doubt != "" || o.NotTested != "" {
 		return o
 	}
-	o.Verdict, o.IsJudged = t.Baseline.Judge(o.Run), true
+	o.Verdict, o.IsJudged = t.Model.Judge(o.Run), true
 	if len(o.Findings) > 0 {
 		o.Doubt = t.guessedReply(r.History, o.Findings[0])
 	} else if p.Operation != nil && t.secondFailed(o) {
@@ -190,7 +190,7 @@ func (t *trial) guessedReply(h history.History, d judge.Difference) string {
 			read.Call.Recalled || t.system.AnswerTo(read.Command) != "" {
 			continue
 		}
-		isUsual := t.Clean().Any(func(op *history.Operation) bool { return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read) })
+		isUsual := t.Baseline().Any(func(op *history.Operation) bool { return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read) })
 		if !isUsual || d.Call != nil && d.Call.To == read.To && project.IsAbout(read, d.Call) {
 			return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
 				"reply, add --answer '%[2]s={\"FIELD\": ${count}}': FIELD is the field your worker reads, "+
@@ -266,7 +266,7 @@ func (t *trial) tryWithoutFault(ctx context.Context) (outcomes []*tell.Outcome, 
 	if t.RanTwoJobs() && t.Job.IsMarked() {
 		all = append(all, plan.NoFault)
 	}
-	if len(all) > 1 && t.Job.HasTwin() && t.Clean().Any(hasKey) {
+	if len(all) > 1 && t.Job.HasTwin() && t.Baseline().Any(hasKey) {
 		all = append(all, plan.Twins)
 	}
 	for _, p := range all {
@@ -274,7 +274,7 @@ func (t *trial) tryWithoutFault(ctx context.Context) (outcomes []*tell.Outcome, 
 			if p.Test == judge.Twins {
 				return t.runValue(ctx, func(s *plan.Script) { p.Write(s, "") }, nil)
 			}
-			return observed(map[judge.Test]history.History{judge.Alone: t.Clean(), judge.TwoJobs: t.Baseline.Two}[p.Test]), nil
+			return observed(map[judge.Test]history.History{judge.Alone: t.Baseline(), judge.TwoJobs: t.Model.Two}[p.Test]), nil
 		})
 		if err != nil {
 			return outcomes, err

@@ -39,9 +39,9 @@ func (t *trial) experiment(ctx context.Context, e judge.Experiment) (*observatio
 	case len(e.Withheld) > 0 && len(t.Requests) == 0: // only a client's requests can be withheld
 		return &observation{}, nil
 	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0:
-		return observed(t.Baseline.Start), nil
+		return observed(t.Model.Start), nil
 	case e.Jobs != nil && !t.Job.IsAdded(): // each run is a job, and all are alike
-		return observed(t.Baseline.Two), nil
+		return observed(t.Model.Two), nil
 	}
 	return t.runValue(ctx, func(s *plan.Script) {
 		s.Steps = append(s.Steps, inTurns(e).step())

@@ -109,26 +109,26 @@ func (t *trial) learn(ctx context.Context, earlier *trial) error {
 		return err
 	}
 	t.arrange(without.listening)
-	clean, err := t.findJob(ctx, &without)
+	baseline, err := t.findJob(ctx, &without)
 	if err != nil {
 		return err
 	}
-	if err := t.checkRequests(clean, without); err != nil {
+	if err := t.checkRequests(baseline, without); err != nil {
 		return err
 	}
-	if unused := without.unusedServers(clean.History); len(unused) > 0 && len(t.Programs) > 1 && t.Jobs.Len() < 2 {
+	if unused := without.unusedServers(baseline.History); len(unused) > 0 && len(t.Programs) > 1 && t.Jobs.Len() < 2 {
 		t.NotTested = append(t.NotTested, "requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)")
 	}
 	e := judge.Experiments{
-		Start: without.start, Restart: without.restart, Plain: clean.History, Added: clean.added,
-		Job: t.Job.TextIn(clean.History), Noun: t.Job.Noun, Senders: t.Job.Senders, Seeded: !t.Job.IsAdded(),
+		Start: without.start, Restart: without.restart, Baseline: baseline.History, Added: baseline.added,
+		Job: t.Job.TextIn(baseline.History), Noun: t.Job.Noun, Senders: t.Job.Senders, Seeded: !t.Job.IsAdded(),
 	}
 	if t.Job.IsMarked() {
 		e.Marks = t.Job.Marks()
 	}
 	t.Study(e)
 	t.NotTested = append(t.NotTested, t.Unreached...)
-	t.NotTested = append(t.NotTested, t.unseen(clean)...)
+	t.NotTested = append(t.NotTested, t.unseen(baseline)...)
 	t.say("it %s", describeWork(t.Points))
 	t.setLimits(t.meter.deadline())
 	if err := t.runAgain(ctx, &e); err != nil {
@@ -140,8 +140,8 @@ func (t *trial) learn(ctx context.Context, earlier *trial) error {
 
 // adopt gives the experiments to the judge.
 func (t *trial) adopt(ctx context.Context, e judge.Experiments) {
-	e.Known = t.system.Knowledge(e.Plain)
-	t.Baseline, t.system.HasLearnt = judge.Learn(e, t.lab(ctx)), true
+	e.Known = t.system.Knowledge(e.Baseline)
+	t.Model, t.system.HasLearnt = judge.Learn(e, t.lab(ctx)), true
 	t.Job.TakesOneAtATime = t.TakesOneAtATime()
 }
 
@@ -277,7 +277,7 @@ func (t *trial) findSenders(ctx context.Context, without idle) (idle, error) {
 // findJob settles what the job is, and returns a run with it.
 func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error) {
 	if t.Job.IsAdded() {
-		return t.runClean(ctx, *without)
+		return t.runBaseline(ctx, *without)
 	}
 	exits := without.exits()
 	hasWork := len(plan.ChangesOf(without.start, judge.Heartbeats(without.restart))) > 0
@@ -304,9 +304,9 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 		given := t.Job
 		t.Job = guess
 		t.say("your worker looks for work in table %s, so lostreply adds a row", guess.Guessed)
-		clean, err := t.runClean(ctx, *without)
+		baseline, err := t.runBaseline(ctx, *without)
 		if !errors.As(err, new(ignoredJob)) {
-			return clean, err
+			return baseline, err
 		}
 		t.Job, problem = given, cmp.Or(problem, err)
 	}
@@ -323,14 +323,14 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 	} else if !hasWork || problem != nil && !without.start.Any(plan.IsServiceChange) {
 		return nil, cmp.Or(problem, t.askForJob(*without))
 	}
-	clean, err := t.runClean(ctx, *without)
+	baseline, err := t.runBaseline(ctx, *without)
 	if errors.As(err, new(ignoredJob)) { // it has no work of its own either, so the guess explains more
 		err = cmp.Or(problem, noRow, err)
 	}
 	if noRow != nil {
 		t.NotTested = append(t.NotTested, "new rows in a database without a server (--job 'insert …' adds one)")
 	}
-	return clean, err
+	return baseline, err
 }
 
 // leavesJobs rejects a cron job that does only some of the setup's jobs in a day of runs. After a crash and a restart,
@@ -380,8 +380,8 @@ func (i ignoredJob) Unwrap() error { return i.NeedsInput }
 // valuesClause matches the values in a statement that adds a row.
 var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)`)
 
-// runClean runs the job without a fault.
-func (t *trial) runClean(ctx context.Context, without idle) (*observation, error) {
+// runBaseline runs the job without a fault.
+func (t *trial) runBaseline(ctx context.Context, without idle) (*observation, error) {
 	t.Stage("running the job without a fault")
 	var added cut
 	r, err := t.runValue(ctx, func(s *plan.Script) {
@@ -402,7 +402,7 @@ func (t *trial) runClean(ctx context.Context, without idle) (*observation, error
 		if err := t.system.AddServers(nil, t.Job.Name); err != nil {
 			return nil, err
 		}
-		return t.runClean(ctx, without)
+		return t.runBaseline(ctx, without)
 	}
 	r.added = added.transactions
 	if why := r.problem(); t.Job.Guessed != "" && len(r.History.Workers) == 0 {
@@ -556,39 +556,39 @@ func (t *trial) runAgain(ctx context.Context, e *judge.Experiments) error {
 
 // distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
 func (t *trial) distrust(without idle) error {
-	clean := t.Clean()
+	baseline := t.Baseline()
 	anyway := without.start
 	if !t.Job.IsAdded() {
 		anyway = without.restart
 	}
-	if how := propose.Failed(clean, anyway); how != "" {
+	if how := propose.Failed(baseline, anyway); how != "" {
 		return project.NeedsInputf("your worker %s, although there was no fault.%s%s", how,
-			t.printed(clean, func(w history.Worker) bool { return !slices.Contains(t.Job.Senders, w.Program) }),
-			cmp.Or(t.jobAdvice(clean), "\nGive a job that succeeds with --job"))
+			t.printed(baseline, func(w history.Worker) bool { return !slices.Contains(t.Job.Senders, w.Program) }),
+			cmp.Or(t.jobAdvice(baseline), "\nGive a job that succeeds with --job"))
 	}
-	if len(t.Baseline.Compared()) == 0 && len(t.Baseline.Known.Declared) > 0 {
+	if len(t.Model.Compared()) == 0 && len(t.Model.Known.Declared) > 0 {
 		return project.NeedsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
 			"or give another job", t.system.Loaded().File)
 	}
-	if len(t.Baseline.Compared()) == 0 {
+	if len(t.Model.Compared()) == 0 {
 		return project.NeedsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
 			"Give a job that changes something with --job")
 	}
-	for _, group := range t.Baseline.Uneven() {
+	for _, group := range t.Model.Uneven() {
 		t.Inconclusive = append(t.Inconclusive, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
 	}
-	for _, place := range sortedKeys(clean.Incomplete) {
+	for _, place := range sortedKeys(baseline.Incomplete) {
 		unseen := slices.ContainsFunc(t.Points, func(p plan.Point) bool {
 			return p.To == place && !p.Routine && slices.ContainsFunc(p.Writes, func(table string) bool {
-				return !slices.ContainsFunc(clean.Effects, func(e history.Effect) bool {
+				return !slices.ContainsFunc(baseline.Effects, func(e history.Effect) bool {
 					return strings.HasSuffix(table, e.Object)
 				})
 			})
 		})
 		if unseen {
-			t.Inconclusive = append(t.Inconclusive, "the changes in "+place+": "+clean.Incomplete[place])
+			t.Inconclusive = append(t.Inconclusive, "the changes in "+place+": "+baseline.Incomplete[place])
 		} else {
-			t.NotTested = append(t.NotTested, "some changes in "+place+" ("+clean.Incomplete[place]+")")
+			t.NotTested = append(t.NotTested, "some changes in "+place+" ("+baseline.Incomplete[place]+")")
 		}
 	}
 	for i, place := range t.system.Loaded().Ignore { // first those of --ignore, then those of the run without a job

@@ -62,7 +62,7 @@ func (t *trial) add(o *tell.Outcome) {
 // A key that contains the hour needs no guard: see startOfRuns.
 func (t *trial) test(o *tell.Outcome, d judge.Difference, name string, guards bool) *scenario.Scenario {
 	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.FaultName != plan.Race && !o.BeforeJob
-	phase, expected := string(o.Phase), t.Baseline.Expectations(o.Run, d)
+	phase, expected := string(o.Phase), t.Model.Expectations(o.Run, d)
 	call, isCall := t.system.Loaded().Call(d.Subject)
 	bothPhases := guards && o.FaultName == plan.Killed && o.Phase == history.Reply &&
 		!(isCall && call.Key == nil && plan.IsReadyMade(plan.ServiceOf(d.Subject)) && o.Event == d.Subject) // twice or never
@@ -71,19 +71,19 @@ func (t *trial) test(o *tell.Outcome, d judge.Difference, name string, guards bo
 	}
 	checks := checksOf(expected)
 	if d.Kind == judge.WontStart || d.Shape == judge.Hangs {
-		checks = append([]scenario.Step{endingCheck(t.Clean(), d.Subject)}, checks...)
+		checks = append([]scenario.Step{endingCheck(t.Baseline(), d.Subject)}, checks...)
 	} else if len(checks) == 0 {
-		checks = []scenario.Step{endingCheck(t.Clean(), plan.NameOf(t.Job.Workers[0]))}
+		checks = []scenario.Step{endingCheck(t.Baseline(), plan.NameOf(t.Job.Workers[0]))}
 	}
 	if d.Shape == judge.Refused {
-		checks = []scenario.Step{outcomesCheck(t.Clean())}
+		checks = []scenario.Step{outcomesCheck(t.Baseline())}
 	}
 	if d.Shape == judge.Rival {
 		checks = errorChecks(o.History)
 	}
 	var second []judge.Expectation
 	if guards && t.RanTwoJobs() && t.Job.IsMarked() {
-		second = t.Baseline.SecondJob(expected)
+		second = t.Model.SecondJob(expected)
 	}
 	s := t.scenarioOf(func(s *plan.Script) {
 		s.Thorough = tell.IsUnfinished(d)
@@ -131,12 +131,12 @@ func (t *trial) finish(ctx context.Context, outcomes []*tell.Outcome) error {
 	for _, o := range outcomes {
 		t.add(o)
 	}
-	for _, op := range t.Clean().Operations {
+	for _, op := range t.Baseline().Operations {
 		if op.Call != nil && t.system.MakesUp(op) {
 			t.MadeUp = append(t.MadeUp, t.system.Label(op)+" at "+op.Server)
 		}
 	}
-	t.Findings, t.Compared, t.SetAside = append([]tell.Finding{}, t.Findings...), t.Baseline.Compared(), t.Baseline.SetAside()
+	t.Findings, t.Compared, t.SetAside = append([]tell.Finding{}, t.Findings...), t.Model.Compared(), t.Model.SetAside()
 	if t.harmless != nil && t.system.Folder.HasNone(t.Job.Prefix("-")) {
 		_, err = t.system.Folder.Save(plan.NameFrom(t.Job.Prefix("-")+t.Job.Noun, "-"),
 			"# `try` found no problem here. Keep this test to catch one later.\n",
@@ -175,19 +175,19 @@ func journalCheck(call, counted string, count int) scenario.Step {
 }
 
 // endingCheck checks that a worker's last start ends as in the baseline.
-func endingCheck(clean history.History, worker string) scenario.Step {
+func endingCheck(baseline history.History, worker string) scenario.Step {
 	check := &step.Check{Title: worker + " runs until the test ends it"}
 	check.Worker, check.Ended = scenario.Names{text(worker)}, &scenario.Ended{Signal: "KILL"}
-	if slices.ContainsFunc(clean.Workers, func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() }) {
+	if slices.ContainsFunc(baseline.Workers, func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() }) {
 		check.Title, check.Ended = "", &scenario.Ended{Exit: new(0)}
 	}
 	return scenario.Step{Kind: "check", Action: check}
 }
 
 // outcomesCheck checks that the job's requests end as in the baseline.
-func outcomesCheck(clean history.History) scenario.Step {
+func outcomesCheck(baseline history.History) scenario.Step {
 	var outcomes []yaml.Value
-	for _, each := range clean.Sendings(func(id history.WorkerID) bool { return id.Worker == plan.JobProgram }) {
+	for _, each := range baseline.Sendings(func(id history.WorkerID) bool { return id.Worker == plan.JobProgram }) {
 		outcomes = append(outcomes, yaml.Value{Data: each.Outcome()})
 	}
 	check := &step.Check{}

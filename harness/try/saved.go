@@ -50,7 +50,7 @@ type savedIndex struct {
 	Failed       []string // the keys of the faults that have done harm
 	Report       tell.Report
 	Experiments  judge.Experiments
-	Sent         [2]map[int]*history.Sent // of Plain and Later, by operation: a history's own JSON leaves these out
+	Sent         [2]map[int]*history.Sent // of Baseline and Later, by operation: a history's own JSON leaves these out
 	Experimented []string                 // the keys of the experiments that the judge has asked for
 	Judged       []savedVerdict           // the runs that count, in order
 }
@@ -58,7 +58,7 @@ type savedIndex struct {
 // savedVerdict names a run, and says how it is judged. The history in Run is empty.
 type savedVerdict struct {
 	Key, Fault string
-	Run        judge.Run
+	Run        judge.TestRun
 }
 
 type savedJob struct {
@@ -166,7 +166,7 @@ func sentOf(h history.History) map[int]*history.Sent {
 
 // noteLessons keeps what the experiments have taught.
 func (s *saved) noteLessons(t *trial) (err error) {
-	j, e := t.Job, t.Baseline.Experiments
+	j, e := t.Job, t.Model.Experiments
 	s.index.Options, s.index.Date, s.index.Report, s.index.Experiments = t.Options, t.date, *t.Report, e
 	s.index.Report.NotTested, s.index.Report.Notes = slices.Clone(t.NotTested), slices.Clone(t.Notes)
 	s.index.Deadline, s.index.Needs, s.index.FailedBefore = t.limits.Deadline, t.meter.needs, t.failedBefore
@@ -174,7 +174,7 @@ func (s *saved) noteLessons(t *trial) (err error) {
 	for _, each := range t.Jobs.Entries {
 		s.index.Jobs = append(s.index.Jobs, append([]string{each.Name}, each.Value...))
 	}
-	s.index.Sent = [2]map[int]*history.Sent{sentOf(e.Plain), sentOf(e.Later)}
+	s.index.Sent = [2]map[int]*history.Sent{sentOf(e.Baseline), sentOf(e.Later)}
 	if t.Scenario != nil {
 		s.index.ScenarioFile, err = filepath.Abs(t.Scenario.File)
 	}
@@ -211,7 +211,7 @@ func LastIn(folder string) (*Last, error) {
 			return nil, project.NeedsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
 		}
 		cache.Touch(filepath.Dir(s.path))
-		for i, h := range []history.History{s.index.Experiments.Plain, s.index.Experiments.Later} {
+		for i, h := range []history.History{s.index.Experiments.Baseline, s.index.Experiments.Later} {
 			for _, op := range h.Operations {
 				op.Sent = s.index.Sent[i][op.ID]
 			}
@@ -242,7 +242,7 @@ type Histories struct {
 	// Lab has the experiments that it has asked for, by judge.Experiment.String.
 	Lab map[string]history.History
 	// Runs are those that it has judged, and Faults describes each.
-	Runs   []judge.Run
+	Runs   []judge.TestRun
 	Faults []string
 }
 
@@ -294,7 +294,7 @@ const matchesNothing = "no run has a call, a table, a key or a column of this na
 func (l *Last) unused(roles judge.Roles) ([]string, error) {
 	var runs []history.History
 	for _, s := range l.saved {
-		runs = append(runs, s.index.Experiments.Plain, s.index.Experiments.Restart)
+		runs = append(runs, s.index.Experiments.Baseline, s.index.Experiments.Restart)
 	}
 	if unused := roles.Unused(runs...); len(unused) == 0 {
 		return nil, nil
@@ -342,7 +342,7 @@ func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, 
 		t.Job.Noun, t.Job.Database, t.Job.Guessed, t.Job.Requests, t.Job.Once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
 		copy(t.Job.SQL[:], j.SQL)
 		t.arrange(j.Servers)
-		t.system.Publish(index.Experiments.Plain)
+		t.system.Publish(index.Experiments.Baseline)
 		t.Study(index.Experiments)
 		t.adopt(ctx, index.Experiments)
 	}

@@ -20,8 +20,8 @@ import (
 
 // checkRequests returns an error if a request of the baseline has failed, if none has succeeded, or if a webhook was
 // acknowledged although its handler has failed. Each fault would be compared with that failure.
-func (t *trial) checkRequests(clean *observation, without idle) error {
-	h := clean.History
+func (t *trial) checkRequests(baseline *observation, without idle) error {
+	h := baseline.History
 	sendings := slices.DeleteFunc(h.Sendings(func(history.WorkerID) bool { return true }), func(s history.Sending) bool {
 		return s[0].Sending == 0
 	})

@@ -181,7 +181,7 @@ func tryAndReport(ctx context.Context, trials []*trial) (tell.Report, error) {
 	err := checkUse(trials)
 	var parts []tell.Part
 	for _, r := range trials {
-		parts, err = append(parts, r.teller.Part(r.Output)), errors.Join(err, r.saved.close(r.Baseline.Known))
+		parts, err = append(parts, r.teller.Part(r.Output)), errors.Join(err, r.saved.close(r.Model.Known))
 	}
 	result, writeErr := trials[0].Publish(parts)
 	return result, errors.Join(err, writeErr)
@@ -210,7 +210,7 @@ func checkUse(all []*trial) error {
 		}
 	}
 	first.Mistakes = slices.Clone(*mistakes)
-	unused, err := last.unused(first.Baseline.Known.Declared)
+	unused, err := last.unused(first.Model.Known.Declared)
 	for _, name := range unused {
 		if isWhole {
 			first.Mistakes = append(first.Mistakes, "the role of "+name+" in "+first.system.Folder.SystemFile()+": "+matchesNothing)

@@ -91,7 +91,7 @@ func Read(file string) (all try.Histories, err error) {
 // Edit replaces each history of a try.
 func Edit(all *try.Histories, change func(history.History) history.History) {
 	e := &all.Experiments
-	for _, h := range []*history.History{&e.Start, &e.Restart, &e.Plain, &e.Later, &e.Renumbered, &e.Two} {
+	for _, h := range []*history.History{&e.Start, &e.Restart, &e.Baseline, &e.Later, &e.Renumbered, &e.Two} {
 		*h = change(*h)
 	}
 	for key, h := range all.Lab {

@@ -26,7 +26,7 @@ type Fault struct {
 	twoAtOnce bool
 	// NeedsClock is true if minutes must pass for the workers too.
 	NeedsClock bool
-	// Test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.Run.
+	// Test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.TestRun.
 	Test judge.Test
 	told bool
 	// window selects the points at which it is tried before all other faults: see inTurn. It may be nil.
@@ -236,7 +236,7 @@ func allowsSecond(pl *Plan, p Point) bool {
 // differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
 func differsFromKillBefore(pl *Plan, p Point) bool {
 	return !p.afterChange || p.JobRequest != nil ||
-		slices.ContainsFunc(pl.Clean().Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
+		slices.ContainsFunc(pl.Baseline().Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
 }
 
 // followsUnheldWrite selects a write after one at whose reply no kill can come.
@@ -271,7 +271,7 @@ func mayFreeze(pl *Plan, p Point) bool {
 func followsClaim(pl *Plan, p Point) bool { return p.Claimed && isClaim(pl, p) }
 
 func exitsByItself(pl *Plan, p Point) bool {
-	return slices.ContainsFunc(pl.Clean().Workers, func(w history.Worker) bool {
+	return slices.ContainsFunc(pl.Baseline().Workers, func(w history.Worker) bool {
 		return w.WorkerID == p.WorkerID && w.Succeeded()
 	})
 }
@@ -308,14 +308,14 @@ func mayRaceAfterTaking(pl *Plan, p Point) bool { return p.takesJob && pl.hasRiv
 func commitsAfterPush(_ *Plan, p Point) bool { return p.straddles }
 
 // leavesHalf leaves out a kill that rolls back the job's rows, unless a call may be made without them.
-func leavesHalf(pl *Plan, p Point) bool { return !p.straddles || pl.Clean().Any(IsServiceChange) }
+func leavesHalf(pl *Plan, p Point) bool { return !p.straddles || pl.Baseline().Any(IsServiceChange) }
 
 // hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
 func (pl *Plan) hasTwoJobs() bool {
 	count := func(h history.History) int { // each job has its own messages, even if it is the same again
 		return len(slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.MessageEffect }))
 	}
-	return pl.RanTwoJobs() && count(pl.Baseline.Two) > count(pl.Clean())
+	return pl.RanTwoJobs() && count(pl.Model.Two) > count(pl.Baseline())
 }
 
 // jobPoint returns the point atJob, if two jobs can be added in transactions, and leave more than one. Its nth is the
@@ -323,7 +323,7 @@ func (pl *Plan) hasTwoJobs() bool {
 func (pl *Plan) jobPoint() (p Point, ok bool) {
 	p = Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(pl.Job.Workers[0])}}, Place: atJob}
 	p.Origin = p.Worker
-	for _, op := range pl.Clean().Operations {
+	for _, op := range pl.Baseline().Operations {
 		if op.Worker == JobProgram && op.Has(history.CommitName) && IsChange(op) {
 			p.nth++
 		}
@@ -331,7 +331,7 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database)) // a file has one writer at a time
 	inTransactions := pl.Job.Command == "" && pl.Job.SQL[0] != "" && !target.Kind.Embedded ||
 		p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
-	return p, inTransactions && pl.RanTwoJobs() && len(judge.Records(pl.Baseline.Two)) > len(judge.Records(pl.Clean()))
+	return p, inTransactions && pl.RanTwoJobs() && len(judge.Records(pl.Model.Two)) > len(judge.Records(pl.Baseline()))
 }
 
 // Planned is a fault at one point.

@@ -89,11 +89,11 @@ func (pl *Plan) RepeatedPeerCall(h history.History) *history.Operation {
 			continue
 		}
 		call := fmt.Sprint(op.To, op.Command)
-		usual := pl.Clean().Where(func(other *history.Operation) bool {
+		baseline := pl.Baseline().Where(func(other *history.Operation) bool {
 			return other.IsRouted() && other.To == op.To && other.Command == op.Command
 		})
 		seen[call]++
-		if seen[call] > max(1, len(usual.Operations)) {
+		if seen[call] > max(1, len(baseline.Operations)) {
 			return op
 		}
 	}

@@ -19,19 +19,19 @@ type Plan struct {
 	Job Job
 	// Loaded returns the system as it is known now.
 	Loaded func() *scenario.System
-	// Baseline is set when the experiments are over.
-	Baseline   *judge.Baseline
-	Heartbeats map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
-	cleanSteps []history.Step
-	Requests   []*JobRequest
-	Points     []Point
-	Unreached  []string // where no scenario can put a fault
+	// Model is set when the experiments are over.
+	Model         *judge.Model
+	Heartbeats    map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
+	baselineSteps []history.Step
+	Requests      []*JobRequest
+	Points        []Point
+	Unreached     []string // where no scenario can put a fault
 }
 
 // Study finds the points of the baseline.
 func (pl *Plan) Study(e judge.Experiments) {
 	pl.Heartbeats = pl.HeartbeatsIn(e.Start, e.Restart)
-	pl.findPoints(e.Plain, e)
+	pl.findPoints(e.Baseline, e)
 }
 
 // HeartbeatsIn returns the shapes of the requests that get no fault, from the halves of a run without a job.
@@ -47,11 +47,11 @@ func AllExit(h history.History) bool {
 	return !slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.Incarnation == 1 && !w.Succeeded() })
 }
 
-// Clean returns the baseline: the first run with one job and no fault.
-func (pl *Plan) Clean() history.History { return pl.Baseline.Plain }
+// Baseline returns the first run with one job and no fault.
+func (pl *Plan) Baseline() history.History { return pl.Model.Baseline }
 
 // RanTwoJobs reports whether there is a run with two jobs and no fault.
-func (pl *Plan) RanTwoJobs() bool { return len(pl.Baseline.Two.Workers) > 0 }
+func (pl *Plan) RanTwoJobs() bool { return len(pl.Model.Two.Workers) > 0 }
 
 // WithoutSenders returns a run without the programs that add the job.
 func (pl *Plan) WithoutSenders(h history.History) history.History {
@@ -74,12 +74,12 @@ func (pl *Plan) TakesOneAtATime() bool {
 			return !op.Reply.Idle && judge.ShapeOf(op) == judge.ShapeOf(pl.Points[at].Operation)
 		}).Operations)
 	}
-	return count(pl.Baseline.Two) > count(pl.Clean())
+	return count(pl.Model.Two) > count(pl.Baseline())
 }
 
 // RunOf returns what the judge must know about a run with a fault.
-func (pl *Plan) RunOf(p Planned, h history.History) judge.Run {
-	run := judge.Run{History: h, Test: p.Test, Told: p.told}
+func (pl *Plan) RunOf(p Planned, h history.History) judge.TestRun {
+	run := judge.TestRun{History: h, Test: p.Test, Told: p.told}
 	if p.FaultName == SecondWorker && pl.Job.Once {
 		run.Test = judge.Race
 	}

@@ -159,12 +159,12 @@ func (pl *Plan) routineOf(changes []Change, without judge.Experiments) map[strin
 }
 
 // readsOf returns the requests that only read, and that the workers do not make without the job.
-func readsOf(clean history.History, without judge.Experiments) []*history.Operation {
+func readsOf(baseline history.History, without judge.Experiments) []*history.Operation {
 	polls := map[string]bool{}
 	for _, op := range without.Restart.Operations {
 		polls[judge.ShapeOf(op)] = true
 	}
-	return clean.Where(func(op *history.Operation) bool {
+	return baseline.Where(func(op *history.Operation) bool {
 		return (op.Access == history.Reads || op.Access == history.Locks) && op.Replied() && !polls[judge.ShapeOf(op)]
 	}).Operations
 }
@@ -182,8 +182,8 @@ func pollsOf(idle history.History) map[string]bool {
 }
 
 // findPoints finds the requests and the points of the baseline, in order.
-func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
-	workers := pl.WithoutSenders(clean)
+func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) {
+	workers := pl.WithoutSenders(baseline)
 	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
 	routine := pl.routineOf(changes, without)
 	changes = append(changes, peerCallsOf(workers, without, slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
@@ -196,11 +196,11 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 		}
 	}
 	slices.SortStableFunc(changes, func(a, b Change) int { return a.Reply.Sequence - b.Reply.Sequence })
-	pl.Requests, pl.cleanSteps = RequestsOf(clean), clean.Steps
+	pl.Requests, pl.baselineSteps = RequestsOf(baseline), baseline.Steps
 	var all []Point
 	var shapes []string
 	var pauses []time.Duration
-	last, begins, polls := time.Duration(0), pl.clientBegins(clean), pollsOf(without.Restart)
+	last, begins, polls := time.Duration(0), pl.clientBegins(baseline), pollsOf(without.Restart)
 	for _, each := range changes {
 		excess, comesAnyway := routine[each.Shape]
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
@@ -212,7 +212,7 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
 		}
 		last = each.Request.Time
-		p := pl.pointAt(clean, each.Operation)
+		p := pl.pointAt(baseline, each.Operation)
 		p.pauses, p.Routine, p.BeforeJob, p.endsPolling = pauses, isRoutine, beforeJob, polls[each.Shape]
 		if p.Kind != history.Query {
 			each.Shape = p.Event
@@ -229,19 +229,19 @@ func (pl *Plan) findPoints(clean history.History, without judge.Experiments) {
 }
 
 // clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none.
-func (pl *Plan) clientBegins(clean history.History) int {
-	at := slices.IndexFunc(clean.Operations, func(op *history.Operation) bool { return op.Worker == JobProgram })
+func (pl *Plan) clientBegins(baseline history.History) int {
+	at := slices.IndexFunc(baseline.Operations, func(op *history.Operation) bool { return op.Worker == JobProgram })
 	if at < 0 || !pl.Job.Requests {
 		return 0
 	}
-	return clean.Operations[at].Request.Sequence
+	return baseline.Operations[at].Request.Sequence
 }
 
-func (pl *Plan) pointAt(clean history.History, op *history.Operation) Point {
+func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	p := Point{Operation: op, Place: AtWrite, Origin: op.Worker}
 	var earlier []*history.Operation
-	p.Event, p.nth, earlier = eventOf(clean, op, len(pl.Loaded().Stores()) > 1)
-	begins := pl.clientBegins(clean)
+	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
+	begins := pl.clientBegins(baseline)
 	for _, other := range earlier {
 		if op.Request.Sequence > begins && other.Replied() && other.Reply.Sequence < begins {
 			p.nth, p.sinceJob = p.nth-1, true
@@ -373,7 +373,7 @@ func (pl *Plan) senderPoints() (points []Point) {
 	begun := map[uint32]int{} // by session, the first write of its transaction
 	seen := map[string]bool{}
 	for _, each := range pl.senderChanges() {
-		p := pl.pointAt(pl.Clean(), each.Operation)
+		p := pl.pointAt(pl.Baseline(), each.Operation)
 		if p.Place == inTransaction {
 			begun[p.Session] = cmp.Or(begun[p.Session], p.Reply.Sequence)
 			continue
@@ -394,8 +394,8 @@ func (pl *Plan) senderPoints() (points []Point) {
 // queuePoints returns a point for each broker in which the --job command leaves different messages in one queue, and
 // from which the workers take them.
 func (pl *Plan) queuePoints() (points []Point) {
-	first, workers := map[string]string{}, pl.WithoutSenders(pl.Clean())
-	for _, e := range pl.Clean().Effects {
+	first, workers := map[string]string{}, pl.WithoutSenders(pl.Baseline())
+	for _, e := range pl.Baseline().Effects {
 		if e.Kind != history.MessageEffect || e.Before == nil || pl.Job.Requests {
 			continue
 		}
@@ -405,7 +405,7 @@ func (pl *Plan) queuePoints() (points []Point) {
 			return op.To == e.Place && op.Object == e.Object && op.Handling == history.Receives
 		})
 		if first[queue] != content && at >= 0 && !slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place }) &&
-			pl.Clean().Any(func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }) {
+			pl.Baseline().Any(func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }) {
 			points = append(points, Point{Operation: workers.Operations[at], Place: atQueue, Origin: workers.Operations[at].Worker})
 		}
 	}
@@ -420,9 +420,9 @@ func (pl *Plan) senderChanges() []Change {
 	}
 	var again []Change
 	if pl.RanTwoJobs() {
-		again = of(pl.Baseline.Two, SecondOf(JobProgram))
+		again = of(pl.Model.Two, SecondOf(JobProgram))
 	}
-	return slices.DeleteFunc(of(pl.Clean(), JobProgram), func(first Change) bool {
+	return slices.DeleteFunc(of(pl.Baseline(), JobProgram), func(first Change) bool {
 		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, func(other Change) bool {
 			return other.Label() == first.Label()
 		})
@@ -471,7 +471,7 @@ func (p *Point) reach(pl *Plan) (why string) {
 	if p.Blocking || p.Handling == history.Receives { // it has waited for the job
 		comes = p.Reply.Sequence
 	}
-	p.before = len(slices.DeleteFunc(slices.Clone(pl.cleanSteps), func(s history.Step) bool { return s.After >= comes })) - 1
+	p.before = len(slices.DeleteFunc(slices.Clone(pl.baselineSteps), func(s history.Step) bool { return s.After >= comes })) - 1
 	if p.before < len(steps) {
 		p.pauses = nil
 		if start := step.StartOf(steps[p.before].Action); start != nil && NameOf(start) == p.Worker {

@@ -24,13 +24,13 @@ type JobRequest struct {
 }
 
 // RequestsOf returns the job's requests. Which of them change something is not known yet: see markRepeatable.
-func RequestsOf(clean history.History) (requests []*JobRequest) {
-	for _, op := range clean.Operations {
+func RequestsOf(baseline history.History) (requests []*JobRequest) {
+	for _, op := range baseline.Operations {
 		if op.Sending != len(requests)+1 || len(op.Names) == 0 {
 			continue
 		}
 		r := &JobRequest{Operation: op}
-		r.reaches = clean.Any(func(other *history.Operation) bool {
+		r.reaches = baseline.Any(func(other *history.Operation) bool {
 			return r.spans(other) && (other.Kind == history.Query || other.Kind == history.ServiceCall)
 		})
 		for _, earlier := range requests {
@@ -120,7 +120,7 @@ func hasLaterEvent(_ *Plan, p Point) bool {
 // its last call: the webhook may be about any of them.
 func precedesWebhook(pl *Plan, p Point) bool {
 	return p.InRequest && !p.JobRequest.Sent.IsEvent && p.JobRequest.Next != nil && p.JobRequest.Next.Sent.IsEvent &&
-		!pl.Clean().Any(func(op *history.Operation) bool {
+		!pl.Baseline().Any(func(op *history.Operation) bool {
 			return op.ID > p.ID && op.To == p.To && IsServiceChange(op) && op.ID < p.JobRequest.Next.ID
 		})
 }
@@ -132,10 +132,10 @@ func mayOverlap(pl *Plan, p Point) bool {
 	}
 	next := p.JobRequest.Next
 	// The client may first change something elsewhere that the next request needs, as with an upload to S3.
-	isPrepared := pl.Clean().Of(next.WorkerID).Any(func(op *history.Operation) bool {
+	isPrepared := pl.Baseline().Of(next.WorkerID).Any(func(op *history.Operation) bool {
 		return op.ID > p.JobRequest.ID && op.ID < next.ID && op.Kind != history.PeerCall && IsChange(op)
 	})
-	return next.Sent.IsEvent || !isPrepared && pl.Baseline.Later.Any(func(other *history.Operation) bool {
+	return next.Sent.IsEvent || !isPrepared && pl.Model.Later.Any(func(other *history.Operation) bool {
 		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
 		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
 			sameHeader("Cookie") && sameHeader("Authorization")
@@ -179,5 +179,5 @@ func (pl *Plan) MayExpire(request *history.Operation) bool {
 		}
 		return all
 	}
-	return !reflect.DeepEqual(sent(pl.Clean()), sent(pl.Baseline.Later))
+	return !reflect.DeepEqual(sent(pl.Baseline()), sent(pl.Model.Later))
 }

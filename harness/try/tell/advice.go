@@ -56,7 +56,7 @@ var rules = []rule{
 	{
 		fits: func(e signs) bool { return e.Shape == judge.Discarded },
 		why:  "SERVICE has done it, so it refuses each repeat, and the worker takes that for a failure",
-		fix:  "after this refusal, and before you clean up, look whether the result is there",
+		fix:  "after this refusal, and before you baseline up, look whether the result is there",
 	},
 	{
 		fits: func(e signs) bool { return e.Cause.Mistake == undoes },

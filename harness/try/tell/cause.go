@@ -88,10 +88,10 @@ func (r *Teller) mistakeOf(o *Outcome, harms []judge.Difference) mistake {
 	isRival := o.IsRival() && (o.FaultName != plan.Slow || !o.gaveUpWaiting())
 	// In a race, the second worker may simply take the first job too.
 	takesBoth := o.FaultName == plan.Race && d.Kind == judge.Twice && !r.Job.Requests &&
-		(len(o.History.Calls(d.Subject)) > len(r.Baseline.Two.Calls(d.Subject)) || writesOf(o.History, d.Table) > 2*writesOf(r.Clean(), d.Table))
+		(len(o.History.Calls(d.Subject)) > len(r.Model.Two.Calls(d.Subject)) || writesOf(o.History, d.Table) > 2*writesOf(r.Baseline(), d.Table))
 	// A claim is a mistake of its own only if the worker keeps its jobs in a store. A client or a broker just repeats.
 	mayClaim := !r.Job.Requests && slices.ContainsFunc(r.Points, func(p plan.Point) bool { return p.Place == plan.AtWrite }) &&
-		!r.Clean().Any(func(op *history.Operation) bool { return op.Handling == history.Receives })
+		!r.Baseline().Any(func(op *history.Operation) bool { return op.Handling == history.Receives })
 	switch {
 	case o.Test == judge.Alone:
 		return callsTwice
@@ -111,7 +111,7 @@ func (r *Teller) mistakeOf(o *Outcome, harms []judge.Difference) mistake {
 		return undoes
 	case d.Shape == judge.Failed || d.Shape == judge.Discarded:
 		return givesUp
-	case d.Kind == judge.Twice && (isRival || takesBoth) && mayClaim && slices.Contains(r.Baseline.Known.Keyless, d.Subject):
+	case d.Kind == judge.Twice && (isRival || takesBoth) && mayClaim && slices.Contains(r.Model.Known.Keyless, d.Subject):
 		return twoWorkers
 	case d.Kind == judge.Twice:
 		return repeats
@@ -156,7 +156,7 @@ func (r *Teller) wentOn(o *Outcome) bool {
 		})
 	}
 	later := map[string]bool{}
-	for _, each := range plan.ChangesOf(r.Clean().Of(o.WorkerID), r.Heartbeats) {
+	for _, each := range plan.ChangesOf(r.Baseline().Of(o.WorkerID), r.Heartbeats) {
 		later[each.Shape] = each.ID > o.ID && (later[each.Shape] || judge.ShapeOf(each.Operation) != judge.ShapeOf(hit))
 	}
 	return slices.ContainsFunc(plan.ChangesOf(o.History.Of(hit.WorkerID), r.Heartbeats), func(each plan.Change) bool {

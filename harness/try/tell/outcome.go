@@ -20,9 +20,9 @@ type Outcome struct {
 	plan.Planned
 	report.Result
 	judge.Verdict
-	Run      judge.Run // as the judge has seen it
-	TimedOut bool      // a worker has stopped waiting for a reply that never came
-	Key      string    // under which the run is saved
+	Run      judge.TestRun // as the judge has seen it
+	TimedOut bool          // a worker has stopped waiting for a reply that never came
+	Key      string        // under which the run is saved
 	// Harms are the findings that the user has not accepted, and Accepted has the names of the others.
 	Harms    []judge.Difference
 	Cause    Cause
@@ -167,7 +167,7 @@ func (r *Teller) Announce(s *Suspicion, save func(name, comment string) (string,
 		if each.FaultName != plan.NoFault.FaultName {
 			f.Faults++
 		}
-		if books := r.Baseline.Books(each.Run, Leading(each.Harms)); f.Books == "" && books != "" {
+		if books := r.Model.Books(each.Run, Leading(each.Harms)); f.Books == "" && books != "" {
 			f.Books = hide(map[bool]string{false: "after another fault, "}[each == o] + books)
 		}
 	}
@@ -198,7 +198,7 @@ func (r *Teller) Announce(s *Suspicion, save func(name, comment string) (string,
 
 // IsUnfinished reports whether more time could still make a difference go away.
 func IsUnfinished(d judge.Difference) bool {
-	return d.Kind == judge.Stuck || d.Kind == judge.Lost && (d.Shape == judge.Plain || d.Shape == judge.Failed)
+	return d.Kind == judge.Stuck || d.Kind == judge.Lost && (d.Shape == judge.General || d.Shape == judge.Failed)
 }
 
 func text(value string) yaml.Text { return yaml.Text{Value: value} }

@@ -19,8 +19,8 @@ import (
 
 // drawRun draws a run for the page. A finding gets its messages too.
 func (r *Teller) drawRun(o *Outcome, harms []judge.Difference, isFinding bool) report.TrialRun {
-	if r.cleanStory == nil {
-		r.cleanStory = r.forStory(&Outcome{Result: report.Result{History: r.Clean()}}, nil).Story()
+	if r.baselineStory == nil {
+		r.baselineStory = r.forStory(&Outcome{Result: report.Result{History: r.Baseline()}}, nil).Story()
 	}
 	var differences []string
 	for _, text := range append(listed(slices.Concat(o.Findings, o.Questions)), o.Notes...) {
@@ -29,7 +29,7 @@ func (r *Teller) drawRun(o *Outcome, harms []judge.Difference, isFinding bool) r
 	if why := cmp.Or(o.Doubt, o.NotTested); why != "" {
 		differences = []string{"not known: " + r.System.Conceal(why)}
 	}
-	return report.DrawRun(r.forStory(o, harms), r.cleanStory, differences, isFinding)
+	return report.DrawRun(r.forStory(o, harms), r.baselineStory, differences, isFinding)
 }
 
 // listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.

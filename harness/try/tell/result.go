@@ -80,9 +80,9 @@ type Teller struct {
 	*Report
 	System *project.System
 
-	cells      []report.TrialFault // of the faults that were tried
-	cleanStory []story.Line        // see drawRun
-	harmed     []string            // the tables, keys and calls that a finding names
+	cells         []report.TrialFault // of the faults that were tried
+	baselineStory []story.Line        // see drawRun
+	harmed        []string            // the tables, keys and calls that a finding names
 }
 
 // CompareFindings puts the worst first.

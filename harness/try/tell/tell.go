@@ -27,10 +27,10 @@ func (r *Teller) forStory(o *Outcome, harms []judge.Difference) report.Result {
 	for _, op := range h.Operations {
 		work[op.ID] = work[op.ID] || op.Worker == plan.JobProgram && o.Place == plan.AtSender
 	}
-	for _, each := range plan.ChangesOf(r.WithoutSenders(h), judge.Heartbeats(r.Baseline.Restart)) {
+	for _, each := range plan.ChangesOf(r.WithoutSenders(h), judge.Heartbeats(r.Model.Restart)) {
 		work[each.ID] = true
 	}
-	polls := judge.Heartbeats(r.Baseline.Restart)
+	polls := judge.Heartbeats(r.Model.Restart)
 	h.Effects = r.tellingEffects(h, harms)
 	for _, e := range h.Effects {
 		work[e.Operation] = true
@@ -90,8 +90,8 @@ func (r *Teller) tellingEffects(h history.History, harms []judge.Difference) (te
 		old, now := map[string]any{}, map[string]any{}
 		for name, value := range after {
 			_, isDocument := value.(map[string]any)
-			matters := isHarmed(name) || r.Baseline.IsState(group, name) ||
-				r.Baseline.HoldsAmounts(group, name) && slices.ContainsFunc(harms, func(d judge.Difference) bool { return d.Money })
+			matters := isHarmed(name) || r.Model.IsState(group, name) ||
+				r.Model.HoldsAmounts(group, name) && slices.ContainsFunc(harms, func(d judge.Difference) bool { return d.Money })
 			isChanged := fmt.Sprint(value) != fmt.Sprint(before[name])
 			// In a race, a write does harm by saving the value that is there already.
 			if matters && !isDocument && (isChanged || isHarmed(name) && isUnchanged(before, after)) {
@@ -181,7 +181,7 @@ func (r *Teller) storyOf(o *Outcome, harms []judge.Difference) []story.Line {
 			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||
 			slices.ContainsFunc(harms, func(d judge.Difference) bool {
 				_, object, _ := strings.Cut(d.Subject, ".")
-				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.Clean().Calls(d.Subject)) <= fewCalls ||
+				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.Baseline().Calls(d.Subject)) <= fewCalls ||
 					(e.Handling != "" || d.Shape == judge.Discarded && e.MayChange()) && e.Object == object
 			})
 	}

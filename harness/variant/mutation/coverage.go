@@ -38,7 +38,7 @@ const Clean = "the unchanged system"
 // Add adds the result of a run against a build. Set intended if the scenario was written for this build. Only such a
 // run tells which checks the scenario has. With another build, lostreply may add checks of its own, such as a failed
 // one for a process that was left behind.
-func (c *Coverage) Add(run Run, build string, intended bool) {
+func (c *Coverage) Add(run VariantRun, build string, intended bool) {
 	if c.checks == nil {
 		c.checks = map[Check]*outcomes{}
 	}

@@ -51,7 +51,7 @@ func (r *Row) worsen(to Verdict, reason string) {
 
 // Judge judges a variant by the runs against it. The parameter clean has the checks of the runs without a variant,
 // which show whether a check exists at all. If the variant could not be built, buildErr says why.
-func Judge(v Variant, runs []Run, clean *Coverage, buildErr error) Row {
+func Judge(v Variant, runs []VariantRun, clean *Coverage, buildErr error) Row {
 	row := Row{Variant: v, Verdict: Caught}
 	for _, run := range runs {
 		row.Took += run.Result.Duration
@@ -77,7 +77,7 @@ func Judge(v Variant, runs []Run, clean *Coverage, buildErr error) Row {
 }
 
 // judge judges a check that the variant names, by one run of the check's scenario.
-func (r *Row) judge(f scenario.Failure, run Run, clean *Coverage) {
+func (r *Row) judge(f scenario.Failure, run VariantRun, clean *Coverage) {
 	label := fmt.Sprintf("%s: %s", run.Scenario.Name(), f.Check.Value)
 	if run.Result.Skipped != "" {
 		r.worsen(Skipped, label+": "+run.Result.Skipped)

@@ -16,9 +16,9 @@ import (
 var mail = &scenario.System{Name: yaml.Text{Value: "mail"}}
 
 // ran returns a run of scenario A with these result entries.
-func ran(isControl bool, entries ...report.Entry) mutation.Run {
+func ran(isControl bool, entries ...report.Entry) mutation.VariantRun {
 	s := &scenario.Scenario{ID: yaml.Text{Value: "A"}, System: mail}
-	return mutation.Run{Scenario: s, IsControl: isControl, Result: report.Result{Entries: entries}}
+	return mutation.VariantRun{Scenario: s, IsControl: isControl, Result: report.Result{Entries: entries}}
 }
 
 func line(name string, verdict check.Verdict) report.Entry {
@@ -32,7 +32,7 @@ func controlCheck(name string, verdict check.Verdict) report.Entry {
 }
 
 // failedRun returns a failed run of scenario A, in which the worker printed a line and got an SQLSTATE.
-func failedRun(printed, sqlState string) mutation.Run {
+func failedRun(printed, sqlState string) mutation.VariantRun {
 	run := ran(false, line("sent", check.Fail))
 	w := history.WorkerID{Worker: "w"}
 	run.Result.History = history.History{
@@ -48,7 +48,7 @@ func TestJudge(t *testing.T) {
 	pass, fail, inconclusive := check.Pass, check.Fail, check.Inconclusive
 	for _, test := range []struct {
 		name     string
-		run      mutation.Run
+		run      mutation.VariantRun
 		buildErr error
 		verdict  mutation.Verdict
 		says     string
@@ -69,8 +69,8 @@ func TestJudge(t *testing.T) {
 		{"it was not reached", ran(false, problem), nil, mutation.Inconclusive, "breakpoint not reached"},
 		{"it was not reached, and another fails", ran(false, line("kept", fail), problem), nil,
 			mutation.Inconclusive, "breakpoint not reached"},
-		{"it does not build", mutation.Run{}, errors.New("no"), mutation.Inconclusive, "no"},
-		{"nothing ran", mutation.Run{Scenario: &scenario.Scenario{System: mail}}, nil,
+		{"it does not build", mutation.VariantRun{}, errors.New("no"), mutation.Inconclusive, "no"},
+		{"nothing ran", mutation.VariantRun{Scenario: &scenario.Scenario{System: mail}}, nil,
 			mutation.Inconclusive, "A was not run"},
 		{"a negative control detects its bug", ran(true, controlCheck("sent", pass)), nil, mutation.Caught, ""},
 		{"a negative control misses its bug", ran(true, controlCheck("sent", fail)), nil, mutation.Survived, "passes"},
@@ -82,7 +82,7 @@ func TestJudge(t *testing.T) {
 			clean.Add(ran(false, line("sent", pass), line("kept", pass)), mutation.Clean, true)
 			v := mutation.Variant{System: mail, Name: "lost", Fails: []scenario.Failure{{
 				Scenario: yaml.Text{Value: "A"}, Check: yaml.Text{Value: "sent"}}}}
-			row := mutation.Judge(v, []mutation.Run{test.run}, &clean, test.buildErr)
+			row := mutation.Judge(v, []mutation.VariantRun{test.run}, &clean, test.buildErr)
 			if row.Verdict != test.verdict ||
 				!strings.Contains(strings.Join(row.Reasons, "\n"), test.says) {
 				t.Errorf("got %s %q, want %s %q", row.Verdict, row.Reasons, test.verdict, test.says)

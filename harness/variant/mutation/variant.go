@@ -72,8 +72,8 @@ func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	return problems
 }
 
-// Run is a run of one scenario against one build.
-type Run struct {
+// VariantRun is a run of one scenario against one build.
+type VariantRun struct {
 	Scenario *scenario.Scenario
 	// IsControl means that the scenario is a negative control, and that this build is the variant with its bug. The
 	// check with `exposes` then passes if it detects the bug.
@@ -83,8 +83,8 @@ type Run struct {
 
 // Runs returns a run against the variant for each scenario that is linked to it (see isLinkedTo). If full is true, it
 // adds all other scenarios of the system that name no variant.
-func (v Variant) Runs(all []*scenario.Scenario, full bool) []Run {
-	var runs []Run
+func (v Variant) Runs(all []*scenario.Scenario, full bool) []VariantRun {
+	var runs []VariantRun
 	for _, s := range all {
 		isControl := s.Variant.Value == v.Name
 		wanted := v.isLinkedTo(s) || full && s.Variant.Value == ""
@@ -93,7 +93,7 @@ func (v Variant) Runs(all []*scenario.Scenario, full bool) []Run {
 		}
 		copied := *s
 		copied.Variant = yaml.Text{Value: v.Name, At: s.At}
-		runs = append(runs, Run{Scenario: &copied, IsControl: isControl})
+		runs = append(runs, VariantRun{Scenario: &copied, IsControl: isControl})
 	}
 	return runs
 }
