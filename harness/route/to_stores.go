@@ -94,8 +94,11 @@ func kindAt(port uint16) *store.Kind {
 
 // toStore handles connections that speak the protocol of a store, whatever their address.
 func (r *Router) toStore(conn *network.Connection) bool {
-	if len(conn.Peek(1)) == 0 && len(r.storesOf(kindAt(conn.Port))) > 0 {
-		_ = conn.Close() // the worker exited before it sent anything, such as a cancel request
+	if kind := kindAt(conn.Port); len(conn.Peek(1)) == 0 && kind != nil { // the worker left before it sent anything
+		if len(r.storesOf(kind)) == 0 { // go by the port, or try would ignore this address from now on
+			r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port, Store: kind})
+		}
+		_ = conn.Close()
 		return true
 	}
 	for _, kind := range all.Kinds {
