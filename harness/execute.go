@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
+	"lostreply/harness/store"
 )
 
 // Hooks let a caller observe a run.
@@ -26,6 +27,8 @@ type Hooks struct {
 	End func(ctx context.Context, fx *fixture.Fixture) error
 	// Step is called before each step. It may be nil.
 	Step func(scenario.Step)
+	// StoreFailed gets the error of a store's server, if the run is inconclusive because of that. It may be nil.
+	StoreFailed func(error)
 	// KeepSecrets leaves the values of variables in the result. The caller must conceal what it writes.
 	KeepSecrets bool
 	// KeepOutput keeps all that the workers print, even if no results are saved.
@@ -58,7 +61,7 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	if err != nil {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	} else {
-		executeWithSidecars(ctx, fx, &r, hooks)
+		err = executeWithSidecars(ctx, fx, &r, hooks)
 		r.History.Workers = describeWorkers(fx, s, shared.SavesResults() || hooks.KeepOutput)
 		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(fmt.Errorf("tear down: %w", err), s.At))
@@ -69,6 +72,9 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 		r.History.Incomplete = fx.Stores.Incomplete
 		secrets = secrets.WithPasswords(fx.Passwords()...)
 	}
+	if hooks.StoreFailed != nil && (errors.As(err, new(store.Failed)) || errors.As(err, new(store.NoServer))) {
+		hooks.StoreFailed(err)
+	}
 	r.Conceal(secrets.Conceal)
 	r.Duration = realtime.Since(started)
 	invertExpectedFailures(&r, s)
@@ -77,18 +83,21 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 }
 
 // executeWithSidecars runs a scenario while its sidecars run. A sidecar that ends early may have caused every failure,
-// and so may a full disk. In these cases the failures are removed, and the result is inconclusive.
-func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
+// and so may a failed store or a full disk. In these cases the failures are removed, the result is inconclusive, and the
+// error says why.
+func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) error {
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
 		execute(ctx, fx, r, hooks)
 		addGeneralProblems(fx, r)
 		err = fx.SidecarError()
 	}
+	err = cmp.Or(fx.Stores.Health(ctx), err)
 	err = cmp.Or(fx.Files.WhyFull(err != nil || slices.ContainsFunc(r.Entries, didNotPass)), err)
 	if err != nil {
 		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, fx.Scenario().At))
 	}
+	return err
 }
 
 // execute runs the steps, waits until the workers are at rest, and runs the final checks.

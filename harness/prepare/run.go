@@ -139,12 +139,27 @@ func StartStores(ctx context.Context, stores []Store) (Started, error) {
 	started := Started{}
 	for _, each := range stores {
 		running, err := each.Driver.Start(ctx, each.Spec)
+		if !each.Spec.Kind.Embedded {
+			err = store.AsFailed(ctx, each.Spec.Kind.Name, err)
+		}
 		if err != nil {
 			return started, err
 		}
 		started[each.Spec.Name] = running
 	}
 	return started, nil
+}
+
+// Health returns store.Failed for the first server that has failed. It leaves out those that are down on purpose.
+func (s Started) Health(ctx context.Context, isDown map[string]bool) error {
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		if server, ok := s[name].(store.Process); ok && !isDown[name] {
+			if err := server.Health(context.WithoutCancel(ctx)); err != nil { // the end of ctx would look like a refusal
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // Close closes each store.

@@ -128,6 +128,9 @@ func (shared *Shared) runSetupProgram(
 	if full := WhyFull(box, err.Error()); full != nil {
 		return full
 	}
+	if failed := Started(stores).Health(ctx, nil); failed != nil {
+		return concealedError{failed, s.Secrets()}
+	}
 	for _, call := range routes.RefusedConnections() {
 		if call.Store != nil {
 			shared.wantedBySetup.Store(s.System, call)

@@ -83,12 +83,12 @@ func (s *Database) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry,
 	target := fx.Stores.Get(s.Name)
 	switch s.Action {
 	case "crash":
-		return nil, target.Crash(ctx)
+		return nil, fx.Stores.TakeDown(ctx, s.Name, false, target.Crash)
 	case "restart":
-		return nil, target.Restart(ctx)
+		return nil, fx.Stores.TakeDown(ctx, s.Name, true, target.Restart)
 	case "detach":
 		return nil, target.(store.Standby).Detach(ctx)
 	default:
-		return nil, target.(store.Standby).Promote(ctx)
+		return nil, fx.Stores.TakeDown(ctx, s.Name, true, target.(store.Standby).Promote)
 	}
 }

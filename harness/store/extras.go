@@ -26,6 +26,12 @@ type Embedded interface {
 	Writes() []history.Operation
 }
 
+// Process is a Store whose server is a process of its own, and so can fail by itself.
+type Process interface {
+	// Health returns Failed if the server has ended, or takes no connection. [HealthOf] helps.
+	Health(ctx context.Context) error
+}
+
 // Standby is a Store with a second server that can take over, if the scenario has planned that: see
 // scenario.Scenario.HasStandby.
 type Standby interface {

@@ -30,6 +30,7 @@ type observation struct {
 	timedOut     bool   // a worker has stopped waiting for a reply that never came
 	savedProblem string // see problem; it is set if the run comes from the cache
 	refused      []route.RefusedConnection
+	storeFailure error // see harness.Hooks.StoreFailed
 	// These are known only for runs without a fault.
 	added     map[string]int      // see judge.Experiments.Added
 	hasTables bool                // see hasTables
@@ -87,6 +88,9 @@ func (t *trial) run(
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
+		if r.storeFailure != nil {
+			return nil, errors.New(t.system.Conceal(r.storeFailure.Error())) // a log may quote a query
+		}
 		if err := t.system.AddCalls(r.History, r.refused, r.hasTables, t.say); err != nil {
 			return nil, err
 		}
@@ -138,6 +142,7 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 			t.meter.note(running.Time.Needs())
 		}
 	},
+		StoreFailed: func(err error) { r.storeFailure = err },
 		End: func(_ context.Context, fx *fixture.Fixture) (err error) {
 			const longerThanTimeouts = 12 * time.Hour // and shorter than the time until the run kills its workers
 			r.complete = true

@@ -304,8 +304,15 @@ var promises = map[string]func(bench){
 		b.save(s, 1)
 		b.Expect(b.Effects(s, 0), b.effects[0])
 		b.save(s, 2)
+		server, isProcess := s.(store.Process)
+		if isProcess {
+			b.Must(server.Health(b.Context()))
+		}
 		b.Must(s.Crash(b.Context()))
 		b.Must(s.Crash(b.Context()))
+		if isProcess && !errors.As(server.Health(b.Context()), new(store.Failed)) {
+			b.Error("it is healthy after its crash")
+		}
 		if _, err := s.Query(b.Context(), b.read...); err == nil {
 			b.Error("it replies after its crash")
 		}

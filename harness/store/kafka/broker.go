@@ -242,3 +242,8 @@ func (b *broker) noteCommit(commit *kmsg.OffsetCommitRequest) (hasMoved bool) {
 	}
 	return hasMoved
 }
+
+// Health implements store.Process.
+func (b *broker) Health(ctx context.Context) error {
+	return store.HealthOf(ctx, b.spec.Kind.Name, b.Group, b.dial)
+}

@@ -153,7 +153,7 @@ func (d *driver) start(ctx context.Context, spec store.Spec, from template) (*se
 		err = os.CopyFS(s.data(), os.DirFS(from.data))
 	}
 	if err == nil {
-		err = s.Restart(ctx)
+		err = store.AsFailed(ctx, spec.Kind.Name, s.Restart(ctx))
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.Close(context.WithoutCancel(ctx)))

@@ -178,3 +178,8 @@ func (s *server) Listen(ctx context.Context, client store.Client) (store.Listene
 		Protocol: func(address string) proxy.Protocol { return &protocol{server: s, address: address, doubts: doubts} },
 	}), nil
 }
+
+// Health implements store.Process.
+func (s *server) Health(ctx context.Context) error {
+	return store.HealthOf(ctx, s.spec.Kind.Name, s.Group, s.Dial)
+}

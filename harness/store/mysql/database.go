@@ -296,3 +296,8 @@ func (d *Database) Close(ctx context.Context) error {
 	d.driver.keep(d.spec, d.slot)
 	return nil
 }
+
+// Health implements store.Process.
+func (d *Database) Health(ctx context.Context) error {
+	return store.HealthOf(ctx, d.spec.Kind.Name, d.slot.group.Load(), d.slot.dial)
+}

@@ -93,6 +93,11 @@ func (d *Database) Restart(ctx context.Context) error {
 	return d.currentServer().Restart(ctx)
 }
 
+// Health implements store.Process.
+func (d *Database) Health(ctx context.Context) error {
+	return store.AsFailed(ctx, d.spec.Kind.Name, d.currentServer().Health(ctx))
+}
+
 // Detach stops replication to the standby.
 func (d *Database) Detach(ctx context.Context) error {
 	d.disconnect(ctx)

@@ -172,16 +172,15 @@ func (v *version) startOrigin(ctx context.Context, host store.Host, key versionK
 		Sandboxes: sandboxes,
 	})
 	if err != nil {
-		err = store.NoServer{Why: err}
-	} else {
-		err = cluster.SweepStale(ctx)
+		return store.NoServer{Why: err}
 	}
+	err = cluster.SweepStale(ctx)
 	if err == nil && key.saved != "" {
 		v.origin, err = cluster.StartSaved(ctx, v.binaries, clock, key.saved+savedData)
 	} else if err == nil {
 		v.origin, err = cluster.Start(ctx, v.binaries, clock)
 	}
-	return err
+	return store.AsFailed(ctx, Kind.Name, err)
 }
 
 func keyOf(spec store.Spec) templateKey {
@@ -209,7 +208,7 @@ func templateName(number int, name string) string {
 func (d *driver) makeTemplate(ctx context.Context, origin *cluster.Server, name string, spec store.Spec) error {
 	if !origin.IsUp() { // it was stopped for a copy
 		if err := origin.Restart(ctx); err != nil {
-			return err
+			return store.AsFailed(ctx, Kind.Name, err)
 		}
 	}
 	kind := cluster.RealClock

@@ -214,3 +214,10 @@ func (b *broker) Close(ctx context.Context) error {
 	b.keep()
 	return nil
 }
+
+// Health implements store.Process.
+func (b *broker) Health(ctx context.Context) error {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	return store.HealthOf(ctx, b.spec.Kind.Name, b.server.group, b.server.dial)
+}

@@ -128,3 +128,8 @@ func (s *Store) Advance(ctx context.Context, by time.Duration) error {
 func (s *Store) Close(ctx context.Context) error {
 	return errors.Join(s.replay.close(ctx), s.Server.Close(ctx))
 }
+
+// Health implements store.Process.
+func (s *Store) Health(ctx context.Context) error {
+	return store.HealthOf(ctx, s.spec.Kind.Name, s.group, s.Dial)
+}

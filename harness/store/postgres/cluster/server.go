@@ -124,6 +124,7 @@ func (s *Server) launch(ctx context.Context) error {
 		// If lostreply dies, SIGQUIT ends the postmaster at once, with all its backends.
 		postmaster, err := s.spawn(syscall.SIGQUIT, "postgres",
 			"-D", s.dir.data(), "-c", "unix_socket_directories="+s.dir.sockets(),
+			"-c", "restart_after_crash=off", // or Health would miss that a backend was killed
 			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", maxConnections))
 		if err != nil {
 			return false, err
@@ -180,6 +181,21 @@ func (s *Server) running() *child {
 
 // IsUp reports whether the server runs.
 func (s *Server) IsUp() bool { return s.running() != nil }
+
+// Health returns an error, with the end of the log, if the server has ended or takes no connection.
+func (s *Server) Health(ctx context.Context) error {
+	s.mutex.Lock()
+	postmaster := s.postmaster
+	s.mutex.Unlock()
+	if postmaster.hasExited() {
+		return fmt.Errorf("it has ended; %s", postmaster.lastLines())
+	}
+	conn, err := s.Dial(ctx)
+	if err != nil {
+		return fmt.Errorf("%w; %s", err, postmaster.lastLines())
+	}
+	return conn.Close()
+}
 
 // ConnString is a URL for a database of this server, through its Unix socket.
 func (s *Server) ConnString(database string) string {
